@@ -64,6 +64,15 @@ groups:
           description: >-
             Spread its rows over several partitions, or cache them in the application: more nodes do
             not help, because each replica has the whole partition.
+      - alert: QuorateTransactionBlocked
+        expr: quorate_problems{problem="QuorateTransactionBlocked"} > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "a transaction blocks rows on {{ $labels.instance }}"
+          description: >-
+            Start the replicas that are down, or remove them if they are lost. The transaction then
+            ends by itself; 'nodetool transactions' shows the blocked rows.
       - alert: QuorateTombstones
         expr: quorate_problems{problem="QuorateTombstones"} > 0
         for: 5m

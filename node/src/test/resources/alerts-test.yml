@@ -30,6 +30,7 @@ tests:
       - {series: 'quorate_problems{instance="a", problem="QuorateHotPartition"}', values: '0x10 1x120'}
       - {series: 'quorate_problems{instance="a", problem="QuorateCanaryLost"}', values: '0x10 1x120'}
       - {series: 'quorate_problems{instance="a", problem="QuorateCanaryLate"}', values: '0x10 1x120'}
+      - {series: 'quorate_problems{instance="a", problem="QuorateTransactionBlocked"}', values: '0x10 1x120'}
       - {series: 'quorate_problems{instance="a", problem="QuorateTombstones"}', values: '0x10 1x120'}
       - {series: 'quorate_problems{instance="a", problem="QuorateLargeData"}', values: '0x10 1x120'}
       - {series: 'quorate_problems{instance="a", problem="QuorateWorkSetAside"}', values: '0x10 1x120'}
@@ -63,6 +64,7 @@ tests:
           - {labels: '{alertname="QuorateNodeDown"}', value: 1}
           - {labels: '{alertname="QuorateSchemaDisagreement"}', value: 1}
           - {labels: '{alertname="QuorateSnapshotOld"}', value: 1}
+          - {labels: '{alertname="QuorateTransactionBlocked"}', value: 1}
           - {labels: '{alertname="QuorateWritesRefused"}', value: 1}
       - expr: count by (alertname) (ALERTS{alertstate="firing"})
         eval_time: 25m
@@ -93,6 +95,7 @@ tests:
           - {labels: '{alertname="QuorateTombstones"}', value: 1}
           - {labels: '{alertname="QuorateLargeData"}', value: 1}
           - {labels: '{alertname="QuorateWorkSetAside"}', value: 1}
+          - {labels: '{alertname="QuorateTransactionBlocked"}', value: 1}
           - {labels: '{alertname="QuorateWritesRefused"}', value: 1}
       - expr: count by (alertname) (ALERTS{alertstate="firing", alertname=~"QuorateHintsWaiting|QuorateCompactionBehind"})
         eval_time: 2h

@@ -47,6 +47,8 @@ import io.quorate.sstable.row.Mutation;
 import io.quorate.sstable.row.ReadResult;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.UUID;
 import java.util.function.Consumer;
 
@@ -346,7 +348,17 @@ public final class RingCoordinator implements Coordinator {
       RequestContext context,
       Answer<Transaction.Outcome, RequestFailure> answer) {
     for (Transaction.Part part : transaction.parts()) {
-      long limit = ring.metadata().lifetimeLimitSeconds(part.table());
+      UUID table = part.table().id();
+      ClusterMetadata metadata = ring.metadata();
+      if (!metadata.transactions().tables().contains(table) && metadata.table(table) != null) {
+        admit(
+            transaction,
+            context,
+            answer,
+            () -> transact(id, isRepeatable, transaction, serialLevel, context, answer));
+        return;
+      }
+      long limit = metadata.lifetimeLimitSeconds(part.table());
       if (limit != Lifetime.UNLIMITED && part.longestLifetimeSeconds() > limit) {
         Runnable again =
             () -> transact(id, isRepeatable, transaction, serialLevel, context, answer);
@@ -355,6 +367,29 @@ public final class RingCoordinator implements Coordinator {
       }
     }
     transactions.transact(id, isRepeatable, transaction, serialLevel, context, answer);
+  }
+
+  /** Records that tables may have intents from now on, so that backups and DROP wait for them. */
+  private void admit(
+      Transaction transaction,
+      RequestContext context,
+      Answer<?, RequestFailure> answer,
+      Runnable again) {
+    SortedSet<UUID> tables = new TreeSet<>();
+    transaction.parts().forEach(part -> tables.add(part.table().id()));
+    ring.change(
+        new MetadataChange.TransactionChange.Admit(tables),
+        context.deadlineNanos(),
+        Answer.of(
+            outcome -> {
+              if (outcome instanceof ChangeOutcome.Invalid invalid) {
+                answer.failed(RequestFailure.invalid(invalid.message()));
+              } else {
+                again.run();
+              }
+            },
+            failure ->
+                answer.failed(RequestFailure.notAdmitted(context.level(), failure.message()))));
   }
 
   @Override
@@ -440,7 +475,12 @@ public final class RingCoordinator implements Coordinator {
   @Override
   public void change(
       MetadataChange change, long deadlineNanos, Answer<ChangeOutcome, RequestFailure> answer) {
-    ring.change(change, deadlineNanos, answer);
+    if (change instanceof MetadataChange.DropTable
+        || change instanceof MetadataChange.DropKeyspace) {
+      new Drop(replicas, change, deadlineNanos, answer).proceed();
+    } else {
+      ring.change(change, deadlineNanos, answer);
+    }
   }
 
   @Override

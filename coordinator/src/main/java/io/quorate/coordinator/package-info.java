@@ -26,6 +26,7 @@
  *   <li>{@code RingCoordinator}: implements {@code Coordinator}, and starts one coordination for
  *       each request.
  *   <li>{@code Truncation}: one TRUNCATE.
+ *   <li>{@code Drop}: one DROP, which first lets the transactions of its tables end.
  *   <li>{@code Adoption}: waits until other nodes have the metadata of this node.
  *   <li>{@code TraceLookup}: finds traces, also those of other nodes.
  * </ul>

@@ -461,6 +461,15 @@ public final class ClusterMetadata {
     return false;
   }
 
+  /**
+   * Returns whether a {@code DROP} ends in a conflict now, because it needs a drained pause.
+   *
+   * @param table empty for a keyspace
+   */
+  public boolean needsPauseToDrop(String keyspace, String table) {
+    return PauseRules.holdsUpDrop(this, keyspace, table);
+  }
+
   /** Returns whether a pause keeps a node out of the Paxos registers of a table now. */
   public boolean isAbsentFromPause(UUID hostId, UUID table) {
     for (TransactionPause pause : transactions.pauses()) {
@@ -734,13 +743,12 @@ public final class ClusterMetadata {
     return switch (change) {
       case MetadataChange.CreateKeyspace create -> schema.createKeyspace(create);
       case MetadataChange.AlterKeyspace alter -> schema.alterKeyspace(alter);
-      case MetadataChange.DropKeyspace drop when PauseRules.holdsUpDrop(this, drop.name(), "") ->
+      case MetadataChange.DropKeyspace drop when needsPauseToDrop(drop.name(), "") ->
           new ChangeOutcome.Conflict();
       case MetadataChange.DropKeyspace drop -> schema.dropKeyspace(drop);
       case MetadataChange.CreateTable create -> schema.createTable(create);
       case MetadataChange.AlterTable alter -> schema.alterTable(alter);
-      case MetadataChange.DropTable drop
-          when PauseRules.holdsUpDrop(this, drop.keyspace(), drop.name()) ->
+      case MetadataChange.DropTable drop when needsPauseToDrop(drop.keyspace(), drop.name()) ->
           new ChangeOutcome.Conflict();
       case MetadataChange.DropTable drop -> schema.dropTable(drop);
       case MetadataChange.TruncateTable truncate -> truncate(truncate.table());

@@ -221,7 +221,7 @@ final class PauseRules {
     if (gaps(pause).isEmpty()) {
       drain(pause);
     } else if (backup != null && backup.order().acceptsGaps()) {
-      replace(pause.at(Step.ENDED, epoch, new TreeSet<>()));
+      replace(pause.at(Step.WAIVED, epoch, new TreeSet<>()));
     } else {
       return expire(pause.number());
     }

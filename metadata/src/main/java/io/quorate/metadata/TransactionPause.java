@@ -37,7 +37,9 @@ public record TransactionPause(
     /** No transaction is in progress. The nodes take their snapshots, or the tables are dropped. */
     DRAINED,
     /** The snapshots are taken, and transactions run again. */
-    ENDED
+    ENDED,
+    /** A backup that accepts gaps lacks a majority. It takes its snapshots without a pause. */
+    WAIVED
   }
 
   public TransactionPause {

@@ -203,6 +203,6 @@ class PauseRulesTest {
     report(A);
     apply(new TransactionChange.LeaveOut(pause().number(), ids(B, C)));
 
-    assertThat(pause().step()).isEqualTo(Step.ENDED);
+    assertThat(pause().step()).isEqualTo(Step.WAIVED);
   }
 }

@@ -65,6 +65,7 @@ import io.quorate.node.keys.Encryption;
 import io.quorate.node.keys.KeyReloader;
 import io.quorate.node.metadata.MetadataRecovery;
 import io.quorate.node.metadata.MetadataVoters;
+import io.quorate.node.metadata.PauseMember;
 import io.quorate.node.metadata.RaftMetadataRing;
 import io.quorate.node.metadata.RingEvents;
 import io.quorate.node.metadata.SchemaFollower;
@@ -104,6 +105,7 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -331,7 +333,7 @@ final class Assembly {
             shard,
             new RepairService(environment, replicas, requests, throttle),
             opened.tasks()::add);
-    RoundServices roundServices = roundServices(hints, batchLog);
+    RoundServices roundServices = roundServices(hints, batchLog, serial);
     RoundMember rounds =
         new RoundMember(
             roundServices,
@@ -343,7 +345,10 @@ final class Assembly {
             events::refused);
     long canaryNanos = TimeUnit.MILLISECONDS.toNanos(config.canaryIntervalMillis());
     Canaries canaries = new Canaries(environment, shard, coordinator, internode, life, canaryNanos);
-    BackupServices backupServices = backupServices(backupStore);
+    BooleanSupplier isLeader = () -> raft.status().role() == RaftRole.LEADER;
+    PauseMember pauses =
+        new PauseMember(environment, self.hostId(), life, ring, serial, this::isAlive, isLeader);
+    BackupServices backupServices = backupServices(backupStore, pauses);
     Throttle backupThrottle = new Throttle(environment.clock(), config.backups().bytesPerSecond());
     BackupMember backupMember = new BackupMember(backupServices, backupThrottle);
     LogArchiver archiver = new LogArchiver(backupServices, engine.archive(), settings);
@@ -361,11 +366,12 @@ final class Assembly {
                     raft,
                     membership,
                     () -> settings.current().ownershipPolicy()),
+                pauses,
                 backupMember,
                 backupSweeper,
                 new BackupLeader(
                     backupServices,
-                    () -> raft.status().role() == RaftRole.LEADER,
+                    isLeader,
                     () -> settings.current().ownershipPolicy().leaveOutMillis()),
                 new MetadataVoters(environment, shard, ring, raft, config.voterPolicy()))
             .filter(Objects::nonNull)
@@ -409,6 +415,7 @@ final class Assembly {
             membership,
             clock,
             coordinator,
+            serial,
             tracing,
             hints,
             lacking,
@@ -430,7 +437,11 @@ final class Assembly {
         node, identityFile, queries, batchLog, logins, metadataServices, dataServices);
   }
 
-  private BackupServices backupServices(ObjectStore store) {
+  private boolean isAlive(UUID host) {
+    return host.equals(self.hostId()) || membership.isAlive(host);
+  }
+
+  private BackupServices backupServices(ObjectStore store, PauseMember pauses) {
     Encryption encryption = opened.encryption();
     return new BackupServices(
         environment,
@@ -439,10 +450,11 @@ final class Assembly {
         config.clusterName(),
         life,
         ring,
+        pauses,
         engine.snapshots(),
         store,
         encryption == null ? null : encryption::keys,
-        host -> host.equals(self.hostId()) || membership.isAlive(host),
+        this::isAlive,
         opened.tasks()::add);
   }
 
@@ -503,7 +515,8 @@ final class Assembly {
         opened.tasks()::add);
   }
 
-  private RoundServices roundServices(HintedHandoff hints, BatchLog batchLog) {
+  private RoundServices roundServices(
+      HintedHandoff hints, BatchLog batchLog, SerialService serial) {
     return new RoundServices(
         environment,
         shard,
@@ -514,6 +527,7 @@ final class Assembly {
         engine,
         hints,
         batchLog,
+        serial,
         lacking,
         settings::writeEndNanos,
         () -> settings.current().repairIntervalMillis());

@@ -5,6 +5,7 @@ import static io.quorate.protocol.ConsistencyLevel.ONE;
 import static io.quorate.protocol.ConsistencyLevel.QUORUM;
 import static io.quorate.tools.TestProcess.THIS_BUILD;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.quorate.client.Session;
@@ -40,6 +41,10 @@ class UpgradeFromReleaseTest {
 
   @TempDir(cleanup = CleanupMode.ON_SUCCESS)
   Path directory;
+
+  private static final String TRANSFER =
+      "BEGIN TRANSACTION UPDATE load.versions SET n = n - 1 WHERE k = 1;"
+          + " UPDATE load.versions SET n = n + 1 WHERE k = 2; COMMIT TRANSACTION";
 
   private final Path tree =
       Path.of(Objects.requireNonNull(System.getProperty("quorate.upgrade.from")));
@@ -82,7 +87,9 @@ class UpgradeFromReleaseTest {
       assertTheReleaseRestores("upgraded", upgraded);
 
       roll(THIS_BUILD, List.of(1, 2, 3));
+      assertThatThrownBy(() -> session.execute(TRANSFER)).hasMessageContaining("upgrade");
       assertThat(tool(1, 0, "upgrade", "finalize")).contains(ReleaseVersion.OWN, "nothing to do");
+      assertTransactionsWork();
       useEveryFeature();
 
       isLoading = false;
@@ -126,6 +133,18 @@ class UpgradeFromReleaseTest {
     }
     tool(1 + steps % 3, 0, "repair", "shop");
     tool(1 + steps % 3, 0, "backup", "step" + steps);
+  }
+
+  /** The rows have Paxos registers that the release has written. */
+  private void assertTransactionsWork() {
+    for (int number = 1; number <= 3; number++) {
+      try (Session session = TestCluster.connect(SUBNET + number)) {
+        session.execute(TRANSFER);
+        Statement read = Statement.of("SELECT n FROM load.versions WHERE k = 2");
+        assertThat(session.execute(read.withConsistency(QUORUM)).first().getLong("n"))
+            .isEqualTo(number);
+      }
+    }
   }
 
   private void assertTheReleaseRestores(String backup, Contents expected) throws IOException {
@@ -183,7 +202,9 @@ class UpgradeFromReleaseTest {
             "CREATE TABLE load.rows (k int PRIMARY KEY)",
             "CREATE TABLE load.counts (k int PRIMARY KEY, n counter)",
             "CREATE TABLE load.versions (k int PRIMARY KEY, n bigint)",
-            "INSERT INTO load.versions (k, n) VALUES (0, 0)");
+            "INSERT INTO load.versions (k, n) VALUES (0, 0)",
+            "INSERT INTO load.versions (k, n) VALUES (1, 0) IF NOT EXISTS",
+            "INSERT INTO load.versions (k, n) VALUES (2, 0) IF NOT EXISTS");
 
     static void run(Session session, int round) {
       EveryFeature.run(

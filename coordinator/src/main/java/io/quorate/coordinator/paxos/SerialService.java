@@ -148,7 +148,9 @@ public final class SerialService {
   private static boolean isKnownReplica(
       ClusterMetadata metadata, UUID hostId, Partition partition) {
     TableMetadata table = metadata.table(partition.table());
-    return table == null || metadata.isKnownReplica(hostId, table.keyspace(), partition.token());
+    return table == null
+        || (metadata.isKnownReplica(hostId, table.keyspace(), partition.token())
+            && !metadata.isAbsentFromPause(hostId, table.id()));
   }
 
   Proposer proposer() {

@@ -46,6 +46,13 @@ public record RequestFailure(
     return unavailable(message, level, 1, 0);
   }
 
+  /** The first transaction of a table could not be recorded. Nothing was sent. */
+  public static RequestFailure notAdmitted(ConsistencyLevel level, String why) {
+    String message =
+        "The metadata ring must record the first transaction of a table, and has failed: " + why;
+    return unavailable(message, level, 1, 0);
+  }
+
   /** Too few replicas have answered in time. The write may still take effect. */
   public static RequestFailure writeTimeout(
       ConsistencyLevel level, int received, int required, WriteType type) {

@@ -1,6 +1,7 @@
 package io.quorate.node.admin;
 
 import io.quorate.cql.system.OutlierText;
+import io.quorate.environment.Answer;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.TableMetadata;
 import io.quorate.node.admin.AdminServer.Reply;
@@ -8,8 +9,10 @@ import io.quorate.node.admin.AdminServer.Request;
 import io.quorate.node.api.TableAnswers.Largest;
 import io.quorate.node.api.TableAnswers.TopPartition;
 import io.quorate.node.api.TableAnswers.TopPartitions;
+import io.quorate.node.api.TransactionAnswers.TransactionLoad;
 import io.quorate.node.monitor.AdministeredNode;
 import io.quorate.node.monitor.KeyText;
+import io.quorate.node.monitor.TransactionStatus;
 import io.quorate.sstable.UsedPartitions;
 import io.quorate.sstable.UsedPartitions.Partition;
 import io.quorate.sstable.row.Outlier;
@@ -23,14 +26,16 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /**
- * The partitions that get most of the requests to this node, and the largest ones.
+ * The partitions that get most of the requests to this node, the largest ones, and those for which
+ * transactions wait.
  *
  * <pre>
  *   GET  /v1/toppartitions?keyspace=&amp;table=&amp;count=
  *   GET  /v1/largest?keyspace=&amp;table=&amp;count=
+ *   GET  /v1/transactions
  * </pre>
  *
- * <p>Both routes also exist below {@code /v1/cluster}.
+ * <p>All routes also exist below {@code /v1/cluster}.
  */
 final class PartitionsApi {
   private static final int USUAL_COUNT = 10;
@@ -61,6 +66,21 @@ final class PartitionsApi {
         Largest[].class,
         (request, nodes) ->
             new TopRows<Largest[], Largest>(request, nodes, List::of, Largest::bytes));
+    cluster.get(
+        "transactions",
+        this::transactions,
+        TransactionLoad.class,
+        (request, nodes) ->
+            new TopRows<TransactionLoad, TransactionLoad>(
+                request, nodes, List::of, TransactionLoad::oldestIntentMicros));
+  }
+
+  private void transactions(Request request, Consumer<Reply> reply) {
+    TransactionStatus.ask(
+        node,
+        Answer.of(
+            status -> reply.accept(Reply.json(status.describe())),
+            why -> reply.accept(Reply.error(503, why))));
   }
 
   private List<Largest> largest(Request request) {

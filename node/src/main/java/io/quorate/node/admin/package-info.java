@@ -28,7 +28,7 @@
  *   <li>{@code SettingsApi}: the settings that can change at run time.
  *   <li>{@code UpgradeApi}: the versions of the nodes, and the end of an upgrade.
  *   <li>{@code TablesApi}: the tables on this node.
- *   <li>{@code PartitionsApi}: the most used partitions.
+ *   <li>{@code PartitionsApi}: the most used partitions, and those for which transactions wait.
  *   <li>{@code HistogramsApi}: the distribution of latencies, and of the sizes of partitions.
  *   <li>{@code MaintenanceApi}: compaction and other work on SSTables.
  *   <li>{@code EncryptionApi}: encryption at rest.

@@ -5,8 +5,8 @@
  *   <li>{@link io.quorate.node.api.Json}: converts records to JSON and back.
  *   <li>{@code NodeAnswers}, {@code ClusterAnswers}, {@code OverviewAnswers}, {@code TableAnswers},
  *       {@code TaskAnswers}, {@code HistoryAnswers}, {@code OwnershipAnswers}, {@code RingAnswers},
- *       {@code SnapshotAnswers} and {@code RestoreAnswers}: the records, by subject. Each names its
- *       route.
+ *       {@code SnapshotAnswers}, {@code RestoreAnswers} and {@code TransactionAnswers}: the
+ *       records, by subject. Each names its route.
  * </ul>
  *
  * <p>The console and the scripts of users read the names too. So a component is never renamed or

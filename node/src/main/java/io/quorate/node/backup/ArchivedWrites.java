@@ -1,5 +1,6 @@
 package io.quorate.node.backup;
 
+import io.quorate.coordinator.lock.Intent;
 import io.quorate.coordinator.write.BatchLog;
 import io.quorate.environment.CorruptFileException;
 import io.quorate.metadata.InternalTable;
@@ -14,15 +15,18 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.UUID;
 
 /**
  * The writes of the restored tables in the archived logs of all nodes. It leaves out the writes
- * from before the last {@code TRUNCATE} of a table. It completes the logged batches that were in
- * progress at the restored time, as the cluster has done afterwards.
+ * from before the last {@code TRUNCATE} of a table. It completes the logged batches and the
+ * committed transactions that were in progress at the restored time, as the cluster has done
+ * afterwards.
  *
  * <p>Used by the thread of an import.
  */
@@ -68,57 +72,130 @@ final class ArchivedWrites implements LaterWrites {
 
   @Override
   public int read(StorageTask task, boolean skipDamaged, Sink sink) throws IOException {
-    Map<Batch, BatchLog.Stored> inProgress = new LinkedHashMap<>();
-    int damaged = 0;
-    for (Part part : history.partsWithWrites()) {
+    return new Reading(task, skipDamaged, sink).run();
+  }
+
+  /** Receives a mutation that a node has logged. */
+  private interface Writes {
+    void accept(UUID host, long micros, long epoch, UUID table, ByteBuffer bytes)
+        throws IOException;
+  }
+
+  /** One call of {@link #read}. */
+  private final class Reading {
+    private final StorageTask task;
+    private final boolean skipDamaged;
+    private final Sink sink;
+    private final Set<Part> damaged = new HashSet<>();
+    private final Map<Batch, BatchLog.Stored> batches = new LinkedHashMap<>();
+    private final ArchivedTransactions transactions =
+        new ArchivedTransactions(history.lastMicros());
+
+    Reading(StorageTask task, boolean skipDamaged, Sink sink) {
+      this.task = task;
+      this.skipDamaged = skipDamaged;
+      this.sink = sink;
+    }
+
+    int run() throws IOException {
+      boolean hasTransactions = !history.metadata().transactions().tables().isEmpty();
+      long certainMicros = hasTransactions ? transactions.earliestCut() : history.lastMicros();
+      for (Part part : history.partsWithWrites()) {
+        read(part, 0, certainMicros, this::deliver);
+        task.advance(part.storedBytes());
+      }
+      if (hasTransactions) {
+        readEnd(certainMicros);
+      }
+      for (BatchLog.Stored batch : batches.values()) {
+        for (Mutation mutation : batch.mutations()) {
+          complete(mutation, batch.epoch());
+        }
+      }
+      for (Intent intent : transactions.committed()) {
+        complete(mutation(ByteBuffer.wrap(intent.mutation())), intent.attempt().epoch());
+      }
+      return damaged.size();
+    }
+
+    /** Looks at the last seconds to choose the end of each log, and then delivers them. */
+    private void readEnd(long afterMicros) throws IOException {
+      List<Part> parts =
+          history.partsWithWrites().stream()
+              .filter(part -> part.untilMicros() > afterMicros)
+              .toList();
+      Writes registers =
+          (host, micros, epoch, table, bytes) -> {
+            if (table.equals(InternalTable.REGISTERS.id())) {
+              transactions.addRegisters(host, micros, mutation(bytes));
+            }
+          };
+      Writes rows =
+          (host, micros, epoch, table, bytes) -> {
+            if (history.metadata().transactions().tables().contains(table)) {
+              transactions.addRows(host, micros, mutation(bytes));
+            }
+          };
+      for (Writes pass : List.of(registers, rows)) {
+        for (Part part : parts) {
+          read(part, afterMicros, history.lastMicros(), pass);
+        }
+      }
+      transactions.chooseCuts();
+      for (Part part : parts) {
+        read(part, afterMicros, transactions.cut(part.host()), this::deliver);
+      }
+    }
+
+    private void read(Part part, long afterMicros, long untilMicros, Writes writes)
+        throws IOException {
       task.failIfCancelled();
       try {
-        read(part, skipDamaged, inProgress, sink);
+        history.read(
+            part,
+            afterMicros,
+            untilMicros,
+            new ArchivePart.Entries() {
+              @Override
+              public void write(long micros, long epoch, ByteBuffer bytes) throws IOException {
+                UUID table =
+                    new UUID(
+                        bytes.getLong(Mutation.TABLE_OFFSET),
+                        bytes.getLong(Mutation.TABLE_OFFSET + Long.BYTES));
+                writes.accept(part.host(), micros, epoch, table, bytes);
+              }
+            });
       } catch (CorruptFileException e) {
         if (!skipDamaged) {
           throw e;
         }
-        damaged++;
-      }
-      task.advance(part.storedBytes());
-    }
-    for (BatchLog.Stored batch : inProgress.values()) {
-      for (Mutation mutation : batch.mutations()) {
-        if (isRestored(mutation.tableId(), batch.epoch())) {
-          sink.accept(mutation);
-        }
+        damaged.add(part);
       }
     }
-    return damaged;
-  }
 
-  private void read(
-      Part part, boolean skipDamaged, Map<Batch, BatchLog.Stored> inProgress, Sink sink)
-      throws IOException {
-    history.read(
-        part,
-        new ArchivePart.Entries() {
-          @Override
-          public void write(long epoch, ByteBuffer bytes) throws IOException {
-            if (epoch > history.metadata().epoch() && !skipDamaged) {
-              // A node that gets the metadata in a Raft snapshot logs no changes.
-              throw new IOException(
-                  "the archive lacks change %d of the metadata: choose an earlier time"
-                      .formatted(history.metadata().epoch() + 1));
-            }
-            UUID table =
-                new UUID(
-                    bytes.getLong(Mutation.TABLE_OFFSET),
-                    bytes.getLong(Mutation.TABLE_OFFSET + Long.BYTES));
-            if (isRestored(table, epoch)) {
-              sink.accept(mutation(bytes));
-            } else if (table.equals(InternalTable.BATCH_LOG.id())) {
-              Mutation entry = mutation(bytes);
-              inProgress.compute(
-                  new Batch(part.host(), entry.token()), (batch, before) -> BatchLog.stored(entry));
-            }
-          }
-        });
+    private void deliver(UUID host, long micros, long epoch, UUID table, ByteBuffer bytes)
+        throws IOException {
+      if (epoch > history.metadata().epoch() && !skipDamaged) {
+        // A node that gets the metadata in a Raft snapshot logs no changes.
+        throw new IOException(
+            "the archive lacks change %d of the metadata: choose an earlier time"
+                .formatted(history.metadata().epoch() + 1));
+      }
+      if (isRestored(table, epoch)) {
+        sink.accept(mutation(bytes));
+      } else if (table.equals(InternalTable.BATCH_LOG.id())) {
+        Mutation entry = mutation(bytes);
+        batches.compute(new Batch(host, entry.token()), (batch, before) -> BatchLog.stored(entry));
+      } else if (table.equals(InternalTable.REGISTERS.id())) {
+        transactions.addRegisters(host, micros, mutation(bytes));
+      }
+    }
+
+    private void complete(Mutation mutation, long epoch) throws IOException {
+      if (isRestored(mutation.tableId(), epoch)) {
+        sink.accept(mutation);
+      }
+    }
   }
 
   private boolean isRestored(UUID table, long epoch) {

@@ -3,6 +3,7 @@ package io.quorate.node.backup;
 import io.quorate.environment.Answer;
 import io.quorate.environment.Backoff;
 import io.quorate.environment.CorruptFileException;
+import io.quorate.environment.Done;
 import io.quorate.environment.FileFailure;
 import io.quorate.environment.Throttle;
 import io.quorate.metadata.BackupOrder;
@@ -10,6 +11,8 @@ import io.quorate.metadata.BackupState;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.MetadataChange.BackupChange;
 import io.quorate.metadata.RunningBackup;
+import io.quorate.metadata.TableMetadata;
+import io.quorate.metadata.TransactionPause;
 import io.quorate.node.state.NodeService;
 import io.quorate.sstable.maintenance.SnapshotExport;
 import io.quorate.sstable.maintenance.SnapshotManifest;
@@ -34,6 +37,10 @@ import org.slf4j.LoggerFactory;
  *
  * <p>A step that fails is tried a few times. Then the node asks to be left out, and the backup goes
  * on without it if it can.
+ *
+ * <p>If the tables have been in transactions, the snapshot is taken during a {@link
+ * TransactionPause}. The pause ends when all nodes have chosen their files, before they verify
+ * them.
  *
  * <p>Owned by the first shard. All requests to the store are made on a thread of its own, for which
  * nothing else waits, not even the stop of the node.
@@ -100,6 +107,9 @@ public final class BackupMember implements NodeService {
       job = new Job(running);
       job.attempt();
     }
+    if (job != null) {
+      job.followPause();
+    }
     List<Object> situation = List.of(state.lastNumber(), needsSnapshot(state, state.lastNumber()));
     if (state.lastNumber() > 0 && !situation.equals(clearedFor)) {
       clearedFor = situation;
@@ -140,6 +150,12 @@ public final class BackupMember implements NodeService {
     private final Backoff backoff = new Backoff(node.environment().random(), 1_000, 8_000);
     private int failures;
     private boolean isReported;
+
+    /** True while the snapshot waits for the next step of the pause. */
+    private boolean awaitsPause;
+
+    /** True once this node has flushed for the pause. */
+    private boolean isPrepared;
 
     /** True when the metadata no longer wait for this job. */
     private volatile boolean isOver;
@@ -231,15 +247,94 @@ public final class BackupMember implements NodeService {
               Answer.<Boolean, IOException>of(
                       exists -> {
                         if (exists) {
+                          releasePause();
                           onThread(() -> beginUpload(metadata.backups()));
                         } else if (!hasSameLayout()) {
                           report(new BackupChange.Restart(id.number()));
+                        } else if (pause() != null) {
+                          awaitsPause = true;
+                          followPause();
                         } else if (isWanted()) {
                           createSnapshot(metadata);
                         }
                       },
                       failed)
                   .on(node.shard()));
+    }
+
+    private @Nullable TransactionPause pause() {
+      return node.ring().metadata().transactions().pauseOf(backup);
+    }
+
+    void followPause() {
+      TransactionPause pause = pause();
+      if (!awaitsPause || pause == null || !isWanted()) {
+        return;
+      }
+      boolean isAwaited = node.pauses().isAwaited(pause);
+      Runnable snapshot = () -> createSnapshot(node.ring().metadata());
+      switch (pause.step()) {
+        case PREPARING -> {
+          if (isAwaited && !isPrepared) {
+            awaitsPause = false;
+            prepare(pause);
+          }
+        }
+        case DRAINING -> {}
+        case DRAINED, ENDED -> {
+          awaitsPause = false;
+          if (!isAwaited) { // the node was killed after it had chosen its files
+            report(new BackupChange.Restart(id.number()));
+          } else if (pause.absent().contains(node.hostId())) {
+            snapshot.run(); // the other replicas have all transactions
+          } else {
+            // The recovery of another node may have brought an intent here after the report.
+            node.pauses().whenEmpty(pause, snapshot);
+          }
+        }
+        case WAIVED -> {
+          awaitsPause = false;
+          snapshot.run();
+        }
+      }
+    }
+
+    private void prepare(TransactionPause pause) {
+      ClusterMetadata metadata = node.ring().metadata();
+      Answer<Done, String> unblocked =
+          Answer.of(
+              done -> {
+                isPrepared = true;
+                awaitsPause = true;
+                node.pauses().report(pause);
+                followPause();
+              },
+              why -> failed(new IOException(why), false));
+      Runnable flushed =
+          backup.order().acceptsGaps()
+              ? () -> unblocked.succeeded(Done.DONE)
+              : () -> node.pauses().checkUnblocked(pause, unblocked);
+      node.snapshots()
+          .prepare(
+              table -> metadata.table(table) instanceof TableMetadata known && pause.covers(known),
+              Answer.<Done, IOException>of(done -> flushed.run(), failure -> failed(failure, false))
+                  .on(node.shard()));
+    }
+
+    /** Called on a thread of the engine, when the files of the snapshot are chosen. */
+    private boolean acceptFiles() {
+      boolean isSame = hasSameLayout();
+      if (isSame) {
+        node.shard().execute(this::releasePause);
+      }
+      return isSame;
+    }
+
+    private void releasePause() {
+      TransactionPause pause = pause();
+      if (pause != null && pause.step() == TransactionPause.Step.DRAINED) {
+        node.pauses().report(pause);
+      }
     }
 
     private boolean hasSameLayout() {
@@ -273,10 +368,12 @@ public final class BackupMember implements NodeService {
                 }
               },
               failure -> {
-                if (hasSameLayout()) {
-                  failed(failure, false);
-                } else {
+                if (!hasSameLayout()) {
                   report(new BackupChange.Restart(id.number()));
+                } else if (pause() == null) {
+                  failed(failure, false);
+                } else { // another attempt would need another pause of all nodes
+                  failed(new BackupFolder.Refusal(FileFailure.describe(failure)), false);
                 }
               });
       node.snapshots()
@@ -288,7 +385,7 @@ public final class BackupMember implements NodeService {
                   0,
                   contents.origin(),
                   contents.tables(),
-                  this::hasSameLayout),
+                  this::acceptFiles),
               answer.on(node.shard()));
     }
 

@@ -5,6 +5,7 @@ import io.quorate.environment.ObjectStore;
 import io.quorate.environment.Shard;
 import io.quorate.environment.encrypted.MasterKeys;
 import io.quorate.metadata.BackupState;
+import io.quorate.node.metadata.PauseMember;
 import io.quorate.node.metadata.RaftMetadataRing;
 import io.quorate.node.state.Lifecycle;
 import io.quorate.sstable.maintenance.Snapshots;
@@ -31,6 +32,7 @@ public record BackupServices(
     String cluster,
     Lifecycle life,
     RaftMetadataRing ring,
+    PauseMember pauses,
     Snapshots snapshots,
     ObjectStore store,
     @Nullable Supplier<MasterKeys> keys,

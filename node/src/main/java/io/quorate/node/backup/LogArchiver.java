@@ -17,9 +17,11 @@ import io.quorate.sstable.commitlog.CommitLogArchive;
 import io.quorate.sstable.commitlog.CommitLogArchive.Position;
 import io.quorate.sstable.commitlog.CommitLogArchive.Read;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -205,7 +207,7 @@ public final class LogArchiver implements NodeService {
     }
     Read read;
     do {
-      read = archive.read(end, LogArchiver::isArchived);
+      read = archive.read(end, this::isArchived);
       long nextMicros = read.next().wallMicros();
       if (read.gap() != null && nextMicros < read.part().untilMicros()) {
         // After a restart, either epoch may be an old one.
@@ -241,9 +243,15 @@ public final class LogArchiver implements NodeService {
     return true;
   }
 
-  /** A restore needs neither Paxos registers nor canaries. */
-  private static boolean isArchived(UUID table) {
-    return InternalTable.of(table) == null || table.equals(InternalTable.BATCH_LOG.id());
+  /** A restore needs no canaries, and of the Paxos registers only those of transactions. */
+  private boolean isArchived(UUID table, ByteBuffer mutation) {
+    InternalTable internal = InternalTable.of(table);
+    if (internal != InternalTable.REGISTERS) {
+      return internal == null || internal == InternalTable.BATCH_LOG;
+    }
+    boolean knowsTables = isCaughtUp;
+    Set<UUID> tables = node.ring().metadata().transactions().tables();
+    return !(knowsTables && tables.isEmpty()) && ArchivedTransactions.needs(mutation, tables);
   }
 
   private void reportGap(String what) {

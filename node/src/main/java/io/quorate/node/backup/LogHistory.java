@@ -339,8 +339,14 @@ final class LogHistory {
         .toList();
   }
 
-  /** Delivers the entries of a part that belong to this history. */
-  void read(Part part, ArchivePart.Entries entries) throws IOException {
-    logs.read(part, firstMicros, lastMicros, entries);
+  /** Returns the time at which this history ends. */
+  long lastMicros() {
+    return lastMicros;
+  }
+
+  /** Delivers the entries of a part that belong to this history, and to a window of time. */
+  void read(Part part, long afterMicros, long untilMicros, ArchivePart.Entries entries)
+      throws IOException {
+    logs.read(part, Math.max(firstMicros, afterMicros + 1), untilMicros, entries);
   }
 }

@@ -29,7 +29,8 @@
  *   <li>{@code LogHistory}: the metadata at a time after a backup, and the reasons why its rows
  *       would be incomplete. {@code LogCoverage}: the times that the logs cover.
  *   <li>{@link io.quorate.node.backup.ImportTargets}: the tables that get the rows. {@code
- *       ArchivedWrites}: the rows from the logs.
+ *       ArchivedWrites}: the rows from the logs. {@code ArchivedTransactions}: the transactions
+ *       that are in progress at the restored time.
  * </ul>
  *
  * <p>Invariants:
@@ -38,6 +39,8 @@
  *   <li>A backup is kept only after all its objects are in the store. It has each write that was
  *       acknowledged at QUORUM or LOCAL_QUORUM before it began, unless the operator has accepted
  *       gaps.
+ *   <li>A backup or a restored time has each transaction completely or not at all, with the same
+ *       exception.
  *   <li>No object of a kept or running backup is deleted or changed.
  *   <li>Only the cluster that owns a folder writes or deletes backups there.
  *   <li>If the names of a node's archived parts cover a time, the parts have all its records of

@@ -9,6 +9,8 @@
  *       truncate and drop tables before new metadata are published.
  *   <li>{@link io.quorate.node.metadata.RingEvents}: logs the events of the ring, and tells the
  *       node when its member has started or failed.
+ *   <li>{@link io.quorate.node.metadata.PauseMember}: drains the intents of this node while
+ *       transactions are paused, and ends a pause that lasts too long.
  *   <li>{@link io.quorate.node.metadata.NodeLookup}: finds a node by its host ID or address.
  * </ul>
  *

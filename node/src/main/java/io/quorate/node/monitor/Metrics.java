@@ -5,6 +5,7 @@ import io.micrometer.core.instrument.FunctionTimer;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
+import io.quorate.coordinator.lock.TransactionMetrics;
 import io.quorate.environment.Environment;
 import io.quorate.environment.FileSystem.Operation;
 import io.quorate.gossip.Membership;
@@ -17,7 +18,9 @@ import io.quorate.sstable.EngineStatus;
 import io.quorate.sstable.StorageMetrics;
 import io.quorate.sstable.maintenance.CompactionStats;
 import java.util.Locale;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.ToDoubleFunction;
 import java.util.function.ToLongFunction;
 
@@ -178,6 +181,7 @@ public final class Metrics {
         "quorate.restore.drill.timestamp.seconds",
         "Time of the last successful 'drill restore' since the Unix epoch; 0 if there was none",
         n -> n.metadata().backups().drilledMillis() / 1_000.0);
+    transactionMetrics(problems);
     diskMetrics();
     gauge(
         "quorate.tasks.running",
@@ -198,6 +202,44 @@ public final class Metrics {
     registry.getPrometheusRegistry().register(new RequestMetrics(node.clients().shardStats()));
     registry.getPrometheusRegistry().register(new TableMetrics(node));
     registry.getPrometheusRegistry().register(new ProblemMetrics(problems));
+  }
+
+  private void transactionMetrics(ProblemWatch watch) {
+    TransactionMetrics counts = node.serial().transactionMetrics();
+    Map.of("applied", counts.applied, "unchanged", counts.unchanged, "failed", counts.failed)
+        .forEach((result, count) ->
+            FunctionCounter.builder("quorate.transactions", count, LongAdder::doubleValue)
+                .tag("result", result)
+                .description("Transactions over several partitions that this node has coordinated")
+                .register(registry));
+    counter(
+        "quorate.transaction.aborts",
+        "Attempts of transactions that had lost a lock",
+        n -> counts.aborted.doubleValue());
+    counter(
+        "quorate.transaction.recoveries",
+        "Recoveries of transactions whose coordinator did not complete them in time",
+        n -> counts.recoveries.doubleValue());
+    counter(
+        "quorate.transaction.waits",
+        "Requests that have waited for a lock or an intent",
+        n -> counts.waits.doubleValue());
+    counter(
+        "quorate.transaction.wait.seconds",
+        "Time for which requests have waited for a lock or an intent",
+        n -> counts.waitNanos.doubleValue() / 1e9);
+    gauge(
+        "quorate.transaction.waiting",
+        "Requests that wait for a lock or an intent; sampled every ten seconds",
+        n -> (double) watch.transactions().waiting());
+    gauge(
+        "quorate.transaction.oldest.intent.seconds",
+        "Age of the oldest intent of this replica, or 0; sampled every ten seconds",
+        n -> watch.transactions().oldestIntentNanos() / 1e9);
+    gauge(
+        "quorate.transaction.pauses",
+        "Backups and DROP statements for which transactions are paused",
+        n -> TransactionStatus.pauses(n.metadata()).size());
   }
 
   private void diskMetrics() {

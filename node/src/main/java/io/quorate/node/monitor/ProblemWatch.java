@@ -1,6 +1,7 @@
 package io.quorate.node.monitor;
 
 import io.quorate.cql.request.LargeData.Violation;
+import io.quorate.environment.Answer;
 import io.quorate.environment.Environment;
 import io.quorate.gossip.Member;
 import io.quorate.hintedhandoff.HintStats.Target;
@@ -69,6 +70,9 @@ public final class ProblemWatch {
 
   private volatile boolean wasLeaderless;
 
+  /** The state at the last call of {@link #look} at which the registers could be read. */
+  private volatile TransactionStatus transactions;
+
   public ProblemWatch(Environment environment, AdministeredNode node) {
     this.environment = environment;
     this.thread = environment.background().serial("metrics");
@@ -77,6 +81,7 @@ public final class ProblemWatch {
     this.recentLoad = new RecentLoad(environment.clock(), node);
     this.last = recentLoad.now().to();
     this.noCompactionNanos = now;
+    this.transactions = TransactionStatus.none(node);
   }
 
   /** Returns the thread that reads the counters. */
@@ -89,9 +94,15 @@ public final class ProblemWatch {
     return recentLoad;
   }
 
+  TransactionStatus transactions() {
+    return transactions;
+  }
+
   /** Looks for problems since the last call. Called every ten seconds. */
   public void look() {
     node.engine().status().usedPartitions(used -> thread.execute(() -> look(used)));
+    // Damaged registers are reported as damaged files.
+    TransactionStatus.ask(node, Answer.of(status -> transactions = status, unreadable -> {}));
   }
 
   private void look(UsedPartitions used) {
@@ -217,6 +228,7 @@ public final class ProblemWatch {
     problems.addAll(node.tlsKeys().problems());
     problems.addAll(node.backups().ownProblems());
     problems.addAll(node.archiver().problems());
+    problems.addAll(transactions.problems());
     addSetAsideWork(problems);
     return problems;
   }

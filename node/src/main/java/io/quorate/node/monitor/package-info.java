@@ -18,6 +18,7 @@
  *       advice.
  *   <li>{@link io.quorate.node.monitor.HistoryRecorder}: adds samples and events to the history.
  *   <li>{@code RepairStatus}: the state of the repair rounds.
+ *   <li>{@link io.quorate.node.monitor.TransactionStatus}: intents, hot rows and blocked rows.
  *   <li>{@code KeyText}: shows a partition key.
  * </ul>
  *

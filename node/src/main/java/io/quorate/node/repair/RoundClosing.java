@@ -1,9 +1,12 @@
 package io.quorate.node.repair;
 
+import io.quorate.coordinator.internode.ReplicaRefusal;
+import io.quorate.coordinator.lock.HeldIntent;
 import io.quorate.environment.Answer;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.MetadataChange.CloseRound;
 import io.quorate.metadata.RepairRound;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedSet;
@@ -24,6 +27,8 @@ import org.slf4j.LoggerFactory;
  *   <li>It waits until earlier writes have ended, and their hints and batches have been delivered.
  *       Hints for absent and joining nodes are kept.
  *   <li>It waits until the rows of damaged SSTables have been restored.
+ *   <li>It notes its oldest intent. The transaction may still be applied with that timestamp, so
+ *       the round counts as begun no later, and no newer tombstone is purged.
  *   <li>It flushes all memtables, so that no crash can lose a tombstone that other nodes purge.
  * </ol>
  *
@@ -38,9 +43,9 @@ final class RoundClosing {
 
   private final RoundServices node;
   private final long round;
-  private final long startSeconds;
   private final long beginNanos;
   private final Consumer<CloseRound> closed;
+  private long startSeconds;
   private Map<UUID, Long> hintFiles = Map.of();
   private volatile String waitsFor = "earlier writes";
 
@@ -113,7 +118,7 @@ final class RoundClosing {
                 if (hasSome) {
                   waitAndLook("logged batches");
                 } else {
-                  flush();
+                  noteIntents();
                 }
               });
     }
@@ -131,6 +136,25 @@ final class RoundClosing {
   private void waitAndLook(String why) {
     waitsFor = why;
     node.shard().schedule(LOOK_EVERY_NANOS, this::look);
+  }
+
+  private void noteIntents() {
+    if (node.ring().metadata().transactions().tables().isEmpty()) {
+      flush();
+      return;
+    }
+    Answer<List<HeldIntent>, ReplicaRefusal> answer =
+        Answer.of(
+            intents -> {
+              for (HeldIntent intent : intents) {
+                // A deletion in the transaction may have the timestamp before that of the intent.
+                long seconds = TimeUnit.MICROSECONDS.toSeconds(intent.timestampMicros() - 1);
+                startSeconds = Math.min(startSeconds, seconds);
+              }
+              flush();
+            },
+            refusal -> waitAndLook("its Paxos registers"));
+    node.serial().intents(answer.on(node.shard()));
   }
 
   private void flush() {

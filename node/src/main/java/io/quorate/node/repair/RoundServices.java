@@ -1,6 +1,7 @@
 package io.quorate.node.repair;
 
 import io.quorate.coordinator.internode.RequestSenders;
+import io.quorate.coordinator.paxos.SerialService;
 import io.quorate.coordinator.write.BatchLog;
 import io.quorate.environment.Answer;
 import io.quorate.environment.Endpoint;
@@ -38,6 +39,7 @@ public record RoundServices(
     StorageEngine engine,
     HintedHandoff hints,
     BatchLog batches,
+    SerialService serial,
     LackingNodes lacking,
     LongSupplier writeEndNanos,
     LongSupplier intervalMillis) {

@@ -22,6 +22,11 @@ public enum Alert {
       false,
       "Spread its rows over several partitions, or cache them in the application: more nodes do not"
           + " help, because each replica has the whole partition."),
+  TRANSACTION_BLOCKED(
+      "QuorateTransactionBlocked",
+      true,
+      "Start the replicas that are down, or remove them if they are lost. The transaction then ends"
+          + " by itself; 'nodetool transactions' shows the blocked rows."),
   TOMBSTONES(
       "QuorateTombstones",
       false,
@@ -182,6 +187,7 @@ public enum Alert {
           List.of(
               NO_METADATA_LEADER,
               REQUESTS_FAIL,
+              TRANSACTION_BLOCKED,
               CANARY_LATE,
               HINTS_WAITING,
               HINTS_REFUSED,

@@ -93,7 +93,8 @@ class JsonTest {
             OwnershipAnswers.class,
             RingAnswers.class,
             SnapshotAnswers.class,
-            RestoreAnswers.class)
+            RestoreAnswers.class,
+            TransactionAnswers.class)
         .flatMap(answers -> Stream.of(answers.getDeclaredClasses()))
         .forEach(type -> describe(type, lines));
     describe(SnapshotImport.Imported.class, lines);

@@ -57,7 +57,7 @@ public final class ArchivePart {
     /**
      * @param epoch the table had been truncated by all changes up to this epoch, and by no other
      */
-    default void write(long epoch, ByteBuffer mutation) throws IOException {}
+    default void write(long wallMicros, long epoch, ByteBuffer mutation) throws IOException {}
 
     default void change(long wallMicros, long epoch, byte[] change) {}
 
@@ -176,7 +176,7 @@ public final class ArchivePart {
         }
         case WRITE -> {
           int length = in.readLength();
-          receiver.write(epoch, ByteBuffer.wrap(in.bytes(), in.position(), length).slice());
+          receiver.write(micros, epoch, ByteBuffer.wrap(in.bytes(), in.position(), length).slice());
           in.skip(length);
         }
         case CHANGE -> receiver.change(micros, in.readLong(), in.readBytes(in.readLength()));

@@ -9,7 +9,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.NoSuchFileException;
 import java.util.UUID;
-import java.util.function.Predicate;
+import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,7 +27,7 @@ final class ArchiveReader {
 
   private final CommitLogArchive archive;
   private final Position end;
-  private final Predicate<UUID> isWanted;
+  private final BiPredicate<UUID, ByteBuffer> isWanted;
   private final ArchivePart part;
   private long segmentId;
   private int offset;
@@ -40,7 +40,11 @@ final class ArchiveReader {
   /** The first record of a segment. The previous id is 0 if the segment begins a new log. */
   private record Begin(long segmentId, long previousId, int previousEnd) {}
 
-  ArchiveReader(CommitLogArchive archive, Position from, Position end, Predicate<UUID> isWanted) {
+  ArchiveReader(
+      CommitLogArchive archive,
+      Position from,
+      Position end,
+      BiPredicate<UUID, ByteBuffer> isWanted) {
     this.archive = archive;
     this.end = end;
     this.isWanted = isWanted;
@@ -148,7 +152,8 @@ final class ArchiveReader {
       int length = payload.getInt(at + Integer.BYTES);
       at += CommitLogFormat.MUTATION_HEAD_BYTES;
       int table = at + Mutation.TABLE_OFFSET;
-      if (isWanted.test(new UUID(payload.getLong(table), payload.getLong(table + Long.BYTES)))) {
+      UUID tableId = new UUID(payload.getLong(table), payload.getLong(table + Long.BYTES));
+      if (isWanted.test(tableId, payload.slice(at, length))) {
         part.addWrite(payload.array(), payload.arrayOffset() + at, length);
       }
       at += length;

@@ -17,7 +17,7 @@ import java.util.NavigableSet;
 import java.util.Objects;
 import java.util.TreeSet;
 import java.util.UUID;
-import java.util.function.Predicate;
+import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -235,9 +235,9 @@ public final class CommitLogArchive {
    * Reads the next part. Called by one thread at a time, while the log is archived.
    *
    * @param end from {@link #markEnd}. The part ends there at the latest
-   * @param isWanted selects the tables whose mutations are archived
+   * @param isWanted selects the mutations that are archived, by their table and their bytes
    */
-  public Read read(Position end, Predicate<UUID> isWanted) throws IOException {
+  public Read read(Position end, BiPredicate<UUID, ByteBuffer> isWanted) throws IOException {
     Position from = Objects.requireNonNull(position, "the log is archived");
     return new ArchiveReader(this, from, end, isWanted).read();
   }

@@ -255,6 +255,11 @@ public final class Snapshots {
 
   // ---- creation ----
 
+  /** Flushes some tables in advance, so that a snapshot of them soon has its files. */
+  public void prepare(Predicate<UUID> tables, Answer<Done, IOException> answer) {
+    flusher.flush(tables, answer);
+  }
+
   /** Flushes the tables and makes a snapshot of them. */
   public StorageTask create(Request request, Answer<SnapshotManifest, IOException> answer) {
     StorageTask task = began(StorageTask.Kind.SNAPSHOT, request.name());

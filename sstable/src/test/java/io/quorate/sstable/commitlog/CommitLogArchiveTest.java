@@ -52,7 +52,7 @@ class CommitLogArchiveTest {
     Position end = end();
     Read read;
     do {
-      read = archive.read(end, table -> true);
+      read = archive.read(end, (table, mutation) -> true);
       ArchivePart part = read.part();
       assertThat(part.fromMicros()).isEqualTo(archive.position().wallMicros());
       ArchivePart.read(
@@ -63,7 +63,7 @@ class CommitLogArchiveTest {
           Long.MAX_VALUE,
           new ArchivePart.Entries() {
             @Override
-            public void write(long epoch, ByteBuffer mutation) {
+            public void write(long wallMicros, long epoch, ByteBuffer mutation) {
               archived++;
             }
           });
@@ -148,7 +148,7 @@ class CommitLogArchiveTest {
   @Test
   void partsAreCompressed() throws IOException {
     write(50);
-    ArchivePart part = fixture.engine.archive().read(end(), table -> true).part();
+    ArchivePart part = fixture.engine.archive().read(end(), (table, mutation) -> true).part();
     assertThat(part.encode(part.fromMicros())).hasSizeLessThan(10_000);
   }
 }

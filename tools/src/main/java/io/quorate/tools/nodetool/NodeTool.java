@@ -30,6 +30,7 @@ import io.quorate.node.api.TaskAnswers.Compactions;
 import io.quorate.node.api.TaskAnswers.EndedCompaction;
 import io.quorate.node.api.TaskAnswers.StartedTasks;
 import io.quorate.node.api.TaskAnswers.Task;
+import io.quorate.node.api.TransactionAnswers.TransactionLoad;
 import io.quorate.node.config.LogLevels;
 import io.quorate.sstable.maintenance.SnapshotImport.Imported;
 import io.quorate.tools.AdminClient;
@@ -321,6 +322,11 @@ public final class NodeTool implements Callable<Integer> {
   @Command(description = "Shows the connections of clients: driver, requests.")
   int clientstats() {
     return show("/v1/clients", ClientList.class, ServiceReports::clients);
+  }
+
+  @Command(description = "Shows transactions: outcomes, waits, hot rows, the oldest intent.")
+  int transactions() {
+    return show("/v1/transactions", TransactionLoad.class, TransactionReport::of);
   }
 
   @Command(description = "Shows shards, background threads, and the work that waits for them.")

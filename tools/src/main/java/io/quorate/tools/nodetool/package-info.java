@@ -18,8 +18,8 @@
  *       of the whole cluster.
  *   <li>{@code TaskWatch}, {@code TransitionWatch}: wait for tasks and for changes of ownership.
  *   <li>{@code Reports}, {@code MetadataReports}, {@code OwnershipReports}, {@code ServiceReports},
- *       {@code SnapshotReports}: format answers as text of at most 80 columns; pure. {@code
- *       HistogramReports} has the wider tables of Cassandra.
+ *       {@code SnapshotReports}, {@code TransactionReport}: format answers as text of at most 80
+ *       columns; pure. {@code HistogramReports} has the wider tables of Cassandra.
  * </ul>
  */
 @NullMarked

@@ -30,6 +30,7 @@ import {repairPage} from './page-repair.js';
 import {statementsPage} from './page-statements.js';
 import {tablesPage} from './page-tables.js';
 import {tasksPage} from './page-tasks.js';
+import {transactionsPage} from './page-transactions.js';
 
 const PAUSE_MILLIS = 2000;
 
@@ -40,6 +41,7 @@ const PAGES = [
   {name: 'nodes', title: 'Nodes', render: nodesPage},
   {name: 'tables', title: 'Tables', render: tablesPage},
   {name: 'statements', title: 'Statements', render: statementsPage},
+  {name: 'transactions', title: 'Transactions', render: transactionsPage},
   {name: 'query', title: 'Query', render: queryPage},
   {name: 'clients', title: 'Clients', render: clientsPage},
   {name: 'repair', title: 'Repair', render: repairPage},

@@ -1,0 +1,118 @@
+package io.quorate.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.quorate.environment.Answer;
+import io.quorate.environment.simulated.SimulatedHost;
+import io.quorate.node.api.TransactionAnswers.TransactionLoad;
+import io.quorate.node.monitor.TransactionStatus;
+import io.quorate.protocol.ConsistencyLevel;
+import io.quorate.protocol.QueryParameters;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+
+/**
+ * A transaction changes a row with three replicas and a row with one, whose node dies during the
+ * commit. If this breaks, a DROP takes half of the transaction back, its late end brings a deleted
+ * row back, or no operator learns why a row is blocked.
+ */
+class BlockedTransactionTest {
+  private static final long SECOND = TimeUnit.SECONDS.toNanos(1);
+
+  private final RoundsCluster rounds = new RoundsCluster(4, 4, 2);
+  private final SimulatedCluster cluster = rounds.cluster;
+  private final SimulatedHost lonely = cluster.hosts().getLast();
+  private final Accounts client = new Accounts(cluster, "none", 0);
+  private final int key =
+      rounds.key(k -> rounds.holds(rounds.first, k) && !rounds.holds(lonely, k));
+  private final int lonelyKey;
+
+  BlockedTransactionTest() {
+    execute(
+        "CREATE KEYSPACE solo WITH replication = {'class': 'SimpleStrategy', 'replication_factor': 1}");
+    execute("CREATE TABLE solo.t (k int PRIMARY KEY, v bigint)");
+    lonelyKey =
+        rounds.key(k ->
+            rounds
+                .metadata()
+                .holders("solo", SmallRows.token(k))
+                .contains(cluster.node(lonely).parts().hostId()));
+    execute(transaction(1));
+    rounds.world.runFor(SECOND / 5);
+  }
+
+  private List<String> execute(String cql) {
+    return client.execute(rounds.first, cql);
+  }
+
+  private String transaction(int value) {
+    return ("BEGIN TRANSACTION UPDATE ks.t SET v = %1$d WHERE k = %2$d;"
+            + " UPDATE solo.t SET v = %1$d WHERE k = %3$d; COMMIT TRANSACTION")
+        .formatted(value, key, lonelyKey);
+  }
+
+  private TransactionLoad load(SimulatedHost host) {
+    List<TransactionLoad> answers = new ArrayList<>();
+    cluster
+        .shard(host, 0)
+        .execute(() ->
+            TransactionStatus.ask(
+                cluster.node(host).parts(),
+                Answer.of(status -> answers.add(status.describe()), why -> {})));
+    rounds.await(() -> !answers.isEmpty());
+    return answers.getFirst();
+  }
+
+  private void assertEndsAfterRestart() {
+    rounds.restart(lonely);
+    rounds.world.runFor(10 * SECOND);
+    assertThat(execute("SELECT v FROM solo.t WHERE k = " + lonelyKey)).containsExactly("2");
+  }
+
+  @Test
+  void aDropKeepsTheOnlyCommitRecord() {
+    execute(transaction(2));
+    lonely.crash(); // before it learns of the commit
+    rounds.world.runFor(10 * SECOND);
+
+    assertThatThrownBy(() -> execute("DROP TABLE solo.t")).hasMessageContaining("that are down");
+    assertThatThrownBy(() -> execute("DROP TABLE ks.t")).hasMessageContaining("have not ended");
+    execute("CREATE TABLE solo.other (k int PRIMARY KEY)");
+    execute("DROP TABLE solo.other");
+
+    assertEndsAfterRestart();
+    execute("DROP TABLE ks.t");
+  }
+
+  @Test
+  void anIntentIsReportedAndKeepsNewerTombstones() {
+    lonely.slowDisk(100);
+    new CqlClient(cluster)
+        .send(rounds.first, transaction(2), QueryParameters.of(ConsistencyLevel.QUORUM), any -> {});
+    while (load(lonely).intents() == 0) {
+      rounds.world.runFor(SECOND / 10_000);
+    }
+    rounds.world.runFor(SECOND / 100);
+    lonely.kill(); // it has written its intent, but has not answered
+    lonely.slowDisk(1);
+    rounds.world.runFor(25 * SECOND);
+    assertThat(cluster.node(rounds.first).problems())
+        .anyMatch(problem -> problem.contains("partition " + key + " of ks.t"));
+    assertThat(load(rounds.first).partitions())
+        .singleElement()
+        .matches(row -> row.key().equals("" + key) && row.oldestIntentMicros() > 20_000_000);
+
+    execute("DELETE FROM ks.t WHERE k = " + key);
+    rounds.runRounds(6);
+    rounds.compact();
+
+    assertEndsAfterRestart();
+    assertThat(execute("SELECT v FROM ks.t WHERE k = " + key)).isEmpty();
+    rounds.runRounds(6);
+    rounds.compact();
+    assertThat(rounds.table.hasTombstone(key)).as("the purge goes on").isFalse();
+  }
+}
