@@ -23,6 +23,7 @@ nav:
       - docs/guide/applications.md
       - docs/guide/read-your-writes.md
       - docs/guide/conditional-updates.md
+      - docs/guide/transactions.md
       - docs/guide/sizing.md
       - docs/guide/benchmark.md
       - docs/guide/production.md

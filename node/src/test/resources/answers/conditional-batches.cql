@@ -116,11 +116,17 @@ BEGIN BATCH UPDATE t SET v = ? WHERE k = ? AND c = ? IF v = ?; INSERT INTO t (k,
 -- prepare
 -> markers v int | k int | c int | v int | k int | c int | v int; key 4
 -> result none
-// Batches that are refused
+// Batches that Cassandra refuses
+// Quorate runs a conditional batch over several partitions as a transaction.
 BEGIN BATCH INSERT INTO t (k, c) VALUES (1, 1) IF NOT EXISTS; INSERT INTO t (k, c) VALUES (2, 1); APPLY BATCH
 -> INVALID Batch with conditions cannot span multiple partitions
+=> [applied] boolean
+=> false
+// Quorate runs a conditional batch over several partitions as a transaction.
 BEGIN BATCH INSERT INTO t (k, c) VALUES (1, 1) IF NOT EXISTS; INSERT INTO u (k, c) VALUES (1, 1); APPLY BATCH
 -> INVALID Batch with conditions cannot span multiple tables
+=> [applied] boolean
+=> false
 BEGIN BATCH INSERT INTO t (k, c) VALUES (1, 1) IF NOT EXISTS; INSERT INTO t (k, c) VALUES (1, 2) USING TIMESTAMP 5; APPLY BATCH
 -> [applied] boolean | k int | c int | s int | v int | w int
 -> false | 1 | 1 | null | 16 | 1
@@ -134,10 +140,11 @@ BEGIN BATCH DELETE FROM t WHERE k = 1; UPDATE t SET v = 1 WHERE k = 1 AND c = 1 
 BEGIN BATCH DELETE FROM t WHERE k = 1 AND c > 5; UPDATE t SET v = 1 WHERE k = 1 AND c = 1 IF v = 14; APPLY BATCH
 -> [applied] boolean | k int | c int | v int
 -> false | 1 | 1 | 16
-// The statement is invalid. Cassandra reports an error of the server.
+// Quorate runs a conditional batch over several partitions as a transaction.
 BEGIN BATCH UPDATE t SET v = 1 WHERE k IN (1, 2) AND c = 1; UPDATE t SET v = 1 WHERE k = 1 AND c = 1 IF v = 1; APPLY BATCH
 -> SERVER_ERROR java.lang.IllegalArgumentException: Batch with conditions cannot span multiple partitions (you cannot use IN on the partition key)
-=> INVALID Batch with conditions cannot span multiple partitions
+=> [applied] boolean
+=> false
 SELECT * FROM t
 -> k int | c int | s int | v int | w int
 -> 1 | 1 | 1 | 16 | 1

@@ -104,9 +104,11 @@ BEGIN BATCH INSERT INTO t (k, c, b) VALUES (1, 1, text_as_blob(?)) INSERT INTO t
 BEGIN BATCH INSERT INTO t (k, c, b) VALUES (1, 1, text_as_blob(?)) INSERT INTO t (k, c) VALUES (null, 1) APPLY BATCH
 -- with 'x' * 60000
 -> INVALID Invalid null value in condition for column k
+// Quorate runs a conditional batch over several partitions as a transaction.
 BEGIN BATCH INSERT INTO t (k, c, b) VALUES (1, 1, text_as_blob(?)) INSERT INTO t (k, c) VALUES (2, 1) IF NOT EXISTS APPLY BATCH
 -- with 'x' * 60000
 -> INVALID Batch with conditions cannot span multiple partitions
+=> INVALID Batch too large
 BEGIN UNLOGGED BATCH INSERT INTO t (k, c, b) VALUES (1, 1, text_as_blob(?)) INSERT INTO t (k, c) VALUES (2, 1) APPLY BATCH
 -- with 'x' * 9000000
 -> INVALID Batch too large

@@ -16,6 +16,8 @@ import io.quorate.client.Row;
 import io.quorate.client.Session;
 import io.quorate.client.SessionBuilder;
 import io.quorate.client.Statement;
+import io.quorate.client.TransactionBuilder;
+import io.quorate.client.TransactionBuilder.Value;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.types.InvalidValueException;
 import java.io.PrintStream;
@@ -60,6 +62,7 @@ final class JavaDriverExample {
     scope();
     prepare();
     batch();
+    transfer("anna", "ben", 30);
     readPages();
     readLater();
     readAsync();
@@ -212,6 +215,23 @@ final class JavaDriverExample {
                     placed,
                     "desk")));
     session.execute(batch.withConsistency(ConsistencyLevel.QUORUM));
+  }
+
+  private void transfer(String from, String to, long amount) {
+    session.execute("CREATE TABLE accounts (name text PRIMARY KEY, balance bigint)");
+    session.execute("INSERT INTO accounts (name, balance) VALUES (?, 100)", from);
+    session.execute("INSERT INTO accounts (name, balance) VALUES (?, 5)", to);
+    TransactionBuilder transfer = Statement.transaction();
+    String select = "SELECT balance FROM accounts WHERE name = ?";
+    Value<Long> payer = transfer.read(select, from).column("balance", Long.class);
+    Value<Long> payee = transfer.read(select, to).column("balance", Long.class);
+    transfer
+        .when(payer.isAtLeast(amount).and(payee.isNotNull()))
+        .change("UPDATE accounts SET balance = ? WHERE name = ?", payer.minus(amount), from)
+        .change("UPDATE accounts SET balance += ? WHERE name = ?", amount, to);
+    ResultPage result = session.execute(transfer.returning(payer, payee).build());
+    out.println(from + " had " + payer.in(result));
+    session.execute("DROP TABLE accounts");
   }
 
   private Flow.Publisher<Row> publish() {
