@@ -28,8 +28,6 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>All values become markers, so transactions of one shape share a prepared statement. Not
  * thread-safe.
- *
- * <p>The server does not allow transactions yet.
  */
 public final class TransactionBuilder {
   /** A marker, or the start of a string, quoted name or comment, in which a "?" is no marker. */

@@ -523,4 +523,9 @@ public final class RingCoordinator implements Coordinator {
   public long readRepairs() {
     return replicas.repairs();
   }
+
+  /** The service that has the locks and the intents of this node. */
+  public SerialService serial() {
+    return serial;
+  }
 }

@@ -264,7 +264,6 @@ public final class Cql {
 
   /** Switches on all features of this build, as the end of an upgrade does. */
   void finalizeUpgrade() {
-    coordinator.change(
-        new MetadataChange.EnableFeatures(Feature.WITH_UNFINISHED), 0, Answer.ended(() -> {}));
+    coordinator.change(new MetadataChange.EnableFeatures(Feature.KNOWN), 0, Answer.ended(() -> {}));
   }
 }

@@ -428,7 +428,7 @@ class TransactionStatementTest {
         .singleElement()
         .asString()
         .contains("transactional_mode has no effect");
-    assertThat(old.error(block("DELETE FROM t WHERE k = 1;"))).contains("not supported yet");
+    assertThat(old.error(block("DELETE FROM t WHERE k = 1;"))).contains("upgrade finalize");
     assertThat(
             old.error(
                 "BEGIN BATCH DELETE FROM t WHERE k = 1 IF EXISTS DELETE FROM t WHERE k = 2 APPLY BATCH"))

@@ -4,7 +4,6 @@ import java.util.Collections;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
-import java.util.stream.Stream;
 
 /**
  * The names of features that the previous release does not have. Code uses such a feature only when
@@ -27,15 +26,7 @@ public final class Feature {
   /** The features that this build supports. */
   public static final SortedSet<String> KNOWN =
       Collections.unmodifiableSortedSet(
-          new TreeSet<>(List.of(REPLICA_SCANS, VECTOR_SEARCH, VIEWS)));
-
-  /**
-   * {@link #KNOWN}, and the features that only tests enable. Transactions are among them until
-   * backups, DROP and the purge of tombstones wait for intents.
-   */
-  public static final SortedSet<String> WITH_UNFINISHED =
-      Collections.unmodifiableSortedSet(
-          new TreeSet<>(Stream.concat(KNOWN.stream(), Stream.of(TRANSACTIONS)).toList()));
+          new TreeSet<>(List.of(REPLICA_SCANS, VECTOR_SEARCH, VIEWS, TRANSACTIONS)));
 
   private Feature() {}
 }

@@ -34,15 +34,7 @@ class PauseRulesTest {
       apply(
           new MetadataChange.RegisterNode(
               new NodeInfo(
-                  host,
-                  address,
-                  address,
-                  "dc",
-                  "r",
-                  "5",
-                  List.of(number),
-                  Feature.WITH_UNFINISHED,
-                  "")));
+                  host, address, address, "dc", "r", "5", List.of(number), Feature.KNOWN, "")));
     }
     apply(
         new MetadataChange.CreateKeyspace(

@@ -62,6 +62,8 @@ class AttackTest {
           "UPDATE shop.orders SET card = 'x' WHERE id = 1",
           "DELETE FROM shop.orders WHERE id = 1",
           "BEGIN BATCH DELETE FROM shop.orders WHERE id = 1 APPLY BATCH",
+          "BEGIN TRANSACTION DELETE FROM shop.orders WHERE id = 1; COMMIT TRANSACTION",
+          "BEGIN TRANSACTION SELECT * FROM shop.orders WHERE id = 1; COMMIT TRANSACTION",
           "TRUNCATE shop.orders",
           "CREATE KEYSPACE k WITH replication = {'class': 'SimpleStrategy', 'replication_factor': 1}",
           "ALTER KEYSPACE shop WITH durable_writes = false",
@@ -96,7 +98,6 @@ class AttackTest {
   /** The kinds of statements that every role may send. */
   private static final Set<Class<?>> HARMLESS =
       Set.of(
-          ParsedStatement.TransactionBlock.class, // refused for everyone while it is switched off
           ParsedStatement.Use.class,
           ParsedStatement.Describe.class,
           ParsedStatement.ListUsers.class, // shows only the own role

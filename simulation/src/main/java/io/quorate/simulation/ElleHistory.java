@@ -3,11 +3,16 @@ package io.quorate.simulation;
 import io.quorate.environment.simulated.Linearizability;
 import io.quorate.environment.simulated.Linearizability.Action;
 import io.quorate.environment.simulated.Linearizability.Operation;
+import io.quorate.simulation.AppendHistory.ListKey;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.function.Predicate;
 
 /**
  * The history of conditional updates as JSON for {@code elle-cli --model rw-register}, a checker of
@@ -20,11 +25,14 @@ import java.util.TreeMap;
  *
  * <p>An update with an unknown outcome ends with {@code info}. In this format, a process does
  * nothing after that. So the client continues under a new process number.
+ *
+ * <p>The transactions of {@link ListAppends} are written for {@code --model list-append}, with
+ * values such as {@code [["r",4,[12,15]],["append",7,17]]}.
  */
 public final class ElleHistory {
   private record RegisterOperation(int register, Operation operation) {}
 
-  private record Event(long timeNanos, int process, String type, String value) {}
+  private record Event(long time, int process, String type, String value) {}
 
   private final List<Event> events = new ArrayList<>();
   private int processes;
@@ -48,6 +56,36 @@ public final class ElleHistory {
     ElleHistory history = new ElleHistory();
     byClient.values().forEach(history::add);
     return history.json();
+  }
+
+  /** Returns the requests on the selected lists as JSON. Each request has its own process. */
+  static String json(AppendHistory appends, Predicate<ListKey> isSelected) {
+    ElleHistory history = new ElleHistory();
+    Map<ListKey, Integer> numbers = new HashMap<>();
+    Function<ListKey, Integer> number =
+        key -> numbers.computeIfAbsent(key, first -> numbers.size());
+    for (AppendHistory.Request request : appends.requests()) {
+      List<String> begun = new ArrayList<>();
+      List<String> ended = new ArrayList<>();
+      for (ListKey key : request.reads.keySet().stream().filter(isSelected).toList()) {
+        begun.add("[\"r\",%d,null]".formatted(number.apply(key)));
+        ended.add("[\"r\",%d,%s]".formatted(number.apply(key), request.reads.get(key)));
+      }
+      for (ListKey key : request.appends.stream().filter(isSelected).toList()) {
+        begun.add("[\"append\",%d,%d]".formatted(number.apply(key), request.number));
+        ended.add(begun.getLast());
+      }
+      if (!begun.isEmpty()) {
+        String type = request.ended == AppendHistory.NEVER ? "info" : "ok";
+        history.events.add(new Event(request.began, request.number, "invoke", compact(begun)));
+        history.events.add(new Event(request.ended, request.number, type, compact(ended)));
+      }
+    }
+    return history.json();
+  }
+
+  private static String compact(List<String> steps) {
+    return steps.toString().replace(" ", "");
   }
 
   private void add(List<RegisterOperation> ofClient) {
@@ -84,7 +122,7 @@ public final class ElleHistory {
   }
 
   private String json() {
-    events.sort(Comparator.comparingLong(Event::timeNanos));
+    events.sort(Comparator.comparingLong(Event::time));
     List<String> lines = new ArrayList<>();
     for (Event event : events) {
       lines.add(

@@ -31,7 +31,10 @@ final class FlawedMessaging implements Messaging {
   private static final int MUTATION = 1;
   private static final int READ_RANGE = 4;
   private static final int HINT = 8;
+  private static final int PAXOS = 9;
+  private static final int SERIAL_STATEMENT = 10;
   private static final int READ_REGISTERS = 14;
+  private static final int TRANSACTION_STEP = 31;
   private static final int OFFER_FILES = 32;
   private static final int ID_AT = 2;
   private static final int EPOCH_AT = 10;
@@ -89,6 +92,15 @@ final class FlawedMessaging implements Messaging {
 
   static boolean isReadOfRegisters(ByteBuf message) {
     return message.getByte(0) == REQUEST && message.getByte(1) == READ_REGISTERS;
+  }
+
+  static boolean isToAcceptor(ByteBuf message) {
+    return message.getByte(0) != RESPONSE && message.getByte(1) == PAXOS;
+  }
+
+  static boolean isToProposer(ByteBuf message) {
+    int verb = message.getByte(1);
+    return message.getByte(0) != RESPONSE && (verb == SERIAL_STATEMENT || verb == TRANSACTION_STEP);
   }
 
   static boolean isHint(ByteBuf message) {

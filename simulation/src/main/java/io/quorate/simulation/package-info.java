@@ -24,6 +24,10 @@
  *       CqlClient}, and compare the answer with a full scan of a {@code TableModel}. A {@code
  *       ViewQuery} is the {@code ModelQuery} for a materialized view. {@code SearchClients} check
  *       vector searches.
+ *   <li>{@link io.quorate.simulation.TransactionSimulation}: a run with transactions. {@code
+ *       TransactionClients} send those of {@code ListAppends}, {@code BankClients} and {@code
+ *       PairedRows}. {@code AppendHistory} checks strict serializability. {@code ShortFaults} aim
+ *       at Paxos, and {@code SimulatedRestore} restores backups.
  *   <li>{@link io.quorate.simulation.SizeSimulation}: measures the costs of a node in a cluster of
  *       up to a thousand nodes.
  *   <li>{@link io.quorate.simulation.AbsenceLab}: shows a long absence on two tables, one of which
@@ -33,8 +37,8 @@
  *   <li>{@link io.quorate.simulation.Lab}: compares the consistency levels and the metadata ring in
  *       a network partition. {@code Additions}: clients that add to the same numbers. {@link
  *       io.quorate.simulation.Strip}: their requests over time.
- *   <li>{@link io.quorate.simulation.ElleHistory}: the conditional updates of a run, as input for
- *       {@code elle-cli}.
+ *   <li>{@link io.quorate.simulation.ElleHistory}: the conditional updates or transactions of a
+ *       run, as input for {@code elle-cli}.
  * </ul>
  *
  * <p>Everything is single-threaded. A run depends only on its seed.

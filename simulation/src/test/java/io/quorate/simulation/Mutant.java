@@ -10,6 +10,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import javax.tools.ToolProvider;
 
 /**
@@ -32,9 +34,12 @@ final class Mutant implements AutoCloseable {
     /** Returns the changed source. Fails if the edit does not fit the source any more. */
     String apply() throws IOException {
       String module = type.substring(0, type.indexOf('.'));
-      String source =
+      return applyTo(
           Files.readString(
-              Path.of("..", module, "src/main/java/io/quorate", type.replace('.', '/') + ".java"));
+              Path.of("..", module, "src/main/java/io/quorate", type.replace('.', '/') + ".java")));
+    }
+
+    private String applyTo(String source) {
       assertThat(source).as("the source of " + type).containsOnlyOnce(right);
       return source.replace(right, wrong);
     }
@@ -42,14 +47,19 @@ final class Mutant implements AutoCloseable {
 
   /**
    * @param directory an empty directory for the changed classes
-   * @param edits at most one for each class
+   * @param edits those of one class are applied in their order
    */
   Mutant(Path directory, List<Edit> edits) throws IOException {
     List<String> arguments =
         new ArrayList<>(List.of("-proc:none", "-cp", CLASS_PATH, "-d", directory.toString()));
+    Map<String, String> sources = new TreeMap<>();
     for (Edit edit : edits) {
       String name = edit.type().substring(edit.type().lastIndexOf('.') + 1);
-      arguments.add(Files.writeString(directory.resolve(name + ".java"), edit.apply()).toString());
+      sources.put(name, sources.containsKey(name) ? edit.applyTo(sources.get(name)) : edit.apply());
+    }
+    for (Map.Entry<String, String> source : sources.entrySet()) {
+      Path file = directory.resolve(source.getKey() + ".java");
+      arguments.add(Files.writeString(file, source.getValue()).toString());
     }
     int status =
         ToolProvider.getSystemJavaCompiler()

@@ -20,20 +20,16 @@ import io.quorate.metadata.BackupOrder;
 import io.quorate.metadata.ChangeOutcome;
 import io.quorate.metadata.MetadataChange;
 import io.quorate.metadata.MetadataChange.BeginTransition;
-import io.quorate.metadata.SchemaRestore;
 import io.quorate.metadata.Transition;
 import io.quorate.node.RunningNode;
 import io.quorate.node.backup.BackupFolder;
-import io.quorate.node.backup.ImportTargets;
 import io.quorate.node.backup.RestoreScope;
 import io.quorate.node.backup.RestoreSource;
 import io.quorate.node.config.BackupConfig;
-import io.quorate.node.monitor.AdministeredNode;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.QueryParameters;
 import io.quorate.protocol.Response;
 import io.quorate.sstable.maintenance.Exports;
-import io.quorate.sstable.maintenance.SnapshotImport;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -550,26 +546,8 @@ class PointInTimeTest {
         folder(), instant(micros), new RestoreScope("ks", null, keyspace, null));
   }
 
-  /** Takes the steps of {@code nodetool restore}. */
   private void restore(RestoreSource source, boolean skipsDamaged) {
-    for (SchemaRestore.Step step :
-        new SchemaRestore(
-                source.keyspaces(),
-                node().parts().metadata(),
-                () -> source.newTableId(world.random()))
-            .steps()) {
-      change(step.change());
-    }
-    runFor(1);
-    for (SimulatedHost host : cluster.hosts()) {
-      AdministeredNode node = cluster.node(host).parts();
-      ImportTargets targets =
-          new ImportTargets(cluster.clock(host), node.hostId(), node.ring(), source, false);
-      this.<SnapshotImport.Imported, IOException>run(
-          host,
-          answer ->
-              node.engine().snapshots().importFrom(targets.request(false, skipsDamaged), answer));
-    }
+    SimulatedRestore.run(cluster, source, skipsDamaged);
   }
 
   /** Compares a restored keyspace with the operations that were surely before or after a time. */

@@ -10,6 +10,7 @@ import io.quorate.simulation.ElleHistory;
 import io.quorate.simulation.QueriesSimulation;
 import io.quorate.simulation.ShapeSimulation;
 import io.quorate.simulation.SizeSimulation;
+import io.quorate.simulation.TransactionSimulation;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
@@ -57,7 +58,8 @@ public final class SimCommand implements Callable<Integer> {
     STEADY,
     DELETES,
     QUERIES,
-    VIEWS
+    VIEWS,
+    TRANSACTIONS
   }
 
   @Option(
@@ -83,8 +85,8 @@ public final class SimCommand implements Callable<Integer> {
       names = "--scenario",
       description = {
         "${COMPLETION-CANDIDATES} (default: ${DEFAULT-VALUE}): nodes join and leave; the same"
-            + " three stay; rows are deleted while nodes are away; or clients read by indexes,"
-            + " in groups and as JSON"
+            + " three stay; rows are deleted while nodes are away; clients read by indexes,"
+            + " in groups and as JSON; they read views; or they run transactions"
       })
   private Scenario scenario = Scenario.CHANGING;
 
@@ -102,7 +104,7 @@ public final class SimCommand implements Callable<Integer> {
       paramLabel = "FILE",
       description = {
         "write the conditional updates of the run and their results to a file, as JSON for",
-        "'elle-cli --model rw-register'"
+        "'elle-cli --model rw-register'; with TRANSACTIONS, for '--model list-append'"
       })
   private @Nullable Path history;
 
@@ -122,8 +124,10 @@ public final class SimCommand implements Callable<Integer> {
     if (threads < 1) {
       throw new CommandFailed("--threads must be at least 1");
     }
-    if (history != null && (runs > 1 || scenario != Scenario.CHANGING)) {
-      throw new CommandFailed("--history is for a single run of the scenario CHANGING");
+    boolean hasHistory = scenario == Scenario.CHANGING || scenario == Scenario.TRANSACTIONS;
+    if (history != null && (runs > 1 || !hasHistory)) {
+      throw new CommandFailed(
+          "--history is for a single run of the scenario CHANGING or TRANSACTIONS");
     }
     if (nodes != null) {
       checkSize(nodes);
@@ -180,6 +184,7 @@ public final class SimCommand implements Callable<Integer> {
       case DELETES -> deletes(each);
       case QUERIES -> queries(QueriesSimulation.run(each, QueriesSimulation.Control.NONE));
       case VIEWS -> queries(QueriesSimulation.runWithViews(each));
+      case TRANSACTIONS -> transactions(each);
     };
   }
 
@@ -248,6 +253,16 @@ public final class SimCommand implements Callable<Integer> {
     Map<String, Object> results = new LinkedHashMap<>(verdict.counts());
     results.put("trace", hex(verdict.traceHash()));
     return new Shown(verdict.seed(), verdict.violations(), results, verdict.story());
+  }
+
+  private Shown transactions(long seed) {
+    TransactionSimulation.Verdict verdict = TransactionSimulation.run(seed);
+    if (history != null) {
+      write(history, verdict.history().get());
+    }
+    Map<String, Object> results = new LinkedHashMap<>(verdict.counts());
+    results.put("trace", hex(verdict.traceHash()));
+    return new Shown(seed, verdict.violations(), results, verdict.story());
   }
 
   private Shown size(long seed, int count) {

@@ -89,7 +89,7 @@ final class OptionWarnings {
       noEffect("extensions", "it is not stored");
     }
     if (given.containsKey("transactional_mode")) {
-      noEffect("transactional_mode", "tables have no transactional mode");
+      noEffect("transactional_mode", "each table allows transactions, beside all other statements");
     }
     if (given.containsKey("compaction")) {
       ofCompaction(options.compaction());

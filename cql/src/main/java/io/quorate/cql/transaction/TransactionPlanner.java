@@ -62,7 +62,7 @@ public final class TransactionPlanner {
   public TransactionPlan plan(ParsedStatement.TransactionBlock block) {
     if (!schema.metadata().features().contains(Feature.TRANSACTIONS)) {
       throw RequestException.invalid(
-          "BEGIN TRANSACTION is not supported yet. Use IF within one partition, or a logged batch");
+          "Transactions can be used when the upgrade is finalized: run 'nodetool upgrade finalize'");
     }
     List<ParsedStatement> statements = block.statements();
     if (statements.isEmpty()

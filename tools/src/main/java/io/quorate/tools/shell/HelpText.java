@@ -96,7 +96,7 @@ final class HelpText {
           [change; ...]
         COMMIT TRANSACTION
         Reads and changes rows of several partitions as one step. The result
-        shows the values before the changes. The server does not allow it yet.
+        shows the values before the changes.
       Example:
         BEGIN TRANSACTION
           LET payer = (SELECT balance FROM bank.accounts WHERE name = 'anna');

@@ -1,0 +1,114 @@
+package io.quorate.simulation;
+
+import io.quorate.environment.Randomness;
+import io.quorate.environment.simulated.SimulatedWorld;
+import io.quorate.protocol.Response;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Pairs of rows in two partitions, which expire and are deleted.
+ *
+ * <p>Transactions write both rows of the first pair with a short TTL, or delete both. A read-only
+ * transaction must find them equal, also when the clocks of their replicas differ.
+ *
+ * <p>Each other pair is inserted by a transaction, and then loses a row by an ordinary DELETE. This
+ * row must not come back, although its tombstone may be purged before the intent is resolved.
+ */
+final class PairedRows {
+  static final String SCHEMA = "CREATE TABLE IF NOT EXISTS lists.pairs (k int PRIMARY KEY, v int)";
+
+  /** More than the clocks differ, so that the DELETE has a greater timestamp than the row. */
+  private static final long DELETE_AFTER_NANOS = TimeUnit.MILLISECONDS.toNanos(300);
+
+  private static final String READ =
+      """
+      BEGIN TRANSACTION
+        LET a = (SELECT v FROM lists.pairs WHERE k = 0);
+        LET b = (SELECT v FROM lists.pairs WHERE k = -1);
+        SELECT a.v, b.v;
+      COMMIT TRANSACTION\
+      """;
+
+  private final TransactionClients clients;
+  private final SimulatedWorld world;
+  private final Randomness random;
+  private final List<Integer> deleted = new ArrayList<>();
+  private int lastValue;
+
+  PairedRows(TransactionClients clients, SimulatedWorld world) {
+    this.clients = clients;
+    this.world = world;
+    this.random = world.random();
+  }
+
+  /** Writes, deletes or reads the first pair. */
+  void request(Runnable then) {
+    String cql =
+        switch (random.nextInt(16)) {
+          case 0 -> both("DELETE FROM lists.pairs WHERE k = %d", 0);
+          case 1, 2 -> write(0, 1 + random.nextInt(2));
+          default -> READ;
+        };
+    clients.send(
+        cql,
+        clients.quorum(),
+        response -> {
+          for (List<String> values : TransactionClients.rows(response)) {
+            clients.count(values.contains("null") ? "absent_pairs" : "live_pairs");
+            if (!values.getFirst().equals(values.getLast())) {
+              clients.violations.add("half of a pair: " + values);
+            }
+          }
+          then.run();
+        });
+  }
+
+  /** Inserts a new pair, and deletes one of its rows. No clock may jump in the same run. */
+  void insertAndDelete(Runnable then) {
+    int key = ++lastValue;
+    Runnable delete =
+        () ->
+            clients.send(
+                "DELETE FROM lists.pairs WHERE k = " + key,
+                clients.quorum(),
+                response -> {
+                  if (!(response instanceof Response.Failure)) {
+                    deleted.add(key);
+                    clients.count("deleted_rows");
+                  }
+                });
+    clients.send(
+        write(key, 0),
+        clients.quorum(),
+        response -> {
+          if (!(response instanceof Response.Failure)) {
+            world.after(DELETE_AFTER_NANOS, delete);
+          }
+          then.run();
+        });
+  }
+
+  private String write(int key, int ttlSeconds) {
+    return both(
+        "INSERT INTO lists.pairs (k, v) VALUES (%d, " + ++lastValue + ") USING TTL " + ttlSeconds,
+        key);
+  }
+
+  private static String both(String change, int key) {
+    return "BEGIN TRANSACTION %s; %s; COMMIT TRANSACTION"
+        .formatted(change.formatted(key), change.formatted(-1 - key));
+  }
+
+  /** Checks the deleted rows. All intents must have been resolved. */
+  void check() {
+    for (int key : deleted) {
+      if (!clients
+          .execute("SELECT v FROM lists.pairs WHERE k = " + key, clients.quorum())
+          .isEmpty()) {
+        clients.violations.add("deleted row: " + key + " is back");
+      }
+    }
+  }
+}

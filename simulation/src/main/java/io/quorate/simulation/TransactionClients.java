@@ -1,0 +1,241 @@
+package io.quorate.simulation;
+
+import io.quorate.cql.functions.TimeUuids;
+import io.quorate.environment.Randomness;
+import io.quorate.environment.simulated.SimulatedHost;
+import io.quorate.environment.simulated.SimulatedWorld;
+import io.quorate.protocol.BoundValues;
+import io.quorate.protocol.ConsistencyLevel;
+import io.quorate.protocol.CustomPayload;
+import io.quorate.protocol.ErrorCode;
+import io.quorate.protocol.QueryParameters;
+import io.quorate.protocol.Response;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Sends the statements of the workloads of a {@link TransactionSimulation} to random nodes, and
+ * collects their violations and counts. It checks the answers that need no history: a repetition
+ * gets the first answer, and a valid statement is never refused as invalid.
+ */
+final class TransactionClients {
+  /** The table that is truncated and dropped. A statement that names it may be invalid. */
+  static final String ERASABLE = "lists.erasable";
+
+  private static final long LIMIT_NANOS = TimeUnit.SECONDS.toNanos(60);
+  private static final Response NO_NODE = new Response.Failure(ErrorCode.UNAVAILABLE, "no node");
+
+  final List<String> violations = new ArrayList<>();
+  final SortedMap<String, Long> counts = new TreeMap<>();
+  private final SimulatedCluster cluster;
+  private final SimulatedWorld world;
+  private final Randomness random;
+  private final CqlClient client;
+  private final Predicate<SimulatedHost> isNear;
+  private final ConsistencyLevel serial;
+  private boolean isWorking = true;
+  private int running;
+  private int requestIds;
+
+  /**
+   * @param serial SERIAL or LOCAL_SERIAL
+   * @param isNear selects the nodes that clients connect to
+   */
+  TransactionClients(
+      SimulatedCluster cluster, ConsistencyLevel serial, Predicate<SimulatedHost> isNear) {
+    this.cluster = cluster;
+    this.world = cluster.world();
+    this.random = world.random();
+    this.client = new CqlClient(cluster);
+    this.serial = serial;
+    this.isNear = isNear;
+  }
+
+  ConsistencyLevel serial() {
+    return serial;
+  }
+
+  ConsistencyLevel quorum() {
+    return serial == ConsistencyLevel.SERIAL
+        ? ConsistencyLevel.QUORUM
+        : ConsistencyLevel.LOCAL_QUORUM;
+  }
+
+  void count(String name) {
+    counts.merge(name, 1L, Long::sum);
+  }
+
+  /**
+   * Starts a client that works until {@link #end}, with random pauses.
+   *
+   * @param step runs its argument when it has ended
+   */
+  void start(int mostPauseMillis, Consumer<Runnable> step) {
+    running++;
+    later(
+        mostPauseMillis,
+        () -> {
+          if (isWorking) {
+            step.accept(() -> {
+              running--;
+              start(mostPauseMillis, step);
+            });
+          } else {
+            running--;
+          }
+        });
+  }
+
+  private void later(int mostMillis, Runnable task) {
+    world.after(random.nextLong(TimeUnit.MILLISECONDS.toNanos(mostMillis)), task);
+  }
+
+  void end() {
+    isWorking = false;
+  }
+
+  boolean haveEnded() {
+    return running == 0;
+  }
+
+  /** Sends a statement once. */
+  void send(String cql, ConsistencyLevel level, Consumer<Response> then) {
+    send(cql, level, null, then);
+  }
+
+  private void send(
+      String cql, ConsistencyLevel level, @Nullable UUID requestId, Consumer<Response> then) {
+    List<SimulatedHost> hosts =
+        cluster.dataHosts().stream().filter(isNear.and(cluster::serves)).toList();
+    if (hosts.isEmpty()) {
+      later(200, () -> then.accept(NO_NODE));
+      return;
+    }
+    QueryParameters parameters =
+        new QueryParameters(
+            level,
+            BoundValues.NONE,
+            false,
+            0,
+            null,
+            serial,
+            QueryParameters.NO_TIMESTAMP,
+            null,
+            QueryParameters.NO_NOW,
+            requestId == null ? null : new CustomPayload(requestId, null));
+    client.send(
+        RandomQuery.any(hosts, random),
+        cql,
+        parameters,
+        response -> {
+          if (response instanceof Response.Failure failure) {
+            failed(cql, failure);
+            later(100, () -> then.accept(response));
+          } else {
+            then.accept(response);
+          }
+        });
+  }
+
+  private void failed(String cql, Response.Failure failure) {
+    count("failures");
+    count("failures_" + failure.code().name().toLowerCase(Locale.ROOT));
+    boolean isExpected =
+        switch (failure.code()) {
+          case UNAVAILABLE, OVERLOADED, READ_TIMEOUT, WRITE_TIMEOUT, CAS_WRITE_UNKNOWN -> true;
+          case READ_FAILURE, WRITE_FAILURE -> true;
+          case SYNTAX_ERROR -> false;
+          case SERVER_ERROR -> isChangeOfSchema(cql);
+          default -> isChangeOfSchema(cql) || cql.contains(ERASABLE);
+        };
+    if (!isExpected) {
+      throw new IllegalStateException("unexpected error: " + cql + " fails with " + failure);
+    }
+  }
+
+  private static boolean isChangeOfSchema(String cql) {
+    return List.of("CREATE", "ALTER", "DROP", "TRUNCATE").stream().anyMatch(cql::startsWith);
+  }
+
+  /**
+   * Sends a transaction that may write with a request id, until it has an answer or its table is
+   * gone. Some transactions are also sent while they still run, or after their answer.
+   */
+  void repeat(String cql, Consumer<Response> then) {
+    long micros = cluster.clock(cluster.hosts().getFirst()).wallMicros();
+    Repetitions repetitions = new Repetitions(cql, TimeUuids.at(micros, ++requestIds), then);
+    repetitions.next();
+    if (random.nextInt(5) == 0) {
+      later(5 << random.nextInt(7), repetitions::next);
+    }
+  }
+
+  private final class Repetitions {
+    private final String cql;
+    private final UUID id;
+    private final Consumer<Response> then;
+    private @Nullable Response first;
+
+    Repetitions(String cql, UUID id, Consumer<Response> then) {
+      this.cql = cql;
+      this.id = id;
+      this.then = then;
+    }
+
+    void next() {
+      send(cql, quorum(), id, this::answered);
+    }
+
+    private void answered(Response response) {
+      if (first != null) {
+        compare(first, response);
+      } else if (response instanceof Response.Failure failure
+          && failure.code() != ErrorCode.INVALID) {
+        next();
+      } else {
+        first = response;
+        then.accept(response);
+      }
+    }
+
+    private void compare(Response one, Response other) {
+      if (one instanceof Response.Rows && other instanceof Response.Rows) {
+        count("repeated_answers");
+        if (!rows(one).equals(rows(other)) && !cql.contains(ERASABLE)) {
+          violations.add("two answers: %s gets %s and %s".formatted(cql, rows(one), rows(other)));
+        }
+      }
+    }
+  }
+
+  /** Runs the simulation until a statement succeeds, and returns its rows. */
+  List<List<String>> execute(String cql, ConsistencyLevel level) {
+    long limitNanos = world.nowNanos() + LIMIT_NANOS;
+    while (true) {
+      List<Response> responses = new ArrayList<>();
+      send(cql, level, responses::add);
+      world.runUntil(() -> !responses.isEmpty(), LIMIT_NANOS);
+      if (!(responses.getFirst() instanceof Response.Failure failure)) {
+        return rows(responses.getFirst());
+      }
+      if (world.nowNanos() > limitNanos) {
+        throw new IllegalStateException("no progress: " + cql + " fails with " + failure);
+      }
+    }
+  }
+
+  /** Returns the values of each row as texts. */
+  static List<List<String>> rows(Response response) {
+    return response instanceof Response.Rows page
+        ? CqlClient.lines(page).stream().map(line -> List.of(line.split(" \\| "))).toList()
+        : List.of();
+  }
+}
