@@ -7,6 +7,8 @@
  *   <li>{@link io.quorate.tools.cluster.NodeDirectory}: the files and the process of one node.
  *   <li>{@code ClusterSecrets}: the password and the certificates of {@code up --secure}.
  *   <li>{@link io.quorate.tools.cluster.Suspension}: suspends and resumes a process.
+ *   <li>{@link io.quorate.tools.cluster.FaultProxy}: delays or holds back the messages between
+ *       nodes.
  *   <li>{@link io.quorate.tools.cluster.LocalCluster}: starts all nodes, waits until they are
  *       healthy, and stops them.
  *   <li>{@link io.quorate.tools.cluster.Contact}: the node that other commands connect to by

@@ -8,9 +8,10 @@ import io.quorate.node.api.TableAnswers.Endpoints;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.tools.AdminClient;
 import io.quorate.tools.CommandFailed;
+import io.quorate.tools.cluster.FaultProxy;
+import io.quorate.tools.cluster.FaultProxy.Link;
 import io.quorate.tools.cluster.LocalCluster;
 import io.quorate.tools.cluster.NodeDirectory;
-import io.quorate.tools.demo.FaultProxy.Link;
 import io.quorate.tools.demo.PlaygroundNode.Action;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -79,27 +80,13 @@ final class Playground implements AutoCloseable {
   Playground(LocalCluster cluster, @Nullable String firstAddress) {
     this.cluster = cluster;
     cluster.createNew(NODES, firstAddress, SETTINGS);
-    List<String> voters =
-        cluster.nodes().stream()
-            .map(node -> "\"" + proxyHost(node) + ":" + node.config().internodePort() + "\"")
-            .toList();
     for (NodeDirectory node : cluster.nodes()) {
-      node.reconfigure(
-          Map.of(
-              "datacenter", DATACENTERS.get(node.number() - 1),
-              "broadcast_address", proxyHost(node),
-              "broadcast_rpc_address", node.config().listenAddress(),
-              "seeds", voters.toString(),
-              "metadata_voters", voters.toString()));
+      node.reconfigure(Map.of("datacenter", DATACENTERS.get(node.number() - 1)));
+      FaultProxy.configure(node, cluster.nodes());
     }
     nodes = cluster.nodes().stream().map(node -> new PlaygroundNode(cluster, node)).toList();
     LEVELS.forEach(level -> clients.add(new Traffic(level, nodes, this::second)));
     clients.add(new Traffic(null, nodes, this::second));
-  }
-
-  /** The proxy of the node at 127.0.0.1 is at 127.77.0.1. */
-  private static String proxyHost(NodeDirectory node) {
-    return node.config().listenAddress().replaceFirst("^\\d+\\.\\d+", "127.77");
   }
 
   /** Starts the nodes, creates the tables and starts the clients. */

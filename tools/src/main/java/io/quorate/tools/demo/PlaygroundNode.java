@@ -12,9 +12,9 @@ import io.quorate.node.api.RingAnswers.RaftState;
 import io.quorate.node.config.NodeConfig;
 import io.quorate.tools.AdminClient;
 import io.quorate.tools.CommandFailed;
+import io.quorate.tools.cluster.FaultProxy.Link;
 import io.quorate.tools.cluster.LocalCluster;
 import io.quorate.tools.cluster.NodeDirectory;
-import io.quorate.tools.demo.FaultProxy.Link;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 

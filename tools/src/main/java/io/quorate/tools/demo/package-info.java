@@ -17,7 +17,6 @@
  * <ul>
  *   <li>{@code Playground}: the cluster, its tables and its clients.
  *   <li>{@code PlaygroundNode}: one node, the faults that it has, and its last report.
- *   <li>{@code FaultProxy}: delays or holds back the messages between nodes.
  *   <li>{@code Traffic}: one client, and the outcomes of its requests.
  *   <li>{@code QuorumExperiment}: a traced write and read with chosen N, R and W.
  *   <li>{@code LostUpdate}: two clients that add to one balance, with or without {@code IF}.

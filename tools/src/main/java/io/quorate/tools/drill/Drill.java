@@ -1,5 +1,6 @@
 package io.quorate.tools.drill;
 
+import io.quorate.tools.cluster.NodeDirectory;
 import java.util.List;
 import java.util.Map;
 
@@ -21,6 +22,12 @@ interface Drill {
     return Stage.THREE_NODES;
   }
 
+  /** Prepares the configured nodes before they start. */
+  default void prepare(List<NodeDirectory> nodes) {}
+
   /** Runs the drill on the running nodes. The results go to the report of the stage. */
   void run(Stage stage);
+
+  /** Frees the resources of {@link #prepare}. */
+  default void close() {}
 }

@@ -34,7 +34,7 @@ import picocli.CommandLine.Spec;
     description = {
       "Causes faults in a new cluster under load, and measures the effects.",
       "Drills: leader-killed, cut, slow-node, rolling-restart, all-killed, rack-replaced,"
-          + " disk-lost; by default all."
+          + " disk-lost, bank; by default all."
           + " Prints a timeline, request metrics and the checked guarantees; fails when one was"
           + " violated, but not for a missed speed goal."
           + " The drill 'cut' needs root and the command 'ip'.",
@@ -60,7 +60,7 @@ public final class DrillCommand implements Callable<Integer> {
   @Option(
       names = "--duration",
       paramLabel = "SECONDS",
-      description = "minimum duration of a fault (default: ${DEFAULT-VALUE})")
+      description = "minimum duration of a fault; bank: of all faults (default: ${DEFAULT-VALUE})")
   private int durationSeconds = 5;
 
   @Option(
@@ -133,7 +133,8 @@ public final class DrillCommand implements Callable<Integer> {
             new RollingRestart(),
             new AllKilled(),
             new RackReplaced(),
-            new DiskLost(times));
+            new DiskLost(times),
+            new Bank());
     if (wanted.equals("all")) {
       return drills;
     }
@@ -198,7 +199,7 @@ public final class DrillCommand implements Callable<Integer> {
       }
       String first = network == null ? address : network.address(1);
       Duration hold = Duration.ofSeconds(durationSeconds);
-      try (Stage stage = new Stage(cluster, drill.nodes(), first, network, rate, hold, report)) {
+      try (Stage stage = new Stage(cluster, drill, first, network, rate, hold, report)) {
         drill.run(stage);
       }
     } catch (CommandFailed | RequestError | ConnectionError e) {
@@ -206,6 +207,7 @@ public final class DrillCommand implements Callable<Integer> {
           false, String.format(Locale.ROOT, "the drill was aborted: %s", Quorate.describe(e)));
     } finally {
       clear.run();
+      drill.close();
       Runtime.getRuntime().removeShutdownHook(atExit);
       if (dir == null && report.broken().isEmpty()) {
         cluster.delete();

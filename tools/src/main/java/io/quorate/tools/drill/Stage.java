@@ -37,6 +37,7 @@ import org.jspecify.annotations.Nullable;
  * The environment of a drill: nodes under load, observers, and the steps that several drills share.
  */
 final class Stage implements AutoCloseable {
+  static final Map<String, String> SETTINGS = Map.of("allow_anonymous", "true");
   static final List<Map<String, String>> THREE_NODES = Collections.nCopies(3, Map.of());
 
   private static final Duration START_LIMIT = Duration.ofSeconds(60);
@@ -61,14 +62,14 @@ final class Stage implements AutoCloseable {
   /**
    * Starts the nodes.
    *
-   * @param settings of each node
+   * @param drill has the settings of the nodes, and prepares them
    * @param network of the nodes; null for the host's own
    * @param perSecond request rate of each load
    * @param hold minimum duration of a fault
    */
   Stage(
       LocalCluster cluster,
-      List<Map<String, String>> settings,
+      Drill drill,
       @Nullable String address,
       @Nullable NodeNetwork network,
       int perSecond,
@@ -79,10 +80,12 @@ final class Stage implements AutoCloseable {
     this.perSecond = perSecond;
     this.holdMillis = hold.toMillis();
     this.report = report;
+    List<Map<String, String>> settings = drill.nodes();
     long begin = System.nanoTime();
     // In network namespaces, the addresses are not on loopback.
-    cluster.createNew(settings.size(), address, Map.of("allow_anonymous", "true"));
+    cluster.createNew(settings.size(), address, SETTINGS);
     nodes().forEach(node -> node.reconfigure(settings.get(node.number() - 1)));
+    drill.prepare(nodes());
     start(nodes());
     report.progress(
         String.format(
@@ -244,6 +247,10 @@ final class Stage implements AutoCloseable {
     DrillWorkload load = new DrillWorkload(name, by, perSecond, firstKey, eventLog);
     loads.add(load);
     return load;
+  }
+
+  int perSecond() {
+    return perSecond;
   }
 
   long holdNanos() {

@@ -98,6 +98,11 @@ class DrillTest {
     assertThat(seconds(drill("disk-lost", "127.0.84.1"), "rebuilt 2")).isPositive();
   }
 
+  @Test
+  void aBankKeepsItsTotalUnderFaultsAndInARestoredCluster() throws Exception {
+    assertThat(seconds(drill("bank", "127.0.85.1"), "restore")).isPositive();
+  }
+
   /** Negative control: the test deletes a row during the drill, which must report a lost write. */
   @Test
   void theDrillDetectsALostWrite() {
@@ -106,7 +111,7 @@ class DrillTest {
     Report report = new Report("lost write", nowhere);
     try (Stage stage =
         new Stage(
-            cluster, Stage.THREE_NODES, "127.0.82.10", null, 100, Duration.ofSeconds(1), report)) {
+            cluster, new AllKilled(), "127.0.82.10", null, 100, Duration.ofSeconds(1), report)) {
       DrillWorkload load = stage.load();
       stage.warmUp();
       load.close();
@@ -134,7 +139,7 @@ class DrillTest {
     Report report = new Report("hanging leader", nowhere);
     try (Stage stage =
         new Stage(
-            cluster, Stage.THREE_NODES, "127.0.82.13", null, 100, Duration.ofSeconds(1), report)) {
+            cluster, new AllKilled(), "127.0.82.13", null, 100, Duration.ofSeconds(1), report)) {
       for (NodeDirectory node : stage.nodes()) {
         stage.makeLeader(node);
         long paused = System.nanoTime();

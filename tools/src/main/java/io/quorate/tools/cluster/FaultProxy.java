@@ -1,4 +1,4 @@
-package io.quorate.tools.demo;
+package io.quorate.tools.cluster;
 
 import io.quorate.node.config.NodeConfig;
 import io.quorate.tools.CommandFailed;
@@ -11,24 +11,26 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.List;
+import java.util.Map;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Function;
 
 /**
- * The network in front of one node of the playground. The node advertises the address of its proxy,
- * so all messages from other nodes pass through it. This needs neither root nor a switch in the
- * node. Clients connect to the node directly.
+ * The network in front of one node of a local cluster. The node advertises the address of its
+ * proxy, so all messages from other nodes pass through it. This needs neither root nor a switch in
+ * the node. Clients connect to the node directly.
  *
  * <p>A connection between nodes carries messages in one direction, and names its sender in the
  * first bytes. While either end is cut off, the proxy holds the bytes back, as TCP does.
  *
  * <p>Safe for concurrent use.
  */
-final class FaultProxy implements AutoCloseable {
+public final class FaultProxy implements AutoCloseable {
   /** The state of the network of a node. */
-  enum Link {
+  public enum Link {
     HEALTHY,
     SLOW,
     CUT
@@ -50,7 +52,7 @@ final class FaultProxy implements AutoCloseable {
   /**
    * @param linkOfHost returns the present state of the node that advertises a host
    */
-  FaultProxy(NodeConfig node, Function<String, Link> linkOfHost) {
+  public FaultProxy(NodeConfig node, Function<String, Link> linkOfHost) {
     this.host = node.broadcastAddress();
     this.target = new InetSocketAddress(node.listenAddress(), node.internodePort());
     this.linkOfHost = linkOfHost;
@@ -61,6 +63,30 @@ final class FaultProxy implements AutoCloseable {
           "cannot listen at " + host + " (" + e.getMessage() + "); choose another --address", e);
     }
     threads.execute(this::accept);
+  }
+
+  /** Configures a node to advertise its proxy, and to find the first nodes behind theirs. */
+  public static void configure(NodeDirectory node, List<NodeDirectory> firstNodes) {
+    String voters =
+        firstNodes.stream()
+            .map(first -> "\"" + proxyHost(first) + ":" + first.config().internodePort() + "\"")
+            .toList()
+            .toString();
+    node.reconfigure(
+        Map.of(
+            "broadcast_address",
+            proxyHost(node),
+            "broadcast_rpc_address",
+            node.config().listenAddress(),
+            "seeds",
+            voters,
+            "metadata_voters",
+            voters));
+  }
+
+  /** The proxy of the node at 127.0.0.1 is at 127.77.0.1. */
+  private static String proxyHost(NodeDirectory node) {
+    return node.config().listenAddress().replaceFirst("^\\d+\\.\\d+", "127.77");
   }
 
   private void accept() {
@@ -98,7 +124,7 @@ final class FaultProxy implements AutoCloseable {
         out.write(buffer, 0, length);
       }
     } catch (IOException | InterruptedException ended) {
-      // A node was killed, or the playground ends. The other node sees its connection close.
+      // A node was killed, or the proxy is closed. The other node sees its connection close.
     }
   }
 

@@ -1,0 +1,177 @@
+package io.quorate.tools.drill;
+
+import io.quorate.client.Session;
+import io.quorate.node.api.Json;
+import io.quorate.node.api.SnapshotAnswers.BackupStatus;
+import io.quorate.node.config.NodeConfig;
+import io.quorate.tools.AdminClient;
+import io.quorate.tools.CommandFailed;
+import io.quorate.tools.cluster.FaultProxy;
+import io.quorate.tools.cluster.FaultProxy.Link;
+import io.quorate.tools.cluster.LocalCluster;
+import io.quorate.tools.cluster.NodeDirectory;
+import io.quorate.tools.nodetool.ClusterRestore;
+import java.io.PrintWriter;
+import java.io.Writer;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.SplittableRandom;
+
+/**
+ * Runs a {@link BankWorkload} while random nodes are killed, suspended and cut off in turn. A node
+ * joins after a third of the time, and a backup is made after two thirds. At the end, the backup is
+ * restored into a new cluster. No read-only transaction may find a wrong total in either cluster.
+ */
+final class Bank implements Drill {
+  private static final String BACKUP = "bank";
+  private static final int FAULT_KINDS = 3;
+  private static final int LONGEST_FAULT_MILLIS = 6_000;
+  private static final Duration START_LIMIT = Duration.ofSeconds(Stage.TIMEOUT_SECONDS);
+
+  private final SplittableRandom random = new SplittableRandom();
+  private final List<FaultProxy> proxies = new ArrayList<>();
+  private volatile String cutHost = "";
+  private int faults;
+
+  @Override
+  public String name() {
+    return "bank";
+  }
+
+  @Override
+  public String title() {
+    return "transactions move money during kills, pauses, cuts, a join and a backup";
+  }
+
+  @Override
+  public void prepare(List<NodeDirectory> nodes) {
+    nodes.forEach(node -> addProxy(node, nodes));
+  }
+
+  private void addProxy(NodeDirectory node, List<NodeDirectory> firstNodes) {
+    FaultProxy.configure(node, firstNodes);
+    proxies.add(
+        new FaultProxy(node.config(), host -> host.equals(cutHost) ? Link.CUT : Link.HEALTHY));
+  }
+
+  @Override
+  public void run(Stage stage) {
+    Report report = stage.report();
+    BankWorkload bank = new BankWorkload(stage.driver(), stage.perSecond());
+    long transfersBeforeBackup;
+    try (bank) {
+      disturb(stage);
+      step(report, "join", "a fourth node has joined", () -> join(stage));
+      disturb(stage);
+      transfersBeforeBackup = bank.acknowledged();
+      step(report, "backup", "the backup is complete", () -> backUp(stage));
+      disturb(stage);
+      long before = bank.acknowledged();
+      report.promise(
+          Stage.await(() -> bank.acknowledged() > before),
+          "transfers go on after " + faults + " faults");
+    }
+    bank.report(report);
+    step(
+        report,
+        "restore",
+        "a new cluster has the backup",
+        () -> restore(stage, transfersBeforeBackup));
+  }
+
+  private static void step(Report report, String name, String text, Runnable work) {
+    long begin = System.nanoTime();
+    work.run();
+    report.progress(text);
+    report.step(name, (System.nanoTime() - begin) / 1e9, text);
+  }
+
+  /** Causes faults for a third of the time. */
+  private void disturb(Stage stage) {
+    long begin = System.nanoTime();
+    do {
+      NodeDirectory victim = stage.nodes().get(random.nextInt(stage.nodes().size()));
+      long millis = random.nextLong(Math.min(LONGEST_FAULT_MILLIS, stage.holdNanos() / 1_000_000));
+      String text = victim.name() + " is %s for " + millis + " ms";
+      switch (faults++ % FAULT_KINDS) {
+        case 0 -> {
+          stage.report().progress(text.formatted("killed, and stays down"));
+          stage.cluster().kill(victim);
+          Stage.pause(millis);
+        }
+        case 1 -> {
+          stage.report().progress(text.formatted("suspended"));
+          victim.pause(true);
+          Stage.pause(millis);
+          victim.pause(false);
+        }
+        default -> {
+          stage.report().progress(text.formatted("cut off"));
+          cutHost = victim.config().broadcastAddress();
+          Stage.pause(millis);
+          cutHost = "";
+        }
+      }
+      stage.start(stage.nodes());
+      Stage.pause(random.nextInt(1_000));
+    } while (System.nanoTime() - begin < stage.holdNanos() / 3);
+  }
+
+  private void join(Stage stage) {
+    List<NodeDirectory> first = stage.nodes();
+    String address = first.getFirst().config().listenAddress();
+    stage.cluster().createNew(first.size() + 1, address, Stage.SETTINGS);
+    addProxy(stage.nodes().getLast(), first);
+    stage.start(stage.nodes());
+  }
+
+  private static void backUp(Stage stage) {
+    AdminClient admin = Stage.admin(stage.nodes().getFirst());
+    admin.post("/v1/backup", Map.of("name", BACKUP), BackupStatus.class);
+    Stage.await(() -> admin.get("/v1/backup/status", BackupStatus.class).running() == null);
+    BackupStatus status = admin.get("/v1/backup/status", BackupStatus.class);
+    if (status.running() != null || status.failure() != null) {
+      throw new CommandFailed("the backup is not complete: " + status);
+    }
+  }
+
+  /** Stops the cluster. A new node takes the address of its first node, and gets all rows. */
+  private static void restore(Stage stage, long transfersBeforeBackup) {
+    NodeConfig old = stage.nodes().getFirst().config();
+    stage.cluster().kill(stage.nodes());
+    PrintWriter nowhere = new PrintWriter(Writer.nullWriter());
+    LocalCluster copy =
+        new LocalCluster(stage.cluster().directory().resolve("restored"), "256m", nowhere);
+    try {
+      String backups = Json.write(old.backups().directory().toAbsolutePath().toString());
+      copy.startNew(1, old.listenAddress(), Map.of("backup_directory", backups), START_LIMIT);
+      try (Session session = stage.only(copy.node(1))) {
+        session.execute(
+            "CREATE KEYSPACE drill WITH replication ="
+                + " {'class': 'SimpleStrategy', 'replication_factor': 1}");
+        new ClusterRestore(Stage.admin(copy.node(1)), false, false, nowhere)
+            .restore(BACKUP, Map.of(), "", false);
+        BankWorkload.Audit audit = BankWorkload.audit(session);
+        stage
+            .report()
+            .promise(
+                audit.isRight() && audit.transfers() >= transfersBeforeBackup,
+                String.format(
+                    Locale.ROOT,
+                    "the restored cluster has %s; %,d were acknowledged before the backup",
+                    audit,
+                    transfersBeforeBackup));
+      }
+    } finally {
+      copy.kill(copy.nodes());
+    }
+  }
+
+  @Override
+  public void close() {
+    proxies.forEach(FaultProxy::close);
+  }
+}
