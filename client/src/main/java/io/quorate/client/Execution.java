@@ -41,7 +41,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A transaction has the same request id each time it is sent, so the cluster applies it once. It
  * is repeated when its outcome is unknown. If no repetition gets the outcome, the first error is
- * reported, because a later refusal does not mean that the transaction was not applied.
+ * reported, because a later refusal does not mean that the transaction was not applied. One with
+ * {@code now()} or {@code uuid()} in a key cannot have an id, so it is not repeated.
  */
 final class Execution implements Connection.Callback {
   private final Session session;
@@ -56,7 +57,7 @@ final class Execution implements Connection.Callback {
   private final long timestampMicros;
 
   /** The id of a transaction, or of a statement that has its own; otherwise null. */
-  private final @Nullable UUID requestId;
+  private @Nullable UUID requestId;
 
   /** The first error after which the outcome of a transaction was unknown. */
   private @Nullable RuntimeException unknownOutcome;
@@ -361,6 +362,9 @@ final class Execution implements Connection.Callback {
     if (unknown != null) {
       preparations++;
       prepareAgain(unknown);
+    } else if (refusesOwnId(failure)) {
+      requestId = null;
+      send(Objects.requireNonNull(connection));
     } else if (concernsNode(code)) {
       RequestError error = new RequestError(failure, traceId);
       refusal = error;
@@ -368,6 +372,13 @@ final class Execution implements Connection.Callback {
     } else if (!mayAskAnother(code) || isTooLate() || !sendToNext(false)) {
       fail(new RequestError(failure, traceId));
     }
+  }
+
+  /** This refusal depends only on the text, so no node has executed the transaction. */
+  private boolean refusesOwnId(Response.Failure failure) {
+    return requestId != null
+        && statement.requestId() == null
+        && failure.message().startsWith(QueryParameters.NOT_REPEATABLE);
   }
 
   /** Returns the statement to prepare again after an error; null if that would not help. */

@@ -38,6 +38,11 @@ public record QueryParameters(
   /** The key in the custom payload under which a client sends the id of a request. */
   public static final String REQUEST_ID = "quorate-request-id";
 
+  /**
+   * The beginning of the error for a transaction that can be executed only without a request id.
+   */
+  public static final String NOT_REPEATABLE = "A transaction with a " + REQUEST_ID + " cannot have";
+
   public static final long NO_TIMESTAMP = Long.MIN_VALUE;
   public static final int NO_NOW = Integer.MIN_VALUE;
 

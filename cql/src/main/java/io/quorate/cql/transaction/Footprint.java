@@ -166,9 +166,8 @@ final class Footprint {
   void checkRepeatable() {
     if (hasVolatileKey) {
       throw RequestException.invalid(
-          "A transaction with a "
-              + QueryParameters.REQUEST_ID
-              + " cannot have uuid(), now() or the current time in a key, because a repetition"
+          QueryParameters.NOT_REPEATABLE
+              + " uuid(), now() or the current time in a key, because a repetition"
               + " would use other rows. Compute the value in the client");
     }
   }
