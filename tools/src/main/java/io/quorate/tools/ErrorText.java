@@ -19,6 +19,8 @@ public final class ErrorText {
   private static final Pattern OF_METADATA =
       Pattern.compile("the outcome of the change is unknown|The change was made");
 
+  private static final String OF_TRANSACTION = "The transaction timed out";
+
   private ErrorText() {}
 
   public static String of(RequestError error) {
@@ -30,6 +32,9 @@ public final class ErrorText {
           kind + ": " + error.getMessage();
       case ErrorDetails.WriteTimeout _
           when OF_METADATA.matcher(String.valueOf(error.getMessage())).lookingAt() ->
+          "timeout: " + error.getMessage();
+      case ErrorDetails.WriteTimeout _, ErrorDetails.ReadTimeout _
+          when String.valueOf(error.getMessage()).startsWith(OF_TRANSACTION) ->
           "timeout: " + error.getMessage();
       case ErrorDetails.Unavailable d ->
           kind + ": " + needs(d.consistency(), d.required()) + ", " + d.alive() + " alive";

@@ -14,6 +14,7 @@ import com.datastax.oss.driver.api.core.cql.SimpleStatement;
 import com.datastax.oss.driver.api.core.servererrors.InvalidQueryException;
 import com.datastax.oss.driver.api.core.servererrors.UnauthorizedException;
 import com.datastax.oss.driver.api.core.uuid.Uuids;
+import io.quorate.client.RequestError;
 import io.quorate.client.ResultPage;
 import io.quorate.client.Session;
 import io.quorate.client.Statement;
@@ -278,5 +279,34 @@ class TransactionDriversTest {
     }
     assertThat(rows("SELECT n, w FROM app.t WHERE k IN (41, 42, 43)"))
         .containsExactly("70 ok?", "35 poor");
+  }
+
+  @Test
+  void theOwnDriverSendsATransactionWithARandomKeyWithoutAnId() {
+    admin.execute("CREATE TABLE app.log (k int, at timeuuid, PRIMARY KEY (k, at))");
+    String append = block("INSERT INTO app.log (k, at) VALUES (1, now());");
+    try (Session session =
+        Session.builder().contactPoint(CONTACT).credentials("admin", PASSWORD).build()) {
+      session.execute(append);
+      assertThatThrownBy(() -> session.execute(Statement.of(append).once()))
+          .hasMessageContaining("Compute the value in the client");
+    }
+    assertThat(rows(block("SELECT k FROM app.log WHERE k = 1;"))).containsExactly("1");
+  }
+
+  @Test
+  void aTimeoutNamesTheTransaction() {
+    String keys =
+        IntStream.range(200, 300).mapToObj(String::valueOf).collect(Collectors.joining(","));
+    String hasty =
+        block("UPDATE app.t USING TIMEOUT 1ms SET w = 'late' WHERE k IN (" + keys + ");");
+    try (Session session =
+        Session.builder().contactPoint(CONTACT).credentials("admin", PASSWORD).build()) {
+      assertThatThrownBy(() -> session.execute(hasty))
+          .isInstanceOfSatisfying(
+              RequestError.class,
+              error ->
+                  assertThat(ErrorText.of(error)).startsWith("timeout: The transaction timed out"));
+    }
   }
 }

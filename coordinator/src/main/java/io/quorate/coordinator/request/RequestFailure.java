@@ -190,6 +190,11 @@ public record RequestFailure(
         : new RequestFailure(code, message, details, false);
   }
 
+  /** Returns this failure with a message that says more than that of Cassandra. */
+  public RequestFailure withMessage(String other) {
+    return new RequestFailure(code, other, details, hasNoEffect);
+  }
+
   private static String cannotAchieve(ConsistencyLevel level) {
     return "Cannot achieve consistency level " + level;
   }

@@ -176,9 +176,15 @@ final class TransactionCoordination extends TimeoutWheel.Entry {
     ClusterMetadata metadata = replicas.ring().metadata();
     boolean isKnown = metadata.table(members.getFirst().participant().table()) != null;
     int required = isKnown ? quorum(metadata, members.getFirst(), serial).required() : 1;
-    return home == null
-        ? RequestFailure.readTimeout(serial, 0, required, false)
-        : RequestFailure.writeTimeout(serial, 0, required, WriteType.CAS);
+    RequestFailure failure =
+        home == null
+            ? RequestFailure.readTimeout(serial, 0, required, false)
+            : RequestFailure.writeTimeout(serial, 0, required, WriteType.CAS);
+    return failure.withMessage(
+        hasStaged
+            ? "The transaction timed out in its commit. Its outcome is unknown"
+            : "The transaction timed out before its commit. It waited for other transactions on"
+                + " its rows, for a backup or for replicas; see 'nodetool transactions'");
   }
 
   /** Fails with an error that is found before or without a validation. */
