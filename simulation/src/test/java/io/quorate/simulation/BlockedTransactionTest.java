@@ -3,6 +3,7 @@ package io.quorate.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.netty.buffer.ByteBuf;
 import io.quorate.environment.Answer;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.node.api.TransactionAnswers.TransactionLoad;
@@ -29,6 +30,7 @@ class BlockedTransactionTest {
   private final int key =
       rounds.key(k -> rounds.holds(rounds.first, k) && !rounds.holds(lonely, k));
   private final int lonelyKey;
+  private int stepsToLonely;
 
   BlockedTransactionTest() {
     execute(
@@ -66,6 +68,20 @@ class BlockedTransactionTest {
     return answers.getFirst();
   }
 
+  /** Counts the steps that the lonely node gets. The first locks, and the second stages. */
+  private boolean isStepToLonely(String to, ByteBuf message) {
+    boolean is = to.equals(lonely.name()) && FlawedMessaging.isToProposer(message);
+    stepsToLonely += is ? 1 : 0;
+    return is;
+  }
+
+  /** Stops the lonely node before a recovery begins. */
+  private void crashLonely() {
+    rounds.world.runFor(SECOND / 5);
+    lonely.crash();
+    rounds.messages.heal();
+  }
+
   private void assertEndsAfterRestart() {
     rounds.restart(lonely);
     rounds.world.runFor(10 * SECOND);
@@ -74,8 +90,9 @@ class BlockedTransactionTest {
 
   @Test
   void aDropKeepsTheOnlyCommitRecord() {
+    rounds.messages.lose((from, to, message) -> isStepToLonely(to, message) && stepsToLonely > 2);
     execute(transaction(2));
-    lonely.crash(); // before it learns of the commit
+    crashLonely(); // it has not learnt of the commit
     rounds.world.runFor(10 * SECOND);
 
     assertThatThrownBy(() -> execute("DROP TABLE solo.t")).hasMessageContaining("that are down");
@@ -89,15 +106,11 @@ class BlockedTransactionTest {
 
   @Test
   void anIntentIsReportedAndKeepsNewerTombstones() {
-    lonely.slowDisk(100);
+    rounds.messages.lose((from, to, message) ->
+        !isStepToLonely(to, message) && stepsToLonely >= 2 && from.equals(lonely.name()));
     new CqlClient(cluster)
         .send(rounds.first, transaction(2), QueryParameters.of(ConsistencyLevel.QUORUM), any -> {});
-    while (load(lonely).intents() == 0) {
-      rounds.world.runFor(SECOND / 10_000);
-    }
-    rounds.world.runFor(SECOND / 100);
-    lonely.kill(); // it has written its intent, but has not answered
-    lonely.slowDisk(1);
+    crashLonely(); // it has its intent, but no other node knows that
     rounds.world.runFor(25 * SECOND);
     assertThat(cluster.node(rounds.first).problems())
         .anyMatch(problem -> problem.contains("partition " + key + " of ks.t"));

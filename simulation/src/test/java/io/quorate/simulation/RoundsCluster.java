@@ -37,6 +37,7 @@ final class RoundsCluster {
   final SimulatedWorld world = new SimulatedWorld(2);
   final SimulatedCluster cluster;
   final StalledFetches fetches = new StalledFetches(world);
+  final LostMessages messages = new LostMessages();
   final SmallRows table;
 
   /** A node that the stories never stop. */
@@ -51,7 +52,7 @@ final class RoundsCluster {
     cluster.setTokensPerNode(tokensPerNode);
     cluster.setRepairInterval(TimeUnit.SECONDS.toMillis(intervalSeconds));
     cluster.setHintWindow(0);
-    cluster.filterMessaging((host, messaging) -> fetches.filter(messaging));
+    cluster.filterMessaging((host, messaging) -> messages.filter(host, fetches.filter(messaging)));
     cluster.startAll();
     cluster
         .hosts()
