@@ -58,8 +58,8 @@ final class Drop extends TimeoutWheel.Entry {
     if (!metadata.needsPauseToDrop(keyspace, table)) {
       ring.change(change, deadlineNanos, Answer.of(this::dropped, answer::failed));
     } else if (metadata.transactions().pauseOfDrop(keyspace, table) == null) {
-      SortedSet<UUID> down = new TreeSet<>();
-      metadata.members().stream().map(NodeInfo::hostId).forEach(down::add);
+      SortedSet<UUID> down =
+          new TreeSet<>(metadata.members().stream().map(NodeInfo::hostId).toList());
       down.removeIf(replicas::isAlive);
       ring.change(
           new TransactionChange.PauseForDrop(keyspace, table, down),

@@ -17,6 +17,7 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
@@ -34,6 +35,7 @@ class WholeTransactionsTest {
   private static final int ACCOUNTS = 20;
   private static final int TELLERS = 6;
 
+  private final LostMessages messages = new LostMessages();
   private BackupCluster backups;
   private SimulatedWorld world;
   private SimulatedCluster cluster;
@@ -48,7 +50,15 @@ class WholeTransactionsTest {
   }
 
   private void begin(long seed, int nodes) {
-    backups = new BackupCluster(seed, nodes, 3, each -> each.setArchiveInterval(500));
+    backups =
+        new BackupCluster(
+            seed,
+            nodes,
+            3,
+            each -> {
+              each.setArchiveInterval(500);
+              each.filterMessaging(messages::filter);
+            });
     world = backups.world;
     cluster = backups.cluster;
     first = cluster.hosts().getFirst();
@@ -73,6 +83,13 @@ class WholeTransactionsTest {
     }
   }
 
+  /** Keeps reading at QUORUM, which repairs the replicas that have missed a transaction. */
+  private void audit() {
+    if (isWorking) {
+      bank.audit(first, false, total -> audit(), this::audit);
+    }
+  }
+
   private void awaitTransfers() {
     long wanted = transfers + 20;
     backups.await(() -> transfers >= wanted);
@@ -80,7 +97,7 @@ class WholeTransactionsTest {
 
   private void stopWork() {
     isWorking = false;
-    world.runFor(7 * SECOND);
+    world.runFor(3 * SECOND);
   }
 
   private ClusterMetadata metadata() {
@@ -94,6 +111,10 @@ class WholeTransactionsTest {
   private void restart(SimulatedHost host) {
     cluster.start(host);
     backups.await(() -> cluster.serves(host));
+  }
+
+  private Instant now() {
+    return Instant.EPOCH.plus(cluster.clock(first).wallMicros(), ChronoUnit.MICROS);
   }
 
   private Exports folder() {
@@ -133,6 +154,10 @@ class WholeTransactionsTest {
     }
 
     stopWork();
+    RestoreScope oneTable = new RestoreScope("bank", "savings", null, null);
+    assertThat(RestoreSource.of(folder(), "calm", null, oneTable).notes())
+        .containsExactly(
+            "transactions that have also changed bank.checking are restored only in part");
     for (String backup : List.of("calm", "DRAINING", "DRAINING-down", "DRAINED", "DRAINED-down")) {
       assertWhole(backup, null);
     }
@@ -143,23 +168,72 @@ class WholeTransactionsTest {
   void eachRestoredTimeHasTheTotalOfTheBank(long seed) throws IOException {
     begin(seed, 5);
     for (SimulatedHost host : cluster.hosts()) {
-      host.jumpClock(world.random().nextInt(100_000));
+      host.jumpClock(world.random().nextInt(400_000));
     }
     assertThat(backups.backUp(first, "base")).isEmpty();
+    messages.lose((from, to, message) ->
+        FlawedMessaging.isToAcceptor(message) && world.random().nextInt(20) == 0);
+    audit();
     world.runFor(SECOND / 2);
     List<Instant> times = new ArrayList<>();
-    while (times.size() < 6) {
+    while (times.size() < 4) {
       world.runFor(world.random().nextInt(500) * MILLISECOND);
-      times.add(Instant.EPOCH.plus(cluster.clock(first).wallMicros(), ChronoUnit.MICROS));
+      times.add(now());
     }
-    world.runFor(SECOND);
-    // The end of the archive, if the cluster were destroyed now.
-    times.add(RestoreSource.lastTime(folder(), new RestoreScope("bank", null, null, null)));
+    messages.heal();
     stopWork();
 
     for (Instant time : times) {
       assertWhole(null, time);
     }
+  }
+
+  @ParameterizedTest
+  @MethodSource("seeds")
+  void theEndOfTheArchiveHasTheTotalOfTheBank(long seed) throws IOException {
+    begin(seed, 5);
+    cluster.hosts().forEach(host -> host.jumpClock(world.random().nextInt(100_000)));
+    assertThat(backups.backUp(first, "base")).isEmpty();
+    world.runFor(SECOND);
+    // The archive ends here, as if the cluster were destroyed.
+    cluster.hosts().forEach(SimulatedHost::crash);
+    isWorking = false;
+    cluster.setArchiveInterval(0);
+    Set<String> archived = Set.copyOf(backups.bucket.keys());
+    cluster.startAll();
+    world.runFor(3 * SECOND);
+    for (String key : List.copyOf(backups.bucket.keys())) {
+      if (!archived.contains(key)) {
+        backups.store().delete(key);
+      }
+    }
+
+    assertWhole(null, RestoreSource.lastTime(folder(), new RestoreScope("bank", null, null, null)));
+  }
+
+  /**
+   * The slow node logs the repaired rows before the restored time, and the others the rest after.
+   */
+  @ParameterizedTest
+  @MethodSource("seeds")
+  void aReadRepairAtASlowClockBringsNoHalfTransaction(long seed) throws IOException {
+    begin(seed, 5);
+    SimulatedHost slow = cluster.hosts().getLast();
+    slow.jumpClock(-300_000);
+    assertThat(backups.backUp(first, "base")).isEmpty();
+    stopWork();
+    messages.lose(
+        (from, to, message) -> to.equals(slow.name()) && FlawedMessaging.isToAcceptor(message));
+    Instant time = now();
+    for (int i = 0; i < 10; i++) {
+      bank.transfer(first, true, isDone -> {});
+      world.runFor(5 * MILLISECOND);
+      bank.audit(slow, false, total -> {}, () -> {});
+    }
+    world.runFor(2 * SECOND);
+    messages.heal();
+
+    assertWhole(null, time);
   }
 
   @Test

@@ -80,7 +80,8 @@ public final class Acceptor {
 
   /**
    * @param takesPart whether this node may decide on a partition. A new owner may not before all
-   *     nodes know of it: they could delete registers without asking it
+   *     nodes know of it: they could delete registers without asking it. Nor may a node that a
+   *     pause of transactions has left out
    * @param settle completes the open proposals of a partition. Called for each partition that is
    *     open for some time, on the shard that owns it
    */
@@ -231,7 +232,9 @@ public final class Acceptor {
   /** Answers a request on the calling shard. */
   void handle(PaxosRequest request, Answer<PaxosReply, ReplicaRefusal> answer) {
     if (!(request instanceof PaxosRequest.Commit) && !takesPart.test(request.partition())) {
-      answer.failed(new ReplicaRefusal("some nodes do not know yet that this node is a replica"));
+      answer.failed(
+          new ReplicaRefusal(
+              "some nodes do not know yet that this node is a replica, or a pause has left it out"));
       return;
     }
     Shard owner = shards.owner(request.partition().token());

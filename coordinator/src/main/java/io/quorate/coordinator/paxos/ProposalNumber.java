@@ -5,7 +5,7 @@ package io.quorate.coordinator.paxos;
  *
  * @param sequence counts from 1
  */
-record ProposalNumber(Ballot ballot, int sequence) implements Comparable<ProposalNumber> {
+public record ProposalNumber(Ballot ballot, int sequence) implements Comparable<ProposalNumber> {
   /** The proposal number before all others. */
   static final ProposalNumber NONE = new ProposalNumber(Ballot.NONE, 0);
 

@@ -137,7 +137,8 @@ final class RestoreApi {
         source.notes(),
         // A new cluster has at most its first superuser.
         isOtherCluster && cluster.roles().all().size() <= 1,
-        isOtherCluster && cluster.settings().values().isEmpty());
+        isOtherCluster && cluster.settings().values().isEmpty(),
+        source.hasTransactions());
   }
 
   private void restoreSchema(Request request, Consumer<Reply> reply) {

@@ -13,6 +13,7 @@ public interface RestoreAnswers {
    * @param problems the reasons why it would be incomplete
    * @param restoresRoles true for a new cluster, which gets the roles without being told
    * @param restoresSettings the same for the settings
+   * @param hasTransactions true if the tables are known to have been in transactions
    */
   record RestorePlan(
       String backup,
@@ -22,7 +23,8 @@ public interface RestoreAnswers {
       List<String> problems,
       List<String> notes,
       boolean restoresRoles,
-      boolean restoresSettings) {}
+      boolean restoresSettings,
+      @Nullable Boolean hasTransactions) {}
 
   /** {@code GET /v1/restore/times}: the times that can be restored. */
   record RestorableTimes(List<RestorableSpan> spans) {}

@@ -3,31 +3,36 @@ package io.quorate.node.backup;
 import io.quorate.coordinator.lock.Attempt;
 import io.quorate.coordinator.lock.Intent;
 import io.quorate.coordinator.lock.Participant;
+import io.quorate.coordinator.lock.SerialRows;
 import io.quorate.coordinator.paxos.PaxosRegister;
 import io.quorate.coordinator.paxos.Proposal;
+import io.quorate.coordinator.paxos.ProposalNumber;
 import io.quorate.coordinator.paxos.RegisterRows;
 import io.quorate.sstable.row.Mutation;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.UUID;
-import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /**
  * The transactions that are in progress at the time of a restore, from the Paxos registers in the
- * archived logs. A transaction with a commit record before that time is completed from its intents.
- * All others are left out: none of their changes has been applied.
+ * archived logs. A committed transaction is completed from its intents if a restored log has a
+ * <em>trace</em> of it: its commit record, a later proposal of one of its partitions, or rows that
+ * it or such a proposal has written. All other transactions are left out.
  *
- * <p>Each intent is logged before the first commit record. But each log has the time of its own
- * node. So the <em>cut</em> of a log, the time up to which it is restored, moves back before a
- * commit record whose intents are not all before the other cuts.
+ * <p>All intents are logged before the first trace. But each log has the time of its own node. So
+ * the <em>cut</em> of a log, the time up to which it is restored, moves back before a trace unless
+ * all intents are before the other cuts. An intent is itself a trace of the transactions whose rows
+ * it has read, so these are restored too.
  *
  * <p>Example: a transfer from {@code anna} on A to {@code ben} on B. The clock of B is 5 ms ahead.
  *
@@ -37,43 +42,62 @@ import java.util.concurrent.TimeUnit;
  * </pre>
  *
  * <p>A restore to .007 applies the intent of {@code ben}. A restore to .004 has no such intent, so
- * it cuts the log of A at .002. No restore needs a record from after its time, and so the end of
- * the archive is a time like any other.
+ * it cuts the log of A at .002.
+ *
+ * <p>A replica that has missed a transaction can get its rows by a read repair. Only the other logs
+ * show that these rows are a trace, and perhaps only after the time of the restore. So the
+ * registers are read for {@link RestoreSource#SKEW_MICROS} longer, as far as they are archived.
  *
  * <p>Used by one thread.
  */
 final class ArchivedTransactions {
-  /** The clocks of the nodes may differ by this much. They warn at a tenth of it. */
-  private static final long SKEW_MICROS = TimeUnit.SECONDS.toMicros(5);
-
   private final long lastMicros;
   private final Map<UUID, Progress> attempts = new LinkedHashMap<>();
-  private final Map<Long, List<Progress>> recentByTimestamp = new HashMap<>();
 
   /** The attempts in the list of each register. */
   private final Map<Place, Set<UUID>> lists = new HashMap<>();
 
+  /** The origins of recent rows. Rows are written before their proposal at levels such as ALL. */
+  private final Map<Stamp, ProposalNumber> proposalsOfRows = new HashMap<>();
+
+  private final Map<Stamp, Progress> attemptsOfRows = new HashMap<>();
+
+  /** By partition and node, the times at which the log has shown a later proposal than before. */
+  private final Map<Participant, Map<UUID, NavigableMap<ProposalNumber, Long>>> advances =
+      new HashMap<>();
+
   private final Map<UUID, Long> cuts = new HashMap<>();
 
   /** A register on a node. */
-  private record Place(UUID host, Participant partition) {}
+  private record Place(UUID host, Participant partition, String scope) {}
 
-  /** The traces of one attempt in the logs. */
+  /** The values of a partition that have one timestamp. */
+  private record Stamp(Participant partition, long timestampMicros) {}
+
+  /** The records of one attempt in the logs. */
   private static final class Progress {
     final Attempt attempt;
+
+    /** True if it has begun so late that none of its records was forgotten. */
+    final boolean isRecent;
+
     final Map<Participant, Intent> intents = new LinkedHashMap<>();
 
     /** The first time at which each register had its intent. */
     final Map<Place, Long> stagedMicros = new HashMap<>();
 
-    /** The first time at which each node had a commit record, or applied changes. */
-    final Map<UUID, Long> committedMicros = new HashMap<>();
+    /** The first proposal with its commit record, by partition. Empty unless it is committed. */
+    final Map<Participant, ProposalNumber> resolutions = new HashMap<>();
+
+    /** The time of its first trace in the log of each node. */
+    final Map<UUID, Long> traceMicros = new HashMap<>();
 
     /** The number of lists that it is in. */
     int holders;
 
-    Progress(Attempt attempt) {
+    Progress(Attempt attempt, boolean isRecent) {
       this.attempt = attempt;
+      this.isRecent = isRecent;
     }
   }
 
@@ -93,66 +117,85 @@ final class ArchivedTransactions {
   static boolean needs(ByteBuffer mutation, Set<UUID> tables) {
     byte[] bytes = new byte[mutation.remaining()];
     mutation.get(bytes);
-    return registers(Mutation.of(bytes)).entrySet().stream()
+    return RegisterRows.registers(SerialRows.fragment(bytes)).entrySet().stream()
         .anyMatch(each ->
             !each.getValue().intents().isEmpty()
                 || (each.getValue().committed() != null && tables.contains(each.getKey().table())));
   }
 
-  private static Map<RegisterRows.Key, PaxosRegister> registers(Mutation mutation) {
-    return RegisterRows.registers(
-        part(mutation, mutation.fragmentOffset(), mutation.fragmentLength()));
-  }
-
-  private static byte[] part(Mutation mutation, int offset, int length) {
-    return Arrays.copyOfRange(mutation.bytes(), offset, offset + length);
-  }
-
   private static Participant partition(UUID table, Mutation mutation) {
-    return new Participant(
-        table, mutation.token(), part(mutation, mutation.keyOffset(), mutation.keyLength()));
+    int offset = mutation.keyOffset();
+    byte[] key = Arrays.copyOfRange(mutation.bytes(), offset, offset + mutation.keyLength());
+    return new Participant(table, mutation.token(), key);
+  }
+
+  private static Map<Place, PaxosRegister> registers(UUID host, Mutation mutation) {
+    Map<Place, PaxosRegister> found = new LinkedHashMap<>();
+    RegisterRows.registers(SerialRows.fragment(mutation.bytes()))
+        .forEach((key, register) ->
+            found.put(new Place(host, partition(key.table(), mutation), key.scope()), register));
+    return found;
+  }
+
+  private static List<Proposal> proposals(PaxosRegister register) {
+    return Stream.of(register.committed(), register.accepted()).filter(Objects::nonNull).toList();
+  }
+
+  private static ProposalNumber earlier(ProposalNumber one, ProposalNumber other) {
+    return one.compareTo(other) <= 0 ? one : other;
   }
 
   /** Returns the time up to which all logs are restored in any case. */
   long earliestCut() {
-    return lastMicros - SKEW_MICROS;
+    return lastMicros - RestoreSource.SKEW_MICROS;
   }
 
   /** Adds a mutation of the table of registers. Those of one node must come in their order. */
   void addRegisters(UUID host, long micros, Mutation mutation) {
-    registers(mutation)
-        .forEach((key, register) -> {
-          Place place = new Place(host, partition(key.table(), mutation));
-          Proposal applied = register.committed();
-          // Recent attempts are kept for the choice of the cuts.
-          if (applied != null && micros < lastMicros - 3 * SKEW_MICROS) {
+    // A recent attempt has no earlier record, even by the slowest clock.
+    boolean isOld = micros < lastMicros - 3 * RestoreSource.SKEW_MICROS;
+    registers(host, mutation)
+        .forEach((place, register) -> {
+          if (isOld && register.committed() != null) {
             retain(place, register.intents());
           }
-          register.intents().forEach(intent -> add(place, micros, intent));
+          for (Proposal proposal : proposals(register)) {
+            proposal.intents().forEach(intent -> add(place, micros, proposal.number(), intent));
+            if (!isOld) {
+              for (Stamp stamp : stamps(place.partition(), proposal.mutation())) {
+                proposalsOfRows.merge(stamp, proposal.number(), ArchivedTransactions::earlier);
+              }
+            }
+          }
         });
   }
 
-  private void add(Place place, long micros, Intent intent) {
-    UUID id = intent.attempt().id();
-    Progress progress = attempts.get(id);
-    if (progress == null) {
-      progress = new Progress(intent.attempt());
-      attempts.put(id, progress);
-      // The intents of an older attempt are long before each cut.
-      if (Math.min(micros, intent.timestampMicros()) > lastMicros - 2 * SKEW_MICROS) {
-        recentByTimestamp
-            .computeIfAbsent(intent.timestampMicros(), any -> new ArrayList<>())
-            .add(progress);
-      }
-    }
-    if (lists.computeIfAbsent(place, any -> new HashSet<>()).add(id)) {
+  private static List<Stamp> stamps(Participant partition, byte[] mutation) {
+    return mutation.length == 0
+        ? List.of()
+        : Mutation.of(mutation).timestampsMicros().stream()
+            .map(micros -> new Stamp(partition, micros))
+            .toList();
+  }
+
+  private void add(Place place, long micros, ProposalNumber number, Intent intent) {
+    // The timestamp is that of the fastest clock, unless it had to replace a later one.
+    boolean isRecent =
+        Math.min(micros, intent.timestampMicros()) > lastMicros - 2 * RestoreSource.SKEW_MICROS;
+    Progress progress =
+        attempts.computeIfAbsent(
+            intent.attempt().id(), any -> new Progress(intent.attempt(), isRecent));
+    if (lists.computeIfAbsent(place, any -> new HashSet<>()).add(intent.attempt().id())) {
       progress.holders++;
     }
     if (intent.isCommitted()) {
-      progress.committedMicros.merge(place.host(), micros, Math::min);
-    } else {
-      progress.intents.put(place.partition(), intent);
-      progress.stagedMicros.merge(place, micros, Math::min);
+      progress.resolutions.merge(place.partition(), number, ArchivedTransactions::earlier);
+      progress.traceMicros.merge(place.host(), micros, Math::min);
+      return;
+    }
+    progress.stagedMicros.merge(place, micros, Math::min);
+    if (progress.intents.putIfAbsent(place.partition(), intent) == null && progress.isRecent) {
+      stamps(place.partition(), intent.mutation()).forEach(it -> attemptsOfRows.put(it, progress));
     }
   }
 
@@ -173,32 +216,50 @@ final class ArchivedTransactions {
     }
   }
 
-  /**
-   * Adds a mutation of rows, after all registers. A repair can bring the changes of a transaction
-   * to a replica without its commit record.
-   */
-  void addRows(UUID host, long micros, Mutation mutation) {
-    for (Progress progress : recentByTimestamp.getOrDefault(mutation.newestMicros(), List.of())) {
-      if (progress.attempt.participants().contains(partition(mutation.tableId(), mutation))
-          && !progress.committedMicros.isEmpty()) {
-        progress.committedMicros.merge(host, micros, Math::min);
+  /** Looks for traces in registers after {@link #earliestCut}, once all registers are added. */
+  void traceRegisters(UUID host, long micros, Mutation mutation) {
+    registers(host, mutation)
+        .forEach((place, register) ->
+            proposals(register)
+                .forEach(each -> advance(place.partition(), host, micros, each.number())));
+  }
+
+  /** Looks for traces in rows, in the same way. */
+  void traceRows(UUID host, long micros, Mutation mutation) {
+    for (Stamp stamp : stamps(partition(mutation.tableId(), mutation), mutation.bytes())) {
+      ProposalNumber number = proposalsOfRows.get(stamp);
+      Progress progress = attemptsOfRows.get(stamp);
+      if (number != null) {
+        advance(stamp.partition(), host, micros, number);
+      } else if (progress != null) {
+        progress.traceMicros.merge(host, micros, Math::min);
       }
     }
   }
 
-  /** Moves the cuts back until each transaction that is committed before them has its intents. */
+  private void advance(Participant partition, UUID host, long micros, ProposalNumber number) {
+    NavigableMap<ProposalNumber, Long> earlier =
+        advances
+            .computeIfAbsent(partition, any -> new HashMap<>())
+            .computeIfAbsent(host, any -> new TreeMap<>());
+    if (earlier.ceilingKey(number) == null) {
+      earlier.put(number, micros);
+    }
+  }
+
+  /** Moves the cuts back until each transaction with a trace before them can be completed. */
   void chooseCuts() {
-    List<Progress> recent =
-        recentByTimestamp.values().stream().flatMap(Collection::stream).toList();
+    attempts.values().forEach(this::traceLaterProposals);
+    List<Progress> recent = attempts.values().stream().filter(each -> each.isRecent).toList();
     for (boolean hasMoved = true; hasMoved; ) {
       hasMoved = false;
       for (Progress progress : recent) {
-        if (isStaged(progress)) {
+        if (!progress.resolutions.isEmpty() && isStaged(progress)) {
           continue;
         }
-        for (Map.Entry<UUID, Long> commit : progress.committedMicros.entrySet()) {
-          if (commit.getValue() > earliestCut() && commit.getValue() <= cut(commit.getKey())) {
-            cuts.put(commit.getKey(), commit.getValue() - 1);
+        for (Map.Entry<UUID, Long> trace : progress.traceMicros.entrySet()) {
+          if (trace.getValue() > earliestCut() && isRestored(trace.getKey(), trace.getValue())) {
+            cuts.put(trace.getKey(), trace.getValue() - 1);
             hasMoved = true;
           }
         }
@@ -206,13 +267,29 @@ final class ArchivedTransactions {
     }
   }
 
+  private void traceLaterProposals(Progress progress) {
+    progress.resolutions.forEach((partition, number) ->
+        advances
+            .getOrDefault(partition, Map.of())
+            .forEach((host, times) -> {
+              Map.Entry<ProposalNumber, Long> first = times.ceilingEntry(number);
+              if (first != null) {
+                progress.traceMicros.merge(host, first.getValue(), Math::min);
+              }
+            }));
+  }
+
   private boolean isStaged(Progress progress) {
     return progress.stagedMicros.entrySet().stream()
-            .filter(staged -> staged.getValue() <= cut(staged.getKey().host()))
+            .filter(staged -> isRestored(staged.getKey().host(), staged.getValue()))
             .map(staged -> staged.getKey().partition())
             .distinct()
             .count()
         == progress.attempt.participants().size();
+  }
+
+  private boolean isRestored(UUID host, long micros) {
+    return micros <= cut(host);
   }
 
   /** Returns the time up to which the log of a node is restored. */
@@ -220,12 +297,13 @@ final class ArchivedTransactions {
     return cuts.getOrDefault(host, lastMicros);
   }
 
-  /** Returns the writing intents of the transactions that are committed before the cuts. */
+  /** Returns the writing intents of the committed transactions with a trace before the cuts. */
   List<Intent> committed() {
     return attempts.values().stream()
+        .filter(progress -> !progress.resolutions.isEmpty())
         .filter(progress ->
-            progress.committedMicros.entrySet().stream()
-                .anyMatch(commit -> commit.getValue() <= cut(commit.getKey())))
+            progress.traceMicros.entrySet().stream()
+                .anyMatch(trace -> isRestored(trace.getKey(), trace.getValue())))
         .flatMap(progress -> progress.intents.values().stream())
         .filter(Intent::writes)
         .toList();

@@ -88,6 +88,7 @@ final class ArchivedWrites implements LaterWrites {
     private final Sink sink;
     private final Set<Part> damaged = new HashSet<>();
     private final Map<Batch, BatchLog.Stored> batches = new LinkedHashMap<>();
+    private final boolean hasTransactions = source.hasTransactions();
     private final ArchivedTransactions transactions =
         new ArchivedTransactions(history.lastMicros());
 
@@ -98,7 +99,6 @@ final class ArchivedWrites implements LaterWrites {
     }
 
     int run() throws IOException {
-      boolean hasTransactions = !history.metadata().transactions().tables().isEmpty();
       long certainMicros = hasTransactions ? transactions.earliestCut() : history.lastMicros();
       for (Part part : history.partsWithWrites()) {
         read(part, 0, certainMicros, this::deliver);
@@ -124,22 +124,12 @@ final class ArchivedWrites implements LaterWrites {
           history.partsWithWrites().stream()
               .filter(part -> part.untilMicros() > afterMicros)
               .toList();
-      Writes registers =
-          (host, micros, epoch, table, bytes) -> {
-            if (table.equals(InternalTable.REGISTERS.id())) {
-              transactions.addRegisters(host, micros, mutation(bytes));
-            }
-          };
-      Writes rows =
-          (host, micros, epoch, table, bytes) -> {
-            if (history.metadata().transactions().tables().contains(table)) {
-              transactions.addRows(host, micros, mutation(bytes));
-            }
-          };
-      for (Writes pass : List.of(registers, rows)) {
-        for (Part part : parts) {
-          read(part, afterMicros, history.lastMicros(), pass);
-        }
+      for (Part part : parts) {
+        read(part, afterMicros, history.lastMicros(), this::addRegisters);
+      }
+      readAhead();
+      for (Part part : parts) {
+        read(part, afterMicros, history.lastMicros(), this::trace);
       }
       transactions.chooseCuts();
       for (Part part : parts) {
@@ -147,30 +137,63 @@ final class ArchivedWrites implements LaterWrites {
       }
     }
 
+    private void readAhead() throws IOException {
+      long untilMicros = history.lastMicros() + RestoreSource.SKEW_MICROS;
+      for (Part part : history.laterParts(untilMicros)) {
+        try {
+          readIntact(part, history.lastMicros(), untilMicros, this::addRegisters);
+        } catch (CorruptFileException e) {
+          // The restored time is the way around such damage. Other replicas have these proposals.
+          BackupMember.LOG.warn("the restore does without a later part: {}", e.getMessage());
+        }
+      }
+    }
+
+    private void addRegisters(UUID host, long micros, long epoch, UUID table, ByteBuffer bytes)
+        throws IOException {
+      if (table.equals(InternalTable.REGISTERS.id())) {
+        transactions.addRegisters(host, micros, mutation(bytes));
+      }
+    }
+
+    private void trace(UUID host, long micros, long epoch, UUID table, ByteBuffer bytes)
+        throws IOException {
+      if (table.equals(InternalTable.REGISTERS.id())) {
+        transactions.traceRegisters(host, micros, mutation(bytes));
+      } else if (history.metadata().transactions().tables().contains(table)) {
+        transactions.traceRows(host, micros, mutation(bytes));
+      }
+    }
+
     private void read(Part part, long afterMicros, long untilMicros, Writes writes)
         throws IOException {
-      task.failIfCancelled();
       try {
-        history.read(
-            part,
-            afterMicros,
-            untilMicros,
-            new ArchivePart.Entries() {
-              @Override
-              public void write(long micros, long epoch, ByteBuffer bytes) throws IOException {
-                UUID table =
-                    new UUID(
-                        bytes.getLong(Mutation.TABLE_OFFSET),
-                        bytes.getLong(Mutation.TABLE_OFFSET + Long.BYTES));
-                writes.accept(part.host(), micros, epoch, table, bytes);
-              }
-            });
+        readIntact(part, afterMicros, untilMicros, writes);
       } catch (CorruptFileException e) {
         if (!skipDamaged) {
           throw e;
         }
         damaged.add(part);
       }
+    }
+
+    private void readIntact(Part part, long afterMicros, long untilMicros, Writes writes)
+        throws IOException {
+      task.failIfCancelled();
+      history.read(
+          part,
+          afterMicros,
+          untilMicros,
+          new ArchivePart.Entries() {
+            @Override
+            public void write(long micros, long epoch, ByteBuffer bytes) throws IOException {
+              UUID table =
+                  new UUID(
+                      bytes.getLong(Mutation.TABLE_OFFSET),
+                      bytes.getLong(Mutation.TABLE_OFFSET + Long.BYTES));
+              writes.accept(part.host(), micros, epoch, table, bytes);
+            }
+          });
     }
 
     private void deliver(UUID host, long micros, long epoch, UUID table, ByteBuffer bytes)
@@ -186,8 +209,8 @@ final class ArchivedWrites implements LaterWrites {
       } else if (table.equals(InternalTable.BATCH_LOG.id())) {
         Mutation entry = mutation(bytes);
         batches.compute(new Batch(host, entry.token()), (batch, before) -> BatchLog.stored(entry));
-      } else if (table.equals(InternalTable.REGISTERS.id())) {
-        transactions.addRegisters(host, micros, mutation(bytes));
+      } else if (hasTransactions && micros <= transactions.earliestCut()) {
+        addRegisters(host, micros, epoch, table, bytes);
       }
     }
 

@@ -316,7 +316,10 @@ public final class BackupMember implements NodeService {
               : () -> node.pauses().checkUnblocked(pause, unblocked);
       node.snapshots()
           .prepare(
-              table -> metadata.table(table) instanceof TableMetadata known && pause.covers(known),
+              tableId -> {
+                TableMetadata table = metadata.table(tableId);
+                return table != null && pause.covers(table);
+              },
               Answer.<Done, IOException>of(done -> flushed.run(), failure -> failed(failure, false))
                   .on(node.shard()));
     }

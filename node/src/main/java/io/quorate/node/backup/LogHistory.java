@@ -339,6 +339,16 @@ final class LogHistory {
         .toList();
   }
 
+  /** Returns the parts with writes from after the end of this history, up to a time. */
+  List<Part> laterParts(long untilMicros) throws IOException {
+    List<Part> later = new ArrayList<>();
+    for (NodeInfo member : metadata.members()) {
+      later.addAll(logs.parts(member.hostId(), lastMicros + 1, untilMicros));
+    }
+    later.removeIf(part -> part.content() == Content.NOTHING);
+    return later;
+  }
+
   /** Returns the time at which this history ends. */
   long lastMicros() {
     return lastMicros;

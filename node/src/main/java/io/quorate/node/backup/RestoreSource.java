@@ -22,6 +22,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.UUID;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,6 +35,13 @@ import org.jspecify.annotations.Nullable;
 public final class RestoreSource {
   /** A time after all archived logs. */
   public static final Instant END_OF_TIME = Instant.parse("9999-01-01T00:00:00Z");
+
+  /**
+   * A restore to a time keeps transactions whole if the clocks of the nodes differ by less than
+   * this. The nodes warn at a quarter of it. A restore has the intents of four such spans in
+   * memory.
+   */
+  public static final long SKEW_MICROS = 2_000_000;
 
   private final Exports folder;
   private final String backup;
@@ -207,6 +215,21 @@ public final class RestoreSource {
     return restored.whole();
   }
 
+  /**
+   * Returns whether a selected table has been in transactions over several partitions. Only a
+   * backup of all keyspaces records that.
+   */
+  public boolean hasTransactions() {
+    return tablesWithTransactions().anyMatch(scope::contains);
+  }
+
+  private Stream<TableMetadata> tablesWithTransactions() {
+    ClusterMetadata then = restored.whole();
+    return then == null
+        ? Stream.empty()
+        : then.transactions().tables().stream().map(id -> Objects.requireNonNull(then.table(id)));
+  }
+
   /** Returns the present table that gets the rows of a selected one; null if there is none. */
   public @Nullable TableMetadata target(TableMetadata table, ClusterMetadata cluster) {
     TableMetadata renamed = scope.renamed(table);
@@ -224,9 +247,20 @@ public final class RestoreSource {
             .toList();
   }
 
-  /** Returns sentences about the gaps that the logs of other nodes make up for. */
+  /**
+   * Returns sentences about the gaps that the logs of other nodes make up for, and about tables
+   * that may have the other parts of restored transactions.
+   */
   public List<String> notes() {
-    return history == null ? List.of() : List.copyOf(history.notes());
+    List<String> notes = new ArrayList<>(history == null ? List.of() : history.notes());
+    List<TableMetadata> others =
+        tablesWithTransactions().filter(table -> !scope.contains(table)).toList();
+    if (hasTransactions() && !others.isEmpty()) {
+      notes.add(
+          "transactions that have also changed %s%s are restored only in part"
+              .formatted(others.getFirst(), others.size() > 1 ? " or other tables" : ""));
+    }
+    return notes;
   }
 
   /**

@@ -36,6 +36,10 @@ public final class PauseMember implements NodeService {
   private static final Logger log = LoggerFactory.getLogger(PauseMember.class);
 
   private static final long MAX_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+  /** The limit while a snapshot of a node that is down is awaited. It may just have started. */
+  private static final long MAX_PAUSE_FOR_DOWN_NANOS = TimeUnit.SECONDS.toNanos(2);
+
   private static final long WATCH_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
   private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
@@ -184,10 +188,11 @@ public final class PauseMember implements NodeService {
     }
     Runnable again = () -> shard.schedule(WATCH_NANOS, () -> watch(number, seenNanos));
     long nowNanos = environment.clock().nanos();
-    boolean isOverdue = nowNanos - seenNanos >= MAX_PAUSE_NANOS;
     SortedSet<UUID> down = new TreeSet<>(pause.awaited());
     down.removeIf(isAlive);
     boolean leavesOut = pause.step() == TransactionPause.Step.DRAINING && !down.isEmpty();
+    long limitNanos = down.isEmpty() || leavesOut ? MAX_PAUSE_NANOS : MAX_PAUSE_FOR_DOWN_NANOS;
+    boolean isOverdue = nowNanos - seenNanos >= limitNanos;
     if (!isLeader.getAsBoolean() || !(isOverdue || leavesOut)) {
       again.run();
       return;

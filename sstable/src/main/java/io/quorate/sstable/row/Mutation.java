@@ -2,7 +2,9 @@ package io.quorate.sstable.row;
 
 import io.quorate.environment.Invariant;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.UUID;
 import java.util.function.LongBinaryOperator;
 
@@ -144,6 +146,20 @@ public final class Mutation {
   /** The least timestamp of anything in the mutation. */
   public long oldestMicros() {
     return combined(Long.MAX_VALUE, Math::min);
+  }
+
+  /** The distinct timestamps in the mutation. */
+  public Set<Long> timestampsMicros() {
+    Set<Long> all = new HashSet<>();
+    LongBinaryOperator collect =
+        (one, other) -> {
+          all.add(one);
+          all.add(other);
+          return other;
+        };
+    all.add(combined(RowReader.NO_TIMESTAMP, collect));
+    all.remove(RowReader.NO_TIMESTAMP);
+    return all;
   }
 
   private long combined(long nothing, LongBinaryOperator operator) {

@@ -13,10 +13,14 @@ import io.quorate.node.api.SnapshotAnswers.FoundBackup;
 import io.quorate.node.api.SnapshotAnswers.SchemaProgress;
 import io.quorate.node.api.TaskAnswers.StartedTasks;
 import io.quorate.node.api.TaskAnswers.Task;
+import io.quorate.node.backup.RestoreSource;
 import io.quorate.sstable.maintenance.SnapshotImport.Imported;
 import io.quorate.tools.AdminClient;
 import io.quorate.tools.CommandFailed;
 import java.io.PrintWriter;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -233,9 +237,30 @@ public final class ClusterRestore {
               + "; see 'nodetool restore --times', or accept missing writes with --partial");
     }
     report("restoring " + plan.time() + " from backup " + plan.backup() + " and the archived logs");
+    if (Boolean.TRUE.equals(plan.hasTransactions())) {
+      archiveBeyond(Instant.parse(String.valueOf(plan.time())));
+    }
     parameters.put("name", plan.backup());
     parameters.put("to", String.valueOf(plan.time()));
     return plan;
+  }
+
+  /**
+   * Each node decides which transactions it restores, from the logs around the restored time. So
+   * these logs must be complete before the first node reads them, even that of a slow clock.
+   */
+  private void archiveBeyond(Instant time) {
+    Duration span = Duration.of(2 * RestoreSource.SKEW_MICROS, ChronoUnit.MICROS);
+    Duration left = Duration.between(Instant.now(), time.plus(span));
+    if (left.isPositive()) {
+      try {
+        Thread.sleep(Math.min(left.toMillis(), span.toMillis()));
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
+        throw new CommandFailed("interrupted; nothing was restored");
+      }
+      uploadLogs();
+    }
   }
 
   /** Restores. Each node imports the rows that it owns now, which may be others than back then. */
@@ -274,6 +299,14 @@ public final class ClusterRestore {
 
     Set<String> notes = new LinkedHashSet<>(plan.notes());
     plan.problems().forEach(problem -> notes.add("incomplete: " + problem));
+    if (Boolean.TRUE.equals(plan.hasTransactions())) {
+      if (options.merges()) {
+        notes.add("--merge keeps later values, which may replace a part of a transaction");
+      }
+      if (partial || (backup.manifest() != null && backup.manifest().partial())) {
+        notes.add("a partial backup or restore may have only a part of a transaction");
+      }
+    }
     boolean hasTables = plan.tables() > 0;
     parameters.put("merge", Boolean.toString(options.merges()));
     parameters.put("roles", Boolean.toString(options.roles().holds(plan.restoresRoles())));

@@ -665,7 +665,7 @@ public final class NodeTool implements Callable<Integer> {
   static final String ACCEPT_DATA_LOSS = "--accept-data-loss";
   static final String ACCEPTS_DATA_LOSS =
       "removenode: even if so many replicas are dead that writes acknowledged at QUORUM"
-          + " may be lost";
+          + ", or parts of transactions, may be lost";
 
   /** Starts a change of ownership. */
   int begin(String path, Map<String, String> parameters, boolean noWait, String done) {
