@@ -165,27 +165,25 @@ final class ConditionalUpdates {
         answering(answer, found -> form.response(found, plan.result(), known));
     UUID id = checkedOrNew(requestId);
     RequestContext request = context.request(level, deadlineNanos);
-    switch (transaction.parts().size()) {
-      case 0 -> answerWithoutRows(transaction, context, outcome);
-      case 1 ->
-          context
-              .coordinator()
-              .decide(
-                  id,
-                  requestId != null,
-                  new PartitionTransaction(statement, transaction, context.parameters()),
-                  serial,
-                  request,
-                  Answer.of(
-                      decided ->
-                          outcome.succeeded(
-                              new Transaction.Outcome(
-                                  decided.applied(), decided.rows().fragment())),
-                      outcome::failed));
-      default ->
-          context
-              .coordinator()
-              .transact(id, requestId != null, transaction, serial, request, outcome);
+    List<Transaction.Part> parts = transaction.parts();
+    if (parts.isEmpty()) {
+      answerWithoutRows(transaction, context, outcome);
+    } else if (parts.size() > 1 || !parts.getFirst().scans().isEmpty()) {
+      context.coordinator().transact(id, requestId != null, transaction, serial, request, outcome);
+    } else {
+      context
+          .coordinator()
+          .decide(
+              id,
+              requestId != null,
+              new PartitionTransaction(statement, transaction, context.parameters()),
+              serial,
+              request,
+              Answer.of(
+                  decided ->
+                      outcome.succeeded(
+                          new Transaction.Outcome(decided.applied(), decided.rows().fragment())),
+                  outcome::failed));
     }
   }
 

@@ -48,7 +48,7 @@ final class PartitionTransaction implements SerialStatement {
         if (form.equals(ResultForm.of(statement.id(), plan, access))) {
           BoundTransaction bound =
               new BoundTransaction(plan, form, context.reading(access, List.of()), key);
-          if (bound.parts().size() == 1) {
+          if (bound.parts().size() == 1 && bound.parts().getFirst().scans().isEmpty()) {
             return new PartitionTransaction(statement, bound, context.parameters());
           }
         }

@@ -176,13 +176,13 @@ final class FakeCoordinator implements Coordinator, Traces {
       return;
     }
     parts = transaction.parts();
-    assertThat(parts).hasSizeBetween(2, Transaction.MAX_PARTITIONS);
+    int least = parts.getFirst().scans().isEmpty() ? 2 : 1;
+    assertThat(parts).hasSizeBetween(least, Transaction.MAX_PARTITIONS);
     if (outcomes.containsKey(id)) {
       answer.succeeded(outcomes.get(id));
       return;
     }
-    List<byte[]> fragments =
-        parts.stream().map(part -> rows(part.table(), part.key(), part.rows())).toList();
+    List<byte[]> fragments = parts.stream().map(this::rows).toList();
     transaction.evaluate(fragments, nextTimestampMicros(), NOW_SECONDS);
     switch (transaction.evaluate(fragments, nextTimestampMicros(), NOW_SECONDS)) {
       case Transaction.Evaluated evaluated -> {
@@ -194,6 +194,14 @@ final class FakeCoordinator implements Coordinator, Traces {
       }
       case Transaction.Refused refused -> answer.failed(refused.failure());
     }
+  }
+
+  /** Returns no more rows than a transaction has asked for. */
+  private byte[] rows(Transaction.Part part) {
+    FragmentMerger all = new FragmentMerger().begin();
+    all.add(rows(part.table(), part.key(), part.rows()));
+    part.scans().forEach(scan -> all.add(rows(part.table(), part.key(), scan)));
+    return all.merge();
   }
 
   private static void checkClaimed(byte[] bytes, Transaction.Part part) {

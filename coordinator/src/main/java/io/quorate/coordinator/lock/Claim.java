@@ -19,10 +19,10 @@ import java.util.List;
 public record Claim(List<Slice> rows, List<Slice> written) {
   public static final Claim NONE = new Claim(List.of(), List.of());
 
-  /** Returns the claim of a transaction on one of its partitions. */
-  public static Claim of(Transaction.Part part) {
+  /** Returns the claim of a transaction that reads some rows of one of its partitions. */
+  public static Claim of(Transaction.Part part, ReadLimits read) {
     return new Claim(
-        slices(part.table(), part.rows().slices(), part.rows().includeStatic()),
+        slices(part.table(), read.slices(), read.includeStatic()),
         slices(part.table(), part.written(), part.writesStatic()));
   }
 

@@ -35,6 +35,9 @@ public final class LockTable {
   /** A commit record waits this long for a proposal that is needed anyway. */
   private static final long CLEAR_DELAY_NANOS = 20_000_000;
 
+  /** It waits longer while there is a lock, whose intent would have to wait for that proposal. */
+  private static final long LOCKED_CLEAR_DELAY_NANOS = 10 * CLEAR_DELAY_NANOS;
+
   /** The limit of locks, intents and commit records together. */
   private static final int MAX_ENTRIES = 64;
 
@@ -270,6 +273,7 @@ public final class LockTable {
     Admitted<S> admitted = new Admitted<>(new ArrayList<>(), new Steps());
     Admission admission = new Admission(intents, nowNanos);
     ArrayDeque<Entry> wanted = new ArrayDeque<>();
+    long delayNanos = locks.isEmpty() ? CLEAR_DELAY_NANOS : LOCKED_CLEAR_DELAY_NANOS;
     boolean isUrgent = intents.size() >= MAX_ENTRIES / 2;
     for (Entry each : queue) {
       if (each.step instanceof Step.Lock) {
@@ -278,7 +282,7 @@ public final class LockTable {
         admitted.steps.entries.add(each);
         admission.noteResolved(each.step);
         isUrgent |=
-            !(each.step instanceof Step.Clear) || nowNanos - each.arrivedNanos >= CLEAR_DELAY_NANOS;
+            !(each.step instanceof Step.Clear) || nowNanos - each.arrivedNanos >= delayNanos;
       }
     }
     if (!isUrgent) {

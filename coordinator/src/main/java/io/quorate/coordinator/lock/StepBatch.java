@@ -35,6 +35,7 @@ public final class StepBatch {
   /** The locks whose rows the batch reads, to grant them or to prove their rows. */
   private final List<Step.Lock> reading = new ArrayList<>();
 
+  private final Map<Entry, StepReply> lockReplies = new LinkedHashMap<>();
   private final Map<Entry, StepReply> replies = new LinkedHashMap<>();
   private final List<byte[]> changes = new ArrayList<>();
   private final List<StatementOutcome> outcomes = new ArrayList<>();
@@ -138,7 +139,10 @@ public final class StepBatch {
       int maxListBytes,
       LongSupplier tickets) {}
 
-  /** Evaluates the steps. Locks are taken and removed at once; the answers wait. */
+  /**
+   * Evaluates the steps. Locks are taken, answered and removed at once: if the batch fails, they
+   * end with the ballot. The other answers wait.
+   */
   public void evaluate(Input input) {
     found = input.rows().fragment();
     input.outcomes().forEach(each -> known.put(each.statement(), each));
@@ -158,15 +162,16 @@ public final class StepBatch {
         case Step.Release release -> throw new IllegalStateException("a release never waits");
       }
     }
+    table.answer(lockReplies);
   }
 
   private void lock(Entry entry, Input input) {
     StatementOutcome outcome = known.get(entry.lock().request());
     if (outcome != null) {
-      replies.put(entry, new StepReply.Known(outcome));
+      lockReplies.put(entry, new StepReply.Known(outcome));
     } else if (!SerialRows.isComplete(input.rows(), rows)) {
       // The rows of the proposer alone may lack a deletion. Then the next attempt reads a majority.
-      replies.put(entry, (input.isOwnRead() ? State.ABSENT : State.TOO_LARGE).vote());
+      lockReplies.put(entry, (input.isOwnRead() ? State.ABSENT : State.TOO_LARGE).vote());
     } else if (changes.isEmpty() || !FragmentReader.hasPartialRows(found)) {
       // After a change, a partial row may lack the cells that show whether it exists.
       StepReply.Locked grant =
@@ -174,7 +179,7 @@ public final class StepBatch {
       entry.grant = grant;
       entry.isUnproven = input.isOwnRead();
       table.lock(entry);
-      replies.put(entry, grant);
+      lockReplies.put(entry, grant);
     }
   }
 

@@ -9,7 +9,7 @@ import java.util.List;
  * A transaction over several partitions, with its values. Created by the query language. Its
  * coordinator locks and reads the rows, evaluates it, and commits all of its changes or none.
  *
- * <p>A transaction on one partition is a {@link SerialStatement} instead.
+ * <p>A transaction on one partition is a {@link SerialStatement} instead, unless it has scans.
  */
 @SuppressWarnings("ArrayRecordComponent") // never compared
 public interface Transaction {
@@ -39,6 +39,7 @@ public interface Transaction {
    *
    * @param rows includes all rows that may be written. It is in ascending order and has no limit.
    *     The coordinator replaces its time
+   * @param scans further reads, each of which needs only its first live rows, as for a LIMIT
    * @param written the rows that any branch may write, sorted and disjoint
    * @param writesStatic whether any branch may write static columns
    * @param longestLifetimeSeconds as {@link SerialStatement#longestLifetimeSeconds}
@@ -47,6 +48,7 @@ public interface Transaction {
       TableMetadata table,
       byte[] key,
       ReadLimits rows,
+      List<ReadLimits> scans,
       List<Slice> written,
       boolean writesStatic,
       long longestLifetimeSeconds) {}

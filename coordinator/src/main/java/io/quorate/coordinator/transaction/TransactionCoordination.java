@@ -13,7 +13,8 @@ import io.quorate.coordinator.lock.StepReply.State;
 import io.quorate.coordinator.quorum.CoordinationTrace;
 import io.quorate.coordinator.quorum.Replicas;
 import io.quorate.coordinator.quorum.RequestQuorum;
-import io.quorate.coordinator.replica.Reconciliation;
+import io.quorate.coordinator.read.ReadCoordination;
+import io.quorate.coordinator.request.PartitionRead;
 import io.quorate.coordinator.request.RequestContext;
 import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.coordinator.request.StatementOutcome;
@@ -29,12 +30,20 @@ import io.quorate.metadata.NodeInfo;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.WriteType;
 import io.quorate.sstable.row.Mutation;
+import io.quorate.sstable.row.ReadLimits;
+import io.quorate.sstable.row.ReadResult;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.UUID;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,9 +51,10 @@ import org.jspecify.annotations.Nullable;
  * then stages its changes or validates its reads. An attempt that has lost a lock is aborted, and
  * the next one begins while there is time.
  *
- * <p>The outcome is stored with the changes of the <em>home</em>, the first partition that may be
- * written. Each lock looks it up. So a transaction is applied once, also if the client repeats it,
- * or if a recovery has completed an attempt that its coordinator took for aborted.
+ * <p>The outcome is stored with the changes of the <em>homes</em>: in each table, the first
+ * partition that may be written. Each lock looks it up. So a transaction is applied once, also if
+ * the client repeats it after one table was dropped and created again, or if a recovery has
+ * completed an attempt that its coordinator took for aborted.
  *
  * <p>Owned by the calling shard.
  */
@@ -63,18 +73,23 @@ final class TransactionCoordination extends TimeoutWheel.Entry {
   /** The parts in the order of their locks. */
   private final List<Member> members = new ArrayList<>();
 
-  /** Null if the transaction only reads. */
-  private final @Nullable Member home;
+  /** By table. Empty if the transaction only reads. */
+  private final Map<UUID, Participant> homes = new HashMap<>();
 
   /** Null unless an attempt is taking its locks. */
   private @Nullable Run locking;
 
   private int attempts;
+
+  /** The attempts that have locked too few rows for a scan. */
+  private int misses;
+
   private boolean hasStaged;
   private boolean isAnswered;
 
   /**
    * @param index its place in {@link Transaction#parts}
+   * @param claim the most that an attempt claims
    */
   private record Member(int index, Part part, Participant participant, Claim claim) {}
 
@@ -97,11 +112,17 @@ final class TransactionCoordination extends TimeoutWheel.Entry {
     this.answer = answer;
     for (Part part : transaction.parts()) {
       Participant participant = Participant.of(part.table().id(), part.key());
-      members.add(new Member(members.size(), part, participant, Claim.of(part)));
+      Claim claim = Claim.of(part, RowsToLock.widest(part).rows());
+      members.add(new Member(members.size(), part, participant, claim));
     }
     members.sort(Comparator.comparing(Member::participant));
-    this.home =
-        members.stream().filter(each -> !each.claim().written().isEmpty()).findFirst().orElse(null);
+    members.stream()
+        .filter(each -> !each.claim().written().isEmpty())
+        .forEach(each -> homes.putIfAbsent(each.participant().table(), each.participant()));
+  }
+
+  private boolean mayWrite() {
+    return !homes.isEmpty();
   }
 
   void start() {
@@ -120,14 +141,42 @@ final class TransactionCoordination extends TimeoutWheel.Entry {
         members.stream().flatMap(each -> obstacle(metadata, attempt, each).stream()).findFirst();
     if (obstacle.isPresent()) {
       fail(obstacle.get());
-    } else if (home != null && attempt.isPaused(metadata)) {
+    } else if (mayWrite() && attempt.isPaused(metadata)) {
       node.shards().currentOrFirst().schedule(MAX_PAUSE_NANOS, this::begin);
     } else {
       attempts++;
-      Run run = new Run(metadata, attempt);
-      locking = run;
-      run.locks.start();
+      findRows(metadata, attempt);
     }
+  }
+
+  private void findRows(ClusterMetadata metadata, Attempt attempt) {
+    SortedMap<Integer, RowsToLock> found = new TreeMap<>();
+    for (int i = 0; i < members.size(); i++) {
+      int position = i;
+      Member member = members.get(i);
+      RowsToLock.find(
+          member.part(),
+          misses,
+          (rows, then) -> read(member, rows, then),
+          rows -> {
+            found.put(position, rows);
+            if (found.size() == members.size() && !isAnswered) {
+              Run run = new Run(metadata, attempt, List.copyOf(found.values()));
+              locking = run;
+              run.locks.start();
+            }
+          });
+    }
+  }
+
+  private void read(Member of, ReadLimits rows, Consumer<ReadResult> then) {
+    ConsistencyLevel level =
+        serial == ConsistencyLevel.SERIAL ? ConsistencyLevel.QUORUM : ConsistencyLevel.LOCAL_QUORUM;
+    ReadCoordination.start(
+        replicas,
+        new PartitionRead(of.part().table(), of.participant().token(), of.part().key(), rows),
+        new RequestContext(level, context.deadlineNanos(), context.trace(), null),
+        Answer.of(then, failure -> refuse(hasStaged ? timeout() : failure)));
   }
 
   private Optional<RequestFailure> obstacle(ClusterMetadata metadata, Attempt attempt, Member of) {
@@ -135,7 +184,7 @@ final class TransactionCoordination extends TimeoutWheel.Entry {
       return Optional.of(
           RequestFailure.invalid("Table " + of.part().table() + " does not exist any more"));
     }
-    if (of.part().rows().slices().size() > SerialRows.MAX_SLICES_OF_MESSAGE
+    if (of.claim().rows().size() > SerialRows.MAX_SLICES_OF_MESSAGE
         || attempt.sizeBytes() + of.claim().sizeBytes() > maxListBytes() / 4) {
       return Optional.of(
           RequestFailure.invalid("The keys of the transaction are too large together"));
@@ -177,7 +226,7 @@ final class TransactionCoordination extends TimeoutWheel.Entry {
     boolean isKnown = metadata.table(members.getFirst().participant().table()) != null;
     int required = isKnown ? quorum(metadata, members.getFirst(), serial).required() : 1;
     RequestFailure failure =
-        home == null
+        !mayWrite()
             ? RequestFailure.readTimeout(serial, 0, required, false)
             : RequestFailure.writeTimeout(serial, 0, required, WriteType.CAS);
     return failure.withMessage(
@@ -224,15 +273,21 @@ final class TransactionCoordination extends TimeoutWheel.Entry {
   private final class Run implements Locking.Listener {
     private final ClusterMetadata metadata;
     private final Attempt attempt;
+
+    /** For each member. */
+    private final List<RowsToLock> wanted;
+
     private final AtomicCommit commit;
     private final Locking locks;
     private final CoordinationTrace trace = CoordinationTrace.of(context);
     private long timestampMicros;
     private long nowSeconds;
+    private int unpublished;
 
-    Run(ClusterMetadata metadata, Attempt attempt) {
+    Run(ClusterMetadata metadata, Attempt attempt, List<RowsToLock> wanted) {
       this.metadata = metadata;
       this.attempt = attempt;
+      this.wanted = wanted;
       String scope = serial == ConsistencyLevel.LOCAL_SERIAL ? replicas.localDatacenter() : "";
       long deadlineNanos = context.deadlineNanos() + TransactionService.RESOLUTION_NANOS;
       this.commit =
@@ -249,11 +304,16 @@ final class TransactionCoordination extends TimeoutWheel.Entry {
 
     @Override
     public Step.Lock step(int index, int number, boolean mayWait) {
-      Member member = members.get(index);
       // With the rows of the proposer alone, ordinary writes could abort each attempt.
       boolean readsMajority = attempts > 1;
       return new Step.Lock(
-          attempt.id(), number, id, member.part().rows(), member.claim(), mayWait, readsMajority);
+          attempt.id(), number, id, wanted.get(index).rows(), claim(index), mayWait, readsMajority);
+    }
+
+    private Claim claim(int index) {
+      Member member = members.get(index);
+      RowsToLock rows = wanted.get(index);
+      return rows.shortened().isEmpty() ? member.claim() : Claim.of(member.part(), rows.rows());
     }
 
     @Override
@@ -274,11 +334,18 @@ final class TransactionCoordination extends TimeoutWheel.Entry {
     @Override
     public void locked(List<StepReply.Locked> grants) {
       timestampMicros = node.timestamps().nextMicros();
-      if (timestampMicros == HybridClock.NONE && home != null) {
+      if (timestampMicros == HybridClock.NONE && mayWrite()) {
         fail(RequestFailure.overloaded(node.timestamps().refusal()));
         return;
       }
       nowSeconds = grants.stream().mapToLong(StepReply.Locked::nowSeconds).max().orElseThrow();
+      if (!IntStream.range(0, grants.size())
+          .allMatch(i -> wanted.get(i).suffice(grants.get(i).fragment(), nowSeconds))) {
+        misses++;
+        abandon();
+        retry();
+        return;
+      }
       Transaction.Evaluation evaluation = evaluate(fragments(grants));
       locking = null;
       switch (evaluation) {
@@ -287,7 +354,7 @@ final class TransactionCoordination extends TimeoutWheel.Entry {
           boolean applied = result.mutations().stream().anyMatch(each -> each.length > 0);
           Outcome outcome = new Outcome(applied, result.result());
           // Without a record, a repetition could be applied after the answer "not applied".
-          if (applied || (isRepeatable && home != null)) {
+          if (applied || (isRepeatable && mayWrite())) {
             stage(grants, result, outcome);
           } else {
             validate(grants, () -> succeed(outcome));
@@ -296,16 +363,11 @@ final class TransactionCoordination extends TimeoutWheel.Entry {
       }
     }
 
-    /** Returns the rows in the order of the parts, all as of the same time. */
+    /** Returns the rows in the order of the parts. */
     private List<byte[]> fragments(List<StepReply.Locked> grants) {
       byte[][] fragments = new byte[members.size()][];
       for (int i = 0; i < members.size(); i++) {
-        Member member = members.get(i);
-        byte[] rows = grants.get(i).fragment();
-        fragments[member.index()] =
-            grants.get(i).nowSeconds() == nowSeconds
-                ? rows
-                : Reconciliation.limit(rows, member.part().rows().at(nowSeconds));
+        fragments[members.get(i).index()] = grants.get(i).fragment();
       }
       return Arrays.asList(fragments);
     }
@@ -367,15 +429,15 @@ final class TransactionCoordination extends TimeoutWheel.Entry {
                     attempt,
                     timestampMicros,
                     false,
-                    member.claim(),
+                    claim(index),
                     result.mutations().get(member.index()),
-                    home != null && member.index() == home.index() ? kept : null);
+                    homes.containsValue(member.participant()) ? kept : null);
             return new Step.Stage(intent, grants.get(index).ticket(), nowSeconds);
           },
           (commits, votes) -> {
             if (commits) {
               trace.committed();
-              publish(0, result, votes, outcome);
+              publish(result, votes, outcome);
             } else {
               retry();
             }
@@ -387,26 +449,30 @@ final class TransactionCoordination extends TimeoutWheel.Entry {
      * wait for the intents. At levels such as ALL they do not, so the committed changes are written
      * as by a client.
      */
-    private void publish(int from, Evaluated result, @Nullable StepReply[] votes, Outcome outcome) {
-      for (int i = from; i < members.size() && !isAnswered; i++) {
+    private void publish(Evaluated result, @Nullable StepReply[] votes, Outcome outcome) {
+      Answer<Done, RequestFailure> written =
+          Answer.of(
+              done -> {
+                if (--unpublished == 0) {
+                  succeed(outcome);
+                }
+              },
+              failure -> fail(failure.ofOnePart(WriteType.CAS)));
+      unpublished = 1;
+      for (int i = 0; i < members.size() && !isAnswered; i++) {
         byte[] mutation = result.mutations().get(members.get(i).index());
         if (mutation.length == 0 || context.level() == ConsistencyLevel.ANY) {
           continue;
         }
         RequestQuorum quorum = quorum(metadata, members.get(i), context.level());
         if (!quorum.isFoundAt(confirming(quorum, votes[i]), serial != ConsistencyLevel.SERIAL)) {
-          int next = i + 1;
-          Answer<Done, RequestFailure> written =
-              Answer.of(
-                  done -> publish(next, result, votes, outcome),
-                  failure -> fail(failure.ofOnePart(WriteType.CAS)));
+          unpublished++;
           new WriteCoordination(
                   replicas, Mutation.of(mutation), quorum, WriteType.CAS, context, written)
               .start();
-          return;
         }
       }
-      succeed(outcome);
+      written.succeeded(Done.DONE);
     }
 
     private static List<NodeInfo> confirming(RequestQuorum quorum, @Nullable StepReply reply) {

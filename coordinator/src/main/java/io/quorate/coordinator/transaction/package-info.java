@@ -8,6 +8,7 @@
  * <ul>
  *   <li>{@code TransactionService}: starts coordinations, and the recovery of old intents.
  *   <li>{@code TransactionCoordination}: one transaction, with all its attempts.
+ *   <li>{@code RowsToLock}: the rows that an attempt locks, so that a LIMIT needs only a few.
  *   <li>{@code Locking}: takes the locks of an attempt without a deadlock.
  *   <li>{@code AtomicCommit}: decides an attempt from the votes of its partitions, and resolves its
  *       intents. Coordinators and recoveries both use it.

@@ -121,6 +121,17 @@ public final class LockedSelect {
     return slices;
   }
 
+  /** Returns the read that finds all rows of a LIMIT; null if any of the slices may be needed. */
+  public @Nullable ReadLimits scan(long nowSeconds) {
+    long most = Math.min(limit, perPartitionLimit);
+    boolean isScan =
+        most < Integer.MAX_VALUE
+            && !slices.isEmpty()
+            && !plan.restrictions().namesRows(plan.table())
+            && plan.restrictions().filters().isEmpty();
+    return isScan ? new ReadLimits(slices, false, plan.reversed(), (int) most, nowSeconds) : null;
+  }
+
   public boolean readsStatic() {
     return readsStatic;
   }

@@ -41,6 +41,9 @@ final class Footprint {
   /** The mutation of a partition that does not change. */
   static final byte[] NO_MUTATION = {};
 
+  /** Each scan of a partition costs a read. Further ones lock their whole range instead. */
+  private static final int MAX_SCANS = 8;
+
   private final ExecutionContext context;
   private final Map<Name, Partition> partitions = new LinkedHashMap<>();
   private boolean hasVolatileKey;
@@ -53,6 +56,8 @@ final class Footprint {
     final TableMetadata table;
     final byte[] key;
     private final List<Slice> read = new ArrayList<>();
+    private final List<ReadLimits> scans = new ArrayList<>();
+    private int slices;
     private final List<Slice> written = new ArrayList<>();
     private final WantedCells cells = new WantedCells();
     private boolean readsStatic;
@@ -107,9 +112,15 @@ final class Footprint {
 
   void add(LockedSelect select) {
     hasVolatileKey |= hasVolatilePartition(select.plan().restrictions());
+    ReadLimits scan = select.scan(context.nowSeconds());
     for (byte[] key : select.keys()) {
       Partition partition = partition(select.plan().table(), key);
-      add(select.slices(), partition);
+      count(select.slices(), partition);
+      if (scan == null || partition.scans.size() == MAX_SCANS) {
+        partition.read.addAll(select.slices());
+      } else {
+        partition.scans.add(scan);
+      }
       partition.readsStatic |= select.readsStatic();
       select.addCellsTo(partition.cells, context);
     }
@@ -132,7 +143,8 @@ final class Footprint {
     List<Change> changes = new ArrayList<>();
     for (byte[] key : restrictions.keys(plan.table().partitionKey().size(), its)) {
       Partition partition = partition(plan.table(), knownKey != null ? knownKey : key);
-      add(rows, partition);
+      count(rows, partition);
+      partition.read.addAll(rows);
       partition.written.addAll(rows);
       partition.readsStatic |= plan.writesStatic() || plan.conditions().areOnStaticRow();
       partition.writesStatic |= plan.writesStatic();
@@ -145,10 +157,10 @@ final class Footprint {
     return changes;
   }
 
-  private void add(List<Slice> rows, Partition partition) {
+  private void count(List<Slice> rows, Partition partition) {
     context.work().computed((long) rows.size() * Long.BYTES);
-    partition.read.addAll(rows);
-    ClusteringSlices.checkCount(partition.read.size());
+    partition.slices += rows.size();
+    ClusteringSlices.checkCount(partition.slices);
   }
 
   private static boolean hasVolatilePartition(Restrictions restrictions) {
@@ -186,6 +198,7 @@ final class Footprint {
                   Integer.MAX_VALUE,
                   context.nowSeconds(),
                   each.cells.selection()),
+              List.copyOf(each.scans),
               ClusteringSlices.normalized(each.written),
               each.writesStatic,
               each.longestLifetimeSeconds));

@@ -1,0 +1,91 @@
+package io.quorate.coordinator.transaction;
+
+import io.quorate.coordinator.replica.Reconciliation;
+import io.quorate.coordinator.request.Transaction.Part;
+import io.quorate.sstable.row.ReadLimits;
+import io.quorate.sstable.row.ReadResult;
+import io.quorate.sstable.row.Slice;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+
+/**
+ * The rows that one attempt locks in one partition. A scan needs only the beginning of its range.
+ * An ordinary read tells how far that reaches, and the locked rows have to confirm it.
+ *
+ * <p>Example: a partition has a million events, and a transaction asks for the latest one. The read
+ * finds event 1,000,000. The attempt locks the range from there on, so no newer event can be added.
+ * If that event was deleted before the lock, the next attempt reads again, and locks a few more.
+ *
+ * @param shortened the scans that {@code rows} does not cover, each cut to its covered beginning
+ */
+record RowsToLock(ReadLimits rows, List<ReadLimits> shortened) {
+  private static final int MAX_SPARE_DOUBLINGS = 10;
+
+  /** Returns all rows that a part may need. */
+  static RowsToLock widest(Part part) {
+    return of(part, part.scans(), List.of());
+  }
+
+  private static RowsToLock of(Part part, List<ReadLimits> scans, List<ReadLimits> shortened) {
+    ReadLimits named = part.rows();
+    if (scans.isEmpty()) {
+      return new RowsToLock(named, shortened);
+    }
+    List<Slice> slices = new ArrayList<>(named.slices());
+    scans.forEach(scan -> slices.addAll(scan.slices()));
+    return new RowsToLock(
+        new ReadLimits(
+            Slice.union(slices),
+            named.includeStatic(),
+            false,
+            Integer.MAX_VALUE,
+            named.nowSeconds(),
+            named.cells()),
+        shortened);
+  }
+
+  /**
+   * Finds the rows of a part, with one read for each of its scans.
+   *
+   * @param misses the number of attempts whose locked rows have not sufficed
+   * @param reader reads rows of the partition
+   */
+  static void find(
+      Part part,
+      int misses,
+      BiConsumer<ReadLimits, Consumer<ReadResult>> reader,
+      Consumer<RowsToLock> then) {
+    List<ReadLimits> covered = new ArrayList<>();
+    List<ReadLimits> shortened = new ArrayList<>();
+    long spare = (1L << Math.min(2 * misses, MAX_SPARE_DOUBLINGS)) - 1;
+    for (ReadLimits scan : part.scans()) {
+      int rows = (int) Math.min(Integer.MAX_VALUE, scan.liveRows() + spare);
+      reader.accept(
+          scan.withLiveRows(rows).withCells(part.rows().cells()),
+          found -> {
+            byte[] reached = found.reached();
+            if (reached == null || found.liveRows() < scan.liveRows()) {
+              covered.add(scan);
+            } else {
+              covered.add(scan.upTo(reached));
+              shortened.add(covered.getLast());
+            }
+            if (covered.size() == part.scans().size()) {
+              then.accept(of(part, covered, shortened));
+            }
+          });
+    }
+    if (part.scans().isEmpty()) {
+      then.accept(widest(part));
+    }
+  }
+
+  /** Returns whether each scan finds all its rows among those that were locked. */
+  boolean suffice(byte[] fragment, long nowSeconds) {
+    return shortened.stream()
+        .allMatch(scan ->
+            Reconciliation.limited(fragment, scan.at(nowSeconds)).liveRows() >= scan.liveRows());
+  }
+}
