@@ -103,6 +103,10 @@ final class FlawedMessaging implements Messaging {
     return message.getByte(0) != RESPONSE && (verb == SERIAL_STATEMENT || verb == TRANSACTION_STEP);
   }
 
+  static boolean isStep(ByteBuf message) {
+    return message.getByte(0) == REQUEST && message.getByte(1) == TRANSACTION_STEP;
+  }
+
   static boolean isHint(ByteBuf message) {
     return message.getByte(0) == REQUEST && message.getByte(1) == HINT;
   }

@@ -158,7 +158,9 @@ final class ListAppends {
           clients.count(kind + (isSpread ? "_on_several_partitions" : "_on_one_partition"));
           end(request, seen, holds, then);
         };
-    if (!appends.isEmpty() && random.nextInt(2) == 0) {
+    // A DROP takes the outcomes of its table with it.
+    boolean keepsOutcome = appends.stream().anyMatch(key -> !key.table().equals(ERASABLE));
+    if (keepsOutcome && random.nextInt(2) == 0) {
       clients.repeat(cql, unless(failure -> then.run(), answered));
     } else {
       sendOnce(cql, clients.quorum(), request, isSpread, then, answered);

@@ -119,22 +119,10 @@ final class TransactionClients {
       later(200, () -> then.accept(NO_NODE));
       return;
     }
-    QueryParameters parameters =
-        new QueryParameters(
-            level,
-            BoundValues.NONE,
-            false,
-            0,
-            null,
-            serial,
-            QueryParameters.NO_TIMESTAMP,
-            null,
-            QueryParameters.NO_NOW,
-            requestId == null ? null : new CustomPayload(requestId, null));
     client.send(
         RandomQuery.any(hosts, random),
         cql,
-        parameters,
+        parameters(level, serial, requestId),
         response -> {
           if (response instanceof Response.Failure failure) {
             failed(cql, failure);
@@ -143,6 +131,21 @@ final class TransactionClients {
             then.accept(response);
           }
         });
+  }
+
+  static QueryParameters parameters(
+      ConsistencyLevel level, ConsistencyLevel serial, @Nullable UUID requestId) {
+    return new QueryParameters(
+        level,
+        BoundValues.NONE,
+        false,
+        0,
+        null,
+        serial,
+        QueryParameters.NO_TIMESTAMP,
+        null,
+        QueryParameters.NO_NOW,
+        requestId == null ? null : new CustomPayload(requestId, null));
   }
 
   private void failed(String cql, Response.Failure failure) {

@@ -37,13 +37,16 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A simulation of transactions over several partitions and tables, with the workloads {@link
- * ListAppends}, {@link BankClients} and {@link PairedRows}. The last digit of a seed chooses the
- * {@link Theme} of its run.
+ * ListAppends}, {@link BankClients}, {@link PairedRows} and {@link TwinQueues}. The last digit of a
+ * seed chooses the {@link Theme} of its run.
  *
  * <p>Each workload checks its answers. This class checks progress: after the faults, each request
  * must end, and no lock and no intent may remain. In many runs a node stays dead meanwhile.
  */
 public final class TransactionSimulation {
+  static final BackupConfig BACKUPS =
+      new BackupConfig(Path.of("/backups"), new Bucket("backups", "", null, null, null), 0);
+
   private static final String REMOTE = "remote";
   private static final int SETTLE_SECONDS = 240;
   private static final int PROGRESS_SECONDS = 30;
@@ -111,6 +114,7 @@ public final class TransactionSimulation {
   private final ListAppends lists;
   private final BankClients bank;
   private final PairedRows pairs;
+  private final TwinQueues queues;
   private final ShortFaults shortFaults;
   private final Faults faults;
   private final Operator operator;
@@ -137,6 +141,7 @@ public final class TransactionSimulation {
     lists = new ListAppends(clients, random, 2 + random.nextInt(3), has(Theme.ERASURES));
     bank = new BankClients(clients, random);
     pairs = new PairedRows(clients, world);
+    queues = new TwinQueues(clients, random);
     shortFaults = new ShortFaults(cluster, story);
     operator = new Operator(cluster, replicas, 1, true, story);
     faults = new Faults(cluster, 1_000 << random.nextInt(3), this::comesBack, story);
@@ -189,8 +194,7 @@ public final class TransactionSimulation {
       cluster.setRepairInterval(1_000);
     }
     if (has(Theme.BACKUPS)) {
-      Bucket bucket = new Bucket("backups", "", null, null, null);
-      cluster.setBackups(new BackupConfig(Path.of("/backups"), bucket, 0));
+      cluster.setBackups(BACKUPS);
       cluster.setArchiveInterval(theme == Theme.BACKUPS ? 1_000 : 0);
     }
     cluster.startAll();
@@ -200,6 +204,7 @@ public final class TransactionSimulation {
     }
     schema.addAll(ListAppends.schema());
     schema.add(PairedRows.SCHEMA);
+    schema.add(TwinQueues.SCHEMA);
     schema.addAll(BankClients.schema());
     for (String statement : schema) {
       clients.execute(statement, ConsistencyLevel.ALL);
@@ -251,6 +256,9 @@ public final class TransactionSimulation {
     if (has(Theme.EXPIRY) || theme == Theme.PURGE) {
       clients.start(pauseMillis / 4, pairs::request);
       repeat(2_000, this::compact);
+    }
+    for (int i = 0; theme == Theme.EXPIRY && i < 3; i++) {
+      clients.start(pauseMillis / 2, queues::request);
     }
     if (theme == Theme.PURGE) {
       clients.start(pauseMillis / 2, pairs::insertAndDelete);

@@ -1,13 +1,16 @@
 package io.quorate.simulation;
 
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.function.BiFunction;
 
 /**
- * Runs a seed of {@link TransactionSimulation} in a {@link Mutant} that has all planted mistakes.
- * Only one of them is switched on, so the server is compiled and warmed up once.
+ * Runs a seed of {@link TransactionSimulation}, or a {@link TransactionRace}, in a {@link Mutant}
+ * that has all planted mistakes. Only one of them is switched on, so the server is compiled and
+ * warmed up once.
  */
-public final class RunWithMistake implements BiFunction<String, Long, List<String>> {
+public final class RunWithMistake implements BiFunction<String, String, List<String>> {
   private static String mistake = "";
 
   /** Called by the changed classes. */
@@ -20,8 +23,18 @@ public final class RunWithMistake implements BiFunction<String, Long, List<Strin
   }
 
   @Override
-  public List<String> apply(String name, Long seed) {
+  public List<String> apply(String name, String trial) {
     switchOn(name);
-    return TransactionSimulation.run(seed).violations();
+    if (Character.isDigit(trial.charAt(0))) {
+      return TransactionSimulation.run(Long.parseLong(trial)).violations();
+    }
+    try {
+      TransactionRace.valueOf(trial).run();
+      return List.of();
+    } catch (AssertionError e) {
+      return List.of(e.getMessage());
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 }

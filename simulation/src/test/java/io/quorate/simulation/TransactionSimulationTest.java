@@ -4,11 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.simulation.TransactionSimulation.Theme;
 import io.quorate.simulation.TransactionSimulation.Verdict;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /**
  * If this breaks, transactions are not strictly serializable, or do not end, after some fault or
@@ -36,7 +39,13 @@ class TransactionSimulationTest {
     }
     assertThat(counts)
         .containsKeys("repeated_answers", "audits", "quorum_reads", "truncations", "deleted_rows")
-        .containsKeys("absent_pairs", "restored_backups", "failures");
+        .containsKeys("absent_pairs", "ends_of_queues", "restored_backups", "failures");
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void theGuaranteesHoldIn(TransactionRace race) throws IOException {
+    race.run();
   }
 
   @Test
