@@ -19,10 +19,11 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /**
  * If this breaks, the simulation of transactions does not notice that a rule of the protocol is
- * missing.
+ * missing. {@code -Dquorate.simulation.mistakes=REGEX} selects some mistakes.
  */
 class TransactionMistakesTest {
-  private static final int MOST_SEEDS = Integer.getInteger("most", 40);
+  private static final int MOST_SEEDS = 40;
+  private static final String ONLY = System.getProperty("quorate.simulation.mistakes", ".*");
   private static final String LOCKS = "coordinator.lock.LockTable";
   private static final String STEPS = "coordinator.lock.StepBatch";
   private static final String QUEUE = "coordinator.paxos.PaxosQueue";
@@ -218,7 +219,7 @@ class TransactionMistakesTest {
     try (Mutant mutant = new Mutant(directory, edits)) {
       var run = (BiFunction<String, String, List<String>>) mutant.create(RunWithMistake.class);
       List<Mistake> missed = new ArrayList<>(List.of(Mistake.values()));
-      missed.removeIf(mistake -> !mistake.name().matches(System.getProperty("only", ".*")));
+      missed.removeIf(mistake -> !mistake.name().matches(ONLY));
       missed.removeIf(mistake -> isDetected(mistake, run));
       assertThat(missed).isEmpty();
     }

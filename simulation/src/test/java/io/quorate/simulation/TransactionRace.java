@@ -289,10 +289,10 @@ enum TransactionRace {
     String third = "UPDATE ks.b SET w = 1 WHERE k = -1 AND c = 0";
     Supplier<Response> answer =
         race.begin(transaction(race.a.increment(), race.b.increment(), third));
-    lines(race.send(race.coordinator, race.a.set("w = 1"), ALL).get());
+    lines(race.send(race.coordinator, race.a.set("n = 100"), ALL).get());
     stages.open();
     lines(answer.get());
-    assertThat(race.end(race.a, race.b)).isEqualTo("1 1");
+    assertThat(race.end(race.a, race.b)).isEqualTo("101 1");
   }),
 
   /** A backup begins when only one partition has applied its intent. */

@@ -33,6 +33,11 @@ public final class SerialRows {
       RequestFailure.invalid(
           "A value has the greatest possible timestamp, so no update can replace it");
 
+  public static final RequestFailure TOO_LARGE_FOR_TRANSACTION =
+      RequestFailure.invalid(
+          "The rows that the transaction reads or may write are too large together. Name fewer"
+              + " rows, or narrower ranges of rows");
+
   private SerialRows() {}
 
   /** Returns one read for the rows of several. These have no limit, and are not reversed. */

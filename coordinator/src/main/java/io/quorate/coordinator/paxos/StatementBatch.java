@@ -144,9 +144,12 @@ final class StatementBatch {
 
   /** Refuses the only statement, because it needs more rows than a replica can return. */
   void refuseAsTooLarge() {
+    Submission first = statements.getFirst();
     refused.put(
-        statements.getFirst(),
-        RequestFailure.invalid("The rows of the conditional update are too large together"));
+        first,
+        first.statement.isTransaction()
+            ? SerialRows.TOO_LARGE_FOR_TRANSACTION
+            : RequestFailure.invalid("The rows of the conditional update are too large together"));
   }
 
   /**

@@ -322,10 +322,7 @@ final class TransactionCoordination extends TimeoutWheel.Entry {
       if (reply instanceof StepReply.Known known) {
         succeed(new Outcome(known.outcome().applied(), known.outcome().rows()));
       } else if (reply.is(State.TOO_LARGE)) {
-        fail(
-            RequestFailure.invalid(
-                "The rows that the transaction reads or may write are too large together. Name"
-                    + " fewer rows, or narrower ranges of rows"));
+        fail(SerialRows.TOO_LARGE_FOR_TRANSACTION);
       } else {
         retry();
       }
