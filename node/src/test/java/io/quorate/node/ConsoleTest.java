@@ -227,6 +227,9 @@ class ConsoleTest extends ConsoleFixture {
     });
     assertThat(browser.texts("main").getFirst()).doesNotContain("alert", "≥");
 
+    follow("Transactions");
+    browser.awaitText("No request waits for a row now.", "Aborted attempts");
+
     follow("Query");
     browser.awaitText("Consistency");
     browser.evaluate(

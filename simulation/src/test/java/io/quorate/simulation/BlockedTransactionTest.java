@@ -97,6 +97,7 @@ class BlockedTransactionTest {
 
     assertThatThrownBy(() -> execute("DROP TABLE solo.t")).hasMessageContaining("that are down");
     assertThatThrownBy(() -> execute("DROP TABLE ks.t")).hasMessageContaining("have not ended");
+    assertThat(load(rounds.first).partitions()).as("as the error says").hasSize(1);
     execute("CREATE TABLE solo.other (k int PRIMARY KEY)");
     execute("DROP TABLE solo.other");
 

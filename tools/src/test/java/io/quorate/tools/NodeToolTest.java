@@ -135,6 +135,25 @@ class NodeToolTest {
   }
 
   @Test
+  void transactionsAreCountedAndARestoreWarnsOfTheirParts() throws Exception {
+    try (CqlSession session = node.connect()) {
+      session.execute(
+          "CREATE KEYSPACE bank WITH replication = {'class': 'SimpleStrategy',"
+              + " 'replication_factor': 1}");
+      session.execute("CREATE TABLE bank.t (k int PRIMARY KEY, n int)");
+      session.execute(
+          "BEGIN TRANSACTION UPDATE bank.t SET n = 1 WHERE k = 1;"
+              + " UPDATE bank.t SET n = 2 WHERE k = 2; COMMIT TRANSACTION");
+      assertThat(tool("transactions")).contains("1 applied, 0 unchanged", "no request waits");
+      assertThat(json("transactions").number("applied")).isEqualTo(1);
+
+      tool("backup whole");
+      assertThat(tool("restore whole bank --merge")).contains("a part of a transaction");
+      session.execute("DROP KEYSPACE bank");
+    }
+  }
+
+  @Test
   void statementsAreShownWithAdviceAndWithoutValues() throws Exception {
     try (CqlSession session = node.connect()) {
       session.execute(

@@ -12,7 +12,7 @@ public interface TransactionAnswers {
    * @param unchanged those that only read, or whose conditions were false
    * @param aborted the attempts that had lost a lock
    * @param waits the requests that have waited at this node for a lock or an intent
-   * @param intents the intents of this replica now, without commit records
+   * @param intents the intents of this replica now, with its commit records
    * @param pauses the reasons for which transactions are paused now
    * @param partitions the partitions with most waiting requests now, and those with the oldest
    *     intents

@@ -1,5 +1,6 @@
 package io.quorate.node.monitor;
 
+import io.quorate.coordinator.internode.ReplicaRefusal;
 import io.quorate.coordinator.lock.HeldIntent;
 import io.quorate.coordinator.lock.LockedPartition;
 import io.quorate.coordinator.lock.Participant;
@@ -21,11 +22,13 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 
 /**
  * The intents and the waiting requests of this node at one moment.
  *
- * @param intents without commit records, which block nothing; the oldest first
+ * @param intents the oldest first. Commit records count too: they block no row here, but they hold
+ *     up backups, {@code DROP} and the purge of tombstones
  */
 public record TransactionStatus(
     AdministeredNode node, List<HeldIntent> intents, List<LockedPartition> locked) {
@@ -41,23 +44,18 @@ public record TransactionStatus(
       answer.succeeded(none(node));
       return;
     }
-    node.serial()
-        .intents(
-            Answer.of(
-                all -> {
-                  List<HeldIntent> intents =
-                      all.stream()
-                          .filter(each -> !each.isCommitted())
-                          .sorted(Comparator.comparingLong(HeldIntent::ageNanos).reversed())
-                          .toList();
-                  node.serial()
-                      .lockedPartitions(
-                          Answer.of(
-                              locked ->
-                                  answer.succeeded(new TransactionStatus(node, intents, locked)),
-                              refusal -> answer.failed(refusal.why())));
-                },
-                refusal -> answer.failed(refusal.why())));
+    Consumer<ReplicaRefusal> failed = refusal -> answer.failed(refusal.why());
+    Consumer<List<HeldIntent>> askLocks =
+        found -> {
+          List<HeldIntent> intents =
+              found.stream()
+                  .sorted(Comparator.comparingLong(HeldIntent::ageNanos).reversed())
+                  .toList();
+          Consumer<List<LockedPartition>> end =
+              locked -> answer.succeeded(new TransactionStatus(node, intents, locked));
+          node.serial().lockedPartitions(Answer.of(end, failed));
+        };
+    node.serial().intents(Answer.of(askLocks, failed));
   }
 
   static TransactionStatus none(AdministeredNode node) {
@@ -144,8 +142,11 @@ public record TransactionStatus(
         SortedSet<String> down = downReplicas(metadata, intent);
         problems.add(
             Alert.TRANSACTION_BLOCKED.because(
-                "a transaction has blocked rows of partition %s of %s for more than %d s%s"
+                "a transaction %s partition %s of %s for more than %d s%s"
                     .formatted(
+                        intent.isCommitted()
+                            ? "has kept its commit record in"
+                            : "has blocked rows of",
                         KeyText.of(table, intent.partition().key()),
                         table,
                         BLOCKED_SECONDS,

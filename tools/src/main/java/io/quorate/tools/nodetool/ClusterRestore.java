@@ -237,30 +237,30 @@ public final class ClusterRestore {
               + "; see 'nodetool restore --times', or accept missing writes with --partial");
     }
     report("restoring " + plan.time() + " from backup " + plan.backup() + " and the archived logs");
-    if (Boolean.TRUE.equals(plan.hasTransactions())) {
-      archiveBeyond(Instant.parse(String.valueOf(plan.time())));
-    }
     parameters.put("name", plan.backup());
     parameters.put("to", String.valueOf(plan.time()));
-    return plan;
+    return Boolean.TRUE.equals(plan.hasTransactions()) ? planWithLaterLogs(plan, parameters) : plan;
   }
 
   /**
    * Each node decides which transactions it restores, from the logs around the restored time. So
    * these logs must be complete before the first node reads them, even that of a slow clock.
    */
-  private void archiveBeyond(Instant time) {
+  private RestorePlan planWithLaterLogs(RestorePlan plan, Map<String, String> parameters) {
+    Instant time = Instant.parse(String.valueOf(plan.time()));
     Duration span = Duration.of(2 * RestoreSource.SKEW_MICROS, ChronoUnit.MICROS);
     Duration left = Duration.between(Instant.now(), time.plus(span));
-    if (left.isPositive()) {
-      try {
-        Thread.sleep(Math.min(left.toMillis(), span.toMillis()));
-      } catch (InterruptedException e) {
-        Thread.currentThread().interrupt();
-        throw new CommandFailed("interrupted; nothing was restored");
-      }
-      uploadLogs();
+    if (!left.isPositive()) {
+      return plan;
     }
+    try {
+      Thread.sleep(Math.min(left.toMillis(), span.toMillis()));
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new CommandFailed("interrupted; nothing was restored");
+    }
+    uploadLogs();
+    return asked.get("/v1/restore", parameters, RestorePlan.class);
   }
 
   /** Restores. Each node imports the rows that it owns now, which may be others than back then. */

@@ -11,7 +11,8 @@ final class TransactionReport {
 
   static String of(TransactionLoad load) {
     StringBuilder out = new StringBuilder();
-    load.pauses().forEach(why -> out.append("! transactions are paused for " + why + "\n"));
+    load.pauses()
+        .forEach(why -> out.append(Reports.cut("! transactions are paused for " + why, 80) + "\n"));
     out.append(
         "Coordinated  %s applied, %s unchanged, %s failed\n"
             .formatted(
@@ -28,11 +29,11 @@ final class TransactionReport {
     if (load.partitions().isEmpty()) {
       return out + "\n\nno request waits for a row now\n";
     }
-    TextTable table = new TextTable("Table", "Partition", "Waiting", "Longest wait", "Intent");
+    TextTable table = new TextTable("Table", "Partition", "Waiting", "Longest", "Intent");
     for (ContendedPartition each : load.partitions()) {
       table.row(
-          each.keyspace() + "." + each.table(),
-          each.key(),
+          Reports.cut(each.keyspace() + "." + each.table(), 20),
+          Reports.cut(each.key(), 26),
           each.waiting(),
           each.waiting() == 0 ? "" : time(each.longestWaitMicros()),
           each.oldestIntentMicros() == 0 ? "" : time(each.oldestIntentMicros()));
@@ -43,6 +44,6 @@ final class TransactionReport {
   private static String time(long micros) {
     return micros < 1_000_000
         ? TopReport.rate(micros / 1e3) + " ms"
-        : TopReport.rate(micros / 1e6) + " s";
+        : TopReport.rate(micros / 1e6) + "s";
   }
 }
