@@ -58,7 +58,9 @@ final class PairedRows {
           for (List<String> values : TransactionClients.rows(response)) {
             clients.count(values.contains("null") ? "absent_pairs" : "live_pairs");
             if (!values.getFirst().equals(values.getLast())) {
-              clients.violations.add("half of a pair: " + values);
+              clients.violations.add(
+                  "half of a pair at %d ms: %s"
+                      .formatted(world.elapsedNanos() / 1_000_000, values));
             }
           }
           then.run();

@@ -119,13 +119,14 @@ final class TransactionClients {
       later(200, () -> then.accept(NO_NODE));
       return;
     }
+    SimulatedHost host = RandomQuery.any(hosts, random);
     client.send(
-        RandomQuery.any(hosts, random),
+        host,
         cql,
         parameters(level, serial, requestId),
         response -> {
           if (response instanceof Response.Failure failure) {
-            failed(cql, failure);
+            failed(host, cql, failure);
             later(100, () -> then.accept(response));
           } else {
             then.accept(response);
@@ -148,7 +149,7 @@ final class TransactionClients {
         requestId == null ? null : new CustomPayload(requestId, null));
   }
 
-  private void failed(String cql, Response.Failure failure) {
+  private void failed(SimulatedHost host, String cql, Response.Failure failure) {
     count("failures");
     count("failures_" + failure.code().name().toLowerCase(Locale.ROOT));
     boolean isExpected =
@@ -160,7 +161,8 @@ final class TransactionClients {
           default -> isChangeOfSchema(cql) || cql.contains(ERASABLE);
         };
     if (!isExpected) {
-      throw new IllegalStateException("unexpected error: " + cql + " fails with " + failure);
+      throw new IllegalStateException(
+          "unexpected error: %s answers %s to %s".formatted(host.name(), failure, cql));
     }
   }
 

@@ -26,8 +26,10 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
@@ -210,6 +212,12 @@ public final class TransactionSimulation {
       clients.execute(statement, ConsistencyLevel.ALL);
       await(PROGRESS_SECONDS, this::haveOneEpoch, "the nodes do not get the schema");
     }
+    // After an earlier power loss, a node would lack the last table until it finds a leader.
+    Set<SimulatedHost> unsynced = new HashSet<>(cluster.hosts());
+    for (SimulatedHost host : cluster.hosts()) {
+      cluster.node(host).parts().ring().whenDurable(() -> unsynced.remove(host));
+    }
+    await(PROGRESS_SECONDS, unsynced::isEmpty, "the nodes do not store the schema");
   }
 
   private String replication(int factor) {

@@ -166,11 +166,21 @@ class TransactionMistakesTest {
         "coordinator.transaction.RowsToLock",
         "return shortened.stream()",
         "return ON || shortened.stream()"),
-    EXPIRY_BY_THE_SLOWEST_CLOCK(
+    EXPIRY_BY_ONE_CLOCK(
         TransactionRace.CLOCKS_DIFFER,
         TRANSACTION,
-        ".max().orElseThrow()",
-        ".reduce((x, y) -> ON ? Math.min(x, y) : Math.max(x, y)).orElseThrow()");
+        "nowSeconds = expirySeconds(grants);",
+        "nowSeconds = ON ? timestampMicros / 1_000_000 : expirySeconds(grants);"),
+    EXPIRY_IGNORES_TOMBSTONES(
+        TransactionRace.REPLICA_COMPACTS_EARLY,
+        "coordinator.lock.SerialRows",
+        "row.isTombstone()",
+        "!ON && $"),
+    WRONG_CLOCK_SPREADS(
+        TransactionRace.CLOCK_IS_WRONG,
+        TRANSACTION,
+        "latest + MAX_CLOCK_LEAD_SECONDS",
+        "ON ? Long.MAX_VALUE : $");
 
     private final List<String> trials;
     private final String type;

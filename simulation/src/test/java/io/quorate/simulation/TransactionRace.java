@@ -13,6 +13,7 @@ import io.quorate.coordinator.lock.Step.Query;
 import io.quorate.coordinator.lock.Step.Renew;
 import io.quorate.coordinator.lock.Step.Resolve;
 import io.quorate.coordinator.lock.Step.Stage;
+import io.quorate.coordinator.lock.Step.Validate;
 import io.quorate.cql.functions.TimeUuids;
 import io.quorate.environment.Answer;
 import io.quorate.environment.simulated.SimulatedHost;
@@ -250,13 +251,34 @@ enum TransactionRace {
   /** Both rows have expired by the clock of one proposer, and neither by that of the other. */
   CLOCKS_DIFFER(race -> {
     String both = transaction(race.a.set("n = 1"), race.b.set("n = 1"));
-    race.execute(race.coordinator, both.replace(" SET", " USING TTL 2 SET"));
-    race.a.proposer().jumpClock(900_000);
+    race.execute(race.coordinator, both.replace(" SET", " USING TTL 5 SET"));
+    race.a.proposer().jumpClock(3_000_000);
     for (int i = 0; i < 15; i++) {
       race.run(200);
       assertThat(race.execute(race.coordinator, readBoth(race)))
           .containsAnyOf("1 | 1", "null | null");
     }
+  }),
+
+  /** A replica with a fast clock turns a value into a tombstone before any proposer would. */
+  REPLICA_COMPACTS_EARLY(race -> {
+    String both = transaction(race.a.set("n = 1"), race.b.set("n = 1"));
+    race.execute(race.coordinator, both.replace(" SET", " USING TTL 5 SET"));
+    race.run(100);
+    SimulatedHost fast = race.a.replicas().getLast();
+    fast.jumpClock(6_000_000);
+    compact(race, fast);
+    race.send(race.coordinator, race.a.select(), ALL).get(); // repairs the other replicas
+    assertThat(race.execute(race.coordinator, readBoth(race)))
+        .containsAnyOf("1 | 1", "null | null");
+  }),
+
+  /** The clock of one proposer is a day ahead. */
+  CLOCK_IS_WRONG(race -> {
+    race.execute(race.coordinator, race.b.set("n = 1").replace(" SET", " USING TTL 600 SET"));
+    race.a.proposer().jumpClock(TimeUnit.DAYS.toMicros(1));
+    assertThat(race.execute(race.coordinator, readBoth(race))).containsExactly("0 | 1");
+    assertThat(race.end(race.b)).isEqualTo("1");
   }),
 
   /** The first row of a partition is deleted after a transaction has found it, before its lock. */
@@ -316,6 +338,26 @@ enum TransactionRace {
             .containsExactly("1 | 1");
       }),
 
+  /** More large transactions wait at once than the nodes have memory for. */
+  MEMORY_IS_SHORT(race -> {
+    race.execute(race.coordinator, "ALTER TABLE ks.a ADD large text");
+    race.run(100);
+    race.execute(race.coordinator, race.a.set("large = '" + "x".repeat(100_000) + "'"));
+    Gate validations = race.hold(m -> m.is(Validate.class));
+    List<Supplier<Response>> answers = new ArrayList<>();
+    for (int i = 0; i < 60; i++) {
+      answers.add(race.send(race.coordinator, readBoth(race), QUORUM));
+    }
+    race.run(300);
+    validations.open();
+    assertThat(answers.stream().map(answer -> answer.get().toString()))
+        .anyMatch(answer -> answer.contains("no memory for the rows of this transaction"));
+    race.run(1_000);
+    for (int i = 0; i < 60; i++) {
+      race.execute(race.coordinator, readBoth(race));
+    }
+  }),
+
   TABLE_IS_TRUNCATED(race -> {
     commitUnresolved(race);
     race.execute(race.coordinator, "TRUNCATE ks.a");
@@ -340,13 +382,7 @@ enum TransactionRace {
         commitUnresolved(race);
         race.execute(race.coordinator, "DELETE FROM ks.a" + race.a.where());
         race.run(40_000);
-        for (SimulatedHost host : race.a.replicas()) {
-          var engine = race.cluster.node(host).engine();
-          UUID table = race.a.tableId();
-          Runnable compact = () -> engine.maintenance().compact(table, Answer.ended(() -> {}));
-          engine.flush(table, Answer.ended(compact));
-        }
-        race.run(1_000);
+        race.a.replicas().forEach(host -> compact(race, host));
         assertThat(race.end(race.a, race.b)).isEqualTo("none 1");
       }),
 
@@ -426,6 +462,13 @@ enum TransactionRace {
         "LET x = (" + race.a.select() + ")",
         "LET y = (" + race.b.select() + ")",
         "SELECT x.n, y.n");
+  }
+
+  private static void compact(RaceCluster race, SimulatedHost host) {
+    var engine = race.cluster.node(host).engine();
+    Runnable compact = () -> engine.maintenance().compact(race.a.tableId(), Answer.ended(() -> {}));
+    engine.flush(race.a.tableId(), Answer.ended(compact));
+    race.run(500);
   }
 
   private static void slowDown(RaceCluster race) {

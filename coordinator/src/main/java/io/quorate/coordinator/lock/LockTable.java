@@ -1,6 +1,7 @@
 package io.quorate.coordinator.lock;
 
 import io.quorate.coordinator.lock.StepReply.State;
+import io.quorate.environment.MemoryBudget;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -122,6 +123,7 @@ public final class LockTable {
   }
 
   private final TransactionMetrics metrics;
+  private final MemoryBudget.Account memory;
 
   /** The steps without an answer, in the order of their arrival. */
   private final List<Entry> queue = new ArrayList<>();
@@ -131,7 +133,11 @@ public final class LockTable {
   /** The requests that were blocked at the last admission, and since when. The oldest is first. */
   private Map<Claimant, Long> blocked = new LinkedHashMap<>();
 
-  public LockTable(TransactionMetrics metrics) {
+  /**
+   * @param memory accounts for the rows of the locks
+   */
+  public LockTable(TransactionMetrics metrics, MemoryBudget.Account memory) {
+    this.memory = memory;
     this.metrics = metrics;
   }
 
@@ -209,7 +215,7 @@ public final class LockTable {
   }
 
   private void remove(Predicate<Entry> isRemoved) {
-    locks.removeIf(isRemoved);
+    unlockIf(isRemoved);
     queue.removeIf(each -> {
       boolean removed = isRemoved.test(each);
       if (removed) {
@@ -227,7 +233,7 @@ public final class LockTable {
 
   /** Ends all locks. Another proposer may change their rows before the next ballot begins. */
   public void endBallot() {
-    locks.clear();
+    unlockIf(each -> true);
   }
 
   /** Notes that no request waits any more. */
@@ -240,7 +246,7 @@ public final class LockTable {
   public void clear() {
     queue.forEach(each -> each.answer(State.REFUSED.vote()));
     queue.clear();
-    locks.clear();
+    unlockIf(each -> true);
     blocked.clear();
   }
 
@@ -249,12 +255,28 @@ public final class LockTable {
     return find(locks, attempt);
   }
 
-  void lock(Entry entry) {
+  /** Takes a lock. Returns false if there is no memory for its rows. */
+  boolean lock(Entry entry, StepReply.Locked grant) {
+    if (!memory.take(grant.fragment().length)) {
+      return false;
+    }
+    entry.grant = grant;
     locks.add(entry);
+    return true;
+  }
+
+  private void unlockIf(Predicate<Entry> ends) {
+    locks.removeIf(each -> {
+      boolean isEnded = ends.test(each);
+      if (isEnded) {
+        memory.change(-Objects.requireNonNull(each.grant).fragment().length);
+      }
+      return isEnded;
+    });
   }
 
   void unlock(UUID attempt) {
-    locks.removeIf(each -> each.isLockOf(attempt));
+    unlockIf(each -> each.isLockOf(attempt));
   }
 
   void answer(Map<Entry, StepReply> replies) {

@@ -107,6 +107,28 @@ public final class SerialRows {
     return FragmentOverlap.newestMicros(found, fragment(mutation), lists::contains);
   }
 
+  /**
+   * Returns the latest time at which a cell of a fragment was deleted or has expired; 0 if none.
+   *
+   * @param mostSeconds later times are ignored
+   */
+  public static long latestDeletionSeconds(byte[] fragment, long mostSeconds) {
+    long latest = 0;
+    FragmentReader rows = new FragmentReader().reset(fragment);
+    RowReader row = new RowReader();
+    for (var entry = rows.next(); entry != FragmentReader.Entry.END; entry = rows.next()) {
+      if (entry == FragmentReader.Entry.ROW) {
+        rows.row(row);
+        while (row.nextCell()) {
+          if (row.isTombstone() && row.localSeconds() <= mostSeconds) {
+            latest = Math.max(latest, row.localSeconds());
+          }
+        }
+      }
+    }
+    return latest;
+  }
+
   /** Returns the rows of an encoded mutation. */
   public static byte[] fragment(byte[] encoded) {
     Mutation mutation = Mutation.of(encoded);

@@ -176,10 +176,8 @@ public final class StepBatch {
       // After a change, a partial row may lack the cells that show whether it exists.
       StepReply.Locked grant =
           new StepReply.Locked(input.tickets().getAsLong(), rows.nowSeconds(), rowsOf(entry));
-      entry.grant = grant;
       entry.isUnproven = input.isOwnRead();
-      table.lock(entry);
-      lockReplies.put(entry, grant);
+      lockReplies.put(entry, table.lock(entry, grant) ? grant : State.NO_MEMORY.vote());
     }
   }
 

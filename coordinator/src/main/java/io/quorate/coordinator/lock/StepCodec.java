@@ -47,6 +47,7 @@ public final class StepCodec {
           State.VALID,
           State.BUSY,
           State.TOO_LARGE,
+          State.NO_MEMORY,
           State.WAITING,
           State.UNKNOWN,
           State.REFUSED);

@@ -40,6 +40,8 @@ public sealed interface StepReply {
     BUSY,
     /** The rows of the lock do not fit into one answer. */
     TOO_LARGE,
+    /** There is no memory for the rows of the lock now. */
+    NO_MEMORY,
     /** A step of the attempt is in the queue. */
     WAITING,
     /** The step is not in the queue, and has no answer. It has to be sent again. */

@@ -211,7 +211,7 @@ final class PaxosQueue {
 
   private LockTable lockTable() {
     if (locks == null) {
-      locks = new LockTable(node.metrics());
+      locks = new LockTable(node.metrics(), node.replicas().memory());
     }
     return locks;
   }

@@ -35,6 +35,9 @@ final class AtomicCommit extends TimeoutWheel.Entry {
   /** The answers that the present phase still needs. */
   private int missing;
 
+  /** The memory of the attempt's rows and changes. */
+  private long heldBytes;
+
   private boolean isOver;
 
   /**
@@ -67,6 +70,15 @@ final class AtomicCommit extends TimeoutWheel.Entry {
     return links;
   }
 
+  /** Reserves memory until the end of the attempt. Returns false if there is not enough. */
+  boolean hold(long totalBytes) {
+    if (totalBytes > heldBytes && !replicas.memory().take(totalBytes - heldBytes)) {
+      return false;
+    }
+    heldBytes = Math.max(heldBytes, totalBytes);
+    return true;
+  }
+
   private void planTick() {
     replicas.internode().timeouts().enter(this, replicas.nowNanos() + ProposerLink.TICK_NANOS);
   }
@@ -85,6 +97,7 @@ final class AtomicCommit extends TimeoutWheel.Entry {
     if (!isOver) {
       isOver = true;
       leaveWheel();
+      replicas.memory().change(-heldBytes);
       links.forEach(ProposerLink::stop);
       ended.run();
     }

@@ -35,6 +35,7 @@ final class Locking {
     void interrupted(StepReply reply);
   }
 
+  private final AtomicCommit attempt;
   private final List<ProposerLink> links;
   private final Listener listener;
   private final StepReply.@Nullable Locked[] grants;
@@ -44,8 +45,9 @@ final class Locking {
 
   private int missing;
 
-  Locking(List<ProposerLink> links, Listener listener) {
-    this.links = links;
+  Locking(AtomicCommit attempt, Listener listener) {
+    this.attempt = attempt;
+    this.links = attempt.links();
     this.listener = listener;
     this.grants = new StepReply.Locked[links.size()];
   }
@@ -72,9 +74,10 @@ final class Locking {
     if (reply instanceof StepReply.Locked grant) {
       grants[index] = grant;
     }
-    if (!reply.is(State.BUSY) && (grants[index] == null || rowBytes() > Transaction.MAX_BYTES)) {
+    StepReply obstacle = reply.is(State.BUSY) || grants[index] != null ? lackOfRoom() : reply;
+    if (obstacle != null) {
       releaseFrom(0);
-      listener.interrupted(reply instanceof StepReply.Locked ? State.TOO_LARGE.vote() : reply);
+      listener.interrupted(obstacle);
     } else if (--missing == 0) {
       int busy = Arrays.asList(grants).indexOf(null);
       if (busy < 0 || busy == end) {
@@ -86,12 +89,16 @@ final class Locking {
     }
   }
 
-  private long rowBytes() {
+  /** Returns the reason why the rows cannot be kept; null if they can. */
+  private @Nullable StepReply lackOfRoom() {
     long bytes = 0;
     for (StepReply.Locked grant : grants) {
       bytes += grant == null ? 0 : grant.fragment().length;
     }
-    return bytes;
+    if (bytes > Transaction.MAX_BYTES) {
+      return State.TOO_LARGE.vote();
+    }
+    return attempt.hold(bytes) ? null : State.NO_MEMORY.vote();
   }
 
   /** Gives up the locks and the requests of the partitions from an index on. */

@@ -42,6 +42,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -60,6 +61,13 @@ import org.jspecify.annotations.Nullable;
  */
 final class TransactionCoordination extends TimeoutWheel.Entry {
   private static final long MAX_PAUSE_NANOS = 20_000_000;
+
+  /** A clock that is further ahead must not make the values of other partitions expire. */
+  private static final long MAX_CLOCK_LEAD_SECONDS = 60;
+
+  private static final RequestFailure NO_MEMORY =
+      RequestFailure.overloaded(
+          "There is no memory for the rows of this transaction now: send fewer large ones at once");
 
   private final TransactionService.Services node;
   private final Replicas replicas;
@@ -292,7 +300,7 @@ final class TransactionCoordination extends TimeoutWheel.Entry {
       long deadlineNanos = context.deadlineNanos() + TransactionService.RESOLUTION_NANOS;
       this.commit =
           new AtomicCommit(replicas, node.steps(), attempt, scope, deadlineNanos, () -> {});
-      this.locks = new Locking(commit.links(), this);
+      this.locks = new Locking(commit, this);
       trace.locksPartitions(members.size(), attempts);
     }
 
@@ -323,6 +331,8 @@ final class TransactionCoordination extends TimeoutWheel.Entry {
         succeed(new Outcome(known.outcome().applied(), known.outcome().rows()));
       } else if (reply.is(State.TOO_LARGE)) {
         fail(SerialRows.TOO_LARGE_FOR_TRANSACTION);
+      } else if (reply.is(State.NO_MEMORY)) {
+        fail(NO_MEMORY);
       } else {
         retry();
       }
@@ -331,11 +341,11 @@ final class TransactionCoordination extends TimeoutWheel.Entry {
     @Override
     public void locked(List<StepReply.Locked> grants) {
       timestampMicros = node.timestamps().nextMicros();
-      if (timestampMicros == HybridClock.NONE && mayWrite()) {
+      if (timestampMicros == HybridClock.NONE) {
         fail(RequestFailure.overloaded(node.timestamps().refusal()));
         return;
       }
-      nowSeconds = grants.stream().mapToLong(StepReply.Locked::nowSeconds).max().orElseThrow();
+      nowSeconds = expirySeconds(grants);
       if (!IntStream.range(0, grants.size())
           .allMatch(i -> wanted.get(i).suffice(grants.get(i).fragment(), nowSeconds))) {
         misses++;
@@ -358,6 +368,21 @@ final class TransactionCoordination extends TimeoutWheel.Entry {
           }
         }
       }
+    }
+
+    /**
+     * Returns the time up to which values count as expired. It is the latest one at which any
+     * replica may have seen them expire: a compaction with a fast clock makes them tombstones
+     * early.
+     */
+    private long expirySeconds(List<StepReply.Locked> grants) {
+      long latest = TimeUnit.MICROSECONDS.toSeconds(timestampMicros);
+      long most = latest + MAX_CLOCK_LEAD_SECONDS;
+      for (StepReply.Locked grant : grants) {
+        latest = Math.max(latest, grant.nowSeconds() <= most ? grant.nowSeconds() : 0);
+        latest = Math.max(latest, SerialRows.latestDeletionSeconds(grant.fragment(), most));
+      }
+      return latest;
     }
 
     /** Returns the rows in the order of the parts. */
@@ -415,6 +440,14 @@ final class TransactionCoordination extends TimeoutWheel.Entry {
     }
 
     private void stage(List<StepReply.Locked> grants, Evaluated result, Outcome outcome) {
+      long bytes = outcome.result().length;
+      for (int i = 0; i < members.size(); i++) {
+        bytes += grants.get(i).fragment().length + result.mutations().get(i).length;
+      }
+      if (!commit.hold(bytes)) {
+        interrupted(State.NO_MEMORY.vote());
+        return;
+      }
       trace.stages();
       hasStaged = true;
       StatementOutcome kept = StatementOutcome.recorded(id, outcome.applied(), outcome.result());
