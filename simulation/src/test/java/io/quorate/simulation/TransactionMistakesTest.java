@@ -166,11 +166,11 @@ class TransactionMistakesTest {
         "coordinator.transaction.RowsToLock",
         "return shortened.stream()",
         "return ON || shortened.stream()"),
-    EXPIRY_BY_ONE_CLOCK(
+    EXPIRY_BY_THE_SLOWEST_CLOCK(
         TransactionRace.CLOCKS_DIFFER,
         TRANSACTION,
         "nowSeconds = expirySeconds(grants);",
-        "nowSeconds = ON ? timestampMicros / 1_000_000 : expirySeconds(grants);"),
+        "$ if (ON) { grants.forEach(it -> nowSeconds = Math.min(nowSeconds, it.nowSeconds())); }"),
     EXPIRY_IGNORES_TOMBSTONES(
         TransactionRace.REPLICA_COMPACTS_EARLY,
         "coordinator.lock.SerialRows",

@@ -343,10 +343,11 @@ enum TransactionRace {
     race.execute(race.coordinator, "ALTER TABLE ks.a ADD large text");
     race.run(100);
     race.execute(race.coordinator, race.a.set("large = '" + "x".repeat(100_000) + "'"));
+    String readLarge = readBoth(race).replace("n FROM ks.a", "n, large FROM ks.a");
     Gate validations = race.hold(m -> m.is(Validate.class));
     List<Supplier<Response>> answers = new ArrayList<>();
     for (int i = 0; i < 60; i++) {
-      answers.add(race.send(race.coordinator, readBoth(race), QUORUM));
+      answers.add(race.send(race.coordinator, readLarge, QUORUM));
     }
     race.run(300);
     validations.open();
@@ -354,7 +355,7 @@ enum TransactionRace {
         .anyMatch(answer -> answer.contains("no memory for the rows of this transaction"));
     race.run(1_000);
     for (int i = 0; i < 60; i++) {
-      race.execute(race.coordinator, readBoth(race));
+      race.execute(race.coordinator, readLarge);
     }
   }),
 
