@@ -3,6 +3,7 @@ package io.quorate.protocol;
 import io.netty.buffer.ByteBuf;
 import io.quorate.protocol.types.BigEndian;
 import io.quorate.protocol.types.ByteSink;
+import java.util.Arrays;
 import java.util.List;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
@@ -19,6 +20,9 @@ public final class FrameEncoder {
 
   /** The size above which a buffer is replaced instead of being reused. */
   private static final int MAX_KEPT_BYTES = 1 << 20;
+
+  /** The end of the timeout of a conditional update in version 5: its type and its contentions. */
+  private static final byte[] CAS_TIMEOUT_END = {'C', 'A', 'S', 0, 0};
 
   private ByteSink pending = new ByteSink(1 << 10);
   private ByteSink block = new ByteSink();
@@ -179,10 +183,12 @@ public final class FrameEncoder {
     int stop = start;
     while (stop < end) {
       int next = stop + Envelope.HEADER_BYTES + BigEndian.readInt(bytes, stop + 5);
-      if (next - start > Segment.MAX_PAYLOAD_BYTES) {
+      boolean isCasTimeout = isCasTimeout(bytes, stop, next);
+      if (isCasTimeout || next - start > Segment.MAX_PAYLOAD_BYTES) {
         if (stop == start) {
-          for (int at = start; at < next; at += Segment.MAX_PAYLOAD_BYTES) {
-            segment(bytes, at, Math.min(Segment.MAX_PAYLOAD_BYTES, next - at), false, out);
+          int most = Math.min(Segment.MAX_PAYLOAD_BYTES, next - start - 1); // at least two parts
+          for (int at = start; at < next; at += most) {
+            segment(bytes, at, Math.min(most, next - at), false, out);
           }
           return next;
         }
@@ -192,6 +198,17 @@ public final class FrameEncoder {
     }
     segment(bytes, start, stop - start, true, out);
     return stop;
+  }
+
+  /**
+   * Apache's Java driver (4.19) does not read the last two bytes of this error. In a self-contained
+   * segment it takes them for the next envelope, and closes the connection with all its requests.
+   * It ignores them in an envelope that arrives in parts.
+   */
+  private static boolean isCasTimeout(byte[] bytes, int start, int end) {
+    int length = CAS_TIMEOUT_END.length;
+    return bytes[start + 4] == Opcode.ERROR.code()
+        && Arrays.equals(bytes, end - length, end, CAS_TIMEOUT_END, 0, length);
   }
 
   private void segment(byte[] bytes, int offset, int length, boolean selfContained, ByteBuf out) {

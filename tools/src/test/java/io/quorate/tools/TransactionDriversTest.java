@@ -1,5 +1,8 @@
 package io.quorate.tools;
 
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CompletableFuture;
+import java.util.Objects;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -13,6 +16,7 @@ import com.datastax.oss.driver.api.core.cql.ResultSet;
 import com.datastax.oss.driver.api.core.cql.SimpleStatement;
 import com.datastax.oss.driver.api.core.servererrors.InvalidQueryException;
 import com.datastax.oss.driver.api.core.servererrors.UnauthorizedException;
+import com.datastax.oss.driver.api.core.servererrors.WriteTimeoutException;
 import com.datastax.oss.driver.api.core.uuid.Uuids;
 import io.quorate.client.RequestError;
 import io.quorate.client.ResultPage;
@@ -36,6 +40,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -302,11 +307,27 @@ class TransactionDriversTest {
         block("UPDATE app.t USING TIMEOUT 1ms SET w = 'late' WHERE k IN (" + keys + ");");
     try (Session session =
         Session.builder().contactPoint(CONTACT).credentials("admin", PASSWORD).build()) {
-      assertThatThrownBy(() -> session.execute(hasty))
+      // The timer of a node has steps of 16 ms, so a fast machine may complete a few of them.
+      assertThatThrownBy(() -> IntStream.range(0, 100).forEach(_ -> session.execute(hasty)))
           .isInstanceOfSatisfying(
               RequestError.class,
               error ->
                   assertThat(ErrorText.of(error)).startsWith("timeout: The transaction timed out"));
     }
+  }
+
+  @Test
+  void aTimeoutDoesNotBreakTheConnectionOfApachesDriver() {
+    PreparedStatement hasty =
+        admin.prepare(block("UPDATE app.t USING TIMEOUT 1ms SET w = 'late' WHERE k IN ?;"));
+    List<Integer> keys = IntStream.range(300, 400).boxed().toList();
+    List<CompletableFuture<Throwable>> errors =
+        Stream.generate(() -> admin.executeAsync(hasty.bind(keys)).handle((_, error) -> error))
+            .map(CompletionStage::toCompletableFuture)
+            .limit(12)
+            .toList();
+    assertThat(errors.stream().map(CompletableFuture::join).filter(Objects::nonNull))
+        .hasSizeGreaterThan(3)
+        .hasOnlyElementsOfType(WriteTimeoutException.class);
   }
 }

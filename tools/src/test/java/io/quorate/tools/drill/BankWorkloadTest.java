@@ -12,7 +12,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** If this breaks, the drill {@code bank} passes although money is lost. */
 class BankWorkloadTest {
-  private static final String ADDRESS = "127.0.85.9";
+  private static final String ADDRESS = "127.0.86.9";
 
   /** Negative control: the test takes money out of one account. */
   @Test

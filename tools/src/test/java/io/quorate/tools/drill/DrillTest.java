@@ -100,7 +100,7 @@ class DrillTest {
 
   @Test
   void aBankKeepsItsTotalUnderFaultsAndInARestoredCluster() throws Exception {
-    assertThat(seconds(drill("bank", "127.0.85.1"), "restore")).isPositive();
+    assertThat(seconds(drill("bank", "127.0.86.1"), "restore")).isPositive();
   }
 
   /** Negative control: the test deletes a row during the drill, which must report a lost write. */
