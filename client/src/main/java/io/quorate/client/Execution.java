@@ -167,11 +167,10 @@ final class Execution implements Connection.Callback {
   }
 
   private void fail(RuntimeException error) {
-    // A refusal that names the request id tells the outcome of the first execution.
     boolean tellsOutcome =
         error instanceof RequestError refused
             && refused.code() == ErrorCode.INVALID
-            && String.valueOf(error.getMessage()).contains(QueryParameters.REQUEST_ID);
+            && String.valueOf(error.getMessage()).contains(QueryParameters.EXECUTED_BEFORE);
     future.completeExceptionally(unknownOutcome == null || tellsOutcome ? error : unknownOutcome);
   }
 

@@ -36,6 +36,9 @@ final class ConditionalUpdates {
   /** Shorter than the time for which replicas keep outcomes, as clocks differ. */
   private static final long MAX_REQUEST_AGE_SECONDS = 300;
 
+  /** A partition that is locked is about as much work as this number of ordinary requests. */
+  private static final int PARTITION_WEIGHT = 8;
+
   private final ExecutionContext.NodeServices services;
 
   ConditionalUpdates(ExecutionContext.NodeServices services) {
@@ -124,6 +127,7 @@ final class ConditionalUpdates {
     }
     QueryParameters parameters = context.parameters();
     warnOfLargeData(batch, context);
+    context.receiver().weighs(PARTITION_WEIGHT * batch.parts().size());
     context
         .coordinator()
         .transact(
@@ -169,6 +173,7 @@ final class ConditionalUpdates {
     if (parts.isEmpty()) {
       answerWithoutRows(transaction, context, outcome);
     } else if (parts.size() > 1 || !parts.getFirst().scans().isEmpty()) {
+      answer.weighs(PARTITION_WEIGHT * parts.size());
       context.coordinator().transact(id, requestId != null, transaction, serial, request, outcome);
     } else {
       context

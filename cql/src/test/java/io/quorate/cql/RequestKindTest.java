@@ -38,6 +38,11 @@ class RequestKindTest {
               }
 
               @Override
+              public void weighs(int requests) {
+                kinds.add("weight " + requests);
+              }
+
+              @Override
               public void accept(Response response) {
                 to.accept(response);
               }
@@ -53,6 +58,14 @@ class RequestKindTest {
     assertThat(kinds("UPDATE counts SET n = n + 1 WHERE k = 1")).containsExactly("COUNTER QUORUM");
     assertThat(kinds("UPDATE t SET v = 2 WHERE k = 1 IF v = 1"))
         .containsExactly("CONDITIONAL SERIAL");
+  }
+
+  @Test
+  void aTransactionOverSeveralPartitionsCountsAsManyRequests() {
+    cql.finalizeUpgrade();
+    String text = "BEGIN TRANSACTION DELETE FROM t WHERE k IN (%s); COMMIT TRANSACTION";
+    assertThat(kinds(text.formatted("1"))).containsExactly("TRANSACTION SERIAL");
+    assertThat(kinds(text.formatted("1, 2, 3"))).containsExactly("TRANSACTION SERIAL", "weight 24");
   }
 
   /** A batch of one partition costs as much as a single write. */

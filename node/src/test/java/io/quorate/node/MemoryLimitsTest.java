@@ -267,6 +267,26 @@ class MemoryLimitsTest {
     assertThat(rows).isGreaterThan(450);
   }
 
+  /** A result without memory is no refusal, because the transaction may have changed rows. */
+  @Test
+  void transactionsOnALargeRowAreDecidedInPortions() throws Exception {
+    RawClient client = greedyClient().startUp();
+    byte[] id = client.prepare("BEGIN TRANSACTION " + select(ROW_BYTES) + "; COMMIT TRANSACTION");
+    client.send(
+        RawClient.bytes(out -> {
+          for (int i = 0; i < 300; i++) {
+            out.write(RawClient.frame(4, i, RawClient.EXECUTE, RawClient.executeBody(id)));
+          }
+        }));
+    Thread.sleep(1_000);
+    for (int i = 0; i < 300; i++) {
+      Answer answer = client.read();
+      if (answer.opcode() != RawClient.RESULT) {
+        assertThat(answer.errorMessage()).doesNotContain("these rows");
+      }
+    }
+  }
+
   @Test
   void clientsThatReadNothingLeaveMemoryForOthers() throws Exception {
     byte[] large = pipelined(64 << 10, 500);

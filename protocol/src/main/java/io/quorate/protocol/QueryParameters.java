@@ -43,6 +43,10 @@ public record QueryParameters(
    */
   public static final String NOT_REPEATABLE = "A transaction with a " + REQUEST_ID + " cannot have";
 
+  /** The beginning of the only error with the code INVALID after which a request may be applied. */
+  public static final String EXECUTED_BEFORE =
+      "A request with this " + REQUEST_ID + " was executed before";
+
   public static final long NO_TIMESTAMP = Long.MIN_VALUE;
   public static final int NO_NOW = Integer.MIN_VALUE;
 

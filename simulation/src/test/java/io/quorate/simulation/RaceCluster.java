@@ -9,6 +9,7 @@ import io.quorate.coordinator.lock.Step;
 import io.quorate.coordinator.lock.StepCodec;
 import io.quorate.coordinator.replica.ReadCodec;
 import io.quorate.environment.Endpoint;
+import io.quorate.environment.MemoryBudget;
 import io.quorate.environment.Messaging;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.environment.simulated.SimulatedWorld;
@@ -16,8 +17,10 @@ import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.QueryParameters;
+import io.quorate.protocol.Request;
 import io.quorate.protocol.Response;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -233,6 +236,24 @@ final class RaceCluster {
     Supplier<Response> answer = send(coordinator, cql, ConsistencyLevel.QUORUM);
     run(30);
     return answer;
+  }
+
+  /** As {@link #begin}, but in the session of a connection, which repeats some requests itself. */
+  Supplier<Response> beginInSession(String cql) {
+    List<Response> answers = new ArrayList<>();
+    Request query = new Request.Query(cql, QueryParameters.of(ConsistencyLevel.QUORUM));
+    InetSocketAddress from = new InetSocketAddress("127.0.0.1", 1);
+    var session =
+        cluster
+            .node(coordinator)
+            .queries()
+            .newSession(new MemoryBudget(1 << 30).open(), from, null);
+    cluster.shard(coordinator, 0).execute(() -> session.process(query, answers::add));
+    run(30);
+    return () -> {
+      await(() -> !answers.isEmpty());
+      return answers.getFirst();
+    };
   }
 
   /** Returns the lines of the answer to a statement that must succeed. */

@@ -305,6 +305,26 @@ enum TransactionRace {
     assertThat(race.end(isFirst ? race.b : race.a)).isEqualTo("1");
   }),
 
+  /**
+   * A recovery commits a transaction whose result is too large to keep, so its coordinator can only
+   * report an error. The schema has changed meanwhile, which makes a node repeat invalid requests.
+   */
+  RESULT_IS_LOST(race -> {
+    Gate stages = race.hold(m -> m.is(Stage.class));
+    String result = "SELECT (text) '" + "x".repeat(9_000) + "' AS large";
+    String patient = race.a.increment().replace(" SET", " USING TIMEOUT 9s SET");
+    Supplier<Response> answer =
+        race.beginInSession(transaction(result, patient, race.b.increment()));
+    race.execute(race.coordinator, RaceCluster.creation("ks.other"));
+    Gate votes = race.hold(m -> race.b.replicas().contains(m.sender()) && m.isTo(race.coordinator));
+    stages.open();
+    race.run(1_000);
+    votes.lose();
+    Response response = answer.get();
+    assertThat(race.end(race.a, race.b)).isEqualTo("1 1");
+    assertThat(response).asString().contains("was applied");
+  }),
+
   /** One partition of three refuses its intent, because its row has changed. */
   ONE_INTENT_IS_REFUSED(race -> {
     Gate stages = race.hold(m -> m.is(Stage.class));

@@ -19,7 +19,7 @@ public final class ErrorText {
   private static final Pattern OF_METADATA =
       Pattern.compile("the outcome of the change is unknown|The change was made");
 
-  private static final String OF_TRANSACTION = "The transaction timed out";
+  private static final String OF_TRANSACTION = "The transaction ";
 
   private ErrorText() {}
 

@@ -1,8 +1,5 @@
 package io.quorate.tools;
 
-import java.util.concurrent.CompletionStage;
-import java.util.concurrent.CompletableFuture;
-import java.util.Objects;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -35,7 +32,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -89,7 +89,9 @@ class TransactionDriversTest {
             "CREATE MATERIALIZED VIEW app.by_n AS SELECT k, n FROM app.t"
                 + " WHERE n IS NOT NULL AND k IS NOT NULL PRIMARY KEY (n, k)",
             "CREATE ROLE clerk WITH LOGIN = true AND PASSWORD = '" + PASSWORD + "'",
-            "GRANT SELECT ON app.t TO clerk")) {
+            "GRANT SELECT ON app.t TO clerk",
+            // The first transaction of a table waits for the metadata ring.
+            block("DELETE FROM app.t WHERE k IN (-1, -2);"))) {
       admin.execute(statement);
     }
   }

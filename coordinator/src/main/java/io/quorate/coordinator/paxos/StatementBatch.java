@@ -215,13 +215,13 @@ final class StatementBatch {
         }
         case SerialStatement.Answered answered -> {
           boolean isRecorded = mutation.length > 0 || each.isRepetition;
-          bytes += mutation.length + recordedBytes(answered.result()) + OUTCOME_BYTES;
+          bytes += mutation.length + keptBytes(answered.result()) + OUTCOME_BYTES;
           decide(each, mutation.length > 0, answered.result(), isRecorded, before);
         }
         case SerialStatement.NotApplied notApplied -> {
           byte[] seen = Reconciliation.limit(found, each.statement.rows(rows.nowSeconds()));
-          if (each.isRepetition) {
-            bytes += recordedBytes(seen) + OUTCOME_BYTES;
+          if (each.isRepetition || seen.length > StatementOutcome.MAX_RECORDED_BYTES) {
+            bytes += keptBytes(seen) + OUTCOME_BYTES;
           }
           decide(each, false, seen, each.isRepetition, before);
         }
@@ -281,9 +281,12 @@ final class StatementBatch {
     }
   }
 
-  /** The rows of an outcome are stored twice: in the proposal, and as a row. */
-  private static long recordedBytes(byte[] seen) {
-    return seen.length > StatementOutcome.MAX_RECORDED_BYTES ? 0 : 2L * seen.length;
+  /**
+   * The rows of an outcome are stored twice: in the proposal, and as a row. Large rows are not
+   * stored, but stay in memory until the batch is answered.
+   */
+  private static long keptBytes(byte[] seen) {
+    return seen.length > StatementOutcome.MAX_RECORDED_BYTES ? seen.length : 2L * seen.length;
   }
 
   private static Outcome outcome(boolean applied, byte[] rows) {

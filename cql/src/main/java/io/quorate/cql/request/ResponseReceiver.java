@@ -30,6 +30,12 @@ public interface ResponseReceiver extends Consumer<Response> {
   default void executes(ExecutedStatement statement) {}
 
   /**
+   * Called before a request is executed that is as much work as several others. An overloaded node
+   * takes fewer of these. Called on the shard that received the request.
+   */
+  default void weighs(int requests) {}
+
+  /**
    * Called when a long statement is planned. Its plan counts as memory of the connection until the
    * response. Called on the shard that received the request.
    *

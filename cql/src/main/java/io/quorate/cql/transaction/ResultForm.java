@@ -112,9 +112,9 @@ public record ResultForm(long hash) {
 
   private static RequestException repeated(Transaction.Outcome outcome, String reason) {
     return RequestException.invalid(
-        "A request with this %s was executed before, and %s. %s"
+        "%s, and %s. %s"
             .formatted(
-                QueryParameters.REQUEST_ID,
+                QueryParameters.EXECUTED_BEFORE,
                 outcome.applied() ? "was applied" : "was not applied",
                 reason));
   }

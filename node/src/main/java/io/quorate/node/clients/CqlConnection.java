@@ -24,6 +24,7 @@ import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.CustomPayload;
 import io.quorate.protocol.Envelope;
 import io.quorate.protocol.ErrorCode;
+import io.quorate.protocol.ErrorDetails;
 import io.quorate.protocol.FrameDecoder;
 import io.quorate.protocol.FrameEncoder;
 import io.quorate.protocol.FrameException;
@@ -32,6 +33,7 @@ import io.quorate.protocol.ProtocolVersion;
 import io.quorate.protocol.Request;
 import io.quorate.protocol.RequestCodec;
 import io.quorate.protocol.Response;
+import io.quorate.protocol.WriteType;
 import java.util.ArrayDeque;
 import java.util.EnumSet;
 import java.util.List;
@@ -486,7 +488,7 @@ final class CqlConnection implements Handler {
       backOff();
       return;
     }
-    gate.started();
+    gate.started(1);
     inFlight++;
     Trace trace = tracer.begin(envelope, request, connection.remote(), receivedNanos);
     if (trace != null && !admission.role().isEmpty()) {
@@ -548,7 +550,11 @@ final class CqlConnection implements Handler {
     private long examinedRows;
     private long filteredRows;
     private int deletedRows;
+    private int weight = 1;
     private boolean isAnswered;
+
+    /** Null unless the request is a transaction. */
+    private @Nullable ConsistencyLevel transactionLevel;
 
     /** False if the request continues in a later task, for example after it was planned. */
     private boolean isInTurn = true;
@@ -564,6 +570,23 @@ final class CqlConnection implements Handler {
     @Override
     public void begins(RequestKind kind, ConsistencyLevel level) {
       kindStats = stats.requests(kind, level);
+      transactionLevel = kind == RequestKind.TRANSACTION ? level : null;
+    }
+
+    @Override
+    public void weighs(int requests) {
+      gate.started(requests - weight);
+      weight = requests;
+    }
+
+    /** Returns the error for rows that find no memory. OVERLOADED says that nothing was changed. */
+    private Response withoutRows() {
+      return transactionLevel == null
+          ? overloaded("these rows")
+          : new Response.Failure(
+              ErrorCode.WRITE_TIMEOUT,
+              "The transaction was executed, but this node has no memory for its result",
+              new ErrorDetails.WriteTimeout(transactionLevel, 0, 1, WriteType.CAS));
     }
 
     @Override
@@ -655,12 +678,13 @@ final class CqlConnection implements Handler {
     }
     int rowsBytes = response instanceof Response.Rows rows ? rows.rowsLength() : 0;
     answerBytes = Math.max(rowsBytes, answerBytes + (rowsBytes - answerBytes) / 8);
-    if (rowsBytes > SMALL_BYTES && heldBytes() + rowsBytes > memory.limitBytes()) {
-      response = overloaded("these rows");
-    }
     boolean isRefusal =
         response instanceof Response.Failure failure && failure.code() == ErrorCode.OVERLOADED;
-    gate.ended(isRefusal);
+    if (rowsBytes > SMALL_BYTES && heldBytes() + rowsBytes > memory.limitBytes()) {
+      response = request.withoutRows();
+      isRefusal = true;
+    }
+    gate.ended(request.weight, isRefusal);
     if (isRefusal) {
       // More requests were started than there is memory for.
       answerBytes = Math.min(2 * answerBytes, limitBytes);

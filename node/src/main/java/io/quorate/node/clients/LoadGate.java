@@ -35,6 +35,9 @@ import org.jspecify.annotations.Nullable;
  * system call. So a connection that had a request refused rests: it is read again after {@link
  * #REST_NANOS}, and then all that has arrived is received, and refused or taken, at once.
  *
+ * <p>A transaction over several partitions counts as many requests. If its steps are slow, other
+ * nodes take its coordinator for dead and recover it, which is still more work.
+ *
  * <p>A node that waits, for a disk or for another node, is not overloaded: its timers are on time.
  * Then only their memory limits the requests in flight.
  */
@@ -136,8 +139,11 @@ final class LoadGate {
       startLooking();
     }
 
-    void started() {
-      inFlight++;
+    /**
+     * @param weight the number of ordinary requests that are as much work
+     */
+    void started(int weight) {
+      inFlight += weight;
       startLooking();
     }
 
@@ -145,9 +151,9 @@ final class LoadGate {
      * @param wasRefused whether the request ended for want of memory, and so says nothing about the
      *     rate at which requests are answered
      */
-    void ended(boolean wasRefused) {
-      inFlight--;
-      answeredInWindow += wasRefused ? 0 : 1;
+    void ended(int weight, boolean wasRefused) {
+      inFlight -= weight;
+      answeredInWindow += wasRefused ? 0 : weight;
     }
 
     private void startLooking() {

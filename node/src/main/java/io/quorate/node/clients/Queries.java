@@ -19,6 +19,7 @@ import io.quorate.node.metadata.RaftMetadataRing;
 import io.quorate.protocol.CausalContext;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.ErrorCode;
+import io.quorate.protocol.QueryParameters;
 import io.quorate.protocol.Request;
 import io.quorate.protocol.Response;
 import java.net.InetSocketAddress;
@@ -136,6 +137,11 @@ public final class Queries {
       }
 
       @Override
+      public void weighs(int requests) {
+        answer.weighs(requests);
+      }
+
+      @Override
       public boolean mayHold(long planBytes) {
         return answer.mayHold(planBytes);
       }
@@ -169,6 +175,7 @@ public final class Queries {
       public void accept(Response response) {
         if (response instanceof Response.Failure failure
             && failure.code() == ErrorCode.INVALID
+            && !failure.message().startsWith(QueryParameters.EXECUTED_BEFORE)
             && !isRetry) {
           isRetry = true;
           tryAgainWhenNewer(response);

@@ -54,20 +54,20 @@ class LoadGateTest {
           refused++;
           shard.now += REFUSAL_NANOS;
         } else {
-          gate.started();
+          gate.started(1);
           queue.add(due);
         }
       }
       for (int i = queue.size(); i > 0; i--) {
         shard.now += REQUEST_NANOS;
-        gate.ended(false);
+        gate.ended(1, false);
         answered++;
         longestNanos = Math.max(longestNanos, shard.now - queue.remove());
       }
       shard.now += 10_000;
       shard.runTimers();
     }
-    queue.forEach(request -> gate.ended(false));
+    queue.forEach(request -> gate.ended(1, false));
   }
 
   @Test
@@ -77,6 +77,18 @@ class LoadGateTest {
     assertThat(answered).isGreaterThan(90_000);
     assertThat(refused).isGreaterThan(90_000);
     assertThat(TimeUnit.NANOSECONDS.toMillis(longestNanos)).isLessThan(300);
+  }
+
+  @Test
+  void anOverloadedNodeTakesFewHeavyRequests() {
+    load(20_000, 3);
+    int taken = 0;
+    for (; !gate.isClosed(); taken++) {
+      gate.started(80);
+    }
+    assertThat(taken).isBetween(5, 20);
+    gate.ended(80, false);
+    assertThat(gate.isClosed()).isFalse();
   }
 
   @Test
@@ -106,7 +118,7 @@ class LoadGateTest {
   void waitingRequestsDoNotCountAsLoad() {
     for (int i = 0; i < 20_000; i++) {
       assertThat(gate.isClosed()).isFalse();
-      gate.started();
+      gate.started(1);
       shard.now += 1_000_000;
       shard.runTimers();
     }
@@ -122,7 +134,7 @@ class LoadGateTest {
   /** Otherwise a few single looks would decide whether the node is overloaded. */
   @Test
   void afterALateLookTheShardLooksOften() {
-    gate.started();
+    gate.started(1);
     shard.now += 150_000_000;
     shard.runTimers();
     assertThat(looksIn50Millis()).isEqualTo(5);
@@ -131,13 +143,13 @@ class LoadGateTest {
   /** Otherwise the requests that arrive during a pause would hide the pause. */
   @Test
   void aLateLookCountsAlthoughManyRequestsArriveBeforeIt() {
-    gate.started();
+    gate.started(1);
     shard.now += 150_000_000;
     for (int i = 0; i < 200; i++) {
-      gate.started();
+      gate.started(1);
     }
     for (int i = 0; i < 200; i++) {
-      gate.ended(false);
+      gate.ended(1, false);
     }
     shard.runTimers();
     assertThat(looksIn50Millis()).isEqualTo(5);
