@@ -39,12 +39,12 @@ class UpgradeFromReleaseTest {
       TestCluster.settings(SUBNET, 3)
           + "commitlog_archive_interval: 1s\nmetadata_snapshot_entries: 20\n";
 
-  @TempDir(cleanup = CleanupMode.ON_SUCCESS)
-  Path directory;
-
   private static final String TRANSFER =
       "BEGIN TRANSACTION UPDATE load.versions SET n = n - 1 WHERE k = 1;"
           + " UPDATE load.versions SET n = n + 1 WHERE k = 2; COMMIT TRANSACTION";
+
+  @TempDir(cleanup = CleanupMode.ON_SUCCESS)
+  Path directory;
 
   private final Path tree =
       Path.of(Objects.requireNonNull(System.getProperty("quorate.upgrade.from")));
@@ -221,7 +221,7 @@ class UpgradeFromReleaseTest {
     static void assertHas(Session session, int rounds) {
       assertThat(number(session, "SELECT count(*) FROM load.rows")).isEqualTo(2L * rounds);
       assertThat(number(session, "SELECT n FROM load.counts")).isEqualTo(rounds);
-      assertThat(number(session, "SELECT n FROM load.versions")).isEqualTo(rounds);
+      assertThat(number(session, "SELECT n FROM load.versions WHERE k = 0")).isEqualTo(rounds);
     }
 
     private static long number(Session session, String query) {
