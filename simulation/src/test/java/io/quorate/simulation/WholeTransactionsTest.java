@@ -2,6 +2,7 @@ package io.quorate.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.environment.encrypted.KeySource;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.environment.simulated.SimulatedWorld;
 import io.quorate.metadata.ClusterMetadata;
@@ -58,6 +59,11 @@ class WholeTransactionsTest {
             each -> {
               each.setArchiveInterval(500);
               each.filterMessaging(messages::filter);
+              if (seed % 2 == 1) {
+                each.setEncryptionKeys(new KeySource.InFile(EncryptedClusterTest.KEYS));
+                List<String> keys = List.of("A".repeat(43) + "=");
+                each.hosts().forEach(host -> EncryptedClusterTest.store(host, keys));
+              }
             });
     world = backups.world;
     cluster = backups.cluster;
