@@ -415,7 +415,6 @@ final class Assembly {
             membership,
             clock,
             coordinator,
-            serial,
             tracing,
             hints,
             lacking,

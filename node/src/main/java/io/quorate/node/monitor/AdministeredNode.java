@@ -3,7 +3,6 @@ package io.quorate.node.monitor;
 import io.quorate.coordinator.RingCoordinator;
 import io.quorate.coordinator.internode.ClusterClock;
 import io.quorate.coordinator.internode.Internode;
-import io.quorate.coordinator.paxos.SerialService;
 import io.quorate.coordinator.tracing.Tracing;
 import io.quorate.cql.request.LargeData;
 import io.quorate.environment.ObjectStore;
@@ -65,7 +64,6 @@ public record AdministeredNode(
     Membership membership,
     ClusterClock clock,
     RingCoordinator coordinator,
-    SerialService serial,
     Tracing tracing,
     HintedHandoff hints,
     LackingNodes lackingNodes,

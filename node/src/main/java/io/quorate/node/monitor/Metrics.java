@@ -205,7 +205,7 @@ public final class Metrics {
   }
 
   private void transactionMetrics(ProblemWatch watch) {
-    TransactionMetrics counts = node.serial().transactionMetrics();
+    TransactionMetrics counts = node.coordinator().serial().transactionMetrics();
     Map.of("applied", counts.applied, "unchanged", counts.unchanged, "failed", counts.failed)
         .forEach((result, count) ->
             FunctionCounter.builder("quorate.transactions", count, LongAdder::doubleValue)

@@ -53,9 +53,9 @@ public record TransactionStatus(
                   .toList();
           Consumer<List<LockedPartition>> end =
               locked -> answer.succeeded(new TransactionStatus(node, intents, locked));
-          node.serial().lockedPartitions(Answer.of(end, failed));
+          node.coordinator().serial().lockedPartitions(Answer.of(end, failed));
         };
-    node.serial().intents(Answer.of(askLocks, failed));
+    node.coordinator().serial().intents(Answer.of(askLocks, failed));
   }
 
   static TransactionStatus none(AdministeredNode node) {
@@ -84,7 +84,7 @@ public record TransactionStatus(
   }
 
   public TransactionLoad describe() {
-    TransactionMetrics counts = node.serial().transactionMetrics();
+    TransactionMetrics counts = node.coordinator().serial().transactionMetrics();
     return new TransactionLoad(
         counts.applied.sum(),
         counts.unchanged.sum(),
