@@ -358,7 +358,9 @@ public final class TransactionSimulation {
     }
     await(SETTLE_SECONDS, this::isSettled, "the cluster does not settle");
     await(PROGRESS_SECONDS, clients::haveEnded, "no progress: a request does not end");
-    await(PROGRESS_SECONDS, () -> remainders().isEmpty(), "no progress: locks or intents remain");
+    if (!holdsWithin(PROGRESS_SECONDS, () -> remainders().isEmpty())) {
+      throw new IllegalStateException("no progress: locks or intents remain: " + remainders());
+    }
   }
 
   private boolean isSettled() {
@@ -367,15 +369,15 @@ public final class TransactionSimulation {
   }
 
   /** Returns the locks of all nodes, and the intents and commit records of their own rows. */
-  private List<Object> remainders() {
-    List<Object> found = new ArrayList<>();
+  private List<String> remainders() {
+    List<String> found = new ArrayList<>();
     for (SimulatedHost host : List.copyOf(cluster.hosts())) {
       if (cluster.serves(host)) {
         RingCoordinator node = cluster.node(host).coordinator();
-        found.addAll(ask(host, node.serial()::lockedPartitions));
+        ask(host, node.serial()::lockedPartitions).forEach(each -> found.add(host.name() + " has " + each));
         for (HeldIntent intent : ask(host, node.serial()::intents)) {
           if (owns(node, intent.partition())) {
-            found.add(intent);
+            found.add(host.name() + " has " + intent);
           }
         }
       }
@@ -401,13 +403,20 @@ public final class TransactionSimulation {
   }
 
   private void await(int seconds, BooleanSupplier condition, String violation) {
+    if (!holdsWithin(seconds, condition)) {
+      throw new IllegalStateException(violation);
+    }
+  }
+
+  private boolean holdsWithin(int seconds, BooleanSupplier condition) {
     long limitNanos = world.nowNanos() + TimeUnit.SECONDS.toNanos(seconds);
     while (!condition.getAsBoolean()) {
       if (world.nowNanos() > limitNanos) {
-        throw new IllegalStateException(violation);
+        return false;
       }
       world.runFor(TimeUnit.MILLISECONDS.toNanos(20));
     }
+    return true;
   }
 
   private void check() throws IOException {
