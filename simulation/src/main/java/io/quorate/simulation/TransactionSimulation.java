@@ -374,7 +374,8 @@ public final class TransactionSimulation {
     for (SimulatedHost host : List.copyOf(cluster.hosts())) {
       if (cluster.serves(host)) {
         RingCoordinator node = cluster.node(host).coordinator();
-        ask(host, node.serial()::lockedPartitions).forEach(each -> found.add(host.name() + " has " + each));
+        ask(host, node.serial()::lockedPartitions)
+            .forEach(each -> found.add(host.name() + " has " + each));
         for (HeldIntent intent : ask(host, node.serial()::intents)) {
           if (owns(node, intent.partition())) {
             found.add(host.name() + " has " + intent);

@@ -47,23 +47,21 @@ final class PaxosRepair {
 
   /**
    * @param rows the merged rows of all replies
+   * @param replies the rows of a majority
    */
   void start(byte[] rows, Map<NodeInfo, PaxosReply> replies) {
-    for (NodeInfo replica : quorum.targets()) {
-      if (quorum.weight(replica) == 0) {
-        continue;
-      }
-      if (replies.get(replica) instanceof PaxosReply.Rows its) {
-        byte[] missing = FragmentDiff.missing(rows, its.result().fragment());
-        if (missing == null) {
-          has(replica);
-        } else {
-          send(replica, missing, rows);
-        }
+    // The spare replicas come first, because this node may refuse before its request returns.
+    quorum.targets().stream()
+        .filter(each -> quorum.weight(each) > 0 && !replies.containsKey(each))
+        .forEach(spare::add);
+    replies.forEach((replica, reply) -> {
+      byte[] missing = FragmentDiff.missing(rows, ((PaxosReply.Rows) reply).result().fragment());
+      if (missing == null) {
+        has(replica);
       } else {
-        spare.add(replica);
+        send(replica, missing, rows);
       }
-    }
+    });
   }
 
   private void send(NodeInfo replica, byte[] missing, byte[] rows) {

@@ -7,19 +7,25 @@ import io.netty.buffer.ByteBuf;
 import io.quorate.coordinator.SimulatedReplicas;
 import io.quorate.coordinator.SimulatedReplicas.Peer;
 import io.quorate.coordinator.internode.Internode;
+import io.quorate.coordinator.internode.ReplicaRefusal;
 import io.quorate.coordinator.internode.Verb;
+import io.quorate.coordinator.lock.SerialRows;
 import io.quorate.coordinator.paxos.SerialSimulation.Bug;
+import io.quorate.coordinator.quorum.RequestQuorum;
 import io.quorate.coordinator.request.PartitionRead;
 import io.quorate.coordinator.request.RequestContext;
 import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.coordinator.request.SerialStatement;
 import io.quorate.environment.Done;
 import io.quorate.environment.simulated.RecordedAnswer;
+import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.metadata.Replication;
+import io.quorate.metadata.TableMetadata;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.ErrorCode;
 import io.quorate.protocol.ErrorDetails;
+import io.quorate.protocol.Murmur3;
 import io.quorate.protocol.WriteType;
 import io.quorate.sstable.row.FragmentWriter;
 import io.quorate.sstable.row.ReadLimits;
@@ -27,7 +33,9 @@ import io.quorate.sstable.row.ReadResult;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -82,6 +90,35 @@ public class ConditionalUpdatesTest {
         .isEqualTo(ErrorCode.SERVER_ERROR);
     assertThat(reported).isNotEmpty();
     assertThat(swap(peer, 1, 2).applied()).isTrue();
+  }
+
+  /** Otherwise the proposer would wait for the repair until it restarts, and decide nothing. */
+  @Test
+  void aRepairEndsIfTheProposerRefusesItAtOnce() {
+    long token = Murmur3.token(new byte[] {1});
+    ClusterMetadata before = nodes.metadata();
+    TableMetadata table = before.table(SimulatedReplicas.TABLE_ID);
+    RequestQuorum quorum =
+        RequestQuorum.ofWrite(before, table.keyspace(), token, ConsistencyLevel.SERIAL, "");
+    NodeInfo first = quorum.targets().getFirst();
+    Peer proposer =
+        nodes.peers.stream().filter(each -> each.replicas.isLocal(first)).findAny().get();
+    byte[] rows = SerialRows.fragment(nodes.mutation(1));
+    Map<NodeInfo, PaxosReply> replies = new LinkedHashMap<>();
+    replies.put(first, new PaxosReply.Rows(List.of(), new ReadResult(new byte[] {0}, 0, null)));
+    replies.put(
+        quorum.targets().get(1), new PaxosReply.Rows(List.of(), new ReadResult(rows, 1, null)));
+    ClusterMetadata after = nodes.replicate(new Replication.Simple(2));
+    proposer.ring.adopt(after);
+    assertThat(proposer.replicas.isStale(quorum.epoch())).isTrue();
+
+    RecordedAnswer<Done, ReplicaRefusal> repaired = new RecordedAnswer<>();
+    PartitionRead read = new PartitionRead(table, token, new byte[] {1}, ReadLimits.all(0));
+    proposer.onShard(() ->
+        new PaxosRepair(proposer.replicas, quorum, read, proposer.deadline(), repaired)
+            .start(rows, replies));
+    nodes.run(LONG_NANOS);
+    assertThat(repaired.isOpen()).isFalse();
   }
 
   /** Returns why a statement fails. */
