@@ -99,6 +99,7 @@ enum TransactionRace {
     Gate stage = race.hold(m -> m.is(Stage.class, race.b));
     Gate abort = race.hold(m -> m.is(Resolve.class, race.b) && m.sender() != race.coordinator);
     Supplier<Response> answer = race.begin(race.incrementBoth());
+    awaitIntent(race);
     race.await(() -> !abort.held.isEmpty());
     race.run(30);
     stage.open();
@@ -112,6 +113,7 @@ enum TransactionRace {
     race.hold(m -> m.sender() == race.coordinator && m.step() != null && m.isTo(race.b.proposer()));
     race.hold(m -> m.is(Query.class) && race.b.replicas().contains(m.sender()));
     lines(race.begin(race.incrementBoth()).get());
+    awaitIntent(race);
     race.run(700);
     assertThat(race.end(race.a, race.b)).isEqualTo("1 1");
   }),
@@ -126,6 +128,7 @@ enum TransactionRace {
     race.hold(m -> m.is(Query.class) && race.b.replicas().contains(m.sender()));
     Gate queries = race.hold(m -> m.is(Query.class, race.b));
     race.begin(race.incrementBoth());
+    awaitIntent(race);
     race.hold(m -> m.is(Lock.class) || (m.is(Renew.class) && m.sender() == race.coordinator));
     Gate fromThird = race.hold(m -> m.sender() == third);
     Gate toSecond = race.hold(m -> m.isPaxos(race.b) && m.isTo(second));
@@ -146,7 +149,7 @@ enum TransactionRace {
   RECOVERIES_GET_NO_ANSWER(race -> {
     commitUnresolved(race);
     race.hold(m -> m.is(Renew.class));
-    race.run(1_500);
+    race.run(4_000);
     assertThat(race.end(race.a, race.b)).isEqualTo("1 1");
   }),
 
@@ -318,6 +321,7 @@ enum TransactionRace {
     race.execute(race.coordinator, RaceCluster.creation("ks.other"));
     Gate votes = race.hold(m -> race.b.replicas().contains(m.sender()) && m.isTo(race.coordinator));
     stages.open();
+    awaitIntent(race);
     race.run(1_000);
     votes.lose();
     Response response = answer.get();
@@ -377,6 +381,16 @@ enum TransactionRace {
     for (int i = 0; i < 60; i++) {
       race.execute(race.coordinator, readLarge);
     }
+  }),
+
+  /** The coordinator dies between its two intents. Other transactions need the rows. */
+  COORDINATOR_DIES(race -> {
+    race.hold(m -> m.is(Stage.class, race.b) && m.sender() == race.coordinator);
+    race.begin(race.incrementBoth());
+    race.coordinator.kill();
+    long beganNanos = race.world.nowNanos();
+    race.execute(race.b.replicas().getLast(), race.incrementBoth());
+    assertThat(race.world.nowNanos() - beganNanos).isLessThan(TimeUnit.SECONDS.toNanos(1));
   }),
 
   TABLE_IS_TRUNCATED(race -> {
@@ -447,6 +461,11 @@ enum TransactionRace {
     race.execute(race.coordinator, race.incrementBoth());
     race.run(30);
     return gate;
+  }
+
+  /** Lets a read wait for the intent of the first row, so that it is recovered soon. */
+  private static void awaitIntent(RaceCluster race) {
+    race.send(race.a.proposer(), race.a.select(), QUORUM, any -> {});
   }
 
   private static void replaceProposer(RaceCluster race, boolean repeatsLock) {

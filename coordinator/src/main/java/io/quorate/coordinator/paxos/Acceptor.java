@@ -74,6 +74,9 @@ public final class Acceptor {
      */
     boolean concern(Partition partition, PaxosRegister register);
 
+    /** Returns whether this proposer or a pause waits for intents. Called on their shard. */
+    boolean areAwaited(Partition partition);
+
     /** Begins the recovery of an old intent or commit record. Called on its shard. */
     void recover(Partition partition, HeldIntent old);
   }
@@ -258,7 +261,12 @@ public final class Acceptor {
     OfShard(Shard shard, OpenProposals open) {
       this.shard = shard;
       this.open = open;
-      this.intents = new HeldIntents(clock, shard, this::recover);
+      this.intents =
+          new HeldIntents(
+              clock,
+              shard,
+              this::recover,
+              each -> open.isAwaited(each) || intentRules.areAwaited(each));
     }
 
     private void note(Partition partition, PaxosRegister register) {

@@ -13,7 +13,11 @@ import io.quorate.coordinator.replica.ReplicaService;
 import io.quorate.environment.Answer;
 import io.quorate.environment.Endpoint;
 import io.quorate.metadata.NodeInfo;
+import java.util.Map;
+import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 
 /**
  * Sends the steps of transactions to proposers, and receives the steps of other nodes.
@@ -31,6 +35,9 @@ public final class ForwardedSteps {
   private final Replicas replicas;
   private final Proposer proposer;
   private final AtomicLong forwardedBytes = new AtomicLong();
+
+  /** When each proposer has last answered a step. */
+  private final Map<UUID, Long> heardNanos = new ConcurrentHashMap<>();
 
   private record Request(Partition partition, Step step) {
     static Request read(ByteBuf in) {
@@ -72,8 +79,13 @@ public final class ForwardedSteps {
       long epoch,
       long deadlineNanos,
       Answer<StepReply, ReplicaRefusal> answer) {
+    Consumer<StepReply> heard =
+        reply -> {
+          heardNanos.put(to.hostId(), replicas.nowNanos());
+          answer.succeeded(reply);
+        };
     if (replicas.isLocal(to)) {
-      proposer.submit(partition, step, answer::succeeded);
+      proposer.submit(partition, step, heard);
       return;
     }
     replicas
@@ -85,7 +97,13 @@ public final class ForwardedSteps {
             epoch,
             deadlineNanos,
             StepCodec::readReply,
-            answer);
+            Answer.of(heard, answer::failed));
+  }
+
+  /** Returns whether a proposer has answered any step after a time. */
+  public boolean hasAnsweredSince(NodeInfo proposer, long sinceNanos) {
+    Long last = heardNanos.get(proposer.hostId());
+    return last != null && last - sinceNanos > 0;
   }
 
   private void receive(

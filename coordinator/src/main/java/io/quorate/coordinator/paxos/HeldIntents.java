@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -24,6 +25,12 @@ import org.jspecify.annotations.Nullable;
 final class HeldIntents {
   /** An entry is reported at this age, and again after each such interval. */
   private static final long OLD_NANOS = 400_000_000;
+
+  /**
+   * An entry for which nothing waits is first reported at this age. Its coordinator may just be
+   * overloaded, and a recovery would add to the load.
+   */
+  private static final long UNWANTED_NANOS = 2_500_000_000L;
 
   private static final long TICK_NANOS = 100_000_000;
   private static final int MAX_REPORTED_TOGETHER = 200;
@@ -42,6 +49,7 @@ final class HeldIntents {
   private final Clock clock;
   private final Shard shard;
   private final Consumer<Partition> report;
+  private final Predicate<Partition> isWanted;
 
   /** The partition that was added or reported the longest time ago is first. */
   private final LinkedHashMap<Partition, Held> held = new LinkedHashMap<>();
@@ -50,8 +58,10 @@ final class HeldIntents {
 
   /**
    * @param report called for a partition that has {@link #old} entries
+   * @param isWanted whether something waits for the entries of a partition
    */
-  HeldIntents(Clock clock, Shard shard, Consumer<Partition> report) {
+  HeldIntents(Clock clock, Shard shard, Consumer<Partition> report, Predicate<Partition> isWanted) {
+    this.isWanted = isWanted;
     this.clock = clock;
     this.shard = shard;
     this.report = report;
@@ -106,7 +116,8 @@ final class HeldIntents {
     List<Partition> due =
         held.entrySet().stream()
             .filter(each -> now - each.getValue().reportedNanos >= OLD_NANOS)
-            .filter(each -> now - each.getValue().entries.getFirst().sinceNanos() >= OLD_NANOS)
+            .filter(
+                each -> isDue(each.getKey(), now - each.getValue().entries.getFirst().sinceNanos()))
             .limit(MAX_REPORTED_TOGETHER)
             .map(Map.Entry::getKey)
             .toList();
@@ -119,6 +130,10 @@ final class HeldIntents {
     if (!held.isEmpty()) {
       plan();
     }
+  }
+
+  private boolean isDue(Partition partition, long ageNanos) {
+    return ageNanos >= UNWANTED_NANOS || (ageNanos >= OLD_NANOS && isWanted.test(partition));
   }
 
   /** Returns the entries of a partition whose coordinator has probably failed. */

@@ -151,6 +151,12 @@ final class OpenProposals {
     return open.isEmpty() && early == null && skipped.isEmpty();
   }
 
+  /** Returns whether a read waits for a partition. */
+  boolean isAwaited(Partition partition) {
+    Open its = open.get(partition);
+    return its != null && !its.reads.isEmpty();
+  }
+
   /** Returns whether a partition may have an open proposal. Their number is limited. */
   boolean hasRoomFor(Partition partition) {
     return open.size() < MAX_OPEN || open.containsKey(partition);

@@ -69,8 +69,11 @@ final class PaxosQueue {
   private static final int MAX_DOUBLINGS = 7;
   private static final int MAX_WAITING = 4_096;
 
-  /** The interval at which locks expire, and delayed steps are looked at. */
-  private static final long TICK_NANOS = 25_000_000;
+  /**
+   * The interval at which locks expire, and delayed steps are looked at. All queues tick at the
+   * same times, so that their delayed steps share system calls and syncs.
+   */
+  private static final long TICK_NANOS = 50_000_000;
 
   /**
    * The latest proposal is asked for again after this time. The replicas delete it after {@link
@@ -241,7 +244,7 @@ final class PaxosQueue {
   private void planTick() {
     if (!isTickPlanned) {
       isTickPlanned = true;
-      shard.schedule(TICK_NANOS, this::tick);
+      shard.schedule(TICK_NANOS - Math.floorMod(node.clock().nanos(), TICK_NANOS), this::tick);
     }
   }
 

@@ -145,6 +145,13 @@ final class Proposer {
     owner.execute(() -> use(owner, partition, queue -> queue.add(step, back)));
   }
 
+  /** Returns whether a request waits for the rows of a partition. Called on its shard. */
+  boolean hasWaiting(Partition partition) {
+    PaxosQueue queue = queues.get(shards.owner(partition.token()).index()).get(partition);
+    LockedPartition locks = queue == null ? null : queue.describeLocks();
+    return locks != null && locks.waiting() > 0;
+  }
+
   /** Describes the partitions with locks or waiting requests. Called on their shard. */
   List<LockedPartition> lockedPartitions(Shard shard) {
     return queues.get(shard.index()).values().stream()

@@ -230,6 +230,12 @@ public final class SerialService {
     }
 
     @Override
+    public boolean areAwaited(Partition partition) {
+      return proposer.hasWaiting(partition)
+          || ring.metadata().pausesTransactions(partition.table());
+    }
+
+    @Override
     public void recover(Partition partition, HeldIntent old) {
       recovery.accept(partition, old);
     }

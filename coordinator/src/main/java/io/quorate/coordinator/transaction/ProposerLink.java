@@ -26,6 +26,9 @@ import org.jspecify.annotations.Nullable;
  * proposer answers at once. If the proposer does not know the step, the link sends it again. If the
  * proposer is silent or cannot decide, the link turns to the next replica.
  *
+ * <p>A slow proposer must not get more work. So a renewal is sent only after the last one was
+ * answered, and a proposer that answers the steps of other attempts does not count as silent.
+ *
  * <p>Owned by the shard of the attempt.
  */
 final class ProposerLink {
@@ -55,6 +58,7 @@ final class ProposerLink {
   private int copies;
 
   private boolean isSent;
+  private boolean isRenewing;
   private boolean holdsLock;
   private int changes;
   private long heardNanos;
@@ -118,6 +122,7 @@ final class ProposerLink {
     int copy = ++copies;
     NodeInfo to = choose();
     isSent = to != null;
+    isRenewing = false;
     heardNanos = replicas.nowNanos();
     if (to != null) {
       ask(to, sent, Answer.of(reply -> answered(copy, reply), refusal -> refused(copy, refusal)));
@@ -185,15 +190,23 @@ final class ProposerLink {
       finish(State.ABSENT.vote()); // a table is dropped only when it has no intents
       return;
     }
-    if (step != null && isSent && replicas.nowNanos() - heardNanos > patienceNanos) {
-      changeProposer();
+    long now = replicas.nowNanos();
+    if (proposer != null && now - heardNanos > patienceNanos) {
+      heardNanos = now;
+      isRenewing = false; // the renewal may be lost
+      if (step != null && isSent && !steps.hasAnsweredSince(proposer, now - patienceNanos)) {
+        changeProposer();
+      }
     }
     if (step != null && !isSent) {
       send(step);
-    } else if ((step != null || holdsLock) && proposer != null) {
+    } else if ((step != null || holdsLock) && proposer != null && !isRenewing) {
       int copy = copies;
-      // Without an answer, the silence grows.
-      ask(proposer, new Step.Renew(attempt.id()), Answer.of(it -> renewed(copy, it), why -> {}));
+      isRenewing = true;
+      ask(
+          proposer,
+          new Step.Renew(attempt.id()),
+          Answer.of(it -> renewed(copy, it), why -> notRenewed(copy, why)));
     }
   }
 
@@ -203,9 +216,17 @@ final class ProposerLink {
   }
 
   private void renewed(int copy, StepReply reply) {
+    isRenewing = false;
     if (copy == copies) {
       heardNanos = replicas.nowNanos();
       isSent &= reply.is(State.WAITING);
+    }
+  }
+
+  private void notRenewed(int copy, ReplicaRefusal refusal) {
+    isRenewing = false;
+    if (step != null) {
+      refused(copy, refusal);
     }
   }
 }
