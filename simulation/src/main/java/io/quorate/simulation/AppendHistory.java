@@ -119,6 +119,9 @@ final class AppendHistory {
     lists.forEach((key, list) -> checkElements(key, list, anomalies));
     for (Request request : requests) {
       checkAtomicity(request, lists, anomalies);
+      if (!request.isSerial) {
+        request.reads = beforeFirstGap(request.reads, lists);
+      }
       request.reads.forEach((key, seen) -> {
         List<Integer> last = lists.get(key);
         if (last == null) {
@@ -133,6 +136,23 @@ final class AppendHistory {
       findCycle(lists, request -> true, request -> request.ended, anomalies);
     }
     return anomalies;
+  }
+
+  /**
+   * Each element is a value of its own, so a read at QUORUM may see a later one without an earlier
+   * one. It then counts as a read of the elements before the gap. That is a cycle if the missing
+   * element was acknowledged before the read began.
+   */
+  private static Map<ListKey, List<Integer>> beforeFirstGap(
+      Map<ListKey, List<Integer>> reads, Map<ListKey, List<Integer>> lists) {
+    Map<ListKey, List<Integer>> cut = new HashMap<>(reads);
+    reads.forEach((key, seen) -> {
+      List<Integer> last = lists.getOrDefault(key, List.of());
+      if (last.stream().filter(seen::contains).toList().equals(seen)) {
+        cut.put(key, last.stream().takeWhile(seen::contains).toList());
+      }
+    });
+    return cut;
   }
 
   private void checkElements(ListKey key, List<Integer> list, List<String> anomalies) {

@@ -68,6 +68,17 @@ class AppendHistoryTest {
   }
 
   @Test
+  void aReadAtQuorumMayLackOnlyConcurrentElements() {
+    Request first = append(X);
+    append(X);
+    history.begin("quorum read", false, List.of()).end(Map.of(X, List.of(1)), false);
+    first.end(Map.of(), true);
+    assertThat(anomalies(List.of(0, 1), List.of())).isEmpty();
+    history.begin("quorum read", false, List.of()).end(Map.of(X, List.of(1)), false);
+    assertThat(anomalies(List.of(0, 1), List.of())).containsExactly("cycle");
+  }
+
+  @Test
   void aStaleReadIsACycle() {
     append(X).end(Map.of(), true);
     history.begin("quorum read", false, List.of()).end(Map.of(X, List.of()), false);
