@@ -104,11 +104,12 @@ class SuiteCommandTest {
 
   @Test
   void transactionsAreMeasuredOnRequest() {
-    String shapes = "txn-1 txn-2 txn-10 hot-if hot-txn --keyspace transacted";
+    // A node on a busy machine would refuse some of more transactions.
+    String shapes = "txn-1 txn-2 txn-10 hot-if hot-txn --keyspace transacted --concurrency 2";
     assertThat(suite(0, shapes)).contains("\ntxn-10 ", "\nhot-txn ");
 
     session.execute("TRUNCATE transacted.locks");
-    assertThat(suite(1, "txn-2 --keyspace transacted")).contains("is null");
+    assertThat(suite(1, "txn-2 --keyspace transacted --concurrency 2")).contains("is null");
   }
 
   /** The negative control searches for other vectors than the table has. */

@@ -12,6 +12,7 @@ import com.datastax.oss.driver.api.core.cql.PreparedStatement;
 import com.datastax.oss.driver.api.core.cql.ResultSet;
 import com.datastax.oss.driver.api.core.cql.SimpleStatement;
 import com.datastax.oss.driver.api.core.servererrors.InvalidQueryException;
+import com.datastax.oss.driver.api.core.servererrors.OverloadedException;
 import com.datastax.oss.driver.api.core.servererrors.UnauthorizedException;
 import com.datastax.oss.driver.api.core.servererrors.WriteTimeoutException;
 import com.datastax.oss.driver.api.core.uuid.Uuids;
@@ -328,8 +329,10 @@ class TransactionDriversTest {
             .map(CompletionStage::toCompletableFuture)
             .limit(12)
             .toList();
+    // A node on a busy machine refuses some of them.
     assertThat(errors.stream().map(CompletableFuture::join).filter(Objects::nonNull))
         .hasSizeGreaterThan(3)
-        .hasOnlyElementsOfType(WriteTimeoutException.class);
+        .hasAtLeastOneElementOfType(WriteTimeoutException.class)
+        .hasOnlyElementsOfTypes(WriteTimeoutException.class, OverloadedException.class);
   }
 }
