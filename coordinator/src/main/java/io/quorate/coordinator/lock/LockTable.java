@@ -68,7 +68,7 @@ public final class LockTable {
     /** The lock that it holds; null if there is none. */
     StepReply.@Nullable Locked grant;
 
-    /** Whether only the proposer has read the rows of {@link #grant}. */
+    /** True if only the proposer has read the rows of {@link #grant}. */
     boolean isUnproven;
 
     Entry(Step step, long arrival, long nowNanos, Consumer<StepReply> receiver) {
