@@ -41,6 +41,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class RaceCluster {
   private static final int REQUEST_HEADER_BYTES = 22;
+  private static final int PREPARE = 1;
 
   final SimulatedWorld world = new SimulatedWorld(1);
   final SimulatedCluster cluster = new SimulatedCluster(world, 7);
@@ -87,12 +88,14 @@ final class RaceCluster {
    *
    * @param table of a message to a proposer or an acceptor; else null
    * @param step null if it is no step of a transaction
+   * @param isPrepare whether it begins a ballot
    */
   record Message(
       SimulatedHost sender,
       String receiver,
       @Nullable UUID table,
       @Nullable Step step,
+      boolean isPrepare,
       Runnable send) {
     boolean is(Class<? extends Step> kind) {
       return kind.isInstance(step);
@@ -224,11 +227,15 @@ final class RaceCluster {
   /** Executes a statement with a request id. */
   Response repeat(String cql, UUID id) {
     List<Response> answers = new ArrayList<>();
-    QueryParameters parameters =
-        TransactionClients.parameters(ConsistencyLevel.QUORUM, ConsistencyLevel.SERIAL, id);
-    client.send(coordinator, cql, parameters, answers::add);
+    repeat(cql, id, answers::add);
     await(() -> !answers.isEmpty());
     return answers.getFirst();
+  }
+
+  void repeat(String cql, UUID id, Consumer<Response> then) {
+    QueryParameters parameters =
+        TransactionClients.parameters(ConsistencyLevel.QUORUM, ConsistencyLevel.SERIAL, id);
+    client.send(coordinator, cql, parameters, then);
   }
 
   /** Sends a statement to the coordinator, and gives it time to reach a gate. */
@@ -322,7 +329,9 @@ final class RaceCluster {
         step = StepCodec.readStep(in);
       }
       Runnable send = () -> real.send(to, Unpooled.copiedBuffer(bytes));
-      return new Message(host, to.host(), table, step, () -> cluster.shard(host, 0).execute(send));
+      boolean isPrepare = table != null && step == null && bytes[REQUEST_HEADER_BYTES] == PREPARE;
+      return new Message(
+          host, to.host(), table, step, isPrepare, () -> cluster.shard(host, 0).execute(send));
     }
 
     @Override

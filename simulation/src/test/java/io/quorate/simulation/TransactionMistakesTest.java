@@ -78,6 +78,11 @@ class TransactionMistakesTest {
         "$ || (ON && clean && !batch.changesList())"),
     BALLOT_IS_NOT_CLEAN(
         TransactionRace.INTENT_RETURNS, QUEUE, "else if (clean && ", "else if ((clean || ON) && "),
+    OWN_PROPOSAL_REPLACES_A_LATER_ONE(
+        TransactionRace.FORMER_PROPOSER_FINDS_ITS_PROPOSAL,
+        QUEUE,
+        "later(chosen, before)",
+        "ON ? before : $"),
     // The decision
     ABORTS_ON_SILENCE(
         TransactionRace.RECOVERIES_GET_NO_ANSWER,

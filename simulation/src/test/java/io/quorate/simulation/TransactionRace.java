@@ -145,6 +145,34 @@ enum TransactionRace {
     assertThat(race.end(race.a, race.b)).isIn("0 0", "1 1");
   }),
 
+  /**
+   * A replica has missed everything since it accepted a proposal of the first proposer. That one
+   * was replaced meanwhile, and now begins a new ballot with this replica.
+   */
+  FORMER_PROPOSER_FINDS_ITS_PROPOSAL(race -> {
+    SimulatedHost first = race.a.proposer();
+    SimulatedHost second = race.a.replicas().get(1);
+    SimulatedHost behind = race.a.replicas().get(2);
+    String update = race.a.next().set("w = 1") + " IF w != 2";
+    Gate toBehind = race.hold(m -> m.isPaxos(race.a) && m.isTo(behind));
+    race.hold(m -> m.table() != null && m.sender() == behind);
+    race.execute(first, update);
+    race.run(30);
+    Message accept = toBehind.held.getFirst();
+    toBehind.pass(m -> m == accept);
+
+    race.hold(m -> m.step() != null && m.isTo(first));
+    commitUnresolved(race);
+    race.hold(m -> m.isPaxos(race.a) && m.isTo(second));
+    toBehind.held.clear();
+    Supplier<Response> answer = race.send(first, update, QUORUM);
+    race.await(() -> toBehind.held.stream().anyMatch(Message::isPrepare));
+    toBehind.held.removeIf(m -> !m.isPrepare());
+    toBehind.open();
+    answer.get();
+    assertThat(race.end(race.a, race.b)).isEqualTo("1 1");
+  }),
+
   /** The coordinator is silent after its answer, and the recoveries do not reach each other. */
   RECOVERIES_GET_NO_ANSWER(race -> {
     commitUnresolved(race);
@@ -229,6 +257,22 @@ enum TransactionRace {
                 .sum())
         .as("aborted attempts")
         .isZero();
+  }),
+
+  /** Many copies of a transaction wait for its intent. Then each ends without taking a lock. */
+  REPETITIONS_PILE_UP(race -> {
+    UUID id = TimeUuids.at(race.cluster.clock(race.coordinator).wallMicros(), 1);
+    Gate resolutions = race.hold(m -> m.is(Resolve.class) || m.is(Query.class));
+    lines(race.repeat(race.incrementBoth(), id));
+    List<Response> answers = new ArrayList<>();
+    for (int i = 0; i < 1_500; i++) {
+      race.repeat(race.incrementBoth(), id, answers::add);
+    }
+    race.run(50);
+    resolutions.open();
+    race.await(() -> answers.size() == 1_500);
+    assertThat(answers).noneMatch(Response.Failure.class::isInstance);
+    assertThat(race.end(race.a, race.b)).isEqualTo("1 1");
   }),
 
   /** The row always has a reader. */

@@ -68,6 +68,7 @@ final class PaxosQueue {
   private static final long MIN_PAUSE_NANOS = 1_000_000;
   private static final int MAX_DOUBLINGS = 7;
   private static final int MAX_WAITING = 4_096;
+  private static final int MAX_NESTING = 8;
 
   /**
    * The interval at which locks expire, and delayed steps are looked at. All queues tick at the
@@ -92,6 +93,9 @@ final class PaxosQueue {
   private final Consumer<PaxosQueue> idle;
   private final ArrayDeque<Submission> queue = new ArrayDeque<>();
   private boolean busy;
+
+  /** The batches that are on the stack. */
+  private int nesting;
 
   /** The replicas of the current batch; null if it has failed. */
   private @Nullable Owners current;
@@ -177,6 +181,11 @@ final class PaxosQueue {
     return chosen == null ? 0 : chosen.sizeBytes();
   }
 
+  /** Returns whether further steps are expected, because the latest proposal has intents. */
+  boolean hasIntents() {
+    return !intents().isEmpty();
+  }
+
   void add(Submission submission) {
     if (queue.size() >= MAX_WAITING) {
       submission.fail(
@@ -236,9 +245,7 @@ final class PaxosQueue {
       return;
     }
     locks = null;
-    if (intents().isEmpty()) {
-      idle.accept(this);
-    }
+    idle.accept(this);
   }
 
   private void planTick() {
@@ -259,7 +266,21 @@ final class PaxosQueue {
     return chosen == null ? List.of() : chosen.intents();
   }
 
+  /** Begins the next batch. A batch may end without waiting, and thousands may follow it. */
   private void batch() {
+    if (nesting == MAX_NESTING) {
+      shard.execute(this::batch);
+      return;
+    }
+    nesting++;
+    try {
+      beginOrRest();
+    } finally {
+      nesting--;
+    }
+  }
+
+  private void beginOrRest() {
     long now = node.clock().nanos();
     queue.removeIf(each -> {
       boolean isLate = each.deadlineNanos - now <= 0;
@@ -333,6 +354,7 @@ final class PaxosQueue {
     }
     // A proposal of an earlier batch may still be completed by another node.
     failed.forEach(each -> each.fail(each.isRepetition ? each.timeout() : failure));
+    idle.accept(this);
   }
 
   /** The replicas of the partition, as of the metadata with which a batch has begun. */
@@ -462,7 +484,8 @@ final class PaxosQueue {
       }
     }
     if (before != null && open != null && before.number().equals(open.number())) {
-      chosen = before; // the replicas do not know yet that it was chosen
+      // A replica does not know yet that it was chosen. Another one may know a later proposal.
+      chosen = later(chosen, before);
     }
     if (open != null && open.number().compareTo(predecessor()) > 0) {
       // A majority may have accepted it, so it must be completed as it is.

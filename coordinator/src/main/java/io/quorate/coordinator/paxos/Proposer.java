@@ -23,7 +23,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 
 /**
@@ -44,6 +46,9 @@ final class Proposer {
 
   /** A queue that takes more memory is removed as soon as it is empty. */
   private static final int MAX_IDLE_BYTES = 1_024;
+
+  /** One with intents is removed later. Its transactions may have turned to another proposer. */
+  private static final long LINGER_NANOS = 2_000_000_000;
 
   private static final int MAX_ARRIVED = 1 << 14;
 
@@ -69,6 +74,9 @@ final class Proposer {
    * applied could be applied by its second copy, after the client had its answer.
    */
   private final List<Map<UUID, Boolean>> arrived = new ArrayList<>();
+
+  /** The queues whose removal is planned. */
+  private final Set<PaxosQueue> lingering = ConcurrentHashMap.newKeySet();
 
   Proposer(Services node, Shards shards) {
     this.node = node;
@@ -171,8 +179,22 @@ final class Proposer {
   }
 
   private void idle(PaxosQueue queue) {
-    if (queue.idleBytes() > MAX_IDLE_BYTES) {
-      queues.get(shards.owner(queue.partition().token()).index()).remove(queue.partition());
+    Shard owner = shards.owner(queue.partition().token());
+    if (!queue.hasIntents()) {
+      removeIfLarge(owner, queue);
+    } else if (queue.idleBytes() > MAX_IDLE_BYTES && lingering.add(queue)) {
+      owner.schedule(
+          LINGER_NANOS,
+          () -> {
+            lingering.remove(queue);
+            removeIfLarge(owner, queue);
+          });
+    }
+  }
+
+  private void removeIfLarge(Shard owner, PaxosQueue queue) {
+    if (!queue.isBusy() && queue.idleBytes() > MAX_IDLE_BYTES) {
+      queues.get(owner.index()).remove(queue.partition(), queue);
     }
   }
 }
