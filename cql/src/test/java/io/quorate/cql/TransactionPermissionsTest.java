@@ -84,6 +84,25 @@ class TransactionPermissionsTest {
 
   @ParameterizedTest
   @ValueSource(ints = {1, 2})
+  void errorsDoNotShowMaskedValues(int otherKey) {
+    String read = block(otherKey, "LET c = (SELECT %s AS x FROM t WHERE k = 1); SELECT c.x; %s");
+    String invalid = "blob_as_bigint(int_as_blob(%s))";
+    String branch = "IF %s = 1 THEN DELETE FROM t WHERE k = 1; END IF";
+    grant("SELECT");
+    assertThat(cql.error(read.formatted(invalid.formatted("pin"), ""))).contains("0x00000000");
+    assertThat(cql.rows(read.formatted("1234 / (pin - 1234)", ""))).containsExactly("-1");
+    grant("MODIFY, SELECT_MASKED");
+    String inLet = read.formatted(invalid.formatted("pin"), branch.formatted("c.x"));
+    String inCondition = read.formatted("pin", branch.formatted(invalid.formatted("c.x")));
+    for (String each : List.of(inLet, inCondition)) {
+      assertThat(cql.error(each)).contains("UNMASK").doesNotContain("04d2");
+    }
+    grant("UNMASK");
+    assertThat(cql.error(inCondition)).contains("0x000004d2");
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2})
   void copiesNeedUnmask(int otherKey) {
     grant("SELECT, MODIFY, SELECT_MASKED");
     for (String copy : List.of("v = a.pin", "v += a.next", "v = abs(b.pin)")) {

@@ -16,7 +16,9 @@ import io.quorate.protocol.types.InvalidValueException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.UUID;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -122,28 +124,49 @@ public final class BoundTransaction implements Transaction {
             new Work(context.clock()));
     try {
       // The permissions to compare and to copy masked values were checked before.
-      ExecutionContext clear = read(fragments, ofClient, Access.ANONYMOUS);
-      List<byte[]> mutations = footprint.mutations(taken(clear), fragments, change -> clear, false);
-      boolean showsMasks = !plan.returned().isEmpty() && hasMasks();
-      ExecutionContext visible = showsMasks ? read(fragments, ofClient, ofClient.access()) : clear;
+      List<TableMetadata> hidden = plan.hiddenTables(ofClient.access());
+      ExecutionContext clear = hiding(hidden, () -> read(fragments, ofClient, hidden));
+      List<Footprint.Change> taken = hiding(hidden, () -> taken(clear));
+      List<byte[]> mutations = footprint.mutations(taken, fragments, change -> clear, false);
+      boolean showsMasks = !plan.returned().isEmpty() && !hidden.isEmpty();
+      ExecutionContext visible = showsMasks ? read(fragments, ofClient, List.of()) : clear;
       return new Evaluated(mutations, form.encode(result(fragments, ofClient, visible)));
     } catch (RequestException | InvalidValueException e) {
       return new Refused(Errors.failure(e));
     }
   }
 
-  private boolean hasMasks() {
-    return plan.lets().stream().anyMatch(let -> let.table().hasMasks());
+  /** Runs a step that uses the true values of some tables. Its errors may contain them. */
+  private static <T> T hiding(List<TableMetadata> hidden, Supplier<T> step) {
+    try {
+      return step.get();
+    } catch (RequestException | InvalidValueException e) {
+      if (hidden.isEmpty()) {
+        throw e;
+      }
+      throw RequestException.invalid(
+          "A LET or a condition has failed on masked values. The reason is shown only to a role"
+              + " with the UNMASK permission on table "
+              + hidden.getFirst());
+    }
   }
 
-  /** Returns a context with the rows of the LETs, as an access sees them. */
-  private ExecutionContext read(List<byte[]> fragments, ExecutionContext at, Access access) {
+  /**
+   * Returns a context with the rows of the LETs.
+   *
+   * @param unmasked the tables whose true values are read. The others are as the client sees them
+   */
+  private ExecutionContext read(
+      List<byte[]> fragments, ExecutionContext at, List<TableMetadata> unmasked) {
     List<List<byte @Nullable []>> rows =
         new ArrayList<>(Collections.nCopies(lets.size(), List.of()));
-    ExecutionContext reading = at.reading(access, rows);
+    ExecutionContext reading = at.reading(at.access(), rows);
     for (int i = 0; i < lets.size(); i++) {
       int index = i;
-      select(lets.get(i), fragments, reading, row -> rows.set(index, row));
+      UUID table = lets.get(i).plan().table().id();
+      boolean isUnmasked = unmasked.stream().anyMatch(each -> each.id().equals(table));
+      ExecutionContext its = isUnmasked ? at.reading(Access.ANONYMOUS, rows) : reading;
+      select(lets.get(i), fragments, its, row -> rows.set(index, row));
     }
     return reading;
   }

@@ -3,9 +3,12 @@ package io.quorate.cql.transaction;
 import io.quorate.cql.expression.Expression;
 import io.quorate.cql.read.SelectPlan;
 import io.quorate.cql.request.ExecutionContext;
+import io.quorate.cql.request.Permissions;
 import io.quorate.cql.write.ModificationPlan;
 import io.quorate.metadata.ColumnMetadata;
 import io.quorate.metadata.TableMetadata;
+import io.quorate.metadata.roles.Access;
+import io.quorate.metadata.roles.Permission;
 import io.quorate.protocol.ResultMetadata;
 import java.util.List;
 import java.util.function.Predicate;
@@ -40,6 +43,14 @@ public record TransactionPlan(
 
   /** A column with a mask. */
   public record MaskedColumn(TableMetadata table, ColumnMetadata column) {}
+
+  /** Returns the tables whose true values are needed, and which a client may not see. */
+  List<TableMetadata> hiddenTables(Access client) {
+    return Stream.concat(compared.stream(), copied.stream())
+        .map(MaskedColumn::table)
+        .filter(table -> !Permissions.has(client, Permission.UNMASK, table))
+        .toList();
+  }
 
   /** Returns the LETs and the SELECT. */
   public List<SelectPlan> reads() {
