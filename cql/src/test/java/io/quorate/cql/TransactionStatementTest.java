@@ -478,6 +478,19 @@ class TransactionStatementTest {
     }
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "balance - a.v - a.v, -3999999900",
+    "balance + a.v + a.v - 1, 4000000099",
+    "balance + 2000000000 + a.v, 4000000100",
+    "balance - 1 + a.v + a.v, 4000000099"
+  })
+  void aSumIsAsWideAsItsColumn(String sum, String expected) {
+    cql.run("UPDATE t SET v = 2000000000 WHERE k = 1 AND c = 1");
+    cql.run(withRows("UPDATE accounts SET balance = " + sum + " WHERE id = 'anna';"));
+    assertThat(balances()).containsExactly(expected, "5");
+  }
+
   @Test
   @Timeout(10)
   void theTypesOfLongWrongTermsAreFoundQuickly() {

@@ -285,13 +285,10 @@ final class StatementBuilder {
    * transaction it is {@code a + b}, as in Cassandra.
    */
   private static Term subtrahend(Term rest) {
-    if (!(rest instanceof Term.Call call)) {
+    if (!(rest instanceof Term.Call call) || !call.isSum()) {
       return rest;
     }
     String symbol = Arithmetic.symbol(Functions.plain(call.function()));
-    if (call.arguments().size() != 2 || !("+".equals(symbol) || "-".equals(symbol))) {
-      return rest;
-    }
     return new Term.Call(
         "system." + Arithmetic.function("+".equals(symbol) ? "-" : "+"),
         List.of(subtrahend(call.arguments().getFirst()), call.arguments().getLast()));

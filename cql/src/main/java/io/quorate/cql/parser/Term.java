@@ -1,5 +1,7 @@
 package io.quorate.cql.parser;
 
+import io.quorate.cql.functions.Arithmetic;
+import io.quorate.cql.functions.Functions;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;
@@ -224,5 +226,14 @@ public sealed interface Term {
 
   private static String joined(List<?> parts, String before, String after) {
     return parts.stream().map(Object::toString).collect(Collectors.joining(", ", before, after));
+  }
+
+  /** Returns whether the outermost operator is {@code +} or {@code -} with two operands. */
+  default boolean isSum() {
+    if (!(this instanceof Call call) || call.arguments().size() != 2) {
+      return false;
+    }
+    String symbol = Arithmetic.symbol(Functions.plain(call.function()));
+    return "+".equals(symbol) || "-".equals(symbol);
   }
 }

@@ -21,6 +21,7 @@ import io.quorate.protocol.types.CqlType.MapType;
 import io.quorate.protocol.types.CqlType.Scalar;
 import io.quorate.protocol.types.CqlType.SetType;
 import io.quorate.protocol.types.CqlType.UserType;
+import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -69,14 +70,15 @@ final class OperationBuilder {
     if (symbol == null || !(column.type() instanceof Scalar type)) {
       return null;
     }
+    boolean isOperandFirst = assignment.operation() == Assignment.Operation.PREPEND;
+    Term value =
+        type.isNumeric() && !isOperandFirst && assignment.value().isSum()
+            ? widened(assignment.value(), type)
+            : assignment.value();
     CqlType operand =
-        expressions.types().own(assignment.value()) instanceof Scalar own
-                && own.isNumeric()
-                && type.isNumeric()
-                && Arithmetic.resultType(type, own) == type
+        expressions.types().own(value) instanceof Scalar own && fits(own, type)
             ? own
             : Arithmetic.operandType(type);
-    boolean isOperandFirst = assignment.operation() == Assignment.Operation.PREPEND;
     ScalarFunction operator =
         isOperandFirst
             ? Functions.operator(symbol, operand, type)
@@ -85,7 +87,28 @@ final class OperationBuilder {
       throw invalid(assignment, type.toString());
     }
     return new ColumnOperation.Compute(
-        column, operator, build(assignment.value(), column.name(), operand), isOperandFirst);
+        column, operator, build(value, column.name(), operand), isOperandFirst);
+  }
+
+  private static boolean fits(Scalar operand, Scalar column) {
+    return operand.isNumeric()
+        && column.isNumeric()
+        && Arithmetic.resultType(column, operand) == column;
+  }
+
+  /** Lets a sum begin in the type of its column, so that {@code n + a + b} is as wide as n. */
+  private Term widened(Term term, Scalar type) {
+    if (term instanceof Term.Call sum && sum.isSum()) {
+      List<Term> operands = sum.arguments();
+      return new Term.Call(
+          sum.function(), List.of(widened(operands.getFirst(), type), operands.getLast()));
+    }
+    return switch (expressions.types().own(term)) {
+      case null -> new Term.Hint(type.toString(), term);
+      case Scalar own when own != type && fits(own, type) ->
+          new Term.Call("system." + Functions.CAST + type, List.of(term));
+      default -> term;
+    };
   }
 
   private Expression build(Term term, String name, CqlType type) {
