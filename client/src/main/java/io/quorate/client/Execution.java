@@ -352,9 +352,11 @@ final class Execution implements Connection.Callback {
       return; // the second node had the result
     }
     ErrorCode code = failure.code();
-    if (code == ErrorCode.WRITE_TIMEOUT
-        || code == ErrorCode.READ_TIMEOUT
-        || code == ErrorCode.CAS_WRITE_UNKNOWN) {
+    boolean isUnknown =
+        code == ErrorCode.WRITE_TIMEOUT
+            || code == ErrorCode.READ_TIMEOUT
+            || code == ErrorCode.CAS_WRITE_UNKNOWN;
+    if (isUnknown) {
       noteUnknownOutcome(new RequestError(failure, traceId));
     }
     PreparedStatement unknown = unknownStatement(failure);
@@ -368,8 +370,21 @@ final class Execution implements Connection.Callback {
       RequestError error = new RequestError(failure, traceId);
       refusal = error;
       tryNext(error, code == ErrorCode.OVERLOADED);
-    } else if (!mayAskAnother(code) || isTooLate() || !sendToNext(false)) {
-      fail(new RequestError(failure, traceId));
+    } else {
+      failedAtReplicas(new RequestError(failure, traceId), isUnknown);
+    }
+  }
+
+  private void failedAtReplicas(RequestError error, boolean isUnknown) {
+    // This must be known before the search for another node forgets the connection.
+    boolean isRepeated = isUnknown && isRepeatableTransaction();
+    if (mayAskAnother(error.code()) && !isTooLate() && sendToNext(false)) {
+      return;
+    }
+    if (isRepeated) {
+      tryLater(error);
+    } else {
+      fail(error);
     }
   }
 

@@ -232,7 +232,7 @@ public final class TransactionBuilder {
     }
 
     private Value<T> computed(String operator, Object other) {
-      return new Value<>(Text.of("? " + operator + " ?", this, other), type);
+      return new Value<>(Text.of("(? " + operator + " ?)", this, other), type);
     }
 
     /** Returns the sum of two numbers, or two joined texts. */
@@ -242,7 +242,7 @@ public final class TransactionBuilder {
 
     /** As {@link #plus(Object)}, for another value that was read. */
     public Value<T> plus(Value<T> other) {
-      return computed("+", Text.of("(?)", other));
+      return computed("+", other);
     }
 
     /** Returns the difference of two numbers. */
@@ -252,7 +252,7 @@ public final class TransactionBuilder {
 
     /** As {@link #minus(Object)}, for another value that was read. */
     public Value<T> minus(Value<T> other) {
-      return computed("-", Text.of("(?)", other));
+      return computed("-", other);
     }
 
     private Condition compared(String operator, Object other) {

@@ -7,6 +7,7 @@ import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.ErrorCode;
 import io.quorate.protocol.ErrorDetails;
 import io.quorate.protocol.Response;
+import io.quorate.protocol.WriteType;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
@@ -16,6 +17,8 @@ import java.util.UUID;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** If this breaks, a transaction is applied twice, or an applied one is reported as refused. */
 class TransactionRetryTest {
@@ -70,6 +73,29 @@ class TransactionRetryTest {
     try (Session session = connect(unavailable)) {
       assertThatThrownBy(() -> session.execute(TRANSACTION)).isInstanceOf(ConnectionError.class);
       assertThat(ids).hasSizeGreaterThan(1);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 3})
+  void aTransactionThatTimesOutIsRepeatedWhileThereIsTime(int nodes) {
+    Response timeout =
+        new Response.Failure(
+            ErrorCode.WRITE_TIMEOUT,
+            "",
+            new ErrorDetails.WriteTimeout(ConsistencyLevel.SERIAL, 0, 2, WriteType.CAS));
+    try (ScriptedCluster slow = new ScriptedCluster(nodes);
+        Session session = slow.connect()) {
+      slow.awaitConnections(session);
+      for (int i = 0; i < nodes; i++) {
+        slow.node(i)
+            .answers(request -> {
+              ids.add(Objects.requireNonNull(request.payload()).requestId());
+              return ids.size() < 4 ? timeout : Response.VoidResult.INSTANCE;
+            });
+      }
+      session.execute(TRANSACTION);
+      assertThat(ids).hasSize(4).containsOnly(ids.get(0));
     }
   }
 

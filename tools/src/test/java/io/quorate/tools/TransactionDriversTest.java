@@ -290,6 +290,28 @@ class TransactionDriversTest {
   }
 
   @Test
+  void theOwnDriverKeepsTheOrderOfOperations() {
+    open(44, 100);
+    open(45, 30);
+    TransactionBuilder sale = Statement.transaction();
+    String select = "SELECT n FROM app.t WHERE k = ?";
+    Value<Long> balance = sale.read(select, 44).column("n", Long.class);
+    Value<Long> price = sale.read(select, 45).column("n", Long.class);
+    Value<Long> cost = price.plus(5L);
+    Value<Long> rest = balance.minus(price).minus(5L);
+    sale.when(Condition.of("? * 2 = ?", cost, 70L).and(rest.isEqualTo(65L)).and(rest.isNotNull()))
+        .change("UPDATE app.t SET n = n - ? WHERE k = 44", cost)
+        .change("UPDATE app.t SET n = ? * 2 WHERE k = 45", cost)
+        .change("INSERT INTO app.t (k, n) VALUES (46, ?)", balance.minus(cost).minus(1L));
+    try (Session session =
+        Session.builder().contactPoint(CONTACT).credentials("admin", PASSWORD).build()) {
+      assertThat(rest.in(session.execute(sale.returning(rest).build()))).isEqualTo(65L);
+    }
+    assertThat(rows("SELECT n FROM app.t WHERE k IN (44, 45, 46)"))
+        .containsExactly("65", "70", "64");
+  }
+
+  @Test
   void theOwnDriverSendsATransactionWithARandomKeyWithoutAnId() {
     admin.execute("CREATE TABLE app.log (k int, at timeuuid, PRIMARY KEY (k, at))");
     String append = block("INSERT INTO app.log (k, at) VALUES (1, now());");
