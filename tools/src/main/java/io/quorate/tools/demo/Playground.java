@@ -95,6 +95,13 @@ final class Playground implements AutoCloseable {
     awaitNodes();
     createKeyspace("traffic", NODES);
     define("CREATE TABLE traffic.changing (key text PRIMARY KEY)");
+    // The first transaction of a table waits for the metadata ring. The bank shall not.
+    define(
+        """
+        BEGIN TRANSACTION
+          DELETE FROM traffic.numbers USING TIMEOUT 1m WHERE key IN ('anna', 'ben');
+        COMMIT TRANSACTION\
+        """);
     for (int n = 1; n <= NODES; n++) {
       createKeyspace(QuorumExperiment.keyspace(n), n);
     }

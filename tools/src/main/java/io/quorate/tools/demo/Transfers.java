@@ -4,6 +4,7 @@ import io.quorate.client.Row;
 import io.quorate.client.Statement;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.tools.demo.LostUpdate.Line;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -18,6 +19,9 @@ final class Transfers {
   private static final long OPENING_BALANCE = 100;
   private static final long AMOUNT = 30;
   private static final List<String> OWNERS = List.of("anna", "ben", "cleo");
+
+  /** On a busy machine, the driver needs the time to repeat a transaction that has timed out. */
+  private static final Duration LIMIT = Duration.ofSeconds(30);
 
   record Report(List<Line> lines, long expected, long total) {}
 
@@ -80,6 +84,7 @@ final class Transfers {
   }
 
   private @Nullable Row execute(String cql) {
-    return node.execute(Statement.of(cql).withConsistency(ConsistencyLevel.QUORUM)).first();
+    Statement statement = Statement.of(cql).withConsistency(ConsistencyLevel.QUORUM);
+    return node.execute(statement.withTimeout(LIMIT)).first();
   }
 }

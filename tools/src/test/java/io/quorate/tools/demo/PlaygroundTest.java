@@ -74,7 +74,10 @@ class PlaygroundTest {
   }
 
   private static void shows(String selector, String pattern) {
-    await().atMost(LIMIT).untilAsserted(() -> assertThat(browser.text(selector)).matches(pattern));
+    await()
+        .atMost(LIMIT)
+        .failFast(() -> assertThat(browser.text("#error:not([hidden])")).isEmpty())
+        .untilAsserted(() -> assertThat(browser.text(selector)).matches(pattern));
   }
 
   private static void says(String client, String verdict) {

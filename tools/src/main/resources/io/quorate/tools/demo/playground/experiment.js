@@ -56,9 +56,15 @@ function showStatements(lines, isRight, explanation) {
       html('td', {}, html('b', {}, client)), html('td', {}, html('code', {}, statement)), html('td', {}, result)))));
 }
 
+/** Runs statements of a scene. If they fail, the page must not keep the result of earlier ones. */
+function run(path, parameters) {
+  byId('result').replaceChildren();
+  return post(path, parameters);
+}
+
 /** Lets two clients add to one balance. Returns the balance at the end. */
 export async function deposit(usesIf) {
-  const {lines, expected, balance} = await post('deposits', {if: usesIf});
+  const {lines, expected, balance} = await run('deposits', {if: usesIf});
   const isRight = balance === expected;
   showStatements(lines, isRight,
     `The balance is ${balance}. ${isRight ? 'Both deposits count.' : `It should be ${expected}: an update was lost.`}`);
@@ -67,7 +73,7 @@ export async function deposit(usesIf) {
 
 /** Lets two clients send money to a third. Returns the total of the three accounts at the end. */
 export async function transfer(usesTransactions) {
-  const {lines, expected, total} = await post('transfers', {transactions: usesTransactions});
+  const {lines, expected, total} = await run('transfers', {transactions: usesTransactions});
   const isRight = total === expected;
   showStatements(lines, isRight,
     `The total is ${total}. ${isRight ? 'No money was lost.' : `It should be ${expected}: money has vanished.`}`);
