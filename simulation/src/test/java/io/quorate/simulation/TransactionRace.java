@@ -2,6 +2,7 @@ package io.quorate.simulation;
 
 import static io.quorate.protocol.ConsistencyLevel.ALL;
 import static io.quorate.protocol.ConsistencyLevel.ANY;
+import static io.quorate.protocol.ConsistencyLevel.ONE;
 import static io.quorate.protocol.ConsistencyLevel.QUORUM;
 import static io.quorate.protocol.ConsistencyLevel.SERIAL;
 import static io.quorate.simulation.RaceCluster.lines;
@@ -186,6 +187,17 @@ enum TransactionRace {
     race.hold(m -> m.is(Resolve.class, race.b));
     race.execute(race.coordinator, race.incrementBoth());
     assertThat(race.execute(race.coordinator, race.b.select())).containsExactly("1");
+  }),
+
+  /** A restore to a time finds a transaction by its commit record, so no row may precede that. */
+  ROWS_ARE_WRITTEN_AT_ALL(race -> {
+    Gate resolutions = race.hold(m -> m.is(Resolve.class) || m.is(Query.class));
+    Supplier<Response> answer = race.send(race.coordinator, race.incrementBoth(), ALL);
+    race.run(200);
+    assertThat(lines(race.send(race.coordinator, race.a.select(), ONE).get())).containsExactly("0");
+    resolutions.pass(m -> m.is(Resolve.class, race.a));
+    lines(answer.get());
+    assertThat(lines(race.send(race.coordinator, race.b.select(), ONE).get())).containsExactly("1");
   }),
 
   /** A commit record is needed for longer than an unused register is kept. */

@@ -40,6 +40,9 @@ final class AtomicCommit extends TimeoutWheel.Entry {
 
   private boolean isOver;
 
+  /** Null unless somebody waits for the first commit record. */
+  private @Nullable Runnable recorded;
+
   /**
    * Starts the timer of the links.
    *
@@ -141,6 +144,11 @@ final class AtomicCommit extends TimeoutWheel.Entry {
     }
   }
 
+  /** Runs a task when a partition has resolved its intent. To be called by the listener. */
+  void whenRecorded(Runnable task) {
+    recorded = task;
+  }
+
   private void resolve(boolean commits) {
     List<ProposerLink> records = new ArrayList<>();
     missing = links.size();
@@ -154,6 +162,11 @@ final class AtomicCommit extends TimeoutWheel.Entry {
             // Before that, a recovery would take a partition without its record for an abort.
             if (--missing == 0) {
               clear(records);
+            }
+            Runnable waiting = recorded;
+            recorded = null;
+            if (waiting != null) {
+              waiting.run();
             }
           });
     }

@@ -477,7 +477,7 @@ final class TransactionCoordination extends TimeoutWheel.Entry {
     /**
      * Answers when ordinary reads see the changes, as the consistency level demands. Normally they
      * wait for the intents. At levels such as ALL they do not, so the committed changes are written
-     * as by a client.
+     * as by a client. A commit record comes first, by which a restore finds the other changes.
      */
     private void publish(Evaluated result, @Nullable StepReply[] votes, Outcome outcome) {
       Answer<Done, RequestFailure> written =
@@ -488,21 +488,27 @@ final class TransactionCoordination extends TimeoutWheel.Entry {
                 }
               },
               failure -> fail(failure.ofOnePart(WriteType.CAS)));
-      unpublished = 1;
-      for (int i = 0; i < members.size() && !isAnswered; i++) {
+      List<Runnable> writes = new ArrayList<>();
+      for (int i = 0; i < members.size(); i++) {
         byte[] mutation = result.mutations().get(members.get(i).index());
         if (mutation.length == 0 || context.level() == ConsistencyLevel.ANY) {
           continue;
         }
         RequestQuorum quorum = quorum(metadata, members.get(i), context.level());
         if (!quorum.isFoundAt(confirming(quorum, votes[i]), serial != ConsistencyLevel.SERIAL)) {
-          unpublished++;
-          new WriteCoordination(
-                  replicas, Mutation.of(mutation), quorum, WriteType.CAS, context, written)
-              .start();
+          writes.add(() ->
+              new WriteCoordination(
+                      replicas, Mutation.of(mutation), quorum, WriteType.CAS, context, written)
+                  .start());
         }
       }
-      written.succeeded(Done.DONE);
+      unpublished = writes.size();
+      if (writes.isEmpty()) {
+        succeed(outcome);
+      } else {
+        commit.whenRecorded(
+            () -> writes.stream().takeWhile(any -> !isAnswered).forEach(Runnable::run));
+      }
     }
 
     private static List<NodeInfo> confirming(RequestQuorum quorum, @Nullable StepReply reply) {
