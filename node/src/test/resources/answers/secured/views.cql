@@ -31,10 +31,12 @@ SELECT * FROM m
 -> 5 | 1 | '****' | 'h*****'
 
 // Masks
+// Cassandra's paging state would have the true value of v.
 SELECT * FROM by_v
 -- as anna
 -> v text | k int
 -> '****' | 1
+=> UNAUTHORIZED User anna has no UNMASK nor SELECT_MASKED permission on table answers.by_v, cannot query masked columns [v]
 SELECT * FROM by_v WHERE v = 'secret'
 -- as anna
 -> UNAUTHORIZED User anna has no UNMASK nor SELECT_MASKED permission on table answers.by_v, cannot query masked columns [v]
@@ -54,6 +56,7 @@ SELECT * FROM m
 -- as anna
 -> x int | k int | v text | w text
 -> 0 | 1 | '****' | 'hidden'
+=> UNAUTHORIZED User anna has no UNMASK nor SELECT_MASKED permission on table answers.m, cannot query masked columns [x]
 GRANT SELECT_MASKED ON KEYSPACE answers TO anna
 SELECT * FROM by_v WHERE v = 'secret'
 -- as anna

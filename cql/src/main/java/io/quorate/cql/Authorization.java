@@ -18,6 +18,7 @@ import io.quorate.metadata.roles.Access;
 import io.quorate.metadata.roles.Resource;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalInt;
 
 /**
  * The permissions that statements on rows need. They are the same as in Cassandra 5.0. A statement
@@ -61,6 +62,14 @@ final class Authorization {
           new ArrayList<>(select.restrictions().columns(select.table()));
       if (select.nearest() != null) {
         searched.add(select.nearest().column());
+      }
+      if (select.table().isView()) {
+        // The order of the rows and the paging state show the true key.
+        TableMetadata view = select.table();
+        view.columns().stream()
+            .filter(each -> each.isPrimaryKey() && !searched.contains(each))
+            .filter(each -> view.keys().regularColumn().equals(OptionalInt.of(each.id())))
+            .forEach(searched::add);
       }
       checkConditions(access, select.table(), searched);
     }
