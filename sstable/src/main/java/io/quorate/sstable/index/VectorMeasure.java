@@ -34,7 +34,7 @@ public enum VectorMeasure {
 
   public float score(float[] left, float[] right) {
     return switch (this) {
-      case COSINE -> (1 + cosine(left, right)) / 2;
+      case COSINE -> (1 + cosine(left, right, false)) / 2;
       case DOT_PRODUCT -> (1 + product(left, right)) / 2;
       case EUCLIDEAN -> 1 / (1 + squaredDistance(left, right));
     };
@@ -42,7 +42,7 @@ public enum VectorMeasure {
 
   /** Returns the score by which rows are ordered. A score that is not a number comes last. */
   public float rank(float[] left, float[] right) {
-    float score = score(left, right);
+    float score = this == COSINE ? (1 + cosine(left, right, true)) / 2 : score(left, right);
     return Float.isNaN(score) ? Float.NEGATIVE_INFINITY : score;
   }
 
@@ -68,7 +68,11 @@ public enum VectorMeasure {
     };
   }
 
-  private static float cosine(float[] left, float[] right) {
+  /**
+   * @param widens whether to use doubles if a sum is too small or too large for a float.
+   *     Cassandra's function does not
+   */
+  private static float cosine(float[] left, float[] right, boolean widens) {
     float both = 0;
     float ofLeft = 0;
     float ofRight = 0;
@@ -76,6 +80,21 @@ public enum VectorMeasure {
       both += left[i] * right[i];
       ofLeft += left[i] * left[i];
       ofRight += right[i] * right[i];
+    }
+    float squares = ofLeft * ofRight;
+    float least = Math.min(squares, Math.min(ofLeft, ofRight));
+    boolean fits = least >= Float.MIN_NORMAL && squares <= Float.MAX_VALUE;
+    return widens && !fits ? wideCosine(left, right) : (float) (both / Math.sqrt(squares));
+  }
+
+  private static float wideCosine(float[] left, float[] right) {
+    double both = 0;
+    double ofLeft = 0;
+    double ofRight = 0;
+    for (int i = 0; i < left.length; i++) {
+      both += (double) left[i] * right[i];
+      ofLeft += (double) left[i] * left[i];
+      ofRight += (double) right[i] * right[i];
     }
     return (float) (both / Math.sqrt(ofLeft * ofRight));
   }
