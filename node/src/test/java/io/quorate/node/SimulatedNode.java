@@ -9,6 +9,7 @@ import io.quorate.environment.Environment;
 import io.quorate.environment.MemoryBudget;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.environment.simulated.SimulatedWorld;
+import io.quorate.metadata.TableMetadata;
 import io.quorate.node.clients.CqlServer;
 import io.quorate.node.config.ConfigFile;
 import io.quorate.node.config.Machine;
@@ -19,7 +20,12 @@ import io.quorate.protocol.QueryParameters;
 import io.quorate.protocol.Request;
 import io.quorate.protocol.Response;
 import io.quorate.raft.RaftRole;
+import io.quorate.sstable.OrderedCommand;
 import io.quorate.sstable.StorageEngine;
+import io.quorate.sstable.index.KeyRange;
+import io.quorate.sstable.row.Slice;
+import io.quorate.sstable.row.TokenRange;
+import io.quorate.sstable.table.ReadFailure;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -150,6 +156,29 @@ final class SimulatedNode {
         use();
       }
     }
+  }
+
+  /** Searches the postings of the view of a table, for a read that has timed out. */
+  @Nullable ReadFailure searchTooLate(String table) {
+    TableMetadata view =
+        running().coordinator().metadata().table("answers", table).views().getFirst();
+    Environment booted = Objects.requireNonNull(environment);
+    StorageEngine engine = running().engine();
+    OrderedCommand command =
+        new OrderedCommand(
+            view.stored().id(),
+            view.keys().signature(),
+            new KeyRange(new byte[0], new byte[0], List.of(Slice.ALL), false),
+            List.of(new TokenRange(engine.firstToken(0), engine.lastToken(0))),
+            1,
+            booted.clock().nanos() - 1);
+    List<@Nullable ReadFailure> ends = new ArrayList<>();
+    booted
+        .shards()
+        .get(0)
+        .execute(() -> engine.search(command, Answer.of(found -> ends.add(null), ends::add)));
+    assertThat(world.runUntil(() -> !ends.isEmpty(), PATIENCE_NANOS)).isTrue();
+    return ends.getFirst();
   }
 
   private RunningNode running() {

@@ -128,6 +128,20 @@ class ViewsTest {
     assertThat(keys("WHERE g = 0", 5000)).isEqualTo(range(0, 30));
   }
 
+  /** A shard begins to read several rows from the disk before it knows the size of any. */
+  @Test
+  void aReplicaSendsFewLargeRowsAtOnce() {
+    createView();
+    String large = "x".repeat(4_000_000);
+    for (int k = 0; k < 32; k++) {
+      run("INSERT INTO t (k, g, v, large) VALUES (%d, 0, '%02d', '%s')".formatted(k, k, large));
+    }
+    node.disturb(Between.COMPACTION);
+    node.disturb(Between.POWER_LOSS);
+
+    assertThat(Transcript.text(run("SELECT count(large) FROM m WHERE g = 0"))).contains("32");
+  }
+
   @Test
   void aNewViewHasAllRowsAtOnce() {
     insert(0, 3000, "%05d"::formatted);
@@ -138,6 +152,15 @@ class ViewsTest {
     assertThat(keys("WHERE g = 0", 1000)).isEqualTo(range(0, 3500));
     node.disturb(Between.POWER_LOSS);
     assertThat(keys("WHERE g = 0 ORDER BY v DESC", 1000)).isEqualTo(range(0, 3500).reversed());
+  }
+
+  @Test
+  void aReadThatHasTimedOutDoesNotScanForANewView() {
+    insert(0, 3000, "%05d"::formatted);
+    node.disturb(Between.FLUSH);
+    createView();
+
+    assertThat(node.searchTooLate("t")).asString().contains("has timed out");
   }
 
   @Test

@@ -11,9 +11,15 @@ import java.util.UUID;
  * @param signature names the index; see {@link io.quorate.sstable.index.SecondaryIndex#signature}
  * @param tokens the tokens of the wanted rows, in order. They belong to one shard
  * @param limit the greatest number of terms
+ * @param deadlineNanos after this time the search does not begin a scan of rows
  */
 public record OrderedCommand(
-    UUID tableId, String signature, KeyRange range, List<TokenRange> tokens, int limit) {
+    UUID tableId,
+    String signature,
+    KeyRange range,
+    List<TokenRange> tokens,
+    int limit,
+    long deadlineNanos) {
 
   /** Returns a range that has all wanted tokens. */
   TokenRange span() {

@@ -78,6 +78,12 @@ final class RowScans {
       OrderedCommand command,
       Sources lacking,
       Answer<OrderedSearch.Found, ReadFailure> answer) {
+    if (owner.clock().nanos() - command.deadlineNanos() > 0) {
+      answer.failed(
+          new ReadFailure(
+              ReadFailure.Reason.OVERLOADED, "the read has timed out while a view is being built"));
+      return;
+    }
     Runnable again = () -> owner.search(command, answer);
     if (isScanning && waiting.size() == MAX_WAITING) {
       answer.failed(

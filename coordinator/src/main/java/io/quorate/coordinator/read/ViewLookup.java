@@ -124,7 +124,8 @@ final class ViewLookup extends RingLookup<ViewAnswer, ViewLookup.Found> {
         Verb.READ_VIEW,
         wanted::write,
         ViewAnswer::read,
-        taker -> replicas.local().readView(search.view.keys(), wanted, taker));
+        taker ->
+            replicas.local().readView(search.view.keys(), wanted, context.deadlineNanos(), taker));
   }
 
   @Override

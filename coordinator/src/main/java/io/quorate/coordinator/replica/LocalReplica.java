@@ -415,8 +415,12 @@ public final class LocalReplica {
    * node has accepted.
    */
   public void readView(
-      ViewKeys keys, ViewRequest request, Answer<ViewAnswer, ReplicaRefusal> answer) {
-    new ViewWalk(this, barrier, shards.currentOrFirst(), keys, request, answer).start(shards);
+      ViewKeys keys,
+      ViewRequest request,
+      long deadlineNanos,
+      Answer<ViewAnswer, ReplicaRefusal> answer) {
+    new ViewWalk(this, barrier, shards.currentOrFirst(), keys, request, deadlineNanos, answer)
+        .start(shards);
   }
 
   private final class RangeWalk implements Answer<RangePage, ReadFailure> {

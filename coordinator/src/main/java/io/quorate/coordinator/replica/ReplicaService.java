@@ -148,7 +148,7 @@ public final class ReplicaService {
                 epoch,
                 deadline,
                 reply,
-                () -> readView(request, reply)));
+                () -> readView(request, deadline, reply)));
     // Applying an epoch includes its effects, such as truncating tables.
     internode.onRequest(
         Verb.ADOPTED,
@@ -184,11 +184,11 @@ public final class ReplicaService {
     runWhenOwned(request.command().tableId(), owned, epoch, deadline, reply, search);
   }
 
-  private void readView(ViewRequest request, Reply reply) {
+  private void readView(ViewRequest request, long deadline, Reply reply) {
     TableMetadata table = ring.metadata().table(request.table());
     for (TableMetadata view : table == null ? List.<TableMetadata>of() : table.views()) {
       if (view.id().equals(request.view())) {
-        local.readView(view.keys(), request, new Encoded<>(reply, ViewAnswer::write));
+        local.readView(view.keys(), request, deadline, new Encoded<>(reply, ViewAnswer::write));
         return;
       }
     }

@@ -21,6 +21,8 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -49,6 +51,7 @@ final class ViewWalk {
   private final ViewKeys keys;
   private final ViewRequest request;
   private final KeyRange range;
+  private final long deadlineNanos;
   private final Answer<ViewAnswer, ReplicaRefusal> answer;
   private final List<ViewRow> rows = new ArrayList<>();
   private byte @Nullable [] reached;
@@ -60,6 +63,7 @@ final class ViewWalk {
       Shard caller,
       ViewKeys keys,
       ViewRequest request,
+      long deadlineNanos,
       Answer<ViewAnswer, ReplicaRefusal> answer) {
     this.local = local;
     this.barrier = barrier;
@@ -67,6 +71,7 @@ final class ViewWalk {
     this.keys = keys;
     this.request = request;
     this.range = request.range();
+    this.deadlineNanos = deadlineNanos;
     this.answer = answer;
   }
 
@@ -106,6 +111,8 @@ final class ViewWalk {
     }
   }
 
+  private record Found(Posting posting, ViewRow row, long bytes) {}
+
   /** The work of one shard. */
   private final class Part {
     private final Shard shard;
@@ -116,7 +123,9 @@ final class ViewWalk {
     /** The rows that were read, by their keys in the table; null for those that are left out. */
     private final Map<ByteBuffer, @Nullable ViewRow> read = new HashMap<>();
 
-    private final List<ViewRow> found = new ArrayList<>();
+    /** The rows of the answer, by the number of the posting that has led to them. */
+    private final NavigableMap<Integer, Found> found = new TreeMap<>();
+
     private OrderedSearch.Found batch = new OrderedSearch.Found(List.of(), null);
     private int next;
     private int postings;
@@ -152,7 +161,8 @@ final class ViewWalk {
       local
           .engine()
           .search(
-              new OrderedCommand(request.table(), keys.signature(), rest, tokens, limit),
+              new OrderedCommand(
+                  request.table(), keys.signature(), rest, tokens, limit, deadlineNanos),
               Answer.of(
                   result -> {
                     batch = result;
@@ -216,6 +226,7 @@ final class ViewWalk {
       long token = StoreKey.token(candidate, 0);
       byte[] key = StoreKey.partitionKey(candidate);
       long nowSeconds = request.limits().nowSeconds();
+      int number = postings;
       openReads++;
       local.read(
           new ReadCommand(
@@ -231,13 +242,37 @@ final class ViewWalk {
                 // A row that has just moved within the range has no posting in this batch.
                 if (row != null && row.mayBeIn(range, null)) {
                   read.put(name, row);
-                  found.add(row);
-                  bytes += key.length + result.sizeBytes();
+                  keep(number, new Found(posting, row, key.length + result.sizeBytes()));
                   count(row, posting);
                 }
                 advance();
               },
               this::fail));
+    }
+
+    /** Adds a row. Reads end in any order, so it may make later rows needless. */
+    private void keep(int number, Found added) {
+      found.put(number, added);
+      bytes += added.bytes();
+      while (found.size() > 1) {
+        Found last = found.lastEntry().getValue();
+        Found before = found.lowerEntry(found.lastKey()).getValue();
+        if (bytes - last.bytes() < mostBytes || last.posting().hasTermOf(before.posting())) {
+          return;
+        }
+        found.pollLastEntry();
+        read.put(ByteBuffer.wrap(last.posting().candidate()), null);
+        bytes -= last.bytes();
+      }
+    }
+
+    /** Returns the key up to which the answer is complete; null for the whole range. */
+    private byte @Nullable [] reached() {
+      if (bytes >= mostBytes && !found.isEmpty()) {
+        return found.lastEntry().getValue().posting().term();
+      }
+      List<Posting> all = batch.postings();
+      return next < all.size() ? all.get(next - 1).term() : batch.reached();
     }
 
     private void count(@Nullable ViewRow row, Posting posting) {
@@ -246,8 +281,7 @@ final class ViewWalk {
     }
 
     private void endBatch() {
-      byte[] end =
-          next < batch.postings().size() ? batch.postings().get(next - 1).term() : batch.reached();
+      byte[] end = reached();
       // A search that finds nothing has used up its effort for the rows of other tokens or slices.
       postings += batch.postings().isEmpty() ? ViewRequest.MAX_ROWS : 0;
       if (end != null && !hasEnough()) {
@@ -260,7 +294,7 @@ final class ViewWalk {
       memory.change(held);
       caller.execute(() -> {
         memory.change(-held);
-        add(found, end);
+        add(found.values().stream().map(Found::row).toList(), end);
       });
     }
 
