@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.node.RawClient.Answer;
 import io.quorate.node.ServerProcesses.Server;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -285,6 +286,33 @@ class MemoryLimitsTest {
         assertThat(answer.errorMessage()).doesNotContain("these rows");
       }
     }
+  }
+
+  /** Each partition has its own proposer, which holds the rows until a majority has answered. */
+  @Test
+  void conditionsOnManyLargeRowsDoNotFillTheHeap() throws Exception {
+    int rows = 300;
+    RawClient client = greedyClient().startUp();
+    byte[] insert = client.prepare("INSERT INTO ks.t (k, v) VALUES (?, ?)");
+    byte[] update = client.prepare("UPDATE ks.t SET v = 0x00 WHERE k = ? IF v = 0x01");
+    IntFunction<byte[]> key = i -> ByteBuffer.allocate(4).putInt(1_000 + i).array();
+    for (int i = 0; i < rows; i++) {
+      byte[] body = RawClient.executeBody(insert, key.apply(i), new byte[ROW_BYTES]);
+      expectResult(client.ask(RawClient.EXECUTE, body));
+    }
+    client.send(
+        RawClient.bytes(out -> {
+          for (int i = 0; i < rows; i++) {
+            byte[] body = RawClient.executeBody(update, key.apply(i));
+            out.write(RawClient.frame(4, i, RawClient.EXECUTE, body));
+          }
+        }));
+    Thread.sleep(1_000);
+    int results = 0;
+    for (int i = 0; i < rows; i++) {
+      results += client.read().opcode() == RawClient.RESULT ? 1 : 0;
+    }
+    assertThat(results).isPositive();
   }
 
   @Test

@@ -368,8 +368,28 @@ public final class Acceptor {
             read.rows(),
             read.statements(),
             answer,
-            found -> confirm(read.partition(), read.ballot(), answer, found));
+            found -> confirmRows(read, found, answer));
       }
+    }
+
+    private void confirmRows(
+        PaxosRequest.Read read, PaxosReply.Rows found, Answer<PaxosReply, ReplicaRefusal> answer) {
+      HeldRows held = new HeldRows(local.memory());
+      if (!held.hold(found)) {
+        answer.failed(new ReplicaRefusal("there is no memory for the rows now"));
+        return;
+      }
+      Answer<PaxosReply, ReplicaRefusal> releasing =
+          Answer.of(
+              reply -> {
+                held.release();
+                answer.succeeded(reply);
+              },
+              refusal -> {
+                held.release();
+                answer.failed(refusal);
+              });
+      confirm(read.partition(), read.ballot(), releasing, found);
     }
 
     private void check(

@@ -92,6 +92,10 @@ final class PaxosQueue {
   private final Partition partition;
   private final Consumer<PaxosQueue> idle;
   private final ArrayDeque<Submission> queue = new ArrayDeque<>();
+
+  /** The rows of the current batch. */
+  private final HeldRows held;
+
   private boolean busy;
 
   /** The batches that are on the stack. */
@@ -160,6 +164,7 @@ final class PaxosQueue {
     this.shard = shard;
     this.partition = partition;
     this.idle = idle;
+    this.held = new HeldRows(node.replicas().memory());
   }
 
   Partition partition() {
@@ -268,6 +273,7 @@ final class PaxosQueue {
 
   /** Begins the next batch. A batch may end without waiting, and thousands may follow it. */
   private void batch() {
+    held.release();
     if (nesting == MAX_NESTING) {
       shard.execute(this::batch);
       return;
@@ -314,6 +320,8 @@ final class PaxosQueue {
     Optional<RequestFailure> unavailable = owners.deciding().unavailable(node.replicas()::isAlive);
     if (unavailable.isPresent()) {
       failAll(unavailable.get());
+    } else if (failures > 0 && node.replicas().memory().isFull()) {
+      endBallot(highest); // its rows would probably be dropped again
     } else if (ballot == null || now - chosenNanos > MAX_CHOSEN_NANOS) {
       prepare(owners);
     } else {
@@ -347,6 +355,7 @@ final class PaxosQueue {
   private void failAll(RequestFailure failure) {
     List<Submission> failed = List.copyOf(queue);
     queue.clear();
+    held.release();
     busy = false;
     if (locks != null) {
       locks.clear();
@@ -410,6 +419,11 @@ final class PaxosQueue {
             node.clock().nanos() + ROUND_NANOS,
             new PaxosRound.Listener() {
               @Override
+              public boolean keeps(PaxosReply reply) {
+                return owners != current || held.hold(reply);
+              }
+
+              @Override
               public void grantedBy(int count) {
                 grants = Math.max(grants, count);
               }
@@ -434,6 +448,7 @@ final class PaxosQueue {
 
   /** Begins again with a new ballot, after a pause in which another proposer may succeed. */
   private void endBallot(Ballot higher) {
+    held.release();
     highest = Ballot.later(highest, higher);
     ballot = null;
     if (locks != null && node.clock().nanos() - progressNanos >= ROUND_NANOS) {
@@ -586,7 +601,9 @@ final class PaxosQueue {
             ids,
             Answer.of(
                 reply -> {
-                  if (reply instanceof PaxosReply.Rows own) {
+                  if (owners == current && !held.hold(reply)) {
+                    endBallot(highest);
+                  } else if (reply instanceof PaxosReply.Rows own) {
                     Evidence evidence = new Evidence(rows, ids, own.digest());
                     Found found = new Found(own.result(), own.outcomes(), evidence, false);
                     step(owners, () -> then.accept(found));

@@ -31,6 +31,11 @@ final class PaxosRound extends TimeoutWheel.Entry {
 
   /** Receives the end of a round: {@link #granted} or {@link #failed} is called, once. */
   interface Listener {
+    /** Returns false if there is no memory for a reply. Then it counts as a refusal. */
+    default boolean keeps(PaxosReply reply) {
+      return true;
+    }
+
     /** So many replicas have granted the request, which are too few. */
     default void grantedBy(int count) {}
 
@@ -210,6 +215,10 @@ final class PaxosRound extends TimeoutWheel.Entry {
     }
 
     private void granted(PaxosReply reply) {
+      if (!listener.keeps(reply)) {
+        refused(replica);
+        return;
+      }
       unheard--;
       granted.put(replica, reply);
       if (quorum.answered(replica)) {

@@ -17,6 +17,7 @@
  *       PaxosReply}. {@code PaxosRepair}: makes sure that a majority has the rows. {@code
  *       PaxosCommit}: applies an update everywhere.
  *   <li>{@code Acceptor}: answers proposers. {@code HeldRegisters}: its registers in memory.
+ *   <li>{@code HeldRows}: accounts for large rows while a proposer or an acceptor waits.
  * </ul>
  *
  * <p>The rules, which are immutable and do no I/O:

@@ -78,7 +78,8 @@ public final class LocalReplica {
     return engine;
   }
 
-  MemoryBudget.Account memory() {
+  /** The memory for rows that this node has read and not yet sent. */
+  public MemoryBudget.Account memory() {
     return memory;
   }
 
