@@ -31,7 +31,7 @@ SELECT * FROM m
 -> 5 | 1 | '****' | 'h*****'
 
 // Masks
-// Cassandra's paging state would have the true value of v.
+// The paging state would show the true value of v.
 SELECT * FROM by_v
 -- as anna
 -> v text | k int

@@ -16,8 +16,8 @@ final class HeldRows {
   }
 
   /**
-   * Returns false if the rows of a reply must be dropped. After the first ones, further rows are
-   * always kept, so that one holder makes progress.
+   * Returns false if the rows of a reply must be dropped. A holder that has rows already may always
+   * keep more. Otherwise it might never collect the replies of a majority.
    */
   boolean hold(PaxosReply reply) {
     long bytes = reply instanceof PaxosReply.Rows rows ? rows.result().sizeBytes() : 0;

@@ -47,7 +47,7 @@ final class Proposer {
   /** A queue that takes more memory is removed as soon as it is empty. */
   private static final int MAX_IDLE_BYTES = 1_024;
 
-  /** One with intents is removed later. Its transactions may have turned to another proposer. */
+  /** A large queue with intents waits this long for their next steps. Then it is removed too. */
   private static final long LINGER_NANOS = 2_000_000_000;
 
   private static final int MAX_ARRIVED = 1 << 14;

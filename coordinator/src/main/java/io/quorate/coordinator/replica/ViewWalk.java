@@ -250,11 +250,11 @@ final class ViewWalk {
               this::fail));
     }
 
-    /** Adds a row. Reads end in any order, so it may make later rows needless. */
+    /** Adds a row, and drops the last rows if those before them fill the answer. */
     private void keep(int number, Found added) {
       found.put(number, added);
       bytes += added.bytes();
-      while (found.size() > 1) {
+      while (bytes >= mostBytes && found.size() > 1) {
         Found last = found.lastEntry().getValue();
         Found before = found.lowerEntry(found.lastKey()).getValue();
         if (bytes - last.bytes() < mostBytes || last.posting().hasTermOf(before.posting())) {

@@ -477,7 +477,8 @@ final class TransactionCoordination extends TimeoutWheel.Entry {
     /**
      * Answers when ordinary reads see the changes, as the consistency level demands. Normally they
      * wait for the intents. At levels such as ALL they do not, so the committed changes are written
-     * as by a client. A commit record comes first, by which a restore finds the other changes.
+     * as by a client. These writes wait for a commit record, because a restore needs that record to
+     * complete the transaction.
      */
     private void publish(Evaluated result, @Nullable StepReply[] votes, Outcome outcome) {
       Answer<Done, RequestFailure> written =

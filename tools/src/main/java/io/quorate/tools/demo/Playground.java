@@ -95,7 +95,7 @@ final class Playground implements AutoCloseable {
     awaitNodes();
     createKeyspace("traffic", NODES);
     define("CREATE TABLE traffic.changing (key text PRIMARY KEY)");
-    // The first transaction of a table waits for the metadata ring. The bank shall not.
+    // The first transaction of a table waits for the metadata ring. This spares the bank that wait.
     define(
         """
         BEGIN TRANSACTION
