@@ -115,6 +115,12 @@ class DisasterRecoveryTest {
         .pollInterval(Duration.ofSeconds(1))
         .until(() -> toolAt(OLD, 3, "tasks", "list").matches("(?si).*export[^\\n]*running.*"));
     nodes.get(2).kill();
+    // The killed node may have led the metadata ring, which stores the settings.
+    await()
+        .atMost(PATIENCE)
+        .untilAsserted(() ->
+            assertThat(tool(OLD, "status"))
+                .containsAnyOf(", leader " + OLD + 1, ", leader " + OLD + 2));
     tool(OLD, "settings", "reset", "backup_throughput");
     await()
         .atMost(PATIENCE)
