@@ -105,7 +105,9 @@ final class PairedRows {
 
   /** Checks the deleted rows. All intents must have been resolved. */
   void check() {
-    for (int key : deleted) {
+    // Time passes during the reads, so a late DELETE can add a key.
+    for (int i = 0; i < deleted.size(); i++) {
+      int key = deleted.get(i);
       if (!clients
           .execute("SELECT v FROM lists.pairs WHERE k = " + key, clients.quorum())
           .isEmpty()) {

@@ -42,6 +42,11 @@ class TransactionSimulationTest {
         .containsKeys("absent_pairs", "ends_of_queues", "restored_backups", "failures");
   }
 
+  @Test
+  void aDeleteMayBeAcknowledgedDuringTheLastCheck() {
+    assertThat(TransactionSimulation.run(50036).violations()).isEmpty();
+  }
+
   @ParameterizedTest
   @EnumSource
   void theGuaranteesHoldIn(TransactionRace race) throws IOException {
