@@ -138,10 +138,11 @@ public final class SimCommand implements Callable<Integer> {
     }
     int violated = 0;
     ExecutorService workers = Executors.newFixedThreadPool(threads);
+    int shown = 0;
     try {
       Queue<Future<Shown>> begun = new ArrayDeque<>();
       long next = seed;
-      for (int shown = 0; shown < runs; shown++) {
+      for (; shown < runs; shown++) {
         while (next < seed + runs && begun.size() < 2 * threads) {
           long each = next++;
           begun.add(workers.submit(() -> run(each)));
@@ -154,7 +155,8 @@ public final class SimCommand implements Callable<Integer> {
       if (e.getCause() instanceof CommandFailed failed) {
         throw failed;
       }
-      throw new IllegalStateException("a run was aborted by an exception", e.getCause());
+      throw new IllegalStateException(
+          "seed " + (seed + shown) + " was aborted by " + e.getCause(), e.getCause());
     } finally {
       workers.shutdownNow();
     }
