@@ -127,7 +127,8 @@ class PlaygroundTest {
     browser.click("A stale read");
     browser.click("Cut off node 3, write and read");
     shows(".explanation", "The read was stale.* by node [12]\\. .* by node 3 .* not greater .*");
-    shows(".traces", ".*asking node 3 to store.*");
+    // Node 1 may know by now that node 3 is down.
+    shows(".traces", ".*(asking node 3 to store|keeping a hint for node 3).*");
     browser.click("Try with quorums");
     shows(".explanation", "The read failed.*");
     browser.click("Write again, read at node 2");
