@@ -16,6 +16,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.OptionalInt;
 import java.util.UUID;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -108,6 +109,14 @@ public final class ViewKeys {
   /** Returns a text that is equal for views with equal keys, whatever their names are. */
   public String signature() {
     return signature;
+  }
+
+  /** Returns the types of the key columns. They can get fields, whereas the signature stays. */
+  public List<CqlType> types() {
+    return Stream.concat(
+            partitionKey.stream().map(ColumnMetadata::type),
+            clustering.stream().map(RowKey.Column::type))
+        .toList();
   }
 
   /** Returns the regular column of the table that is in the key of the view, if there is one. */

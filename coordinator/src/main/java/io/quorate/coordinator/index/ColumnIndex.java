@@ -36,7 +36,8 @@ import org.jspecify.annotations.Nullable;
  * bytes. Hashes are shorter than most values, and sort faster. Two values with the same hash only
  * cost the read of a row that does not match.
  *
- * <p>Immutable. Two indexes are equal if their signatures are.
+ * <p>Immutable. Two indexes are equal if their signatures and their types are. So a memtable gets a
+ * new index when a user type gets a field.
  */
 public final class ColumnIndex implements SecondaryIndex {
   private static final long ANY_TIME = Long.MIN_VALUE;
@@ -342,7 +343,10 @@ public final class ColumnIndex implements SecondaryIndex {
 
   @Override
   public boolean equals(@Nullable Object other) {
-    return other instanceof ColumnIndex index && signature.equals(index.signature);
+    return other instanceof ColumnIndex index
+        && signature.equals(index.signature)
+        && column.type().equals(index.column.type())
+        && clustering.equals(index.clustering);
   }
 
   @Override

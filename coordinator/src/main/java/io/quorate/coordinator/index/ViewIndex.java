@@ -10,7 +10,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The index behind a materialized view. The term of a row is its key in the view.
  *
- * <p>Immutable. Two indexes are equal if their signatures are.
+ * <p>Immutable. Two indexes are equal if their signatures and their types are. So a memtable gets a
+ * new index when a user type gets a field.
  */
 public record ViewIndex(ViewKeys keys) implements SecondaryIndex {
 
@@ -47,7 +48,9 @@ public record ViewIndex(ViewKeys keys) implements SecondaryIndex {
 
   @Override
   public boolean equals(@Nullable Object other) {
-    return other instanceof ViewIndex index && signature().equals(index.signature());
+    return other instanceof ViewIndex index
+        && signature().equals(index.signature())
+        && keys.types().equals(index.keys.types());
   }
 
   @Override
