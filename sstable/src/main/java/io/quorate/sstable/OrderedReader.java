@@ -1,7 +1,6 @@
 package io.quorate.sstable;
 
 import io.quorate.environment.Answer;
-import io.quorate.environment.Shard;
 import io.quorate.sstable.file.BlockBuffers;
 import io.quorate.sstable.file.BlockNotResident;
 import io.quorate.sstable.file.SSTable;
@@ -18,6 +17,7 @@ import io.quorate.sstable.table.TableManifest;
 import io.quorate.sstable.table.Version;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 
 /**
@@ -119,23 +119,31 @@ final class OrderedReader {
   }
 
   private void searchOnPool(List<SSTable> tables) {
-    Shard shard = owner.shard();
-    owner.readOnPool(
-        tables,
-        0,
-        answer,
-        () -> {
-          try {
-            BlockBuffers buffers = new BlockBuffers();
-            for (SSTable table : tables) {
-              table.search(
-                  command.signature(), search, effort, Integer.MAX_VALUE, buffers.reuse(), true);
-            }
-            OrderedSearch.Found found = search.result();
-            shard.execute(() -> answer.succeeded(found));
-          } catch (IOException e) {
-            shard.execute(() -> owner.readFailed(memtables.table, e, answer));
-          }
-        });
+    Iterator<SSTable> left = tables.iterator();
+    BlockBuffers buffers = new BlockBuffers();
+    Answer<OrderedSearch.Found, ReadFailure> back = answer.on(owner.shard());
+    owner.readInSteps(tables, 0, answer, () -> searchNext(left, buffers, back));
+  }
+
+  /** Searches one SSTable, on a pool thread. Returns true when the search has ended. */
+  private boolean searchNext(
+      Iterator<SSTable> left, BlockBuffers buffers, Answer<OrderedSearch.Found, ReadFailure> back) {
+    if (owner.clock().nanos() - command.deadlineNanos() > 0) {
+      back.failed(
+          new ReadFailure(ReadFailure.Reason.OVERLOADED, "the read of a view has timed out"));
+      return true;
+    }
+    try {
+      left.next()
+          .search(command.signature(), search, effort, Integer.MAX_VALUE, buffers.reuse(), true);
+    } catch (IOException e) {
+      owner.shard().execute(() -> owner.readFailed(memtables.table, e, answer));
+      return true;
+    }
+    if (left.hasNext()) {
+      return false;
+    }
+    back.succeeded(search.result());
+    return true;
   }
 }

@@ -96,10 +96,10 @@ final class RowScans {
       return;
     }
     isScanning = true;
-    Answer<ScannedPostings, ReadFailure> ended =
+    Answer<Result, ReadFailure> ended =
         Answer.of(
-            postings -> {
-              keep(command.signature(), lacking, postings);
+            result -> {
+              keep(result);
               end(again);
             },
             failure -> end(() -> answer.failed(failure)));
@@ -113,18 +113,25 @@ final class RowScans {
       SecondaryIndex index,
       OrderedCommand command,
       Sources lacking,
-      Answer<ScannedPostings, ReadFailure> ended) {
+      Answer<Result, ReadFailure> ended) {
     Shard shard = owner.shard();
     ScannedPostings postings =
         new ScannedPostings(command.range(), command.span(), owner.readEffort().bytes());
+    Set<Object> scanned = Collections.newSetFromMap(new WeakHashMap<>());
     try {
       for (Memtable memtable : lacking.memtables) {
         postings.scan(index, memtable.scanCursor());
+        scanned.add(memtable);
       }
       for (SSTable source : lacking.tables) {
-        postings.scan(index, source.cursor(new BlockBuffers()));
+        // The view or the rows may have been dropped, or the SSTable replaced by one with the
+        // index.
+        if (table.index(index.signature()) != null && table.version().tables().contains(source)) {
+          postings.scan(index, source.cursor(new BlockBuffers()));
+          scanned.add(source);
+        }
       }
-      shard.execute(() -> ended.succeeded(postings));
+      shard.execute(() -> ended.succeeded(new Result(index.signature(), scanned, postings)));
     } catch (IOException e) {
       shard.execute(() -> owner.readFailed(table, e, ended));
     } catch (RuntimeException bug) {
@@ -132,14 +139,11 @@ final class RowScans {
     }
   }
 
-  private void keep(String signature, Sources scanned, ScannedPostings postings) {
-    Set<Object> sources = Collections.newSetFromMap(new WeakHashMap<>());
-    sources.addAll(scanned.tables);
-    sources.addAll(scanned.memtables);
+  private void keep(Result result) {
     if (results.size() == KEPT_RESULTS) {
       results.removeFirst();
     }
-    results.add(new Result(signature, sources, postings));
+    results.add(result);
   }
 
   private void end(Runnable first) {
