@@ -22,6 +22,7 @@
  *   <li>{@link io.quorate.metadata.ViewMetadata}, {@link io.quorate.metadata.ViewRestriction}: a
  *       materialized view. {@link io.quorate.metadata.ViewKeys} computes the key of a row in it,
  *       and {@code ViewFilter} tests the restrictions.
+ *   <li>{@link io.quorate.metadata.RowCopies}: the memory that keys and views add to a mutation.
  *   <li>{@code SchemaRules}: applies the changes of the schema.
  *   <li>{@code UserTypes}: finds and replaces user types inside other types.
  *   <li>{@link io.quorate.metadata.SchemaRestore}: plans the changes that bring back the schema of

@@ -318,6 +318,7 @@ final class Assembly {
             environment.clock(),
             environment.random(),
             shard,
+            ring,
             internode,
             local,
             serial.acceptor(),

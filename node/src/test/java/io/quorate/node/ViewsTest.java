@@ -9,6 +9,7 @@ import io.quorate.protocol.QueryParameters;
 import io.quorate.protocol.Request;
 import io.quorate.protocol.Response;
 import io.quorate.protocol.SchemaChange;
+import io.quorate.sstable.table.ReadFailure;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.IntFunction;
@@ -106,6 +107,42 @@ class ViewsTest {
   }
 
   @Test
+  void valuesWithANewFieldAreFoundBeforeTheNextFlush() {
+    run("CREATE TYPE u (a int)");
+    run("CREATE TABLE typed (k int, c frozen<u>, v frozen<u>, PRIMARY KEY (k, c))");
+    run("CREATE INDEX ON typed (v)");
+    run(
+        "CREATE MATERIALIZED VIEW m AS SELECT * FROM typed"
+            + " WHERE k IS NOT NULL AND c IS NOT NULL AND v IS NOT NULL PRIMARY KEY (k, v, c)");
+    run("INSERT INTO typed (k, c, v) VALUES (0, {a: 1}, {a: 1})");
+    run("ALTER TYPE u ADD b int");
+    run("INSERT INTO typed (k, c, v) VALUES (1, {a: 1, b: 2}, {a: 1})");
+    run("INSERT INTO typed (k, c, v) VALUES (2, {a: 1}, {a: 1, b: 2})");
+
+    assertThat(keys("", 10)).containsExactlyInAnyOrder(0, 1, 2);
+    assertThat(keys("WHERE k = 2 AND v = {a: 1, b: 2}", 10)).containsExactly(2);
+    assertThat(Transcript.text(run("SELECT k FROM typed WHERE v = {a: 1, b: 2}"))).contains("2");
+  }
+
+  @Test
+  void aWriteIsRefusedIfTheCopiesOfItsKeysAreTooLarge() {
+    String rows = range(0, 250).toString().replace('[', '(').replace(']', ')');
+    String update = "UPDATE t SET %s = '" + "x".repeat(60_000) + "' WHERE k = 1 AND g IN " + rows;
+    for (int i = 0; i < 5; i++) {
+      run(VIEW.formatted("m" + i, "> " + -i));
+    }
+    run("CREATE TABLE plain (k text, c int, d int, v int, PRIMARY KEY (k, c, d))");
+    String underLongKey =
+        "UPDATE plain SET v = 1 WHERE k = '%s' AND c IN %s AND d IN (1, 2, 3, 4, 5)"
+            .formatted("x".repeat(60_000), rows);
+
+    for (String refused : List.of(update.formatted("v"), underLongKey)) {
+      assertThat(Transcript.text(ask(refused))).singleElement().asString().contains("more than");
+    }
+    run(update.formatted("large"));
+  }
+
+  @Test
   void aValueThatNoKeyCanHoldIsRefused() {
     createView();
     String value = "'" + "x".repeat(65_536) + "'";
@@ -161,6 +198,21 @@ class ViewsTest {
     createView();
 
     assertThat(node.searchTooLate("t")).asString().contains("has timed out");
+  }
+
+  @Test
+  void aReadThatHasTimedOutDoesNotSearchTheDisk() {
+    createView();
+    insert(0, 3000, "%05d"::formatted);
+    node.disturb(Between.FLUSH);
+
+    // The shard answers by itself if the simulated page cache has all blocks.
+    ReadFailure failure = null;
+    for (int start = 0; start < 50 && failure == null; start++) {
+      node.disturb(Between.POWER_LOSS);
+      failure = node.searchTooLate("t");
+    }
+    assertThat(failure).asString().contains("has timed out");
   }
 
   @Test

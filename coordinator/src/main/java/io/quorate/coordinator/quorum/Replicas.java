@@ -18,6 +18,7 @@ import io.quorate.environment.MemoryBudget;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.InternalTable;
 import io.quorate.metadata.NodeInfo;
+import io.quorate.metadata.RowCopies;
 import io.quorate.metadata.TableMetadata;
 import io.quorate.sstable.RangeCommand;
 import io.quorate.sstable.ReadCommand;
@@ -222,7 +223,8 @@ public final class Replicas {
       Answer<Done, ReplicaRefusal> answer) {
     repairs.increment();
     Mutation whole = Mutation.of(read.table().id(), read.token(), read.key(), missing);
-    repair(replica, whole.split(local.maxMutationBytes()).iterator(), epoch, deadlineNanos, answer);
+    int partBytes = RowCopies.partBytes(read.table(), whole, local.maxMutationBytes());
+    repair(replica, whole.split(partBytes).iterator(), epoch, deadlineNanos, answer);
   }
 
   /** Sends the parts of a repair one after the other. Most repairs have only one. */

@@ -12,6 +12,7 @@ import io.quorate.coordinator.replica.LocalReplica;
 import io.quorate.coordinator.replica.ReadCodec;
 import io.quorate.coordinator.replica.Reconciliation;
 import io.quorate.coordinator.request.Coordinator.RangeRows;
+import io.quorate.coordinator.request.MetadataRing;
 import io.quorate.environment.Answer;
 import io.quorate.environment.Backoff;
 import io.quorate.environment.Clock;
@@ -21,6 +22,8 @@ import io.quorate.environment.Shard;
 import io.quorate.environment.Throttle;
 import io.quorate.metadata.InternalTable;
 import io.quorate.metadata.NodeInfo;
+import io.quorate.metadata.RowCopies;
+import io.quorate.metadata.TableMetadata;
 import io.quorate.sstable.ReadCommand;
 import io.quorate.sstable.row.FragmentDiff;
 import io.quorate.sstable.row.Mutation;
@@ -50,9 +53,6 @@ import org.jspecify.annotations.Nullable;
 public final class RangeFetch {
   private static final long PAGE_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(10);
   private static final int FIRST_ROW_LIMIT = 1_024;
-
-  /** At least the bytes that a mutation has beside its key and its rows. */
-  private static final int MUTATION_HEAD_BYTES = 64;
 
   /** The token under which a node stores its promise for all deleted registers. */
   public static final long FLOOR_TOKEN = RegisterFloor.PARTITION.token();
@@ -97,6 +97,7 @@ public final class RangeFetch {
       Clock clock,
       Randomness random,
       Shard shard,
+      MetadataRing ring,
       Internode internode,
       LocalReplica local,
       Acceptor acceptor,
@@ -261,10 +262,15 @@ public final class RangeFetch {
     }
   }
 
-  /** With small segments of the commit log, a write cannot have as many bytes as a page. */
+  /**
+   * With small segments of the commit log, a write cannot have as many bytes as a page. Long keys
+   * and views can also make it too large for a memtable.
+   */
   private boolean isTooLarge(PartitionRows partition) {
-    return partition.fragment().length + partition.key().length + MUTATION_HEAD_BYTES
-        > local.maxMutationBytes();
+    TableMetadata schema = ofRegisters ? null : node.ring.metadata().table(table);
+    Mutation write = Mutation.of(table, partition.token(), partition.key(), partition.fragment());
+    return write.sizeBytes() > local.maxMutationBytes()
+        || (schema != null && RowCopies.bytes(schema, write) > RowCopies.MAX_BYTES);
   }
 
   /** Applies the rows of one page. */

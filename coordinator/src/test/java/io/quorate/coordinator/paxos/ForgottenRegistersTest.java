@@ -200,6 +200,7 @@ class ForgottenRegistersTest {
                     next.environment.clock(),
                     next.environment.random(),
                     next.firstShard(),
+                    next.ring,
                     next.internode,
                     next.local,
                     next.serial.acceptor(),

@@ -1,17 +1,20 @@
 package io.quorate.cql.request;
 
+import io.quorate.metadata.RowCopies;
+
 /**
  * The total size of the changes that one request writes. It is limited because a short request can
  * write a large value to many rows: {@code UPDATE t SET b = ? WHERE k IN ?}.
  */
 public final class ChangeSize {
-  public static final long MAX_BYTES = 64 << 20;
+  public static final long MAX_BYTES = RowCopies.MAX_BYTES;
 
   private long finishedBytes;
 
-  /** Adds a complete mutation. */
-  public void add(int bytes) {
+  /** Adds a complete mutation with its {@link RowCopies}, and refuses too large a sum. */
+  public void add(long bytes) {
     finishedBytes += bytes;
+    check(0);
   }
 
   /**

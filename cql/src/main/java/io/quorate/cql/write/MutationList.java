@@ -2,9 +2,11 @@ package io.quorate.cql.write;
 
 import io.quorate.coordinator.request.Coordinator.TableMutation;
 import io.quorate.cql.request.ExecutionContext;
+import io.quorate.metadata.RowCopies;
 import io.quorate.metadata.TableMetadata;
 import io.quorate.protocol.types.ByteSink;
 import io.quorate.sstable.row.FragmentWriter;
+import io.quorate.sstable.row.Mutation;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -65,8 +67,11 @@ final class MutationList {
   private void end() {
     if (open != null && !writer.isEmpty()) {
       context.changeSize().check(writer.sizeBytes());
-      context.changeSize().add(writer.sizeBytes());
-      finished.add(new TableMutation(open.table(), writer.finish(), open.isIncrement()));
+      byte[] mutation = writer.finish();
+      context
+          .changeSize()
+          .add(mutation.length + RowCopies.bytes(open.table(), Mutation.of(mutation)));
+      finished.add(new TableMutation(open.table(), mutation, open.isIncrement()));
     }
     open = null;
   }
