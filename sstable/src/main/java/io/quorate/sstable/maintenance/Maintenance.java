@@ -6,6 +6,7 @@ import io.quorate.sstable.compaction.CompactionPlan;
 import io.quorate.sstable.compaction.CompactionStrategy;
 import io.quorate.sstable.file.SSTable;
 import io.quorate.sstable.row.Purge;
+import io.quorate.sstable.row.Slice;
 import io.quorate.sstable.row.TokenRange;
 import io.quorate.sstable.table.Attempts;
 import io.quorate.sstable.table.Quarantine;
@@ -26,6 +27,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.function.LongFunction;
 import java.util.function.Supplier;
 
 /**
@@ -194,6 +196,32 @@ public final class Maintenance {
    */
   public void removeOld(
       UUID tableId, List<TokenRange> tokens, long beforeMicros, Answer<Done, IOException> answer) {
+    Purge old = Purge.olderThan(beforeMicros);
+    LongFunction<Purge> ofToken = token -> TokenRange.anyContains(tokens, token) ? old : Purge.NONE;
+    remove(tableId, tokens, beforeMicros, new RewriteJob.LeftOut(ofToken, null), answer);
+  }
+
+  /**
+   * Like {@link #removeOld}, for some rows of any age. Unlike a deletion, this does not cover the
+   * versions of these rows that are fetched afterwards.
+   *
+   * @param rows the slices that are removed, by the token of their partition
+   */
+  public void removeRows(
+      UUID tableId,
+      List<TokenRange> tokens,
+      LongFunction<List<Slice>> rows,
+      Answer<Done, IOException> answer) {
+    remove(
+        tableId, tokens, Long.MAX_VALUE, new RewriteJob.LeftOut(token -> Purge.NONE, rows), answer);
+  }
+
+  private void remove(
+      UUID tableId,
+      List<TokenRange> tokens,
+      long beforeMicros,
+      RewriteJob.LeftOut leftOut,
+      Answer<Done, IOException> answer) {
     Set<Long> quarantined = files.version(tableId).quarantinedNumbers();
     Answer<Done, IOException> removed =
         Answer.of(
@@ -206,7 +234,7 @@ public final class Maintenance {
             },
             answer::failed);
     Runnable rewrite =
-        () -> files.execute(() -> rewriteWithoutOld(tableId, tokens, beforeMicros, removed));
+        () -> files.execute(() -> rewriteWithout(tableId, tokens, beforeMicros, leftOut, removed));
     if (quarantined.isEmpty()) {
       rewrite.run();
     } else {
@@ -214,25 +242,24 @@ public final class Maintenance {
     }
   }
 
-  private void rewriteWithoutOld(
-      UUID tableId, List<TokenRange> tokens, long beforeMicros, Answer<Done, IOException> answer) {
+  private void rewriteWithout(
+      UUID tableId,
+      List<TokenRange> tokens,
+      long beforeMicros,
+      RewriteJob.LeftOut leftOut,
+      Answer<Done, IOException> answer) {
     Table present = files.tables().get(tableId);
     if (present == null || withOld(present, tokens, beforeMicros).isEmpty()) {
       answer.succeeded(Done.DONE);
       return;
     }
-    Purge old = Purge.olderThan(beforeMicros);
     request(
         StorageTask.Kind.REFILL,
         tableId,
         answer,
         (table, task) ->
             RewriteJob.ofEach(
-                compaction,
-                table,
-                withOld(table, tokens, beforeMicros),
-                token -> TokenRange.anyContains(tokens, token) ? old : Purge.NONE,
-                task));
+                compaction, table, withOld(table, tokens, beforeMicros), leftOut, task));
   }
 
   private List<SSTable> withOld(Table table, List<TokenRange> tokens, long beforeMicros) {

@@ -5,6 +5,7 @@ import io.quorate.sstable.file.SSTable;
 import io.quorate.sstable.row.EntryCursor;
 import io.quorate.sstable.row.Purge;
 import io.quorate.sstable.row.RowMerger;
+import io.quorate.sstable.row.Slice;
 import io.quorate.sstable.table.PartitionCopy;
 import io.quorate.sstable.table.PurgeLimit;
 import io.quorate.sstable.table.PurgeRule;
@@ -40,13 +41,20 @@ final class RewriteJob extends CompactionJob {
 
   private final boolean purging;
 
-  /** The data that is left out although it was not purged; null if there is none. */
-  private final @Nullable LongFunction<Purge> leftOut;
+  /** Null if only purged data is left out. */
+  private final @Nullable LeftOut leftOut;
 
   private PurgeRule.Horizon received = PurgeRule.Horizon.of(Purge.NONE);
   private LongFunction<Purge> purge = token -> Purge.NONE;
   private @Nullable PartitionCopy copy;
   private long writtenBytes;
+
+  /**
+   * The data that is left out although it was not purged, by the token of its partition.
+   *
+   * @param rows the slices of whole rows; null for none
+   */
+  record LeftOut(LongFunction<Purge> old, @Nullable LongFunction<List<Slice>> rows) {}
 
   /** SSTables that are merged, and the writer of the result. */
   private record Part(List<SSTable> inputs, SSTableSeries out) {}
@@ -66,13 +74,13 @@ final class RewriteJob extends CompactionJob {
   /**
    * Rewrites each SSTable alone, on its level, without purging.
    *
-   * @param leftOut selects data that is left out, by the token of its partition; null for none
+   * @param leftOut null if all data is kept
    */
   static List<CompactionJob> ofEach(
       Compaction compaction,
       Table table,
       List<SSTable> inputs,
-      @Nullable LongFunction<Purge> leftOut,
+      @Nullable LeftOut leftOut,
       StorageTask task) {
     List<CompactionJob> jobs = new ArrayList<>();
     for (List<SSTable> group : groups(compaction, inputs)) {
@@ -95,7 +103,7 @@ final class RewriteJob extends CompactionJob {
       Table table,
       List<Part> parts,
       boolean purging,
-      @Nullable LongFunction<Purge> leftOut,
+      @Nullable LeftOut leftOut,
       StorageTask task) {
     super(table, parts.stream().flatMap(part -> part.inputs.stream()).toList(), task);
     this.compaction = compaction;
@@ -103,7 +111,6 @@ final class RewriteJob extends CompactionJob {
     this.generation = table.generation();
     this.parts = new ArrayDeque<>(parts);
     this.purging = purging;
-
     this.leftOut = leftOut;
   }
 
@@ -168,9 +175,10 @@ final class RewriteJob extends CompactionJob {
               sources,
               part.out,
               expirySeconds(part),
-              leftOut == null ? purge : leftOut,
+              leftOut == null ? purge : leftOut.old,
               token -> true,
               leftOut != null);
+      begun.leaveOutRows(leftOut == null ? null : leftOut.rows);
       copy = begun;
     }
     boolean isCopied;

@@ -13,6 +13,7 @@ import io.quorate.sstable.row.RowKeys;
 import io.quorate.sstable.row.RowMerger;
 import io.quorate.sstable.row.RowPieces;
 import io.quorate.sstable.row.RowReader;
+import io.quorate.sstable.row.Slice;
 import io.quorate.sstable.row.StoredRanges;
 import java.io.IOException;
 import java.util.List;
@@ -46,6 +47,7 @@ public final class PartitionCopy {
   private @Nullable Purge purgeHere;
 
   private @Nullable ColumnMapping columns;
+  private @Nullable LongFunction<List<Slice>> unwanted;
   private boolean begun;
   private Step step = Step.NEXT_PARTITION;
   private int partitionLength;
@@ -108,6 +110,11 @@ public final class PartitionCopy {
     columns = mapping;
   }
 
+  /** Leaves out the rows in some slices, by the token of their partition; null for none. */
+  public void leaveOutRows(@Nullable LongFunction<List<Slice>> slices) {
+    unwanted = slices;
+  }
+
   /**
    * Continues the copy.
    *
@@ -141,7 +148,7 @@ public final class PartitionCopy {
   private void beginPartition() throws IOException {
     out.beginPartition(walk.token());
     purgeHere = null;
-    if (walk.hasOnlySourceOfRows() && !leavesOutValues && columns == null) {
+    if (walk.hasOnlySourceOfRows() && !leavesOutValues && columns == null && unwanted == null) {
       step = Step.COPY_ROWS;
       copyRow();
     } else {
@@ -251,6 +258,9 @@ public final class PartitionCopy {
       step = Step.NEXT_PARTITION;
       return;
     }
+    if (unwanted != null && unwanted.apply(walk.token()).stream().anyMatch(this::hasMergedRow)) {
+      return;
+    }
     key.setLength(partitionLength);
     key.put(merger.keyBytes(), merger.keyOffset(), merger.keyLength());
     RowMerger merged = merger.row();
@@ -271,6 +281,10 @@ public final class PartitionCopy {
         write(key, converted.bytes(), 0, converted.length());
       }
     }
+  }
+
+  private boolean hasMergedRow(Slice slice) {
+    return slice.contains(merger.keyBytes(), merger.keyOffset(), merger.keyLength());
   }
 
   private void mergePiece() throws IOException {
