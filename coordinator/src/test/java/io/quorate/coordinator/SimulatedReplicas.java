@@ -717,5 +717,10 @@ public final class SimulatedReplicas {
     public boolean wouldLose(Mutation mutation) {
       return false;
     }
+
+    @Override
+    public boolean mayHaveOutdatedRegisters(UUID tableId, long token) {
+      return false;
+    }
   }
 }

@@ -68,7 +68,7 @@ final class SmallRows {
         Map.of("class", "UnifiedCompactionStrategy", compactionOption, "false"), graceSeconds);
   }
 
-  private static byte[] key(int number) {
+  static byte[] key(int number) {
     return ByteBuffer.allocate(4).putInt(number).array();
   }
 

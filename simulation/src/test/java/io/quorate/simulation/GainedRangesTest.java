@@ -1,19 +1,28 @@
 package io.quorate.simulation;
 
+import static java.util.concurrent.TimeUnit.MINUTES;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.coordinator.paxos.RegisterRows;
 import io.quorate.environment.FileSystem.Operation;
+import io.quorate.environment.Shards;
+import io.quorate.environment.simulated.RecordedAnswer;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.metadata.ClusterMetadata;
+import io.quorate.metadata.InternalTable;
 import io.quorate.metadata.MetadataChange;
 import io.quorate.metadata.Replication;
 import io.quorate.metadata.Transition;
 import io.quorate.node.ownership.Streaming;
 import io.quorate.protocol.ConsistencyLevel;
+import io.quorate.sstable.ReadCommand;
 import io.quorate.sstable.commitlog.SyncMode;
 import io.quorate.sstable.maintenance.CompactionOptions;
 import io.quorate.sstable.maintenance.Maintenance;
+import io.quorate.sstable.row.ReadLimits;
+import io.quorate.sstable.row.ReadResult;
+import io.quorate.sstable.table.ReadFailure;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -104,6 +113,78 @@ class GainedRangesTest {
     awaitEnd();
 
     assertThat(nodes.table.stored(key).values()).containsExactly(0L, 0L, 0L);
+  }
+
+  private List<String> execute(String cql) {
+    return new Accounts(nodes.cluster, "none", 0).execute(nodes.first, cql);
+  }
+
+  /** Inserts a row on a condition, takes it from the last node, and returns its key. */
+  private int loseAConditionalUpdate() {
+    int key = nodes.key(each -> holdsAsThird(last, each));
+    execute("INSERT INTO ks.t (k, v) VALUES (%d, 1) IF NOT EXISTS".formatted(key));
+    nodes.world.runFor(SECONDS.toNanos(1));
+    alter(2);
+    awaitEnd();
+    assertThat(hasRegister(last, key)).isTrue();
+    return key;
+  }
+
+  private boolean holdsAsThird(SimulatedHost host, int key) {
+    return nodes
+        .metadata()
+        .replicas("ks", SmallRows.token(key))
+        .get(2)
+        .hostId()
+        .equals(hostId(host));
+  }
+
+  private boolean hasRegister(SimulatedHost host, int key) {
+    long token = SmallRows.token(key);
+    ReadLimits all = ReadLimits.all(nodes.cluster.wallSeconds(host));
+    ReadCommand read =
+        new ReadCommand(InternalTable.REGISTERS.id(), token, SmallRows.key(key), all);
+    RecordedAnswer<ReadResult, ReadFailure> found = new RecordedAnswer<>();
+    nodes
+        .cluster
+        .shard(host, Shards.ownerIndex(token, 2))
+        .execute(() -> nodes.cluster.node(host).engine().read(read, found));
+    nodes.await(() -> !found.isOpen());
+    return !RegisterRows.registers(found.value().fragment()).isEmpty();
+  }
+
+  @Test
+  void aFormerOwnerDeletesItsRegisters() {
+    int key = loseAConditionalUpdate();
+    nodes.world.runFor(MINUTES.toNanos(16));
+
+    assertThat(hasRegister(last, key)).isFalse();
+  }
+
+  /** The last node is down while the owners delete their registers and purge the tombstone. */
+  @Test
+  void aConditionalUpdateFromAnEarlierOwnershipIsNotAppliedAgain() {
+    int key = loseAConditionalUpdate();
+    last.kill();
+    nodes.write(nodes.first, key, 0, ConsistencyLevel.ALL);
+    nodes.world.runFor(MINUTES.toNanos(16));
+    nodes.compact();
+    nodes.compactRegisters();
+    assertThat(nodes.table.hasTombstone(key)).isFalse();
+
+    alter(3);
+    nodes.restart(last);
+    awaitEnd();
+    SimulatedHost other =
+        nodes.cluster.hosts().stream()
+            .filter(host -> host != nodes.first && host != last && nodes.holds(host, key))
+            .findFirst()
+            .orElseThrow();
+    other.kill();
+    nodes.world.runFor(SECONDS.toNanos(10));
+
+    assertThat(execute("UPDATE ks.t SET v = 2 WHERE k = %d IF EXISTS".formatted(key)))
+        .containsExactly("false");
   }
 
   /** Each read needs the new replica, and repairs it. So the second read finds an old row there. */

@@ -5,6 +5,7 @@ import io.quorate.environment.Done;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.environment.simulated.SimulatedWorld;
 import io.quorate.metadata.ClusterMetadata;
+import io.quorate.metadata.InternalTable;
 import io.quorate.metadata.KeyspaceMetadata;
 import io.quorate.metadata.MetadataChange;
 import io.quorate.metadata.Replication;
@@ -120,6 +121,11 @@ final class RoundsCluster {
     world.runFor(TimeUnit.MILLISECONDS.toNanos(100));
     atEachNode(StorageEngine::flushAll);
     atEachNode((engine, done) -> engine.maintenance().compact(table.table().id(), done));
+  }
+
+  /** Purges the tombstones of deleted registers. Call {@link #compact} first. */
+  void compactRegisters() {
+    atEachNode((engine, done) -> engine.maintenance().compact(InternalTable.REGISTERS.id(), done));
   }
 
   private void atEachNode(BiConsumer<StorageEngine, Answer<Done, IOException>> work) {

@@ -26,8 +26,10 @@ import io.quorate.sstable.row.ReadLimits;
 import io.quorate.sstable.row.ReadResult;
 import io.quorate.sstable.row.Slice;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.UUID;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -74,6 +76,9 @@ public final class Acceptor {
      */
     boolean concern(Partition partition, PaxosRegister register);
 
+    /** Returns false outside the data centre that decides on a register at LOCAL_SERIAL. */
+    boolean isDecidedHere(Partition partition);
+
     /** Returns whether this proposer or a pause waits for intents. Called on their shard. */
     boolean areAwaited(Partition partition);
 
@@ -83,8 +88,9 @@ public final class Acceptor {
 
   /**
    * @param takesPart whether this node may decide on a partition. A new owner may not before all
-   *     nodes know of it: they could delete registers without asking it. Nor may a node that a
-   *     pause of transactions has left out
+   *     nodes know of it: they could delete registers without asking it. It must also have removed
+   *     the registers of an earlier ownership. Nor may a node that a pause of transactions has left
+   *     out
    * @param settle completes the open proposals of a partition. Called for each partition that is
    *     open for some time, on the shard that owns it
    */
@@ -115,12 +121,21 @@ public final class Acceptor {
    */
   public void applyFetched(PartitionRows fetched, Answer<Done, ReplicaRefusal> answer) {
     Answer<Done, ReplicaRefusal> back = answer.on(shards.currentOrFirst());
-    local.apply(
+    Mutation whole =
         Mutation.of(
-            InternalTable.REGISTERS.id(), fetched.token(), fetched.key(), fetched.fragment()),
+            InternalTable.REGISTERS.id(), fetched.token(), fetched.key(), fetched.fragment());
+    // A register has up to two proposals, each of which can be nearly as large as a mutation.
+    applyAll(
+        whole.split(maxMutationBytes()).iterator(),
         Answer.of(
             done -> shards.owner(fetched.token()).execute(() -> use(fetched, back)),
             answer::failed));
+  }
+
+  private void applyAll(Iterator<Mutation> left, Answer<Done, ReplicaRefusal> answer) {
+    Mutation next = left.next();
+    local.apply(
+        next, left.hasNext() ? Answer.of(done -> applyAll(left, answer), answer::failed) : answer);
   }
 
   private void use(PartitionRows fetched, Answer<Done, ReplicaRefusal> answer) {
@@ -221,10 +236,14 @@ public final class Acceptor {
     part.open.whenNoted(answer, () -> answer.succeeded(part.intents.all()));
   }
 
-  /** Deletes the register of a table that does not exist any more. Called on any shard. */
-  void drop(Partition partition) {
+  /**
+   * Deletes a register that no proposer needs. Called on any shard.
+   *
+   * @param isUnused asked again just before the deletion, on the shard that owns the partition
+   */
+  void drop(Partition partition, BooleanSupplier isUnused) {
     Shard owner = shards.owner(partition.token());
-    owner.execute(() -> parts.get(owner.index()).drop(partition));
+    owner.execute(() -> parts.get(owner.index()).drop(partition, isUnused));
   }
 
   /** Returns the size in bytes of the largest mutation that this node stores. */
@@ -237,7 +256,7 @@ public final class Acceptor {
     if (!(request instanceof PaxosRequest.Commit) && !takesPart.test(request.partition())) {
       answer.failed(
           new ReplicaRefusal(
-              "some nodes do not know yet that this node is a replica, or a pause has left it out"));
+              "this node has only just become a replica, or a pause has left it out"));
       return;
     }
     Shard owner = shards.owner(request.partition().token());
@@ -275,7 +294,9 @@ public final class Acceptor {
         list = List.of();
       }
       intents.note(partition, list);
-      open.note(partition, register, list, settler);
+      // A fetch can bring an open proposal of another data centre. This node cannot settle it.
+      boolean canSettle = intentRules.isDecidedHere(partition);
+      open.note(partition, canSettle ? register : PaxosRegister.EMPTY, list, settler);
     }
 
     private void recover(Partition partition) {
@@ -539,11 +560,13 @@ public final class Acceptor {
     }
 
     /** See {@link Acceptor#drop}. */
-    void drop(Partition partition) {
+    void drop(Partition partition, BooleanSupplier isUnused) {
       Answer<PaxosReply, ReplicaRefusal> unawaited =
           Answer.ended(() -> {}); // the next sweep tries again
       registers.use(
-          partition, unawaited, register -> delete(partition, register, now -> true, unawaited));
+          partition,
+          unawaited,
+          register -> delete(partition, register, now -> isUnused.getAsBoolean(), unawaited));
     }
 
     // ---- their parts

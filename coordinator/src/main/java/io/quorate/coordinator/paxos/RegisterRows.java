@@ -81,7 +81,7 @@ public final class RegisterRows {
   }
 
   /** Returns the slice with the registers of a table, and with the outcomes beside them. */
-  static Slice ofTable(UUID table) {
+  public static Slice ofTable(UUID table) {
     byte[] start = tablePrefix(table);
     byte[] end = Arrays.copyOf(start, start.length + 1);
     end[start.length] = (byte) 0xFF;

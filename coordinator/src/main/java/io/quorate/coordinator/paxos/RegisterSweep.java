@@ -39,7 +39,8 @@ import org.slf4j.LoggerFactory;
  *   <li>A proposal that is still open is settled.
  *   <li>A register that nobody has used for ten minutes is deleted at all replicas. First they have
  *       to confirm that they have applied its last proposal, and that none is open.
- *   <li>The registers of dropped tables are deleted.
+ *   <li>The registers of dropped tables are deleted. So are the unused ones of partitions that this
+ *       node has lost.
  * </ul>
  *
  * <p>Owned by one shard.
@@ -181,7 +182,11 @@ final class RegisterSweep {
     if (table == null) {
       // This node may just not know the table yet, after a restart.
       if (register.epoch() <= metadata.epoch()) {
-        acceptor.drop(partition);
+        acceptor.drop(partition, () -> true);
+      }
+    } else if (register.epoch() <= metadata.epoch() && isAbandoned(partition, table)) {
+      if (clock.wallMicros() - usedMicros(register) > idleMicros) {
+        acceptor.drop(partition, () -> isAbandoned(partition, table));
       }
     } else if (!register.isSettled()) {
       acceptor.look(partition, Answer.ended(() -> {})); // if it fails, the next sweep looks again
@@ -192,6 +197,19 @@ final class RegisterSweep {
         forget(metadata, table, partition, register, ageMicros > 2 * idleMicros);
       }
     }
+  }
+
+  /** Returns whether this node has lost a partition, or the data centre that decided on it has. */
+  private boolean isAbandoned(Partition partition, TableMetadata table) {
+    ClusterMetadata metadata = ring.metadata();
+    String keyspace = table.keyspace();
+    long token = partition.token();
+    String scope = partition.scope();
+    return !metadata.holders(keyspace, token).contains(replicas.localHostId())
+        || (!scope.isEmpty()
+            && !metadata.isMoving(keyspace)
+            && metadata.replicas(keyspace, token).stream()
+                .noneMatch(replica -> replica.datacenter().equals(scope)));
   }
 
   private static long usedMicros(PaxosRegister register) {

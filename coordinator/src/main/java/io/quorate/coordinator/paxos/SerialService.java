@@ -11,6 +11,7 @@ import io.quorate.coordinator.lock.LockedPartition;
 import io.quorate.coordinator.lock.TransactionMetrics;
 import io.quorate.coordinator.paxos.PaxosRequest.Partition;
 import io.quorate.coordinator.quorum.Replicas;
+import io.quorate.coordinator.replica.GainGuard;
 import io.quorate.coordinator.replica.ReadCodec;
 import io.quorate.coordinator.replica.ReplicaService;
 import io.quorate.coordinator.replica.ReplicaService.Target;
@@ -73,6 +74,7 @@ public final class SerialService {
     Clock clock = environment.clock();
     Shards shards = environment.shards();
     UUID hostId = replicas.localHostId();
+    GainGuard guard = replicas.local().guard();
     this.environment = environment;
     this.ring = replicas.ring();
     this.replicas = replicas;
@@ -83,7 +85,9 @@ public final class SerialService {
             shards,
             replicas.local(),
             barrier,
-            partition -> isKnownReplica(ring.metadata(), hostId, partition),
+            partition ->
+                isKnownReplica(ring.metadata(), hostId, partition)
+                    && !guard.mayHaveOutdatedRegisters(partition.table(), partition.token()),
             this::settle,
             new OwnIntents());
     this.proposer =
@@ -227,6 +231,11 @@ public final class SerialService {
       boolean isOwner =
           table != null && metadata.ownsAll(replicas.localHostId(), table.keyspace(), token, token);
       return isDecidedHere(partition) && (isOwner || metadata.epoch() < register.epoch());
+    }
+
+    @Override
+    public boolean isDecidedHere(Partition partition) {
+      return SerialService.this.isDecidedHere(partition);
     }
 
     @Override

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Guards the ranges that this node gains. Its old data in them may have been deleted without its
- * knowledge, so it removes them before it fetches the ranges. Both methods are called for each
+ * knowledge, so it removes them before it fetches the ranges. The methods are called for each
  * request, and allocate nothing in the usual case. Safe for concurrent use.
  */
 public interface GainGuard {
@@ -17,4 +17,7 @@ public interface GainGuard {
 
   /** Returns whether this node would remove a write later, without being sure to fetch it again. */
   boolean wouldLose(Mutation mutation);
+
+  /** Returns whether this node may still have Paxos registers from an earlier ownership. */
+  boolean mayHaveOutdatedRegisters(UUID tableId, long token);
 }

@@ -78,6 +78,10 @@ public final class LocalReplica {
     return engine;
   }
 
+  public GainGuard guard() {
+    return guard;
+  }
+
   /** The memory for rows that this node has read and not yet sent. */
   public MemoryBudget.Account memory() {
     return memory;

@@ -18,6 +18,7 @@ import io.quorate.environment.simulated.RecordedAnswer;
 import io.quorate.metadata.MetadataChange;
 import io.quorate.metadata.Replication;
 import io.quorate.protocol.ConsistencyLevel;
+import io.quorate.sstable.row.FragmentWriter;
 import io.quorate.sstable.row.RangePosition;
 import java.io.IOException;
 import java.util.List;
@@ -173,6 +174,34 @@ class ForgottenRegistersTest {
     fetchRegisters(next, nodes.peer(1), List.of(greatest, PARTITION.table(), least));
     assertThat(register(next).committedNumber())
         .isEqualTo(register(nodes.peer(1)).committedNumber());
+  }
+
+  /** The register has the update twice: as the accepted and as the committed proposal. */
+  @Test
+  void aRegisterThatIsLargerThanAMutationIsFetched() {
+    Peer old = nodes.peer(1);
+    byte[] rowKey = {0x40};
+    byte[] value = new byte[old.local.maxMutationBytes() * 3 / 4];
+    byte[] update =
+        new FragmentWriter()
+            .begin(PARTITION.table(), PARTITION.token(), PARTITION.key())
+            .beginRow(rowKey)
+            .cell(1, null, 1, value)
+            .endRow()
+            .finish();
+    ProposalNumber number = new ProposalNumber(Ballot.NONE.next(1, new UUID(1, 1)), 1);
+    Proposal large = new Proposal(number, ProposalNumber.NONE, 0, 0, List.of(), update, List.of());
+    for (PaxosRequest request :
+        List.of(
+            new Accept(PARTITION, null, large), new PaxosRequest.Commit(PARTITION, large, true))) {
+      old.onShard(() -> old.serial.acceptor().handle(request, new RecordedAnswer<>()));
+      nodes.run(SimulatedReplicas.TIMEOUT_NANOS / 4);
+    }
+    assertThat(register(old).committedNumber()).isEqualTo(number);
+
+    fetchRegisters(nodes.peer(2), old, List.of(PARTITION.table()));
+
+    assertThat(register(nodes.peer(2)).committedNumber()).isEqualTo(number);
   }
 
   /** Each register of a partition key once took a dozen frames of the stack. */

@@ -1,5 +1,7 @@
 package io.quorate.node.ownership;
 
+import io.quorate.coordinator.paxos.Acceptor;
+import io.quorate.coordinator.paxos.RegisterRows;
 import io.quorate.coordinator.replica.GainGuard;
 import io.quorate.environment.Answer;
 import io.quorate.environment.Backoff;
@@ -8,6 +10,7 @@ import io.quorate.environment.Done;
 import io.quorate.environment.Environment;
 import io.quorate.environment.Shard;
 import io.quorate.metadata.ClusterMetadata;
+import io.quorate.metadata.InternalTable;
 import io.quorate.metadata.RepairRounds;
 import io.quorate.metadata.TableMetadata;
 import io.quorate.metadata.Transition;
@@ -16,9 +19,11 @@ import io.quorate.sstable.StorageEngine;
 import io.quorate.sstable.compaction.CompactionSettings;
 import io.quorate.sstable.row.Mutation;
 import io.quorate.sstable.row.PartitionRows;
+import io.quorate.sstable.row.Slice;
 import io.quorate.sstable.row.TokenRange;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -27,6 +32,7 @@ import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongFunction;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -41,6 +47,10 @@ import org.slf4j.LoggerFactory;
  * first step of the change on. Until the removal is complete, it refuses those that find old data.
  * Newer data needs no care, because the other replicas still have its tombstones. It must stay,
  * too: this node may have acknowledged it while it was left out of a change.
+ *
+ * <p>The node also removes all its Paxos registers of these ranges, and decides no conditional
+ * update there before. The other replicas may have deleted theirs. A proposer would then take an
+ * old proposal for the latest one, and apply it again.
  *
  * <p>Nothing is removed once the fetch has begun, because fetched rows look like outdated ones. A
  * report of the complete fetch may commit at any time, even after a restart of this node. The
@@ -113,6 +123,13 @@ public final class OutdatedRows implements GainGuard {
         || mutation.oldestMicros() < oldBeforeMicros(now, table, token);
   }
 
+  @Override
+  public boolean mayHaveOutdatedRegisters(UUID tableId, long token) {
+    ClusterMetadata now = ring.metadata();
+    TableMetadata table = now.isChanging() && awaitsRemoval(now) ? now.table(tableId) : null;
+    return table != null && !now.hasRows(hostId, table.keyspace(), token);
+  }
+
   private boolean isLeftOut(ClusterMetadata metadata) {
     for (Transition transition : metadata.transitions()) {
       if (transition.absent().contains(hostId)) {
@@ -162,10 +179,15 @@ public final class OutdatedRows implements GainGuard {
    * has nothing to fetch for the transition any more.
    *
    * @param fetchLog the log of the transition
+   * @param acceptor has registers in memory
    * @param ended runs on the shard, in both cases
    */
   void remove(
-      Transition transition, List<Streaming.Piece> pieces, StreamingLog fetchLog, Runnable ended) {
+      Transition transition,
+      List<Streaming.Piece> pieces,
+      StreamingLog fetchLog,
+      Acceptor acceptor,
+      Runnable ended) {
     ClusterMetadata now = ring.metadata();
     removedFor.removeIf(number -> now.transition(number) == null);
     NavigableMap<UUID, List<TokenRange>> tokens = new TreeMap<>();
@@ -174,7 +196,8 @@ public final class OutdatedRows implements GainGuard {
         tokens.computeIfAbsent(piece.table(), id -> new ArrayList<>()).add(piece.tokens());
       }
     }
-    Removal removal = new Removal(transition.number(), tokens, fetchLog, ended);
+    tokens.replaceAll((table, ranges) -> TokenRange.union(ranges));
+    Removal removal = new Removal(transition.number(), tokens, fetchLog, acceptor, ended);
     engine
         .maintenance()
         .cancelCleanups(
@@ -186,16 +209,19 @@ public final class OutdatedRows implements GainGuard {
     private final long transition;
     private final NavigableMap<UUID, List<TokenRange>> left;
     private final StreamingLog fetchLog;
+    private final Acceptor acceptor;
     private final Runnable ended;
 
     Removal(
         long transition,
         NavigableMap<UUID, List<TokenRange>> left,
         StreamingLog fetchLog,
+        Acceptor acceptor,
         Runnable ended) {
       this.transition = transition;
       this.left = left;
       this.fetchLog = fetchLog;
+      this.acceptor = acceptor;
       this.ended = ended;
     }
 
@@ -212,7 +238,31 @@ public final class OutdatedRows implements GainGuard {
 
     /** Flushes all tables, so that the commit log lets go of the old rows, too. */
     private void flush() {
-      engine.flushAll(answer(this::removeNext, this::flush));
+      engine.flushAll(answer(this::removeRegisters, this::flush));
+    }
+
+    /** The registers of all tables are stored together, but their tables have different owners. */
+    private void removeRegisters() {
+      Map<List<TokenRange>, List<Slice>> slices = new LinkedHashMap<>();
+      left.forEach((table, tokens) ->
+          slices
+              .computeIfAbsent(tokens, any -> new ArrayList<>())
+              .add(RegisterRows.ofTable(table)));
+      LongFunction<List<Slice>> gained =
+          token ->
+              slices.entrySet().stream()
+                  .filter(each -> TokenRange.anyContains(each.getKey(), token))
+                  .flatMap(each -> each.getValue().stream())
+                  .toList();
+      Runnable forget =
+          () -> acceptor.forgetRegisters(() -> shard.execute(() -> proceed(this::removeNext)));
+      engine
+          .maintenance()
+          .removeRows(
+              InternalTable.REGISTERS.id(),
+              TokenRange.union(slices.keySet().stream().flatMap(List::stream).toList()),
+              gained,
+              answer(forget, this::removeRegisters));
     }
 
     void removeNext() {
@@ -244,7 +294,7 @@ public final class OutdatedRows implements GainGuard {
             left.pollFirstEntry();
             removeNext();
           };
-      List<TokenRange> tokens = TokenRange.union(left.firstEntry().getValue());
+      List<TokenRange> tokens = left.firstEntry().getValue();
       long beforeMicros = oldBeforeMicros(now, table, tokens);
       engine
           .maintenance()

@@ -133,6 +133,7 @@ public final class Transitions implements NodeService {
           transition,
           Streaming.pieces(metadata, transition, hostId),
           streamings.openLog(StreamingLog.name(number), number),
+          streamings.fetches().acceptor(),
           () -> {
             isRemovingRows = false;
             look();
