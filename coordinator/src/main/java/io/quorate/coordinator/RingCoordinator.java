@@ -475,8 +475,7 @@ public final class RingCoordinator implements Coordinator {
   @Override
   public void change(
       MetadataChange change, long deadlineNanos, Answer<ChangeOutcome, RequestFailure> answer) {
-    if (change instanceof MetadataChange.DropTable
-        || change instanceof MetadataChange.DropKeyspace) {
+    if (Drop.isDrop(change, ring.metadata())) {
       new Drop(replicas, change, deadlineNanos, answer).proceed();
     } else {
       ring.change(change, deadlineNanos, answer);
