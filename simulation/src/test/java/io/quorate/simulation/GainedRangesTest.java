@@ -3,6 +3,7 @@ package io.quorate.simulation;
 import static java.util.concurrent.TimeUnit.MINUTES;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.coordinator.paxos.RegisterRows;
 import io.quorate.environment.FileSystem.Operation;
@@ -122,12 +123,16 @@ class GainedRangesTest {
   /** Inserts a row on a condition, takes it from the last node, and returns its key. */
   private int loseAConditionalUpdate() {
     int key = nodes.key(each -> holdsAsThird(last, each));
-    execute("INSERT INTO ks.t (k, v) VALUES (%d, 1) IF NOT EXISTS".formatted(key));
+    execute(insertion(key));
     nodes.world.runFor(SECONDS.toNanos(1));
     alter(2);
     awaitEnd();
     assertThat(hasRegister(last, key)).isTrue();
     return key;
+  }
+
+  private static String insertion(int key) {
+    return "INSERT INTO ks.t (k, v) VALUES (%d, 1) IF NOT EXISTS".formatted(key);
   }
 
   private boolean holdsAsThird(SimulatedHost host, int key) {
@@ -185,6 +190,43 @@ class GainedRangesTest {
 
     assertThat(execute("UPDATE ks.t SET v = 2 WHERE k = %d IF EXISTS".formatted(key)))
         .containsExactly("false");
+  }
+
+  /** With two replicas, each decision needs the new one. */
+  @Test
+  void conditionalUpdatesDoNotWaitForTheRemovalOfRows() {
+    writeOldRows();
+    Maintenance maintenance = nodes.cluster.node(last).engine().maintenance();
+    maintenance.configure(new CompactionOptions(1, 0, Double.MIN_NORMAL, 1_000));
+    alter(1);
+    awaitEnd();
+    ClusterMetadata before = nodes.metadata();
+    alter(2);
+    int key =
+        nodes.key(each ->
+            each >= ROWS
+                && nodes.holds(last, each)
+                && !before.holders("ks", SmallRows.token(each)).contains(hostId(last)));
+
+    assertThat(execute(insertion(key))).containsExactly("true");
+    assertThat(nodes.trouble(last)).contains("outdated rows");
+  }
+
+  /** Its catch-up will remove its registers, and may fetch them from a replica that lacks some. */
+  @Test
+  void aNodeThatWasLeftOutDoesNotDecideWhenItIsBack() {
+    writeOldRows();
+    SimulatedHost other = nodes.cluster.hosts().get(1);
+    int key = nodes.key(each -> each >= ROWS && !nodes.holds(last, each));
+    nodes.fetches.stall(Long.MAX_VALUE / 2);
+    alter(4);
+    cutOff(last);
+    nodes.await(() -> nodes.metadata().transitions().getFirst().absent().contains(hostId(last)));
+    nodes.world.links().heal();
+    nodes.world.runFor(SECONDS.toNanos(10));
+    other.kill();
+
+    assertThatThrownBy(() -> execute(insertion(key))).hasMessageContaining("WRITE_TIMEOUT");
   }
 
   /** Each read needs the new replica, and repairs it. So the second read finds an old row there. */

@@ -77,6 +77,9 @@ public final class OutdatedRows implements GainGuard {
   /** The transitions for which the rows were removed since the start of this node. */
   private final Set<Long> removedFor = ConcurrentHashMap.newKeySet();
 
+  /** The same for the registers, which come first and take little time. */
+  private final Set<Long> registersRemovedFor = ConcurrentHashMap.newKeySet();
+
   private final Map<Long, String> troubles = new ConcurrentHashMap<>();
 
   public OutdatedRows(
@@ -96,7 +99,8 @@ public final class OutdatedRows implements GainGuard {
   @Override
   public @Nullable Predicate<PartitionRows> outdatedIn(UUID tableId) {
     ClusterMetadata now = ring.metadata();
-    TableMetadata table = now.isChanging() && awaitsRemoval(now) ? now.table(tableId) : null;
+    TableMetadata table =
+        now.isChanging() && awaitsRemoval(now, removedFor) ? now.table(tableId) : null;
     if (table == null) {
       return null;
     }
@@ -126,7 +130,10 @@ public final class OutdatedRows implements GainGuard {
   @Override
   public boolean mayHaveOutdatedRegisters(UUID tableId, long token) {
     ClusterMetadata now = ring.metadata();
-    TableMetadata table = now.isChanging() && awaitsRemoval(now) ? now.table(tableId) : null;
+    // A node that is left out loses its registers again when it catches up.
+    boolean removes =
+        now.isChanging() && (awaitsRemoval(now, registersRemovedFor) || isLeftOut(now));
+    TableMetadata table = removes ? now.table(tableId) : null;
     return table != null && !now.hasRows(hostId, table.keyspace(), token);
   }
 
@@ -139,13 +146,13 @@ public final class OutdatedRows implements GainGuard {
     return false;
   }
 
-  private boolean awaitsRemoval(ClusterMetadata metadata) {
+  private boolean awaitsRemoval(ClusterMetadata metadata, Set<Long> completeFor) {
     for (Transition transition : metadata.transitions()) {
       boolean hasNotFetched =
           transition.receivers().contains(hostId) || transition.absent().contains(hostId);
       if (hasNotFetched
           && transition.step() == Transition.Step.WRITE_BOTH
-          && !areRemoved(transition)) {
+          && !completeFor.contains(transition.number())) {
         return true;
       }
     }
@@ -190,6 +197,7 @@ public final class OutdatedRows implements GainGuard {
       Runnable ended) {
     ClusterMetadata now = ring.metadata();
     removedFor.removeIf(number -> now.transition(number) == null);
+    registersRemovedFor.removeIf(number -> now.transition(number) == null);
     NavigableMap<UUID, List<TokenRange>> tokens = new TreeMap<>();
     for (Streaming.Piece piece : fetchLog.exists() ? List.<Streaming.Piece>of() : pieces) {
       if (!piece.ofRegisters() && !now.hasRows(hostId, piece.keyspace(), piece.firstToken())) {
@@ -265,7 +273,9 @@ public final class OutdatedRows implements GainGuard {
               answer(forget, this::removeRegisters));
     }
 
+    /** Removes the rows of the next table. The registers are gone by now. */
     void removeNext() {
+      registersRemovedFor.add(transition);
       ClusterMetadata now = ring.metadata();
       while (!left.isEmpty()) {
         TableMetadata table = now.table(left.firstKey());
