@@ -7,11 +7,9 @@ import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.environment.Answer;
 import io.quorate.metadata.ChangeOutcome;
 import io.quorate.metadata.ClusterMetadata;
-import io.quorate.metadata.KeyspaceMetadata;
 import io.quorate.metadata.MetadataChange;
 import io.quorate.metadata.MetadataChange.TransactionChange;
 import io.quorate.metadata.NodeInfo;
-import io.quorate.metadata.Replication;
 import io.quorate.metadata.TransactionPause;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -23,10 +21,7 @@ import java.util.concurrent.TimeUnit;
  * transactions over several partitions, the metadata refuse that change until a {@link
  * TransactionPause} has drained. If this node dies meanwhile, the pause expires.
  *
- * <p>An ALTER KEYSPACE that drops a data centre waits in the same way. Afterwards, no node could
- * end the transactions of this data centre at LOCAL_SERIAL. They may span keyspaces, so all tables
- * are paused. If too many nodes are down for a pause, the change goes ahead without it: the data
- * centre may be dropped because it is lost.
+ * <p>An ALTER KEYSPACE takes the same way, because it may drop a data centre.
  *
  * <p>Belongs to the shard that asked.
  */
@@ -36,9 +31,8 @@ final class Drop extends TimeoutWheel.Entry {
   private final Replicas replicas;
   private final MetadataRing ring;
   private final MetadataChange change;
-  private final boolean isOfDatacenter;
 
-  /** Empty for a data centre. */
+  /** Empty for a data centre, which pauses all keyspaces. */
   private final String keyspace;
 
   /** Empty for a keyspace. */
@@ -56,37 +50,17 @@ final class Drop extends TimeoutWheel.Entry {
     this.replicas = replicas;
     this.ring = replicas.ring();
     this.change = change;
-    this.isOfDatacenter = change instanceof MetadataChange.AlterKeyspace;
-    this.keyspace = isOfDatacenter ? "" : change.keyspaceName();
+    this.keyspace = change instanceof MetadataChange.AlterKeyspace ? "" : change.keyspaceName();
     this.table = change instanceof MetadataChange.DropTable drop ? drop.name() : "";
     this.deadlineNanos = deadlineNanos;
     this.answer = answer;
   }
 
-  /** Returns whether a change drops a table, a keyspace, or a data centre of a keyspace. */
-  static boolean isDrop(MetadataChange change, ClusterMetadata metadata) {
-    if (!(change instanceof MetadataChange.AlterKeyspace alter)) {
-      return change instanceof MetadataChange.DropTable
-          || change instanceof MetadataChange.DropKeyspace;
-    }
-    KeyspaceMetadata old = metadata.keyspace(alter.name());
-    return old != null
-        && metadata.members().stream()
-            .map(NodeInfo::datacenter)
-            .distinct()
-            .anyMatch(each -> isIn(old.replication(), each) && !isIn(alter.replication(), each));
-  }
-
-  private static boolean isIn(Replication replication, String datacenter) {
-    return !(replication instanceof Replication.NetworkTopology topology)
-        || topology.factors().getOrDefault(datacenter, 0) > 0;
-  }
-
   /** Takes the step that the metadata ask for. */
   void proceed() {
     ClusterMetadata metadata = ring.metadata();
-    if (!metadata.needsPauseToDrop(keyspace, table)) {
-      drop();
+    if (!metadata.needsPause(change)) {
+      ring.change(change, deadlineNanos, Answer.of(this::dropped, answer::failed));
     } else if (metadata.transactions().pauseOfDrop(keyspace, table) == null) {
       SortedSet<UUID> down =
           new TreeSet<>(metadata.members().stream().map(NodeInfo::hostId).toList());
@@ -102,17 +76,11 @@ final class Drop extends TimeoutWheel.Entry {
     }
   }
 
-  private void drop() {
-    ring.change(change, deadlineNanos, Answer.of(this::dropped, answer::failed));
-  }
-
   private void paused(ChangeOutcome outcome) {
-    if (!(outcome instanceof ChangeOutcome.Invalid)) {
-      proceed();
-    } else if (isOfDatacenter) {
-      drop();
-    } else {
+    if (outcome instanceof ChangeOutcome.Invalid) {
       answer.succeeded(outcome);
+    } else {
+      proceed();
     }
   }
 
@@ -125,12 +93,11 @@ final class Drop extends TimeoutWheel.Entry {
   }
 
   private void dropped(ChangeOutcome outcome) {
-    if (outcome instanceof ChangeOutcome.Conflict
-        && ring.metadata().needsPauseToDrop(keyspace, table)) {
+    if (outcome instanceof ChangeOutcome.Conflict && ring.metadata().needsPause(change)) {
       proceed();
       return;
     }
-    if (isOfDatacenter || outcome instanceof ChangeOutcome.Invalid) {
+    if (outcome instanceof ChangeOutcome.Invalid) {
       endPause();
     }
     answer.succeeded(outcome);
@@ -143,7 +110,7 @@ final class Drop extends TimeoutWheel.Entry {
     answer.failed(
         RequestFailure.metadataRefused(
             "Nothing was dropped: transactions"
-                + (isOfDatacenter ? "" : " on " + keyspace)
+                + (keyspace.isEmpty() ? "" : " on " + keyspace)
                 + (table.isEmpty() ? "" : "." + table)
                 + " have not ended in time, or a node has not answered. Try again;"
                 + " 'nodetool transactions' shows blocked rows"));

@@ -475,7 +475,9 @@ public final class RingCoordinator implements Coordinator {
   @Override
   public void change(
       MetadataChange change, long deadlineNanos, Answer<ChangeOutcome, RequestFailure> answer) {
-    if (Drop.isDrop(change, ring.metadata())) {
+    if (change instanceof MetadataChange.DropTable
+        || change instanceof MetadataChange.DropKeyspace
+        || change instanceof MetadataChange.AlterKeyspace) {
       new Drop(replicas, change, deadlineNanos, answer).proceed();
     } else {
       ring.change(change, deadlineNanos, answer);

@@ -348,7 +348,7 @@ public final class ClusterMetadata {
 
   /** Like the method above, for the change of ownership that a change would start. */
   public @Nullable String obstacle(MetadataChange change, Predicate<UUID> isDown) {
-    if (!(apply(change) instanceof ChangeOutcome.Applied applied)) {
+    if (!(applyAtOnce(change) instanceof ChangeOutcome.Applied applied)) {
       return null;
     }
     Transition begun = applied.metadata().transition(epoch + 1);
@@ -461,13 +461,16 @@ public final class ClusterMetadata {
     return false;
   }
 
-  /**
-   * Returns whether a {@code DROP} ends in a conflict now, because it needs a drained pause.
-   *
-   * @param table empty for a keyspace
-   */
-  public boolean needsPauseToDrop(String keyspace, String table) {
-    return PauseRules.holdsUpDrop(this, keyspace, table);
+  /** Returns whether a change ends in a conflict now, because it needs a drained pause. */
+  public boolean needsPause(MetadataChange change) {
+    return switch (change) {
+      case MetadataChange.DropTable drop ->
+          PauseRules.holdsUpDrop(this, drop.keyspace(), drop.name());
+      case MetadataChange.DropKeyspace drop -> PauseRules.holdsUpDrop(this, drop.name(), "");
+      case MetadataChange.AlterKeyspace alter ->
+          PauseRules.dropsDatacenter(this, alter) && PauseRules.holdsUpDrop(this, "", "");
+      default -> false;
+    };
   }
 
   /** Returns whether a pause keeps a node out of the Paxos registers of a table now. */
@@ -739,17 +742,18 @@ public final class ClusterMetadata {
 
   /** Applies a change. Deterministic: gives the same result on all members of the metadata ring. */
   public ChangeOutcome apply(MetadataChange change) {
+    return needsPause(change) ? new ChangeOutcome.Conflict() : applyAtOnce(change);
+  }
+
+  private ChangeOutcome applyAtOnce(MetadataChange change) {
     SchemaRules schema = new SchemaRules(this, keyspaces);
     return switch (change) {
       case MetadataChange.CreateKeyspace create -> schema.createKeyspace(create);
-      case MetadataChange.AlterKeyspace alter -> schema.alterKeyspace(alter);
-      case MetadataChange.DropKeyspace drop when needsPauseToDrop(drop.name(), "") ->
-          new ChangeOutcome.Conflict();
+      case MetadataChange.AlterKeyspace alter ->
+          PauseRules.altered(this, alter, schema.alterKeyspace(alter));
       case MetadataChange.DropKeyspace drop -> schema.dropKeyspace(drop);
       case MetadataChange.CreateTable create -> schema.createTable(create);
       case MetadataChange.AlterTable alter -> schema.alterTable(alter);
-      case MetadataChange.DropTable drop when needsPauseToDrop(drop.keyspace(), drop.name()) ->
-          new ChangeOutcome.Conflict();
       case MetadataChange.DropTable drop -> schema.dropTable(drop);
       case MetadataChange.TruncateTable truncate -> truncate(truncate.table());
       case MetadataChange.RaiseLifetimeLimit raise -> raise(raise);

@@ -67,6 +67,40 @@ final class PauseRules {
         && (pause == null || pause.step() != Step.DRAINED);
   }
 
+  /**
+   * Returns whether a change takes a keyspace out of a data centre. Afterwards, no node could end
+   * the transactions of this data centre at LOCAL_SERIAL. They may span keyspaces, so the change
+   * needs a pause of all tables. A data centre that is still being added has had no transactions.
+   */
+  static boolean dropsDatacenter(ClusterMetadata metadata, MetadataChange.AlterKeyspace alter) {
+    KeyspaceMetadata old = metadata.keyspace(alter.name());
+    return old != null
+        && !metadata.isMoving(alter.name())
+        && metadata.members().stream()
+            .filter(node -> !node.isWitness())
+            .map(NodeInfo::datacenter)
+            .anyMatch(each -> isIn(old.replication(), each) && !isIn(alter.replication(), each));
+  }
+
+  private static boolean isIn(Replication replication, String datacenter) {
+    return !(replication instanceof Replication.NetworkTopology topology)
+        || topology.factors().getOrDefault(datacenter, 0) > 0;
+  }
+
+  /** Ends the pause of a data centre in the same epoch in which this is dropped. */
+  static ChangeOutcome altered(
+      ClusterMetadata before, MetadataChange.AlterKeyspace alter, ChangeOutcome outcome) {
+    TransactionPause pause = before.transactions().pauseOfDrop("", "");
+    if (pause == null
+        || !dropsDatacenter(before, alter)
+        || !(outcome instanceof ChangeOutcome.Applied applied)) {
+      return outcome;
+    }
+    PauseRules rules = new PauseRules(applied.metadata(), applied.metadata().epoch());
+    rules.pauses.remove(pause);
+    return rules.applied();
+  }
+
   private TransactionState state() {
     return new TransactionState(tables, pauses, fence);
   }

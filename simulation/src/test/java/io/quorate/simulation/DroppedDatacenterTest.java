@@ -54,8 +54,8 @@ class DroppedDatacenterTest {
     world.runFor(SECONDS.toNanos(1));
 
     execute("ALTER" + REPLICATION.formatted(""));
-    world.runFor(SECONDS.toNanos(1));
     assertThat(cluster.node(far).coordinator().metadata().transactions().pauses()).isEmpty();
+    world.runFor(SECONDS.toNanos(1));
     clients.end();
     world.runFor(SECONDS.toNanos(20));
 
