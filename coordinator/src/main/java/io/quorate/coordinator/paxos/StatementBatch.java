@@ -8,8 +8,10 @@ import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.coordinator.request.SerialStatement;
 import io.quorate.coordinator.request.SerialStatement.Outcome;
 import io.quorate.coordinator.request.StatementOutcome;
+import io.quorate.metadata.RowCopies;
 import io.quorate.sstable.row.FragmentMerger;
 import io.quorate.sstable.row.FragmentReader;
+import io.quorate.sstable.row.Mutation;
 import io.quorate.sstable.row.ReadLimits;
 import io.quorate.sstable.row.ReadResult;
 import java.util.ArrayList;
@@ -40,6 +42,9 @@ final class StatementBatch {
   static final int MAX_STATEMENTS = 256;
 
   private static final int OUTCOME_BYTES = 128;
+
+  /** This many bytes of {@link RowCopies} count as one byte of a batch. */
+  private static final int COPIES_PER_BYTE = 8;
 
   private final Partition partition;
   private final List<Submission> statements;
@@ -206,6 +211,7 @@ final class StatementBatch {
       if (mutation.length > 0) {
         byte[] change = SerialRows.fragment(mutation);
         changes.add(change);
+        bytes += RowCopies.bytes(each.statement.table(), Mutation.of(mutation)) / COPIES_PER_BYTE;
         found = new FragmentMerger().begin().add(found).add(change).merge();
       }
       switch (evaluation) {

@@ -49,7 +49,12 @@ class StatementBatchTest {
   }
 
   /** {@code UPDATE t SET v = next WHERE k = 1 AND c IN (…) IF …}. */
-  record ManyRows(int rows) implements SerialStatement {
+  record ManyRows(int rows, int keyBytes) implements SerialStatement {
+    /** A statement whose condition is false. */
+    ManyRows(int rows) {
+      this(rows, 0);
+    }
+
     @Override
     public TableMetadata table() {
       return SimulatedReplicas.TABLE;
@@ -81,8 +86,27 @@ class StatementBatchTest {
 
     @Override
     public Evaluation evaluate(byte[] fragment, long timestampMicros, long nowSeconds) {
-      return new NotApplied();
+      if (keyBytes == 0) {
+        return new NotApplied();
+      }
+      FragmentWriter update =
+          new FragmentWriter().begin(PARTITION.table(), PARTITION.token(), new byte[keyBytes]);
+      for (Slice row : rows(nowSeconds).slices()) {
+        update.beginRow(row.start()).rowLiveness(timestampMicros).endRow();
+      }
+      return new Applied(update.finish());
     }
+  }
+
+  /** Each update takes 60 MB in a memtable, which repeats the key for each row. */
+  @Test
+  void updatesOfManyRowsUnderALongKeyAreNotMerged() {
+    List<Submission> queue =
+        List.of(submission(new ManyRows(1_000, 60_000)), submission(new ManyRows(999, 60_000)));
+    StatementBatch batch = StatementBatch.next(PARTITION, queue, StatementBatch.MAX_STATEMENTS, 0);
+    batch.evaluate(new ReadResult(new byte[1], 0, null), List.of(), () -> 1_000, 16 << 20);
+    assertThat(batch.ids()).hasSize(2);
+    assertThat(batch.decided).hasSize(1);
   }
 
   /** A message has room for 65,535 slices. With more, no replica could read it. */
