@@ -143,6 +143,19 @@ class ViewsTest {
   }
 
   @Test
+  void twoFormsOfAClusteringValueNameOnePartition() {
+    run("CREATE TABLE prices (k int, c decimal, PRIMARY KEY (k, c))");
+    run(
+        "CREATE MATERIALIZED VIEW m AS SELECT * FROM prices"
+            + " WHERE k IS NOT NULL AND c IS NOT NULL PRIMARY KEY (c, k)");
+    run("INSERT INTO prices (k, c) VALUES (1, 2.50)");
+    run("INSERT INTO prices (k, c) VALUES (2, 3)");
+
+    assertThat(keys("WHERE c IN (2.5, 2.50, 3.0)", 10)).containsExactly(1, 2);
+    assertThat(keys("WHERE c IN (2.5, 2.50, 3.0)", 1)).containsExactly(1, 2);
+  }
+
+  @Test
   void aValueThatNoKeyCanHoldIsRefused() {
     createView();
     String value = "'" + "x".repeat(65_536) + "'";

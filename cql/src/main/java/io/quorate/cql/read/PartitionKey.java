@@ -30,7 +30,11 @@ record PartitionKey(long token, byte[] key) {
         new TreeSet<>(
             Comparator.comparing(Sortable::order, Arrays::compareUnsigned)
                 .thenComparing(Sortable::key, Arrays::compareUnsigned));
-    encoded.forEach(key -> sorted.add(new Sortable(order(columns, key), key)));
+    for (byte[] given : encoded) {
+      // In a view, 2.5 and 2.50 can name the same partition.
+      byte[] key = plan.table().isView() ? plan.table().keys().partitionKey(given) : given;
+      sorted.add(new Sortable(order(columns, key), key));
+    }
     return sorted.stream().map(each -> of(each.key, context)).toList();
   }
 
