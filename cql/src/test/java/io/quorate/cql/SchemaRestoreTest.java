@@ -180,6 +180,15 @@ class SchemaRestoreTest {
   }
 
   @Test
+  void aViewIsNotRestoredOnATableThatMayNotHaveOne() {
+    backUpAView();
+    run("ALTER TABLE t WITH gc_grace_seconds = 0");
+
+    assertThat(restore().present().views()).isEmpty();
+    assertThat(plan().differences()).anyMatch(text -> text.contains("has gc_grace_seconds = 0"));
+  }
+
+  @Test
   void aViewWhoseNameIsTakenIsReported() {
     backUpAView();
     run("CREATE TABLE m (k int PRIMARY KEY)");

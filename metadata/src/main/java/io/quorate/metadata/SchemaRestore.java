@@ -362,6 +362,9 @@ public final class SchemaRestore {
     if (tableNames.contains(view.name())) {
       return "a table or another view has its name";
     }
+    if (table.options().gcGraceSeconds() == 0) {
+      return "its table has gc_grace_seconds = 0";
+    }
     for (ColumnMetadata column : view.columns()) {
       ColumnMetadata now = counterpart(ViewMetadata.column(view.stored(), column.id()), table);
       if (column.isPrimaryKey() && !now.type().equals(current(column.type()))) {
