@@ -170,9 +170,11 @@ class MigrateFilesTest {
     Path node = unpack(format);
     String lacking = format.equals("me") ? "vectors" : "";
 
-    assertThat(migrate(0, "--files", node, "--snapshot", "second"))
+    String output = migrate(0, "--files", node, "--snapshot", "second");
+    assertThat(output)
         .contains("old.nested is created from its schema.cql", "the files are copied")
         .doesNotContain("skipped");
+    assertThat(output.contains("describes a materialized view")).isEqualTo(format.equals("me"));
     assertTargetHas(ofFiles, lacking);
     assertThat(target.execute("SELECT k FROM old.scalars WHERE a_text = 'a'").first()).isNull();
 
@@ -200,6 +202,9 @@ class MigrateFilesTest {
             AND extensions = {};
         """);
 
+    assertThat(migrate(4, "--files", node, "--snapshot", "second", "--only", "old.by_text"))
+        .as("without its table")
+        .contains("left behind: old.by_text");
     assertThat(
             migrate(
                 0, "--files", node, "--snapshot", "second", "--only", "old.scalars,old.by_text"))

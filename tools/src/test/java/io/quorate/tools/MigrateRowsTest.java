@@ -93,6 +93,23 @@ class MigrateRowsTest {
   }
 
   @Test
+  void anIndexThatRefusesOldRowsCanBeLeftOut() {
+    run(
+        source,
+        """
+        CREATE TABLE shop.meanings (k int PRIMARY KEY, v vector<float, 2>);
+        INSERT INTO shop.meanings (k, v) VALUES (1, [0, 0]);
+        CREATE INDEX nearest ON shop.meanings (v) USING 'sai';
+        """);
+    assertThat(migrate(1, "--only", "shop.meanings")).contains("could not be moved");
+
+    target.execute("DROP INDEX shop.nearest");
+    migrate(0, "--only", "shop.meanings", "--accept", "shop.nearest");
+
+    assertThat(target.execute("SELECT k FROM shop.meanings").first()).isNotNull();
+  }
+
+  @Test
   void changesOfTheSourceAreCaughtUp() {
     migrate(0, "--last");
     EveryFeature.write(source, 3, 5, ONE);

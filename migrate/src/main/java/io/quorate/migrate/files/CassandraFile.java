@@ -32,6 +32,11 @@ public record CassandraFile(Path data, long sizeBytes, String identity, boolean 
   private static final int BUFFER_BYTES = 1 << 20;
   private static final int IDENTITY_BYTES = 16;
 
+  /** Returns whether the format is one of Cassandra 3, whose names begin with m. */
+  public boolean isOfCassandra3() {
+    return String.valueOf(data.getFileName()).startsWith("m");
+  }
+
   /** Checks that the SSTable has a known format, and all the parts that are needed. */
   static CassandraFile at(Path data) throws IOException {
     String name = data.getFileName().toString();

@@ -21,6 +21,10 @@ public record TargetStatement(
     return new TargetStatement(subject, cql, true, List.of());
   }
 
+  public boolean createsIndexOrView() {
+    return cql.matches("(?s)CREATE (INDEX|CUSTOM INDEX|MATERIALIZED VIEW) .*");
+  }
+
   boolean changesSchema() {
     return !cql.matches("(?s)(CREATE ROLE|GRANT|ADD IDENTITY) .*");
   }

@@ -15,6 +15,7 @@ import io.quorate.migrate.rows.TableLayout;
 import io.quorate.migrate.rows.TableMerge;
 import io.quorate.migrate.rows.TableWork;
 import io.quorate.migrate.schema.ClusterSchema;
+import io.quorate.migrate.schema.Remark;
 import io.quorate.tools.Amounts;
 import io.quorate.tools.CommandFailed;
 import io.quorate.tools.migrate.FileTables.FileTable;
@@ -45,6 +46,7 @@ final class FileMigration implements AutoCloseable {
   private final Migration migration;
   private final MigrateOptions options;
   private final List<FileTable> tables;
+  private final List<Remark> remarks;
   private final CopiedFiles copied;
   private final ReaderProcess reader;
 
@@ -82,11 +84,20 @@ final class FileMigration implements AutoCloseable {
     this.copied = new CopiedFiles(options.state.resolve("copied-files"));
     this.reader = new ReaderProcess(home, options.state.resolve("reader.log"));
     try {
-      this.tables = new FileTables(migration, reader).match(sources, creates);
+      FileTables matched = new FileTables(migration, reader);
+      this.tables = matched.match(sources, creates);
+      this.remarks = matched.remarks();
     } catch (IOException | InterruptedException | RuntimeException e) {
       reader.close();
       throw e;
     }
+  }
+
+  /** Returns the exit code of a migration that has done all it can. */
+  int exitCode() {
+    return migration.sourceLink() == null
+        ? SchemaMove.exitCode(options, remarks, migration::say)
+        : migration.schema().exitCode();
   }
 
   /** Makes the target keep its tombstones. */

@@ -1,6 +1,7 @@
 package io.quorate.tools.migrate;
 
 import io.quorate.client.Row;
+import io.quorate.migrate.files.CassandraFile;
 import io.quorate.migrate.files.ReaderProcess;
 import io.quorate.migrate.files.SnapshotSchema;
 import io.quorate.migrate.files.SourceFiles;
@@ -30,9 +31,13 @@ import java.util.stream.Collectors;
  * the snapshots. Used by one thread.
  */
 final class FileTables {
+  private static final String VIEWS_OF_CASSANDRA_3 =
+      "warning: Cassandra 3 describes a materialized view as a table. If one of these tables was a view, drop it, and create the view";
+
   private final Migration migration;
   private final ClusterLink target;
   private final ReaderProcess reader;
+  private final List<Remark> allRemarks = new ArrayList<>();
 
   /**
    * @param table its identity is the id of the target's table
@@ -97,6 +102,16 @@ final class FileTables {
     return tables;
   }
 
+  /** Returns the remarks about the objects that were created from snapshots. */
+  List<Remark> remarks() {
+    return List.copyOf(allRemarks);
+  }
+
+  private void report(List<Remark> remarks) {
+    allRemarks.addAll(remarks);
+    RemarkText.lines(remarks, 1).forEach(migration::say);
+  }
+
   private Set<String> liveTables(boolean creates) throws InterruptedException {
     return (creates ? migration.schema().move() : migration.schema().tables())
         .stream().map(table -> table.keyspace() + "." + table.name()).collect(Collectors.toSet());
@@ -109,6 +124,7 @@ final class FileTables {
   private void createMissing(List<SourceFiles> sources) throws IOException, InterruptedException {
     ClusterSchema schema = ClusterSchema.read(target.catalog());
     Set<String> present = byName(schema).keySet();
+    boolean mayBeViews = false;
     for (SourceFiles source : sources) {
       if (present.contains(source.toString())) {
         continue;
@@ -128,7 +144,11 @@ final class FileTables {
               .statements(source.toString(), reader.userTypes(source.files()));
       List<Remark> remarks = new TargetChanges(target.session(), schema.facts()).run(statements);
       migration.say(source + " is created from its schema.cql");
-      RemarkText.lines(remarks, 1).forEach(migration::say);
+      report(remarks);
+      mayBeViews |= source.files().stream().anyMatch(CassandraFile::isOfCassandra3);
+    }
+    if (mayBeViews) {
+      RemarkText.wrap("", "  ", VIEWS_OF_CASSANDRA_3).forEach(migration::say);
     }
   }
 
@@ -141,7 +161,7 @@ final class FileTables {
       if (remarks.isEmpty()) {
         migration.say(view + " is created from its schema.cql");
       }
-      RemarkText.lines(remarks, 1).forEach(migration::say);
+      report(remarks);
     }
   }
 

@@ -93,8 +93,8 @@ public final class MigrateCommand implements Callable<Integer> {
       } else {
         files.copy(overwrites, isLast);
       }
+      return files.exitCode();
     }
-    return migration.sourceLink() == null ? 0 : migration.schema().exitCode();
   }
 
   /** Brings the schema up to date, and returns the tables that the next pass may write to. */

@@ -150,6 +150,11 @@ final class MigrateOptions {
     return accepted.contains(name) || accepted.contains("all");
   }
 
+  /** Returns whether {@code --accept} has this very name. */
+  boolean waives(String name) {
+    return accepted.contains(name);
+  }
+
   MigrationPlan plan(MigratedCluster source, MigratedCluster target) {
     return new MigrationPlan(source, target, chosen(), datacenters);
   }

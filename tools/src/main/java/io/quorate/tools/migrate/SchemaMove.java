@@ -70,7 +70,9 @@ final class SchemaMove {
     refuseConflicts(plan.remarks());
 
     List<Remark> found = new ArrayList<>(plan.remarks());
-    List<TargetStatement> statements = plan.statements();
+    List<TargetStatement> statements = new ArrayList<>(plan.statements());
+    // An index or a view may refuse values that the source had before it.
+    statements.removeIf(each -> each.createsIndexOrView() && options.waives(each.subject()));
     if (!hasMoved) {
       String changes = statements.size() == 1 ? " change" : " changes";
       say.accept(
