@@ -208,6 +208,12 @@ class GainedRangesTest {
                 && nodes.holds(last, each)
                 && !before.holders("ks", SmallRows.token(each)).contains(hostId(last)));
 
+    String other =
+        " KEYSPACE other WITH replication = {'class': 'SimpleStrategy', 'replication_factor': %d}";
+    execute("CREATE" + other.formatted(1));
+    execute("CREATE TABLE other.t (k int PRIMARY KEY)");
+    execute("ALTER" + other.formatted(2));
+
     assertThat(execute(insertion(key))).containsExactly("true");
     assertThat(nodes.trouble(last)).contains("outdated rows");
   }

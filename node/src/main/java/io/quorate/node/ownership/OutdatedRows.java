@@ -99,9 +99,8 @@ public final class OutdatedRows implements GainGuard {
   @Override
   public @Nullable Predicate<PartitionRows> outdatedIn(UUID tableId) {
     ClusterMetadata now = ring.metadata();
-    TableMetadata table =
-        now.isChanging() && awaitsRemoval(now, removedFor) ? now.table(tableId) : null;
-    if (table == null) {
+    TableMetadata table = now.isChanging() ? now.table(tableId) : null;
+    if (table == null || !awaitsRemoval(now, table, removedFor)) {
       return null;
     }
     return rows ->
@@ -130,11 +129,11 @@ public final class OutdatedRows implements GainGuard {
   @Override
   public boolean mayHaveOutdatedRegisters(UUID tableId, long token) {
     ClusterMetadata now = ring.metadata();
+    TableMetadata table = now.isChanging() ? now.table(tableId) : null;
     // A node that is left out loses its registers again when it catches up.
-    boolean removes =
-        now.isChanging() && (awaitsRemoval(now, registersRemovedFor) || isLeftOut(now));
-    TableMetadata table = removes ? now.table(tableId) : null;
-    return table != null && !now.hasRows(hostId, table.keyspace(), token);
+    return table != null
+        && (awaitsRemoval(now, table, registersRemovedFor) || isLeftOut(now))
+        && !now.hasRows(hostId, table.keyspace(), token);
   }
 
   private boolean isLeftOut(ClusterMetadata metadata) {
@@ -146,11 +145,14 @@ public final class OutdatedRows implements GainGuard {
     return false;
   }
 
-  private boolean awaitsRemoval(ClusterMetadata metadata, Set<Long> completeFor) {
+  private boolean awaitsRemoval(
+      ClusterMetadata metadata, TableMetadata table, Set<Long> completeFor) {
     for (Transition transition : metadata.transitions()) {
       boolean hasNotFetched =
           transition.receivers().contains(hostId) || transition.absent().contains(hostId);
+      Transition.Alteration altered = transition.alteration();
       if (hasNotFetched
+          && (altered == null || altered.keyspace().equals(table.keyspace()))
           && transition.step() == Transition.Step.WRITE_BOTH
           && !completeFor.contains(transition.number())) {
         return true;
