@@ -74,12 +74,21 @@ final class PauseRules {
    */
   static boolean dropsDatacenter(ClusterMetadata metadata, MetadataChange.AlterKeyspace alter) {
     KeyspaceMetadata old = metadata.keyspace(alter.name());
-    return old != null
-        && !metadata.isMoving(alter.name())
-        && metadata.members().stream()
+    if (old == null || metadata.isMoving(alter.name())) {
+      return false;
+    }
+    List<String> datacenters =
+        metadata.members().stream()
             .filter(node -> !node.isWitness())
             .map(NodeInfo::datacenter)
-            .anyMatch(each -> isIn(old.replication(), each) && !isIn(alter.replication(), each));
+            .distinct()
+            .toList();
+    if (alter.replication() instanceof Replication.Simple) {
+      // Any partition may then lack replicas in one of the data centres.
+      return old.replication() instanceof Replication.NetworkTopology && datacenters.size() > 1;
+    }
+    return datacenters.stream()
+        .anyMatch(each -> isIn(old.replication(), each) && !isIn(alter.replication(), each));
   }
 
   private static boolean isIn(Replication replication, String datacenter) {

@@ -1,5 +1,6 @@
 package io.quorate.simulation;
 
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -7,7 +8,8 @@ import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.environment.simulated.SimulatedWorld;
 import io.quorate.protocol.ConsistencyLevel;
 import java.util.List;
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * A keyspace is taken out of a data centre whose clients run transactions at LOCAL_SERIAL. If this
@@ -15,8 +17,7 @@ import org.junit.jupiter.api.Test;
  */
 class DroppedDatacenterTest {
   private static final int PAIRS = 20;
-  private static final String REPLICATION =
-      " KEYSPACE ks WITH replication = {'class': 'NetworkTopologyStrategy', 'far': 1%s}";
+  private static final String REPLICATION = " KEYSPACE ks WITH replication = {'class': %s}";
 
   private final SimulatedWorld world = new SimulatedWorld(1);
   private final SimulatedCluster cluster = new SimulatedCluster(world, 4);
@@ -27,7 +28,8 @@ class DroppedDatacenterTest {
   DroppedDatacenterTest() {
     cluster.setDatacenter(far, "far");
     cluster.startAll();
-    execute("CREATE" + REPLICATION.formatted(", 'datacenter1': 2"));
+    execute(
+        "CREATE" + REPLICATION.formatted("'NetworkTopologyStrategy', 'far': 1, 'datacenter1': 2"));
     execute("CREATE TABLE ks.t (k int PRIMARY KEY, v int)");
     world.runFor(SECONDS.toNanos(1));
   }
@@ -42,8 +44,13 @@ class DroppedDatacenterTest {
         .formatted(++lastValue, key);
   }
 
-  @Test
-  void transactionsEndBeforeTheirDatacenterIsDropped() {
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "'NetworkTopologyStrategy', 'far': 1",
+        "'SimpleStrategy', 'replication_factor': 1"
+      })
+  void transactionsEndBeforeTheirDatacenterIsDropped(String replication) {
     TransactionClients clients =
         new TransactionClients(cluster, ConsistencyLevel.LOCAL_SERIAL, host -> host != far);
     for (int pair = 1; pair <= PAIRS; pair++) {
@@ -51,11 +58,10 @@ class DroppedDatacenterTest {
       clients.start(
           1, then -> clients.send(writeOfPair(key), clients.quorum(), response -> then.run()));
     }
-    world.runFor(SECONDS.toNanos(1));
+    world.runFor(MILLISECONDS.toNanos(300));
 
-    execute("ALTER" + REPLICATION.formatted(""));
+    execute("ALTER" + REPLICATION.formatted(replication));
     assertThat(cluster.node(far).coordinator().metadata().transactions().pauses()).isEmpty();
-    world.runFor(SECONDS.toNanos(1));
     clients.end();
     world.runFor(SECONDS.toNanos(20));
 
