@@ -207,6 +207,18 @@ class MigrateFilesTest {
         .contains("left behind: old.by_text");
     assertThat(
             migrate(
+                0,
+                "--files",
+                node,
+                "--snapshot",
+                "second",
+                "--only",
+                "old.by_text",
+                "--accept",
+                "old.by_text"))
+        .doesNotContain("cannot move");
+    assertThat(
+            migrate(
                 0, "--files", node, "--snapshot", "second", "--only", "old.scalars,old.by_text"))
         .contains("old.by_text is created from its schema.cql");
 

@@ -84,7 +84,7 @@ final class FileMigration implements AutoCloseable {
     this.copied = new CopiedFiles(options.state.resolve("copied-files"));
     this.reader = new ReaderProcess(home, options.state.resolve("reader.log"));
     try {
-      FileTables matched = new FileTables(migration, reader);
+      FileTables matched = new FileTables(migration, options, reader);
       this.tables = matched.match(sources, creates);
       this.remarks = matched.remarks();
     } catch (IOException | InterruptedException | RuntimeException e) {

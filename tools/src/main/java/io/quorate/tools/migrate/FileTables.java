@@ -35,6 +35,7 @@ final class FileTables {
       "warning: Cassandra 3 describes a materialized view as a table. If one of these tables was a view, drop it, and create the view";
 
   private final Migration migration;
+  private final MigrateOptions options;
   private final ClusterLink target;
   private final ReaderProcess reader;
   private final List<Remark> allRemarks = new ArrayList<>();
@@ -45,7 +46,8 @@ final class FileTables {
    */
   record FileTable(SourceFiles source, MovedTable table, Map<String, Long> dropMicros) {}
 
-  FileTables(Migration migration, ReaderProcess reader) {
+  FileTables(Migration migration, MigrateOptions options, ReaderProcess reader) {
+    this.options = options;
     this.migration = migration;
     this.target = migration.targetLink();
     this.reader = reader;
@@ -68,7 +70,9 @@ final class FileTables {
       if (views.contains(source.toString())
           || schemas(source).stream().anyMatch(SnapshotSchema::isOfView)) {
         migration.say(source + " is a view, so its files are skipped");
-        if (live == null && !views.contains(source.toString())) {
+        if (live == null
+            && !views.contains(source.toString())
+            && !options.waives(source.toString())) {
           missingViews.add(source);
         }
       } else if (live != null && !live.contains(source.toString())) {
