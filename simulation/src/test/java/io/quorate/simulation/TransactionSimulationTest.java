@@ -47,6 +47,12 @@ class TransactionSimulationTest {
     assertThat(TransactionSimulation.run(50036).violations()).isEmpty();
   }
 
+  /** A read at QUORUM waits for an intent at replicas that lose the partition meanwhile. */
+  @Test
+  void aFormerOwnerDoesNotAnswerWithoutTheIntent() {
+    assertThat(TransactionSimulation.run(62773).violations()).isEmpty();
+  }
+
   @ParameterizedTest
   @EnumSource
   void theGuaranteesHoldIn(TransactionRace race) throws IOException {

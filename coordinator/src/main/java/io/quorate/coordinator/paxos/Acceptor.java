@@ -174,6 +174,7 @@ public final class Acceptor {
     OfShard part = parts.get(shardIndex);
     part.shard.execute(() -> {
       part.registers.forgetAll();
+      part.open.abandonAll(takesPart.negate());
       forgetFrom(shardIndex + 1, done);
     });
   }
@@ -292,6 +293,7 @@ public final class Acceptor {
       List<Intent> list = register.intents();
       if (!list.isEmpty() && !intentRules.concern(partition, register)) {
         list = List.of();
+        open.abandon(partition);
       }
       intents.note(partition, list);
       // A fetch can bring an open proposal of another data centre. This node cannot settle it.

@@ -18,6 +18,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -165,6 +166,22 @@ final class OpenProposals {
   /** Notes that a proposal is skipped. To be called before its register is noted. */
   void skipped(Partition partition) {
     skipped.add(partition);
+  }
+
+  /**
+   * Notes that this replica will not learn the outcome of the open proposal and the intents of a
+   * partition, because it has lost the partition or its register. The reads that wait for them are
+   * refused when they continue.
+   */
+  void abandon(Partition partition) {
+    if (open.containsKey(partition)) {
+      skipped.add(partition);
+    }
+  }
+
+  /** Like {@link #abandon}, for several partitions. */
+  void abandonAll(Predicate<Partition> isLost) {
+    open.keySet().stream().filter(isLost).forEach(skipped::add);
   }
 
   /**
