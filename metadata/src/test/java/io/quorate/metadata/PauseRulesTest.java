@@ -7,8 +7,11 @@ import io.quorate.metadata.MetadataChange.BackupChange;
 import io.quorate.metadata.MetadataChange.TransactionChange;
 import io.quorate.metadata.TransactionPause.Step;
 import io.quorate.protocol.types.CqlType.Scalar;
+import io.quorate.sstable.commitlog.SyncMode;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedSet;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
@@ -28,19 +31,21 @@ class PauseRulesTest {
   private ClusterMetadata metadata = ClusterMetadata.EMPTY;
 
   PauseRulesTest() {
-    for (UUID host : List.of(A, B, C)) {
-      long number = host.getLeastSignificantBits();
-      Endpoint address = new Endpoint("10.0.0." + number, 7000);
-      apply(
-          new MetadataChange.RegisterNode(
-              new NodeInfo(
-                  host, address, address, "dc", "r", "5", List.of(number), Feature.KNOWN, "")));
-    }
+    List.of(A, B, C).forEach(host -> register(host, "dc"));
     apply(
         new MetadataChange.CreateKeyspace(
             new KeyspaceMetadata("ks", new Replication.Simple(3), true), false));
     create(ACCOUNTS, "accounts");
     create(OTHER, "other");
+  }
+
+  private void register(UUID host, String datacenter) {
+    long number = host.getLeastSignificantBits();
+    Endpoint address = new Endpoint("10.0.0." + number, 7000);
+    apply(
+        new MetadataChange.RegisterNode(
+            new NodeInfo(
+                host, address, address, datacenter, "r", "5", List.of(number), Feature.KNOWN, "")));
   }
 
   private void create(UUID id, String name) {
@@ -99,6 +104,40 @@ class PauseRulesTest {
   void nothingChangesBeforeTheUpgradeIsFinalized() {
     assertThat(ClusterMetadata.EMPTY.apply(new TransactionChange.Admit(ids(ACCOUNTS))))
         .isInstanceOf(ChangeOutcome.Invalid.class);
+  }
+
+  private static MetadataChange alter(Replication replication) {
+    return new MetadataChange.AlterKeyspace("local", replication, true, SyncMode.DEFAULT);
+  }
+
+  private static Replication inDatacenters(Map<String, Integer> factors) {
+    return new Replication.NetworkTopology(new TreeMap<>(factors));
+  }
+
+  @Test
+  void onlyAnAlterationThatCanEmptyADatacenterNeedsAPause() {
+    metadata = ClusterMetadata.EMPTY;
+    register(A, "dc");
+    register(B, "far");
+    register(C, "far");
+    apply(
+        new MetadataChange.CreateKeyspace(
+            new KeyspaceMetadata("ks", new Replication.Simple(3), true), false));
+    apply(
+        new MetadataChange.CreateKeyspace(
+            new KeyspaceMetadata("local", inDatacenters(Map.of("dc", 1, "far", 2)), true), false));
+    create(ACCOUNTS, "accounts");
+    apply(new TransactionChange.Admit(ids(ACCOUNTS)));
+
+    assertThat(metadata.needsPause(alter(inDatacenters(Map.of("dc", 1, "far", 1))))).isFalse();
+    assertThat(metadata.needsPause(alter(new Replication.Simple(1)))).isTrue();
+    MetadataChange withoutFar = alter(inDatacenters(Map.of("dc", 1)));
+    assertThat(apply(withoutFar)).isInstanceOf(ChangeOutcome.Conflict.class);
+
+    apply(new TransactionChange.PauseForDrop("", "", ids()));
+    report(A, B, C);
+    assertThat(apply(withoutFar)).isInstanceOf(ChangeOutcome.Applied.class);
+    assertThat(metadata.transactions().pauses()).isEmpty();
   }
 
   @Test

@@ -8,8 +8,7 @@ import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.environment.simulated.SimulatedWorld;
 import io.quorate.protocol.ConsistencyLevel;
 import java.util.List;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.api.Test;
 
 /**
  * A keyspace is taken out of a data centre whose clients run transactions at LOCAL_SERIAL. If this
@@ -17,7 +16,8 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 class DroppedDatacenterTest {
   private static final int PAIRS = 20;
-  private static final String REPLICATION = " KEYSPACE ks WITH replication = {'class': %s}";
+  private static final String REPLICATION =
+      " KEYSPACE ks WITH replication = {'class': 'NetworkTopologyStrategy', 'far': 1%s}";
 
   private final SimulatedWorld world = new SimulatedWorld(1);
   private final SimulatedCluster cluster = new SimulatedCluster(world, 4);
@@ -28,8 +28,7 @@ class DroppedDatacenterTest {
   DroppedDatacenterTest() {
     cluster.setDatacenter(far, "far");
     cluster.startAll();
-    execute(
-        "CREATE" + REPLICATION.formatted("'NetworkTopologyStrategy', 'far': 1, 'datacenter1': 2"));
+    execute("CREATE" + REPLICATION.formatted(", 'datacenter1': 2"));
     execute("CREATE TABLE ks.t (k int PRIMARY KEY, v int)");
     world.runFor(SECONDS.toNanos(1));
   }
@@ -44,13 +43,8 @@ class DroppedDatacenterTest {
         .formatted(++lastValue, key);
   }
 
-  @ParameterizedTest
-  @ValueSource(
-      strings = {
-        "'NetworkTopologyStrategy', 'far': 1",
-        "'SimpleStrategy', 'replication_factor': 1"
-      })
-  void transactionsEndBeforeTheirDatacenterIsDropped(String replication) {
+  @Test
+  void transactionsEndBeforeTheirDatacenterIsDropped() {
     TransactionClients clients =
         new TransactionClients(cluster, ConsistencyLevel.LOCAL_SERIAL, host -> host != far);
     for (int pair = 1; pair <= PAIRS; pair++) {
@@ -60,7 +54,7 @@ class DroppedDatacenterTest {
     }
     world.runFor(MILLISECONDS.toNanos(300));
 
-    execute("ALTER" + REPLICATION.formatted(replication));
+    execute("ALTER" + REPLICATION.formatted(""));
     assertThat(cluster.node(far).coordinator().metadata().transactions().pauses()).isEmpty();
     clients.end();
     world.runFor(SECONDS.toNanos(20));
