@@ -13,6 +13,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.StringJoiner;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -41,6 +42,9 @@ final class ListAppends {
   private final Map<ListKey, List<Integer>> lastSeen = new HashMap<>();
   private final Map<ListKey, Integer> acknowledgedWrites = new HashMap<>();
   private int ordinaryWrites;
+
+  /** The answered drops that some nodes do not know yet, each with an epoch that has it. */
+  private final Map<Request, Long> spreadingDrops = new LinkedHashMap<>();
 
   private static final class Partition {
     final String table;
@@ -120,6 +124,7 @@ final class ListAppends {
   }
 
   private Request begin(String kind, List<ListKey> appends) {
+    endKnownDrops();
     for (Partition partition : inUse) {
       partition.appends +=
           (int) appends.stream().filter(key -> key.partition() == partition.number).count();
@@ -253,6 +258,7 @@ final class ListAppends {
   }
 
   private void readAtQuorum(ListKey key, Runnable then) {
+    endKnownDrops();
     Request request = history.begin("quorum read", false, List.of());
     sendOnce(
         "SELECT " + column(key) + " FROM " + key.table() + where(key),
@@ -345,13 +351,31 @@ final class ListAppends {
         clients.quorum(),
         response -> {
           if (!(response instanceof Response.Failure failure)) {
-            erasure.end(Map.of(), false);
+            if (drops) {
+              spreadingDrops.put(erasure, clients.epochs().getMax());
+              endKnownDrops();
+            } else {
+              erasure.end(Map.of(), false);
+            }
             clients.count(drops ? "drops" : "truncations");
           } else if (!drops && failure.code() == ErrorCode.INVALID) {
             history.forget(erasure);
           }
           create.run();
         });
+  }
+
+  /**
+   * A DROP is answered before the other nodes have applied it, and these still take writes. So it
+   * ends with the schema agreement, for which drivers wait too.
+   */
+  private void endKnownDrops() {
+    for (Request drop : List.copyOf(spreadingDrops.keySet())) {
+      if (clients.epochs().getMin() >= Objects.requireNonNull(spreadingDrops.get(drop))) {
+        drop.end(Map.of(), false);
+        spreadingDrops.remove(drop);
+      }
+    }
   }
 
   /** Reads all lists and checks the history. All clients must have ended. */

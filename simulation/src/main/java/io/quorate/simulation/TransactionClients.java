@@ -13,6 +13,7 @@ import io.quorate.protocol.Response;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.LongSummaryStatistics;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
@@ -67,6 +68,14 @@ final class TransactionClients {
     return serial == ConsistencyLevel.SERIAL
         ? ConsistencyLevel.QUORUM
         : ConsistencyLevel.LOCAL_QUORUM;
+  }
+
+  /** Returns the metadata epochs of the nodes that serve. */
+  LongSummaryStatistics epochs() {
+    return cluster.dataHosts().stream()
+        .filter(cluster::serves)
+        .mapToLong(host -> cluster.node(host).coordinator().metadata().epoch())
+        .summaryStatistics();
   }
 
   void count(String name) {

@@ -53,6 +53,11 @@ class TransactionSimulationTest {
     assertThat(TransactionSimulation.run(62773).violations()).isEmpty();
   }
 
+  @Test
+  void aNodeThatDoesNotKnowOfADropYetMayTakeAWrite() {
+    assertThat(TransactionSimulation.run(72864).violations()).isEmpty();
+  }
+
   @ParameterizedTest
   @EnumSource
   void theGuaranteesHoldIn(TransactionRace race) throws IOException {
