@@ -3,6 +3,7 @@ package io.quorate.metadata;
 import io.quorate.sstable.row.FragmentReader;
 import io.quorate.sstable.row.FragmentReader.Entry;
 import io.quorate.sstable.row.Mutation;
+import io.quorate.sstable.row.PartitionRows;
 import io.quorate.sstable.row.RowReader;
 
 /**
@@ -26,18 +27,30 @@ public final class RowCopies {
 
   /** Returns the size of the copies, in bytes; 0 if they do not matter. */
   public static long bytes(TableMetadata table, Mutation mutation) {
+    return bytes(
+        table,
+        mutation.keyLength(),
+        mutation.bytes(),
+        mutation.fragmentOffset(),
+        mutation.fragmentLength());
+  }
+
+  /** Like the method above, for the mutation that would write the rows of a partition. */
+  public static long bytes(TableMetadata table, PartitionRows rows) {
+    return bytes(table, rows.key().length, rows.fragment(), 0, rows.fragment().length);
+  }
+
+  private static long bytes(
+      TableMetadata table, int keyBytes, byte[] fragment, int offset, int length) {
     int views = table.views().size();
-    int keyBytes = mutation.keyLength();
-    if (views == 0 && keyBytes <= SHORT_KEY_BYTES && table.indexes().isEmpty()) {
+    int vectors = 0;
+    for (int i = 0; i < table.indexes().size(); i++) {
+      vectors += table.indexes().get(i).isOfVectors(table) ? 1 : 0;
+    }
+    if (views == 0 && vectors == 0 && keyBytes <= SHORT_KEY_BYTES) {
       return 0;
     }
-    int vectors = 0;
-    for (IndexMetadata index : table.indexes()) {
-      vectors += index.isOfVectors(table) ? 1 : 0;
-    }
-    FragmentReader rows =
-        new FragmentReader()
-            .reset(mutation.bytes(), mutation.fragmentOffset(), mutation.fragmentLength());
+    FragmentReader rows = new FragmentReader().reset(fragment, offset, length);
     long bytes = 0;
     for (Entry entry = rows.next(); entry != Entry.END; entry = rows.next()) {
       if (entry == Entry.ROW) {
@@ -68,6 +81,9 @@ public final class RowCopies {
   private static long valuesInKeys(TableMetadata table, RowReader row) {
     long bytes = 0;
     while (row.nextCell()) {
+      if (row.pathLength() > 0) {
+        continue; // an element of a collection, which cannot be in a key
+      }
       for (TableMetadata view : table.views()) {
         if (view.keys().regularColumn().orElse(-1) == row.columnId()) {
           bytes += Math.min(row.valueLength(), ViewKeys.MAX_KEY_BYTES);

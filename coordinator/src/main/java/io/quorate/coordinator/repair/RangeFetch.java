@@ -54,6 +54,9 @@ public final class RangeFetch {
   private static final long PAGE_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(10);
   private static final int FIRST_ROW_LIMIT = 1_024;
 
+  /** At least the bytes that a mutation has beside its key and its rows. */
+  private static final int MUTATION_HEAD_BYTES = 64;
+
   /** The token under which a node stores its promise for all deleted registers. */
   public static final long FLOOR_TOKEN = RegisterFloor.PARTITION.token();
 
@@ -264,13 +267,13 @@ public final class RangeFetch {
 
   /**
    * With small segments of the commit log, a write cannot have as many bytes as a page. Long keys
-   * and views can also make it too large for a memtable.
+   * and views can also make a write too large for a memtable.
    */
   private boolean isTooLarge(PartitionRows partition) {
     TableMetadata schema = ofRegisters ? null : node.ring.metadata().table(table);
-    Mutation write = Mutation.of(table, partition.token(), partition.key(), partition.fragment());
-    return write.sizeBytes() > local.maxMutationBytes()
-        || (schema != null && RowCopies.bytes(schema, write) > RowCopies.MAX_BYTES);
+    return partition.fragment().length + partition.key().length + MUTATION_HEAD_BYTES
+            > local.maxMutationBytes()
+        || (schema != null && RowCopies.bytes(schema, partition) > RowCopies.MAX_BYTES);
   }
 
   /** Applies the rows of one page. */
