@@ -21,7 +21,7 @@ import java.util.concurrent.TimeUnit;
  * transactions over several partitions, the metadata refuse that change until a {@link
  * TransactionPause} has drained. If this node dies meanwhile, the pause expires.
  *
- * <p>An ALTER KEYSPACE takes the same way, because it may drop a data centre.
+ * <p>An ALTER KEYSPACE that takes a keyspace out of a data centre waits for a pause too.
  *
  * <p>Belongs to the shard that asked.
  */
@@ -32,7 +32,7 @@ final class Drop extends TimeoutWheel.Entry {
   private final MetadataRing ring;
   private final MetadataChange change;
 
-  /** Empty for a data centre, which pauses all keyspaces. */
+  /** Empty for an ALTER KEYSPACE, whose pause covers all keyspaces. */
   private final String keyspace;
 
   /** Empty for a keyspace. */

@@ -96,7 +96,7 @@ final class PauseRules {
         || topology.factors().getOrDefault(datacenter, 0) > 0;
   }
 
-  /** Ends the pause of a data centre in the same epoch in which this is dropped. */
+  /** Returns the outcome of an ALTER KEYSPACE, without the pause that it has waited for. */
   static ChangeOutcome altered(
       ClusterMetadata before, MetadataChange.AlterKeyspace alter, ChangeOutcome outcome) {
     TransactionPause pause = before.transactions().pauseOfDrop("", "");

@@ -111,7 +111,10 @@ public final class ViewKeys {
     return signature;
   }
 
-  /** Returns the types of the key columns. They can get fields, whereas the signature stays. */
+  /**
+   * Returns the types of the key columns. A new field of a user type changes them, but not the
+   * signature.
+   */
   public List<CqlType> types() {
     return Stream.concat(
             partitionKey.stream().map(ColumnMetadata::type),

@@ -366,8 +366,8 @@ final class ListAppends {
   }
 
   /**
-   * A DROP is answered before the other nodes have applied it, and these still take writes. So it
-   * ends with the schema agreement, for which drivers wait too.
+   * A DROP is answered before the other nodes have applied it, and those nodes still take writes.
+   * So a DROP counts as ended at the schema agreement, as it does for drivers.
    */
   private void endKnownDrops() {
     for (Request drop : List.copyOf(spreadingDrops.keySet())) {

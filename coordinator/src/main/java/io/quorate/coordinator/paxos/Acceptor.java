@@ -76,7 +76,7 @@ public final class Acceptor {
      */
     boolean concern(Partition partition, PaxosRegister register);
 
-    /** Returns false outside the data centre that decides on a register at LOCAL_SERIAL. */
+    /** Returns false if a register is one at LOCAL_SERIAL of another data centre. */
     boolean isDecidedHere(Partition partition);
 
     /** Returns whether this proposer or a pause waits for intents. Called on their shard. */
@@ -87,10 +87,10 @@ public final class Acceptor {
   }
 
   /**
-   * @param takesPart whether this node may decide on a partition. A new owner may not before all
-   *     nodes know of it: they could delete registers without asking it. It must also have removed
-   *     the registers of an earlier ownership. Nor may a node that a pause of transactions has left
-   *     out
+   * @param takesPart whether this node may decide on a partition. A new owner must wait until all
+   *     nodes know of it, because they could delete registers without asking it. It must also have
+   *     removed the registers of an earlier ownership. A node that a pause or a change of ownership
+   *     has left out does not decide either
    * @param settle completes the open proposals of a partition. Called for each partition that is
    *     open for some time, on the shard that owns it
    */
@@ -257,7 +257,7 @@ public final class Acceptor {
     if (!(request instanceof PaxosRequest.Commit) && !takesPart.test(request.partition())) {
       answer.failed(
           new ReplicaRefusal(
-              "this node has only just become a replica, or a pause has left it out"));
+              "this node has only just become a replica, or was left out of a pause or a change of ownership"));
       return;
     }
     Shard owner = shards.owner(request.partition().token());

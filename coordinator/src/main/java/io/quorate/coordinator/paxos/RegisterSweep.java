@@ -199,7 +199,10 @@ final class RegisterSweep {
     }
   }
 
-  /** Returns whether this node has lost a partition, or the data centre that decided on it has. */
+  /**
+   * Returns whether this node has lost a partition. At LOCAL_SERIAL, also returns true if the
+   * deciding data centre has lost it.
+   */
   private boolean isAbandoned(Partition partition, TableMetadata table) {
     ClusterMetadata metadata = ring.metadata();
     String keyspace = table.keyspace();

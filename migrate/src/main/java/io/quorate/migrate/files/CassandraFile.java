@@ -32,7 +32,7 @@ public record CassandraFile(Path data, long sizeBytes, String identity, boolean 
   private static final int BUFFER_BYTES = 1 << 20;
   private static final int IDENTITY_BYTES = 16;
 
-  /** Returns whether the format is one of Cassandra 3, whose names begin with m. */
+  /** Returns whether this is a file of Cassandra 3. The names of its formats begin with m. */
   public boolean isOfCassandra3() {
     return String.valueOf(data.getFileName()).startsWith("m");
   }

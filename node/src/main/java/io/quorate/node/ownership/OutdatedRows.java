@@ -48,9 +48,9 @@ import org.slf4j.LoggerFactory;
  * Newer data needs no care, because the other replicas still have its tombstones. It must stay,
  * too: this node may have acknowledged it while it was left out of a change.
  *
- * <p>The node also removes all its Paxos registers of these ranges, and decides no conditional
- * update there before. The other replicas may have deleted theirs. A proposer would then take an
- * old proposal for the latest one, and apply it again.
+ * <p>The node also removes all its Paxos registers of these ranges. Until then, it decides no
+ * conditional update there. The other replicas may have deleted their registers, so a proposer
+ * would take an old proposal of this node for the latest one, and apply it again.
  *
  * <p>Nothing is removed once the fetch has begun, because fetched rows look like outdated ones. A
  * report of the complete fetch may commit at any time, even after a restart of this node. The
@@ -77,7 +77,7 @@ public final class OutdatedRows implements GainGuard {
   /** The transitions for which the rows were removed since the start of this node. */
   private final Set<Long> removedFor = ConcurrentHashMap.newKeySet();
 
-  /** The same for the registers, which come first and take little time. */
+  /** The transitions for which the registers were removed. They are removed before the rows. */
   private final Set<Long> registersRemovedFor = ConcurrentHashMap.newKeySet();
 
   private final Map<Long, String> troubles = new ConcurrentHashMap<>();
@@ -188,7 +188,7 @@ public final class OutdatedRows implements GainGuard {
    * has nothing to fetch for the transition any more.
    *
    * @param fetchLog the log of the transition
-   * @param acceptor has registers in memory
+   * @param acceptor forgets the registers in its memory after the removal
    * @param ended runs on the shard, in both cases
    */
   void remove(
