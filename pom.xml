@@ -37,6 +37,7 @@
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-11-20T00:00:00Z</project.build.outputTimestamp>
     <maven.compiler.release>25</maven.compiler.release>
+    <compiler.lint>-Xlint:all,-processing,-serial,-options,-classfile,-requires-automatic,-exports,-this-escape</compiler.lint>
 
     <netty.version>4.2.18.Final</netty.version>
     <!-- The version in Spring Boot 3.0.0. The driver must work with it. -->
@@ -86,7 +87,7 @@
 
     <skipTests>false</skipTests>
     <!-- The JUnit tags of the tests that do not run. CONTRIBUTING.md explains them. -->
-    <test.excluded>slow,docker,manual</test.excluded>
+    <test.excluded>slow,soak,docker,manual</test.excluded>
     <!-- The JVM option for the coverage agent. The profile "ci" sets it. -->
     <test.coverage/>
     <!-- The number of JVMs that run test classes side by side. -->
@@ -261,7 +262,7 @@
           <fork>true</fork>
           <parameters>true</parameters>
           <compilerArgs>
-            <arg>-Xlint:all,-processing,-serial,-options,-classfile,-requires-automatic,-exports,-this-escape</arg>
+            <arg>${compiler.lint}</arg>
             <arg>-Werror</arg>
             <arg>-J-XX:TieredStopAtLevel=1</arg>
             <arg>-J-XX:+UseSerialGC</arg>
@@ -332,6 +333,34 @@
     </profile>
 
     <profile>
+      <!-- Writes the class path of each module for ./test, and compiles nothing. -->
+      <id>class-paths</id>
+      <properties>
+        <maven.main.skip>true</maven.main.skip>
+        <maven.test.skip>true</maven.test.skip>
+        <maven.resources.skip>true</maven.resources.skip>
+      </properties>
+      <dependencies>
+        <dependency><groupId>org.junit.platform</groupId><artifactId>junit-platform-console</artifactId><scope>test</scope></dependency>
+      </dependencies>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-dependency-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>class-path</id>
+                <goals><goal>build-classpath</goal></goals>
+                <configuration><outputFile>${project.build.directory}/class-path.txt</outputFile></configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+
+    <profile>
       <!-- A test that is named with -Dtest runs whatever its tag is. -->
       <id>named-tests</id>
       <activation><property><name>test</name></property></activation>
@@ -380,7 +409,7 @@
       <!-- The full build, which .ci/run calls. -->
       <id>ci</id>
       <properties>
-        <test.excluded>docker,manual</test.excluded>
+        <test.excluded>soak,docker,manual</test.excluded>
         <format>check</format>
       </properties>
       <build>

@@ -8,7 +8,9 @@ void main(String[] arguments) throws Exception {
   boolean fixes = arguments[0].equals("fix");
   List<String> command = new ArrayList<>(List.of("--skip-reflowing-long-strings"));
   command.addAll(fixes ? List.of("--replace") : List.of("--dry-run", "--set-exit-if-changed"));
-  PathMatcher sources = FileSystems.getDefault().getPathMatcher("glob:*/src/*/java/**.java");
+  PathMatcher sources =
+      FileSystems.getDefault()
+          .getPathMatcher("glob:{*/src/*/java/**,tests/*/src/*/java/**,tests/runner/*,.ci/*}.java");
   try (Stream<Path> files = Files.walk(Path.of(""))) {
     files.filter(sources::matches).map(Path::toString).sorted().forEach(command::add);
   }

@@ -1,0 +1,123 @@
+import module java.base;
+
+/** The command {@code ./test}. It runs in the root of the repository. */
+final class TestCommand {
+  private static final String USAGE =
+      """
+      Compiles what has changed, and runs some tests.
+
+        ./test MemtableTest           a class
+        ./test MemtableTest#flush     its methods whose names begin with "flush"
+        ./test coordinator.paxos      a package, with the packages in it
+        ./test sstable raft           two modules
+
+      A package or a module runs the same tests as "mvn verify". A class runs its
+      slow tests too. A test that you name itself runs whatever its tag is.
+
+        --slow                also the slow tests of a package or a module
+        -Dname=value, -X...   options for the JVM of the tests
+        --compile MODULE      only compiles
+        --class-path MODULE   compiles, and prints the class path of the tests
+      """;
+
+  /** An error whose message is all that the user needs. */
+  static final class Failure extends RuntimeException {
+    Failure(String message) {
+      super(message);
+    }
+  }
+
+  private final List<String> names = new ArrayList<>();
+  private final List<String> jvmOptions = new ArrayList<>();
+  private final Set<String> flags = new HashSet<>();
+
+  void main(String[] arguments) throws Exception {
+    Runtime.getRuntime().addShutdownHook(new Thread(TestCommand::stopChildren));
+    try {
+      parse(arguments);
+      if (names.isEmpty() || flags.contains("--help")) {
+        IO.print(USAGE);
+        System.exit(flags.contains("--help") ? 0 : 2);
+      }
+      System.exit(run() ? 0 : 1);
+    } catch (Failure e) {
+      System.err.println("test: " + e.getMessage());
+      System.exit(2);
+    }
+  }
+
+  private static void stopChildren() {
+    ProcessHandle.current().descendants().forEach(ProcessHandle::destroy);
+  }
+
+  private void parse(String[] arguments) {
+    for (String argument : arguments) {
+      if (argument.matches("--(help|slow|compile|class-path)")) {
+        flags.add(argument);
+      } else if (argument.matches("-(D|X|agent).*")) {
+        jvmOptions.add(argument);
+      } else if (argument.startsWith("-")) {
+        throw new Failure("there is no option " + argument + "; see ./test --help");
+      } else {
+        names.add(argument);
+      }
+    }
+  }
+
+  /** Returns true if all tests have passed. */
+  private boolean run() throws Exception {
+    if (flags.contains("--compile") || flags.contains("--class-path")) {
+      List<MavenModule> modules = names.stream().map(MavenModule::named).toList();
+      IncrementalCompiler.compile(modules);
+      if (flags.contains("--class-path")) {
+        IO.println(modules.getFirst().tests().classPath());
+      }
+      return true;
+    }
+    List<Selection> selections = Selection.of(names, flags.contains("--slow"));
+    IncrementalCompiler.compile(selections.stream().map(Selection::module).toList());
+    boolean hasPassed = true;
+    for (Selection selection : selections) {
+      ProcessBuilder tests = selection.needsJars() ? withMaven(selection) : withJUnit(selection);
+      hasPassed &= tests.inheritIO().start().waitFor() == 0;
+    }
+    return hasPassed;
+  }
+
+  private ProcessBuilder withJUnit(Selection selection) throws IOException {
+    MavenModule module = selection.module();
+    List<String> command = new ArrayList<>();
+    command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+    command.addAll(List.of(module.property("test.jvm.arguments").split(" ")));
+    command.addAll(List.of(module.property("test.jit").split(" ")));
+    command.addAll(jvmOptions);
+    command.addAll(List.of("-cp", module.tests().classPath()));
+    command.addAll(List.of("org.junit.platform.console.ConsoleLauncher", "execute"));
+    command.addAll(List.of("--disable-banner", "--fail-if-no-tests", "--details=tree"));
+    if (System.console() == null) {
+      command.add("--disable-ansi-colors");
+    }
+    command.add("--reports-dir=" + module.output().resolve("reports"));
+    command.add("--include-methodname=.*#" + Pattern.quote(selection.methodPrefix()) + ".*");
+    selection.classes().forEach(type -> command.add("--select-class=" + type));
+    selection.excludedTags().forEach(tag -> command.add("--exclude-tag=" + tag));
+    int count = selection.classes().size();
+    System.err.printf(
+        "testing %s: %d %s%n", module.name(), count, count == 1 ? "class" : "classes");
+    return new ProcessBuilder(command).directory(module.directory().toFile());
+  }
+
+  private ProcessBuilder withMaven(Selection selection) {
+    String tests =
+        selection.classes().stream()
+            .map(type -> type + "#" + selection.methodPrefix() + "*")
+            .collect(Collectors.joining(","));
+    ProcessBuilder maven = MavenModule.maven("verify", "-pl", selection.module().name(), "-am");
+    maven.command().addAll(List.of("-Dtest=none", "-Dsurefire.failIfNoSpecifiedTests=false"));
+    maven
+        .command()
+        .addAll(List.of("-Dit.test=" + tests, "-Dfailsafe.failIfNoSpecifiedTests=false"));
+    jvmOptions.stream().filter(option -> option.startsWith("-D")).forEach(maven.command()::add);
+    return maven;
+  }
+}
