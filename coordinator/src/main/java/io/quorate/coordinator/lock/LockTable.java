@@ -1,6 +1,7 @@
 package io.quorate.coordinator.lock;
 
 import io.quorate.coordinator.lock.StepReply.State;
+import io.quorate.environment.Invariant;
 import io.quorate.environment.MemoryBudget;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -145,6 +146,10 @@ public final class LockTable {
     return queue.isEmpty() && locks.isEmpty() && blocked.isEmpty();
   }
 
+  public boolean hasLocks() {
+    return !locks.isEmpty();
+  }
+
   public boolean hasSteps() {
     return !queue.isEmpty();
   }
@@ -202,7 +207,12 @@ public final class LockTable {
   }
 
   private static @Nullable Entry find(List<Entry> entries, UUID attempt) {
-    return entries.stream().filter(each -> each.isLockOf(attempt)).findFirst().orElse(null);
+    for (int i = 0; i < entries.size(); i++) {
+      if (entries.get(i).isLockOf(attempt)) {
+        return entries.get(i);
+      }
+    }
+    return null;
   }
 
   private void enqueue(Entry entry) {
@@ -255,8 +265,42 @@ public final class LockTable {
     return find(locks, attempt);
   }
 
+  /**
+   * Asserts that nothing is in the way of a request that gets its lock or its outcome now.
+   *
+   * @param intents the list after the requests before it
+   */
+  public void checkMayRun(Claimant request, List<Intent> intents) {
+    Claim claim = request.claim();
+    for (int i = 0; i < locks.size(); i++) {
+      Invariant.check(
+          !locks.get(i).claim().conflicts(claim), "a request waits for conflicting locks");
+    }
+    for (int i = 0; i < intents.size(); i++) {
+      Intent intent = intents.get(i);
+      Invariant.check(
+          intent.isCommitted() || !intent.claim().conflicts(claim),
+          "a request waits for conflicting intents");
+    }
+    if (blocked.isEmpty() || claim.rows().isEmpty()) {
+      return;
+    }
+    for (Claimant waiting : blocked.keySet()) {
+      if (waiting.arrival() > request.arrival()) {
+        break;
+      }
+      Invariant.check(
+          !waiting.claim().conflicts(claim), "no request overtakes a conflicting request");
+    }
+  }
+
   /** Takes a lock. Returns false if there is no memory for its rows. */
   boolean lock(Entry entry, StepReply.Locked grant) {
+    Invariant.check(
+        lockOf(entry.step.attemptId()) == null, "an attempt has one lock in a partition");
+    Invariant.check(
+        !(entry.isUnproven && entry.lock().readsMajority()),
+        "a lock that asks for the rows of a majority gets them");
     if (!memory.take(grant.fragment().length)) {
       return false;
     }

@@ -11,6 +11,20 @@ public sealed interface Step {
 
   UUID attemptId();
 
+  /** Returns whether a reply can be the result of this step. */
+  default boolean isAnsweredBy(StepReply reply) {
+    if (!(reply instanceof StepReply.Vote vote)) {
+      return this instanceof Lock;
+    }
+    return switch (vote.state()) {
+      case ABSENT -> true;
+      case STAGED, COMMITTED -> !(this instanceof Lock || this instanceof Validate);
+      case VALID -> this instanceof Validate;
+      case BUSY, TOO_LARGE, NO_MEMORY -> this instanceof Lock;
+      case WAITING, UNKNOWN, REFUSED -> false;
+    };
+  }
+
   /**
    * Takes a lock and reads its rows. Answered by {@link StepReply.Locked}, {@link StepReply.Known},
    * {@code BUSY} or {@code TOO_LARGE}.

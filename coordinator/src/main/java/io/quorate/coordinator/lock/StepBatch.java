@@ -4,6 +4,7 @@ import io.quorate.coordinator.lock.LockTable.Entry;
 import io.quorate.coordinator.lock.StepReply.State;
 import io.quorate.coordinator.replica.Reconciliation;
 import io.quorate.coordinator.request.StatementOutcome;
+import io.quorate.environment.Invariant;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.sstable.row.FragmentMerger;
 import io.quorate.sstable.row.FragmentReader;
@@ -150,6 +151,8 @@ public final class StepBatch {
       if (each.receiver == null) {
         continue; // it was released or has expired while the rows were read
       }
+      State before = stateOf(each.step.attemptId());
+      Entry held = table.lockOf(each.step.attemptId());
       switch (each.step) {
         case Step.Lock lock -> lock(each, input);
         case Step.Stage stage -> replies.put(each, stage(stage, input).vote());
@@ -161,8 +164,41 @@ public final class StepBatch {
         case Step.Renew renew -> throw new IllegalStateException("a renewal never waits");
         case Step.Release release -> throw new IllegalStateException("a release never waits");
       }
+      checkEffect(each, before, held == null ? null : held.grant);
     }
     table.answer(lockReplies);
+  }
+
+  /**
+   * Asserts that an attempt moves only from its lock to an intent, and from there to a commit
+   * record.
+   *
+   * @param before the state of the attempt before the step
+   * @param held its lock before the step; null if it had none
+   */
+  private void checkEffect(Entry entry, State before, StepReply.@Nullable Locked held) {
+    Step step = entry.step;
+    State after = stateOf(step.attemptId());
+    StepReply reply = replies.get(entry);
+    if ((before == State.ABSENT && after != before) || (reply != null && reply.is(State.VALID))) {
+      Invariant.check(
+          step instanceof Step.Redemption it && held != null && held.ticket() == it.ticket(),
+          "an attempt stages or validates only with the lock of its ticket");
+    } else if (before == State.STAGED && after != before) {
+      Invariant.check(
+          step instanceof Step.Resolve it && it.commits() == (after == State.COMMITTED),
+          "an intent ends only as its attempt was decided");
+    } else if (after != before) {
+      Invariant.check(
+          step instanceof Step.Clear && after == State.ABSENT,
+          "a commit record stays until it is cleared");
+    }
+    Invariant.check(after == before || changesList, "each change of the list is proposed");
+    if (step instanceof Step.Query || step instanceof Step.Resolve) {
+      Invariant.check(
+          table.lockOf(step.attemptId()) == null,
+          "an attempt that may be aborted has no lock left to stage with");
+    }
   }
 
   private void lock(Entry entry, Input input) {
@@ -177,6 +213,7 @@ public final class StepBatch {
       StepReply.Locked grant =
           new StepReply.Locked(input.tickets().getAsLong(), rows.nowSeconds(), rowsOf(entry));
       entry.isUnproven = input.isOwnRead();
+      table.checkMayRun(entry, intents);
       lockReplies.put(entry, table.lock(entry, grant) ? grant : State.NO_MEMORY.vote());
     }
   }
@@ -206,6 +243,11 @@ public final class StepBatch {
     State state = stateOf(stage.attemptId());
     if (state != State.ABSENT) {
       return state;
+    }
+    Entry held = table.lockOf(stage.attemptId());
+    if (held != null && !held.claim().equals(stage.intent().claim())) {
+      table.unlock(stage.attemptId());
+      return State.ABSENT; // a malformed step: other attempts may have locked these rows
     }
     if (!redeem(stage, input)
         || stage.attempt().isPaused(input.metadata())
@@ -277,6 +319,11 @@ public final class StepBatch {
     return index;
   }
 
+  /** Returns whether {@link #answer} tells the state of an attempt. */
+  public boolean hasVotes() {
+    return !replies.isEmpty();
+  }
+
   /** Returns whether the replicas have something to store. */
   public boolean changesList() {
     return changesList;
@@ -306,6 +353,7 @@ public final class StepBatch {
    * @param confirmedBy the replicas that have the resulting list
    */
   public void answer(List<UUID> confirmedBy) {
+    Invariant.check(!hasVotes() || !confirmedBy.isEmpty(), "replicas confirm each vote");
     replies.replaceAll((entry, reply) ->
         reply.is(State.STAGED) ? new StepReply.Vote(State.STAGED, confirmedBy) : reply);
     table.answer(replies);

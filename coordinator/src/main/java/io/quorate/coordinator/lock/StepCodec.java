@@ -88,7 +88,7 @@ public final class StepCodec {
     int kind = in.readByte();
     return switch (kind) {
       case 1 -> readLock(in);
-      case 2 -> new Step.Stage(readIntent(in), in.readLong(), in.readLong());
+      case 2 -> readStage(in);
       case 3 -> new Step.Validate(readAttempt(in), in.readLong(), in.readLong());
       case 4 -> new Step.Query(ReadCodec.readUuid(in));
       case 5 -> new Step.Resolve(ReadCodec.readUuid(in), in.readBoolean());
@@ -97,6 +97,14 @@ public final class StepCodec {
       case 8 -> new Step.Release(ReadCodec.readUuid(in), in.readInt());
       default -> throw new IllegalArgumentException("unknown kind of step " + kind);
     };
+  }
+
+  private static Step.Stage readStage(ByteBuf in) {
+    Intent intent = readIntent(in);
+    if (intent.isCommitted()) {
+      throw new IllegalArgumentException("a commit record cannot be staged");
+    }
+    return new Step.Stage(intent, in.readLong(), in.readLong());
   }
 
   private static Step.Lock readLock(ByteBuf in) {

@@ -11,6 +11,7 @@ import io.quorate.environment.Answer;
 import io.quorate.environment.Backoff;
 import io.quorate.environment.Clock;
 import io.quorate.environment.Done;
+import io.quorate.environment.Invariant;
 import io.quorate.environment.Randomness;
 import io.quorate.environment.Shard;
 import io.quorate.environment.Shards;
@@ -510,6 +511,9 @@ public final class Acceptor {
                 ? new PaxosReply.Missing()
                 : new PaxosReply.Higher(register.promised()));
       } else if (forget.isFinal()) {
+        Invariant.check(
+            register.open() == null && register.intents().isEmpty(),
+            "an owner keeps a register with an open proposal, an intent or a commit record");
         delete(partition, register, now -> now.endsWith(forget.last()), answer);
       } else {
         engine.whenSynced(

@@ -118,6 +118,7 @@ final class HeldRegisters {
   void replace(Partition partition, PaxosRegister after) {
     Held known = held.get(partition);
     if (known != null && known.waiting == null) {
+      known.register.checkSuccessor(after);
       heldBytes -= known.sizeBytes();
       known.register = after;
       heldBytes += known.sizeBytes();

@@ -15,6 +15,7 @@ import io.quorate.coordinator.request.PartitionRead;
 import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.coordinator.request.StatementOutcome;
 import io.quorate.environment.Answer;
+import io.quorate.environment.Invariant;
 import io.quorate.environment.Shard;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.NodeInfo;
@@ -485,6 +486,8 @@ final class PaxosQueue {
   }
 
   private void promised(Owners owners, Ballot promised, Map<NodeInfo, PaxosReply> replies) {
+    Invariant.check(locks == null || !locks.hasLocks(), "a ballot begins without locks");
+    Invariant.check(promised.equals(highest), "a proposer uses only its latest ballot");
     ballot = promised;
     sequence = 0;
     clean = false;
@@ -502,11 +505,22 @@ final class PaxosQueue {
       // A replica does not know yet that it was chosen. Another one may know a later proposal.
       chosen = later(chosen, before);
     }
+    checkPredecessor(replies.values());
     if (open != null && open.number().compareTo(predecessor()) > 0) {
       // A majority may have accepted it, so it must be completed as it is.
       propose(owners, open.under(nextNumber(), predecessor()), null, List.of());
     } else {
       choose(owners);
+    }
+  }
+
+  private void checkPredecessor(Collection<PaxosReply> promises) {
+    for (PaxosReply reply : promises) {
+      if (reply instanceof PaxosReply.Promised its && its.committed() != null) {
+        Invariant.check(
+            predecessor().compareTo(its.committed().number()) >= 0,
+            "a ballot continues after all proposals that its majority has applied");
+      }
     }
   }
 
@@ -678,6 +692,11 @@ final class PaxosQueue {
       return;
     }
     failRefused(batch);
+    if (locks != null) {
+      for (int i = 0; i < batch.decided.size(); i++) {
+        locks.checkMayRun(batch.decided.get(i), intents());
+      }
+    }
     if (!clean || !batch.changesNothing()) {
       Proposal proposal =
           next(owners, batch.rows().nowSeconds(), batch.outcomes, batch.mutation(), intents());
@@ -708,6 +727,9 @@ final class PaxosQueue {
     Evidence evidence = batch.provesRows() ? found.evidence() : null;
     Consumer<Set<NodeInfo>> answer =
         confirmed -> {
+          Invariant.check(
+              clean || !batch.hasVotes(),
+              "a proposer votes only after a proposal of its ballot was chosen");
           batch.answer(confirmed.stream().map(NodeInfo::hostId).toList());
           batch();
         };
@@ -746,6 +768,7 @@ final class PaxosQueue {
 
   /** Answers statements that have changed nothing, and begins the next batch. */
   private void answer(List<Submission> decided) {
+    Invariant.check(clean, "a proposer answers only after a proposal of its ballot was chosen");
     queue.removeAll(decided);
     decided.forEach(Submission::succeed);
     batch();
@@ -790,6 +813,10 @@ final class PaxosQueue {
         owners,
         new PaxosRequest.Accept(partition, evidence, proposal),
         replies -> {
+          Invariant.check(
+              proposal.number().ballot().equals(ballot)
+                  && proposal.predecessor().equals(predecessor()),
+              "a proposer has one proposal under way");
           chosen = proposal;
           chosenNanos = node.clock().nanos();
           clean = true;

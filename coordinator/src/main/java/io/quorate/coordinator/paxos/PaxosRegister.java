@@ -1,6 +1,7 @@
 package io.quorate.coordinator.paxos;
 
 import io.quorate.coordinator.lock.Intent;
+import io.quorate.environment.Invariant;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -139,5 +140,22 @@ public record PaxosRegister(
 
   public PaxosRegister withCommitted(Proposal chosen) {
     return new PaxosRegister(promised, accepted, chosen);
+  }
+
+  /** Asserts the rules of an acceptor for one change of this register. */
+  void checkSuccessor(PaxosRegister next) {
+    Invariant.check(next.promised.compareTo(promised) >= 0, "a promise never falls");
+    Invariant.check(
+        next.committedNumber().compareTo(committedNumber()) >= 0,
+        "the number of the applied proposal never falls");
+    ProposalNumber number = next.acceptedNumber();
+    if (!number.equals(acceptedNumber())) {
+      Invariant.check(
+          number.compareTo(acceptedNumber()) > 0 && number.compareTo(committedNumber()) > 0,
+          "an acceptor accepts proposals in their order");
+      Invariant.check(
+          number.ballot().equals(next.promised),
+          "an acceptor accepts only in the ballot that it follows");
+    }
   }
 }

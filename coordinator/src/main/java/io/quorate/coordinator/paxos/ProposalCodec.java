@@ -80,6 +80,10 @@ final class ProposalCodec {
         (head & HAS_INTENTS) == 0
             ? List.of()
             : StepCodec.readList(in.readUnsignedShort(), () -> StepCodec.readIntent(in));
+    if (intents.size() > 1
+        && intents.stream().map(each -> each.attempt().id()).distinct().count() < intents.size()) {
+      throw new IllegalArgumentException("a proposal with two intents of one attempt");
+    }
     return new Proposal(number, predecessor, epoch, nowSeconds, outcomes, mutation, intents);
   }
 

@@ -9,6 +9,7 @@ import io.quorate.coordinator.lock.StepReply.State;
 import io.quorate.coordinator.paxos.ForwardedSteps;
 import io.quorate.coordinator.paxos.PaxosRequest.Partition;
 import io.quorate.coordinator.quorum.Replicas;
+import io.quorate.environment.Invariant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.IntFunction;
@@ -39,6 +40,8 @@ final class AtomicCommit extends TimeoutWheel.Entry {
   private long heldBytes;
 
   private boolean isOver;
+  private boolean isDecided;
+  private boolean isCommitted;
 
   /** Null unless somebody waits for the first commit record. */
   private @Nullable Runnable recorded;
@@ -63,7 +66,7 @@ final class AtomicCommit extends TimeoutWheel.Entry {
     this.ended = ended;
     for (Participant each : attempt.participants()) {
       Partition partition = new Partition(each.table(), each.token(), each.key(), scope);
-      links.add(new ProposerLink(replicas, steps, attempt, partition, deadlineNanos));
+      links.add(new ProposerLink(replicas, steps, attempt, partition, deadlineNanos, links));
     }
     planTick();
   }
@@ -133,6 +136,7 @@ final class AtomicCommit extends TimeoutWheel.Entry {
                 missing = vote.is(State.STAGED) || vote.is(State.VALID) ? missing - 1 : 0;
                 if (missing == 0) {
                   boolean commits = !vote.is(State.ABSENT);
+                  noteDecision(commits, votes);
                   if (step instanceof Step.Validate) {
                     end();
                   } else {
@@ -142,6 +146,26 @@ final class AtomicCommit extends TimeoutWheel.Entry {
                 }
               });
     }
+  }
+
+  private void noteDecision(boolean commits, @Nullable StepReply[] votes) {
+    Invariant.check(!isDecided, "an attempt is decided once");
+    boolean allAgree = true;
+    boolean hasRecord = false;
+    for (StepReply each : votes) {
+      allAgree &= each != null && (each.is(State.STAGED) || each.is(State.VALID));
+      hasRecord |= each != null && each.is(State.COMMITTED);
+    }
+    Invariant.check(
+        commits == (allAgree || hasRecord),
+        "an attempt commits exactly if all partitions agree, or one has a commit record");
+    isDecided = true;
+    isCommitted = commits;
+  }
+
+  /** Returns whether the attempt is known to be committed, or its reads to be valid. */
+  boolean isCommitted() {
+    return isCommitted;
   }
 
   /** Runs a task when a partition has resolved its intent. To be called by the listener. */

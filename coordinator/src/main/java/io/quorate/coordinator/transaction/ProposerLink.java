@@ -10,6 +10,7 @@ import io.quorate.coordinator.paxos.PaxosRequest.Partition;
 import io.quorate.coordinator.quorum.Replicas;
 import io.quorate.coordinator.quorum.RequestQuorum;
 import io.quorate.environment.Answer;
+import io.quorate.environment.Invariant;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.metadata.TableMetadata;
@@ -48,6 +49,9 @@ final class ProposerLink {
   private final Partition partition;
   private final long deadlineNanos;
 
+  /** The links of the attempt in the order of their locks, including this link. */
+  private final List<ProposerLink> all;
+
   /** The step without an answer; null if there is none. */
   private @Nullable Step step;
 
@@ -60,6 +64,7 @@ final class ProposerLink {
   private boolean isSent;
   private boolean isRenewing;
   private boolean holdsLock;
+  private boolean isResolved;
   private int changes;
   private long heardNanos;
   private long patienceNanos = PATIENCE_NANOS;
@@ -69,12 +74,14 @@ final class ProposerLink {
       ForwardedSteps steps,
       Attempt attempt,
       Partition partition,
-      long deadlineNanos) {
+      long deadlineNanos,
+      List<ProposerLink> all) {
     this.replicas = replicas;
     this.steps = steps;
     this.attempt = attempt;
     this.partition = partition;
     this.deadlineNanos = deadlineNanos;
+    this.all = all;
   }
 
   /** Returns the replicas that decide on a partition; null if its table is unknown. */
@@ -98,10 +105,29 @@ final class ProposerLink {
 
   /** Sends a step instead of the one before. The receiver gets its answer in a later task. */
   void call(Step next, Consumer<StepReply> nextReceiver) {
+    checkOrder(next);
     step = next;
     receiver = nextReceiver;
     holdsLock = false;
     send(next);
+  }
+
+  /** Asserts that the other partitions of the attempt are ready for a step. */
+  private void checkOrder(Step next) {
+    if (next instanceof Step.Redemption) {
+      Invariant.check(holdsLock, "an attempt stages or validates once, after its lock");
+    } else if (next instanceof Step.Lock lock && lock.mayWait()) {
+      for (int i = all.indexOf(this) + 1; i < all.size(); i++) {
+        Invariant.check(
+            !all.get(i).holdsLock && all.get(i).step == null,
+            "an attempt that waits for a lock has no lock of a later partition");
+      }
+    } else if (next instanceof Step.Clear) {
+      for (int i = 0; i < all.size(); i++) {
+        Invariant.check(
+            all.get(i).isResolved, "commit records stay until all intents are resolved");
+      }
+    }
   }
 
   /** Gives up the lock, or the wait for it. If the message is lost, the lock expires. */
@@ -155,16 +181,17 @@ final class ProposerLink {
     if (copy != copies) {
       return;
     }
-    if (reply.is(State.REFUSED)) {
-      changeProposer();
-    } else if (reply.is(State.UNKNOWN)) {
+    if (reply.is(State.UNKNOWN)) {
       isSent = false;
-    } else {
+    } else if (step != null && step.isAnsweredBy(reply)) {
       finish(reply);
+    } else {
+      changeProposer(); // it has refused the step, or its reply is malformed
     }
   }
 
   private void finish(StepReply reply) {
+    isResolved |= step instanceof Step.Resolve;
     stop();
     holdsLock = reply instanceof StepReply.Locked;
     receiver.accept(reply);

@@ -25,6 +25,7 @@ import io.quorate.coordinator.request.Transaction.Part;
 import io.quorate.coordinator.write.WriteCoordination;
 import io.quorate.environment.Answer;
 import io.quorate.environment.Done;
+import io.quorate.environment.Invariant;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.protocol.ConsistencyLevel;
@@ -169,6 +170,7 @@ final class TransactionCoordination extends TimeoutWheel.Entry {
           rows -> {
             found.put(position, rows);
             if (found.size() == members.size() && !isAnswered) {
+              Invariant.check(locking == null, "one attempt of a transaction locks at a time");
               Run run = new Run(metadata, attempt, List.copyOf(found.values()));
               locking = run;
               run.locks.start();
@@ -326,6 +328,7 @@ final class TransactionCoordination extends TimeoutWheel.Entry {
 
     @Override
     public void interrupted(StepReply reply) {
+      Invariant.check(!reply.is(State.BUSY), "a conflict makes an attempt wait, not abort");
       abandon();
       if (reply instanceof StepReply.Known known) {
         succeed(new Outcome(known.outcome().applied(), known.outcome().rows()));
@@ -364,7 +367,7 @@ final class TransactionCoordination extends TimeoutWheel.Entry {
           if (applied || (isRepeatable && mayWrite())) {
             stage(grants, result, outcome);
           } else {
-            validate(grants, () -> succeed(outcome));
+            validate(grants, () -> report(outcome));
           }
         }
       }
@@ -396,6 +399,12 @@ final class TransactionCoordination extends TimeoutWheel.Entry {
 
     /** Evaluates with the time of the clock, and again if newer data has to be replaced. */
     private Transaction.Evaluation evaluate(List<byte[]> fragments) {
+      long clockSeconds = TimeUnit.MICROSECONDS.toSeconds(timestampMicros);
+      Invariant.check(
+          nowSeconds >= clockSeconds && nowSeconds - clockSeconds <= MAX_CLOCK_LEAD_SECONDS,
+          "values expire by the clock of the coordinator, or by a clock a little ahead",
+          nowSeconds,
+          clockSeconds);
       Transaction.Evaluation first = transaction.evaluate(fragments, timestampMicros, nowSeconds);
       if (!(first instanceof Evaluated result)) {
         return first;
@@ -485,7 +494,7 @@ final class TransactionCoordination extends TimeoutWheel.Entry {
           Answer.of(
               done -> {
                 if (--unpublished == 0) {
-                  succeed(outcome);
+                  report(outcome);
                 }
               },
               failure -> fail(failure.ofOnePart(WriteType.CAS)));
@@ -505,11 +514,16 @@ final class TransactionCoordination extends TimeoutWheel.Entry {
       }
       unpublished = writes.size();
       if (writes.isEmpty()) {
-        succeed(outcome);
+        report(outcome);
       } else {
         commit.whenRecorded(
             () -> writes.stream().takeWhile(any -> !isAnswered).forEach(Runnable::run));
       }
+    }
+
+    private void report(Outcome outcome) {
+      Invariant.check(commit.isCommitted(), "a client gets only the result of a committed attempt");
+      succeed(outcome);
     }
 
     private static List<NodeInfo> confirming(RequestQuorum quorum, @Nullable StepReply reply) {
