@@ -30,6 +30,7 @@
     <module>simulation</module>
     <module>testing</module>
     <module>tools</module>
+    <module>tests/system</module>
     <module>report</module>
   </modules>
 

@@ -12,9 +12,6 @@
   <name>Quorate :: node</name>
   <description>The server</description>
 
-  <!-- Most of these tests wait for other processes. -->
-  <properties><test.jvms>4</test.jvms></properties>
-
   <dependencies>
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-environment</artifactId></dependency>
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-protocol</artifactId></dependency>
@@ -34,10 +31,6 @@
     <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId></dependency>
     <dependency><groupId>org.webjars.npm</groupId><artifactId>codemirror</artifactId><scope>runtime</scope></dependency>
     <dependency><groupId>org.webjars.npm</groupId><artifactId>uplot</artifactId><scope>runtime</scope></dependency>
-    <dependency><groupId>org.apache.cassandra</groupId><artifactId>java-driver-core</artifactId><scope>test</scope></dependency>
-    <dependency><groupId>org.apache.cassandra</groupId><artifactId>java-driver-mapper-runtime</artifactId><scope>test</scope></dependency>
-    <dependency><groupId>org.apache.cassandra</groupId><artifactId>java-driver-mapper-processor</artifactId><scope>test</scope></dependency>
-    <dependency><groupId>org.springframework.data</groupId><artifactId>spring-data-cassandra</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.awaitility</groupId><artifactId>awaitility</artifactId><scope>test</scope></dependency>
   </dependencies>
 
@@ -53,7 +46,12 @@
             <phase>process-test-classes</phase>
             <goals><goal>test-jar</goal></goals>
             <configuration>
-              <includes><include>**/Browser.class</include><include>**/Browser$*</include><include>**/Patience.class</include></includes>
+              <includes>
+                <include>**/Browser*.class</include>
+                <include>**/Patience*.class</include>
+                <include>**/RawClient*.class</include>
+                <include>**/Transcript*.class</include>
+              </includes>
             </configuration>
           </execution>
         </executions>
@@ -84,16 +82,5 @@
       </plugin>
     </plugins>
   </build>
-
-  <profiles>
-    <profile>
-      <!-- A quick build compiles no tests, so it has no jars of test helpers. -->
-      <id>test-helpers</id>
-      <activation><property><name>!quick</name></property></activation>
-      <dependencies>
-        <dependency><groupId>io.quorate</groupId><artifactId>quorate-environment</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
-      </dependencies>
-    </profile>
-  </profiles>
 
 </project>

@@ -12,9 +12,6 @@
   <name>Quorate :: tools</name>
   <description>One command line: shell, nodetool, bench, lab, up</description>
 
-  <!-- Most of these tests wait for other processes. -->
-  <properties><test.jvms>4</test.jvms><test.order>alphabetical</test.order></properties>
-
   <dependencies>
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-driver</artifactId></dependency>
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-migrate</artifactId></dependency>
@@ -28,11 +25,8 @@
     <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId></dependency>
     <!-- For "bench suite". Provided, so that it is neither in lib/ nor in a release. -->
     <dependency><groupId>org.apache.cassandra</groupId><artifactId>java-driver-core</artifactId><scope>provided</scope></dependency>
-    <dependency><groupId>org.testcontainers</groupId><artifactId>testcontainers</artifactId><scope>test</scope></dependency>
     <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.awaitility</groupId><artifactId>awaitility</artifactId><scope>test</scope></dependency>
-    <dependency><groupId>io.fabric8</groupId><artifactId>kubernetes-model-apps</artifactId><scope>test</scope></dependency>
-    <dependency><groupId>io.fabric8</groupId><artifactId>kubernetes-model-policy</artifactId><scope>test</scope></dependency>
   </dependencies>
 
   <build>
@@ -83,34 +77,10 @@
           </execution>
         </executions>
       </plugin>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-failsafe-plugin</artifactId>
-        <executions>
-          <execution>
-            <goals><goal>integration-test</goal><goal>verify</goal></goals>
-          </execution>
-        </executions>
-      </plugin>
     </plugins>
   </build>
 
   <profiles>
-    <profile>
-      <!-- A quick build compiles no tests, so it has no jars of test helpers. -->
-      <id>test-helpers</id>
-      <activation><property><name>!quick</name></property></activation>
-      <dependencies>
-        <dependency><groupId>io.quorate</groupId><artifactId>quorate-environment</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
-        <dependency><groupId>io.quorate</groupId><artifactId>quorate-node</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
-        <!-- MigrateFilesTest starts the reader. This orders the build, and adds no class. -->
-        <dependency>
-          <groupId>io.quorate</groupId><artifactId>quorate-cassandra-reader</artifactId><version>${project.version}</version><type>pom</type><scope>test</scope>
-          <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
-        </dependency>
-      </dependencies>
-    </profile>
-
     <profile>
       <!-- The inputs of release/assemble. -->
       <id>release</id>

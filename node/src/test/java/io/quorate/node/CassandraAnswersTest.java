@@ -37,9 +37,6 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 class CassandraAnswersTest {
   private static final Path TRANSCRIPTS = Path.of("src/test/resources/answers");
-  static final String KEYSPACE =
-      "CREATE KEYSPACE answers WITH replication = {'class': 'SimpleStrategy',"
-          + " 'replication_factor': 1}";
 
   private final SimulatedNode node = new SimulatedNode();
 
@@ -61,7 +58,7 @@ class CassandraAnswersTest {
     try (Stream<Path> files = Files.walk(TRANSCRIPTS)) {
       return files
           .filter(Files::isRegularFile)
-          .filter(file -> !file.startsWith(SecuredAnswersTest.TRANSCRIPTS))
+          .filter(file -> !file.startsWith(TRANSCRIPTS.resolve("secured")))
           .map(file -> TRANSCRIPTS.relativize(file).toString())
           .filter(name -> name.matches(System.getProperty("transcripts", ".*")))
           .sorted()
@@ -144,7 +141,8 @@ class CassandraAnswersTest {
   void record() throws IOException {
     try (RawClient client = new RawClient(System.getProperty("cassandra"), 9042).startUp()) {
       for (String name : transcripts()) {
-        for (String cql : List.of("DROP KEYSPACE IF EXISTS answers", KEYSPACE, "USE answers")) {
+        for (String cql :
+            List.of("DROP KEYSPACE IF EXISTS answers", Transcript.KEYSPACE, "USE answers")) {
           client.ask(new Request.Query(cql, parameters(BoundValues.NONE)));
         }
         List<Step> answered = new ArrayList<>();

@@ -60,9 +60,7 @@ final class SimulatedNode {
   void begin() {
     start();
     assertThat(
-            ask(
-                new Request.Query(
-                    CassandraAnswersTest.KEYSPACE, QueryParameters.of(ConsistencyLevel.ONE))))
+            ask(new Request.Query(Transcript.KEYSPACE, QueryParameters.of(ConsistencyLevel.ONE))))
         .isInstanceOf(Response.SchemaChanged.class);
     use();
   }

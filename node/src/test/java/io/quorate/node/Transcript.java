@@ -61,6 +61,11 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  */
 final class Transcript {
+  /** The statement that creates the keyspace of all transcripts. */
+  static final String KEYSPACE =
+      "CREATE KEYSPACE answers WITH replication = {'class': 'SimpleStrategy',"
+          + " 'replication_factor': 1}";
+
   private static final String WITH = "-- with ";
   private static final String AT = "-- at ";
   private static final String AS = "-- as ";

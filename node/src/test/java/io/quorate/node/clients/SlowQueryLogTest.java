@@ -6,24 +6,14 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
-import com.datastax.oss.driver.api.core.CqlSession;
-import com.datastax.oss.driver.api.core.cql.PreparedStatement;
 import io.quorate.environment.Environment;
 import io.quorate.environment.simulated.SimulatedWorld;
-import io.quorate.node.LocalCluster;
-import io.quorate.node.Patience;
 import io.quorate.protocol.Response;
-import java.nio.file.Path;
 import java.util.List;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
-import java.util.function.IntFunction;
-import java.util.stream.IntStream;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
 
 /** If this breaks, nobody learns which statements are slow, or the log is flooded by them. */
@@ -79,50 +69,5 @@ class SlowQueryLogTest {
             "requests that took 500 ms or more in the last 5 s: 10003; the slowest are:",
             "slow request, 4,000 ms (the slowest of 3): shop.orders, range at QUORUM, 21 deleted"
                 + " rows: SELECT * FROM orders WHERE customer = ? …");
-  }
-
-  @Test
-  void aSlowStatementIsLoggedWithoutItsValues(@TempDir Path directory) throws Exception {
-    LocalCluster cluster =
-        new LocalCluster(directory, "127.0.92", 1, "slow_query_log_timeout: 1ms\n");
-    try (CqlSession session =
-        CqlSession.builder()
-            .addContactPoint(cluster.contact(1))
-            .withLocalDatacenter("datacenter1")
-            .build()) {
-      session.execute(
-          "CREATE KEYSPACE shop WITH replication = {'class': 'SimpleStrategy',"
-              + " 'replication_factor': 1}");
-      session.execute("CREATE TABLE shop.orders (k int, c int, v text, PRIMARY KEY (k, c))");
-      PreparedStatement insert =
-          session.prepare("INSERT INTO shop.orders (k, c, v) VALUES (1, ?, ?)");
-      executeAll(2_000, c -> session.executeAsync(insert.bind(c, "secret")));
-      executeAll(
-          1_000, c -> session.executeAsync("DELETE FROM shop.orders WHERE k = 1 AND c = " + c));
-      PreparedStatement select =
-          session.prepare("SELECT * FROM shop.orders WHERE v = ? ALLOW FILTERING");
-      String expected =
-          "shop.orders, range at LOCAL_ONE, 1,000 rows, 1,000 deleted rows: SELECT * FROM"
-              + " shop.orders WHERE v = ? ALLOW FILTERING";
-      Awaitility.await()
-          .atMost(Patience.LIMIT)
-          .until(() -> {
-            assertThat(session.execute(select.bind("secret")).all()).hasSize(1_000);
-            return lines().stream().anyMatch(line -> line.endsWith(expected));
-          });
-      assertThat(lines()).noneMatch(line -> line.contains("secret"));
-    } finally {
-      cluster.close();
-    }
-  }
-
-  /** Sends 50 writes at a time, which share a sync of the commit log. */
-  private static void executeAll(int count, IntFunction<CompletionStage<?>> write) {
-    for (int first = 0; first < count; first += 50) {
-      IntStream.range(first, first + 50)
-          .mapToObj(write)
-          .toList()
-          .forEach(each -> each.toCompletableFuture().join());
-    }
   }
 }

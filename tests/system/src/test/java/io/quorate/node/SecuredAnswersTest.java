@@ -31,7 +31,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * its other roles are dropped.
  */
 class SecuredAnswersTest {
-  static final Path TRANSCRIPTS = Path.of("src/test/resources/answers/secured");
+  private static final Path TRANSCRIPTS = Path.of("../../node/src/test/resources/answers/secured");
   private static final String PASSWORD = "secret";
 
   @TempDir Path directory;
@@ -101,7 +101,7 @@ class SecuredAnswersTest {
       List<String> roles = Transcript.text(ask(client, "SELECT role FROM system_auth.roles"));
       roles.stream().skip(1).forEach(quoted -> ask(client, "DROP ROLE " + quoted));
       ask(client, "DROP KEYSPACE IF EXISTS answers");
-      ask(client, CassandraAnswersTest.KEYSPACE);
+      ask(client, Transcript.KEYSPACE);
     }
   }
 

@@ -336,7 +336,7 @@ class CassandraMigrationTest {
           .formatted(
               String.join(" ", directories),
               tag,
-              System.getProperty("migration.reader", "../cassandra-reader"));
+              System.getProperty("migration.reader", "../../cassandra-reader"));
     }
   }
 

@@ -22,13 +22,13 @@ import org.junit.jupiter.api.io.TempDir;
  * Quorate does not start, or starts without its startup cache.
  */
 class LauncherIT {
-  private static final Path PACKAGED = Path.of("target");
+  private static final Path PACKAGED = Path.of("../../tools/target");
 
   @TempDir Path home;
 
   @BeforeEach
   void distribution() throws IOException {
-    Files.copy(Path.of("..", "quorate"), home.resolve("quorate"));
+    Files.copy(Path.of("../../quorate"), home.resolve("quorate"));
     Files.copy(PACKAGED.resolve("quorate.jar"), home.resolve("quorate.jar"));
     Files.createDirectory(home.resolve("lib"));
     try (var jars = Files.list(PACKAGED.resolve("lib"))) {

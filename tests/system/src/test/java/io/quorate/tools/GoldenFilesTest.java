@@ -45,7 +45,7 @@ class GoldenFilesTest {
 
   @Test
   void theVersionIsThatOfThePomAndAReleaseHasGoldenFiles() throws IOException {
-    assertThat(Path.of("../pom.xml"))
+    assertThat(Path.of("../../pom.xml"))
         .content()
         .contains("\n  <version>" + ReleaseVersion.OWN + "</version>");
     assertThat(Files.exists(GoldenFiles.OWN)).isEqualTo(!ReleaseVersion.OWN.endsWith("-SNAPSHOT"));

@@ -490,7 +490,8 @@ class AttackTest {
 
   private static Set<String> adminPaths() throws IOException {
     Set<String> paths = new TreeSet<>();
-    try (Stream<Path> sources = Files.list(Path.of("src/main/java/io/quorate/node/admin"))) {
+    try (Stream<Path> sources =
+        Files.list(Path.of("../../node/src/main/java/io/quorate/node/admin"))) {
       for (Path source : sources.toList()) {
         Pattern.compile("/v1/[a-z/]+")
             .matcher(Files.readString(source))

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** If this breaks, a newcomer copies code from the guide that does not compile or work. */
 class JavaDriverGuideTest {
-  private static final Path PAGE = Path.of("../docs/guide/java-driver.md");
+  private static final Path PAGE = Path.of("../../docs/guide/java-driver.md");
   private static final Path EXAMPLE =
       Path.of("src/test/java/io/quorate/tools/JavaDriverExample.java");
 

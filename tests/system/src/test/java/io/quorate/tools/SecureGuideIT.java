@@ -23,8 +23,8 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("slow")
 class SecureGuideIT {
-  private static final Path PAGE = Path.of("../docs/guide/secure.md");
-  private static final Path PACKAGED = Path.of("target").toAbsolutePath();
+  private static final Path PAGE = Path.of("../../docs/guide/secure.md");
+  private static final Path PACKAGED = Path.of("../../tools/target").toAbsolutePath();
   private static final Pattern BLOCK = Pattern.compile("(?ms)^```(\\w*)\\n(.*?)^```$");
   private static final String ADDRESS = "127.0.63.1";
   private static final String END = "end of step, exit code ";
@@ -38,7 +38,7 @@ class SecureGuideIT {
 
   @Test
   void eachCommandPrintsWhatThePageShows() throws Exception {
-    Files.copy(Path.of("../quorate"), home.resolve("quorate")).toFile().setExecutable(true);
+    Files.copy(Path.of("../../quorate"), home.resolve("quorate")).toFile().setExecutable(true);
     Files.copy(PACKAGED.resolve("quorate.jar"), home.resolve("quorate.jar"));
     Path lib = Files.createDirectory(home.resolve("lib"));
     try (Stream<Path> jars = Files.list(PACKAGED.resolve("lib"))) {

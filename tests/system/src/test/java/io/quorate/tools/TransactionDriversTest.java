@@ -145,7 +145,7 @@ class TransactionDriversTest {
   void theExamplesOfTheGuideHaveTheResultsThatItShows() throws IOException {
     Matcher example =
         Pattern.compile("(?s)```sql\n(.*?)```\n\n```\n(.*?)```")
-            .matcher(Files.readString(Path.of("../docs/guide/transactions.md")));
+            .matcher(Files.readString(Path.of("../../docs/guide/transactions.md")));
     int count = 0;
     for (; example.find(); count++) {
       List<String> statements = StatementSplitter.split(example.group(1)).statements();

@@ -278,7 +278,8 @@ class HugeRowsTest {
 
   private static String quorate(String... arguments) throws Exception {
     ProcessBuilder builder =
-        new ProcessBuilder(Stream.concat(Stream.of("../quorate"), Stream.of(arguments)).toList());
+        new ProcessBuilder(
+            Stream.concat(Stream.of("../../quorate"), Stream.of(arguments)).toList());
     builder.environment().put("QUORATE_NO_BUILD", "1");
     Process process = builder.redirectErrorStream(true).start();
     String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);

@@ -39,7 +39,7 @@ class DashboardTest {
   /** Returns the queries of all panels, for all nodes and a short time. */
   private static List<Query> queries() throws IOException {
     Map<String, Object> dashboard =
-        JSON.std.mapFrom(Files.readString(Path.of("../docs/monitoring/grafana-dashboard.json")));
+        JSON.std.mapFrom(Files.readString(Path.of("../../docs/monitoring/grafana-dashboard.json")));
     List<Query> queries = new ArrayList<>();
     for (Object each : (List<?>) Objects.requireNonNull(dashboard.get("panels"))) {
       Map<?, ?> panel = (Map<?, ?>) each;

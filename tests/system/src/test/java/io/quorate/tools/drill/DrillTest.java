@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
 import io.quorate.client.Statement;
+import io.quorate.tools.cluster.LocalCluster;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.tools.JsonValue;
 import io.quorate.tools.Quorate;
-import io.quorate.tools.cluster.LocalCluster;
 import io.quorate.tools.cluster.NodeDirectory;
 import java.io.PrintWriter;
 import java.io.StringWriter;

@@ -43,7 +43,7 @@ import org.snakeyaml.engine.v2.api.LoadSettings;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class MonitoringTest {
   private static final String SUBNET = "127.0.36";
-  private static final Path DOCS = Path.of("../docs");
+  private static final Path DOCS = Path.of("../../docs");
   private static final Pattern METRIC = Pattern.compile("\\b(?:quorate|process|jvm)_\\w+");
   private static final Pattern ALERT =
       Pattern.compile("^\\| `(Quorate\\w+)` \\|", Pattern.MULTILINE);

@@ -167,8 +167,11 @@ class UpgradeFromReleaseTest {
 
   /** Returns a script of {@link EveryFeature} as the release had it, without later features. */
   private List<String> script(String name) throws IOException {
+    // Release 0.1.0 has the scripts in another module.
+    Path module =
+        tree.resolve(Files.exists(tree.resolve("tests/system")) ? "tests/system" : "tools");
     return EveryFeature.split(
-        Files.readString(tree.resolve("tools/src/test/resources/every-feature").resolve(name)));
+        Files.readString(module.resolve("src/test/resources/every-feature").resolve(name)));
   }
 
   private void awaitAllUp() {

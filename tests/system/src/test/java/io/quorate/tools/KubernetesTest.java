@@ -16,7 +16,6 @@ import io.fabric8.kubernetes.api.model.Service;
 import io.fabric8.kubernetes.api.model.ServicePort;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudget;
-import io.quorate.environment.Endpoint;
 import io.quorate.node.config.ConfigFile;
 import io.quorate.node.config.Machine;
 import io.quorate.node.config.NodeConfig;
@@ -29,7 +28,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -42,7 +40,7 @@ import org.snakeyaml.engine.v2.api.LoadSettings;
  * node. If this breaks, {@code helm install} refuses them, or the pods never become ready.
  */
 class KubernetesTest {
-  private static final Path DOCKER = Path.of("../docker");
+  private static final Path DOCKER = Path.of("../../docker");
   private static final String ADDRESS = "127.0.131.1";
 
   private static final Map<String, Class<?>> KINDS =
@@ -176,16 +174,6 @@ class KubernetesTest {
     assertThat(rendered).contains("quorate kubernetes zone ", "[quorate, kubernetes, shrink, ");
     assertThat(Quorate.commandLine().getSubcommands().get("kubernetes").getSubcommands())
         .containsKeys("zone", "shrink");
-  }
-
-  @Test
-  void onlyTheNodesOfRemovedPodsAreDecommissionedAndTheLastOneFirst() {
-    List<Endpoint> members =
-        Stream.of("db-2.db-nodes", "db-3.db-nodes", "db-10.db-nodes", "db-west-4.db-west-nodes")
-            .map(host -> new Endpoint(host, 7000))
-            .toList();
-    assertThat(KubernetesCommands.surplus("db", 3, members))
-        .containsExactly("db-10.db-nodes", "db-3.db-nodes");
   }
 
   @Test

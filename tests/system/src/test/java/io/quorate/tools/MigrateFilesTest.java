@@ -125,7 +125,7 @@ class MigrateFilesTest {
   private String migrate(int code, Object... words) {
     Stream<Object> common =
         Stream.of(
-            "--to", TO, "--state", scratch.resolve("state"), "--reader", "../cassandra-reader");
+            "--to", TO, "--state", scratch.resolve("state"), "--reader", "../../cassandra-reader");
     return TestServer.run(
         code,
         Stream.of(Stream.of("migrate"), Stream.of(words), common)

@@ -53,9 +53,9 @@ class GuideCommandsTest {
   /** Returns the words of each command after {@code ./quorate}, without pipes. */
   private static List<List<String>> commands() throws IOException {
     List<List<String>> commands = new ArrayList<>();
-    try (Stream<Path> docs = Files.walk(Path.of("../docs"))) {
+    try (Stream<Path> docs = Files.walk(Path.of("../../docs"))) {
       for (Path page :
-          Stream.concat(Stream.of(Path.of("../README.md")), docs)
+          Stream.concat(Stream.of(Path.of("../../README.md")), docs)
               .filter(path -> path.toString().endsWith(".md"))
               .toList()) {
         for (MatchResult command : COMMAND.matcher(Files.readString(page)).results().toList()) {
