@@ -23,7 +23,6 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
-import org.awaitility.Awaitility;
 import org.awaitility.core.ThrowingRunnable;
 import org.jspecify.annotations.Nullable;
 
@@ -83,8 +82,7 @@ public final class Browser implements AutoCloseable {
 
   private URI newPage(Path profile) throws Exception {
     Path portFile = profile.resolve("DevToolsActivePort");
-    Awaitility.await()
-        .atMost(Patience.LIMIT)
+    Patience.await()
         .until(() -> Files.exists(portFile) && Files.readAllLines(portFile).size() == 2);
     URI uri =
         URI.create("http://127.0.0.1:" + Files.readAllLines(portFile).getFirst() + "/json/new");
@@ -194,8 +192,7 @@ public final class Browser implements AutoCloseable {
 
   /** Waits until an assertion about the page holds. Fails at once if a script has failed. */
   public void await(ThrowingRunnable assertion) {
-    Awaitility.await()
-        .atMost(Patience.LIMIT)
+    Patience.await()
         .pollInSameThread()
         .failFast(() -> assertThat(errors).isEmpty())
         .untilAsserted(assertion);
@@ -230,9 +227,7 @@ public final class Browser implements AutoCloseable {
     }
     // A process that has ended has no command, even while nobody has collected its status.
     try {
-      Awaitility.await()
-          .atMost(Patience.LIMIT)
-          .until(() -> all.stream().allMatch(each -> each.info().command().isEmpty()));
+      Patience.await().until(() -> all.stream().allMatch(each -> each.info().command().isEmpty()));
     } finally {
       all.forEach(ProcessHandle::destroyForcibly);
       http.shutdownNow();

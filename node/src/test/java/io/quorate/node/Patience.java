@@ -1,34 +1,24 @@
 package io.quorate.node;
 
 import java.time.Duration;
-import java.util.List;
+import org.awaitility.Awaitility;
+import org.awaitility.core.ConditionFactory;
 
-/** The timeouts of real nodes in tests. Other work on the machine may stop a node for seconds. */
+/** The time limit of tests against hangs. Other work on the machine may stop a node for seconds. */
 public final class Patience {
   /** The limit for events that must happen. Only a test that fails waits for so long. */
-  public static final Duration LIMIT = Duration.ofMinutes(5);
+  public static final Duration LIMIT =
+      Duration.ofSeconds(Long.getLong("quorate.patience.seconds", 300));
 
-  /** Repair rounds and leaving nodes wait twice as long as a write, so its limit is the lowest. */
-  private static final List<String> TIMEOUTS =
-      List.of(
-          "write_request_timeout_ms: 10000",
-          "read_request_timeout_ms: 20000",
-          "range_request_timeout_ms: 25000",
-          "metadata_request_timeout_ms: 25000");
+  public static final int MILLIS = Math.toIntExact(LIMIT.toMillis());
 
   private Patience() {}
 
-  /** Adds the timeouts that a configuration does not set. A wrong one stays as it is. */
-  static String addedTo(String yaml) {
-    if (!yaml.contains("listen_address")) {
-      return yaml;
-    }
-    StringBuilder all = new StringBuilder(yaml);
-    for (String line : TIMEOUTS) {
-      if (!yaml.contains(line.substring(0, line.indexOf(':')))) {
-        all.append('\n').append(line);
-      }
-    }
-    return all.toString();
+  /** Waits for a condition. It is checked at once, and then less and less often. */
+  public static ConditionFactory await() {
+    return Awaitility.await()
+        .atMost(LIMIT)
+        .pollDelay(Duration.ZERO)
+        .pollInterval((count, _) -> Duration.ofMillis(Math.min(10L * count, 500)));
   }
 }

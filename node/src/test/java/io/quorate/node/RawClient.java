@@ -22,27 +22,27 @@ import javax.net.SocketFactory;
 
 /** A connection for requests that no driver would send. Uses version 4, without segments. */
 public final class RawClient implements AutoCloseable {
-  static final int ERROR = 0x00;
+  public static final int ERROR = 0x00;
   public static final int STARTUP = 0x01;
-  static final int READY = 0x02;
-  static final int AUTHENTICATE = 0x03;
+  public static final int READY = 0x02;
+  public static final int AUTHENTICATE = 0x03;
   public static final int OPTIONS = 0x05;
-  static final int SUPPORTED = 0x06;
+  public static final int SUPPORTED = 0x06;
   public static final int QUERY = 0x07;
-  static final int RESULT = 0x08;
-  static final int PREPARE = 0x09;
-  static final int EXECUTE = 0x0A;
-  static final int BATCH = 0x0D;
-  static final int AUTH_RESPONSE = 0x0F;
-  static final int AUTH_SUCCESS = 0x10;
+  public static final int RESULT = 0x08;
+  public static final int PREPARE = 0x09;
+  public static final int EXECUTE = 0x0A;
+  public static final int BATCH = 0x0D;
+  public static final int AUTH_RESPONSE = 0x0F;
+  public static final int AUTH_SUCCESS = 0x10;
 
-  static final int PROTOCOL_ERROR = 0x000A;
-  static final int BAD_CREDENTIALS = 0x0100;
-  static final int OVERLOADED = 0x1001;
-  static final int SYNTAX_ERROR = 0x2000;
-  static final int UNAUTHORIZED = 0x2100;
-  static final int INVALID = 0x2200;
-  static final int UNPREPARED = 0x2500;
+  public static final int PROTOCOL_ERROR = 0x000A;
+  public static final int BAD_CREDENTIALS = 0x0100;
+  public static final int OVERLOADED = 0x1001;
+  public static final int SYNTAX_ERROR = 0x2000;
+  public static final int UNAUTHORIZED = 0x2100;
+  public static final int INVALID = 0x2200;
+  public static final int UNPREPARED = 0x2500;
 
   private static final int QUORUM = 4;
   private static final int VALUES = 1;
@@ -51,12 +51,12 @@ public final class RawClient implements AutoCloseable {
 
   /** A response. */
   @SuppressWarnings("ArrayRecordComponent") // answers are never compared
-  record Answer(int version, int flags, int stream, int opcode, byte[] body) {
-    int errorCode() {
+  public record Answer(int version, int flags, int stream, int opcode, byte[] body) {
+    public int errorCode() {
       return opcode == ERROR ? int32(body, 0) : -1;
     }
 
-    String errorMessage() {
+    public String errorMessage() {
       int length = (body[4] & 0xFF) << 8 | (body[5] & 0xFF);
       return new String(body, 6, length, StandardCharsets.UTF_8);
     }
@@ -70,22 +70,22 @@ public final class RawClient implements AutoCloseable {
   }
 
   /** Writes the body of a request. */
-  interface Body {
+  public interface Body {
     void write(DataOutputStream out) throws IOException;
   }
 
-  RawClient(String host, int port) throws IOException {
+  public RawClient(String host, int port) throws IOException {
     this(SocketFactory.getDefault(), host, port);
   }
 
-  RawClient(SocketFactory sockets, String host, int port) throws IOException {
+  public RawClient(SocketFactory sockets, String host, int port) throws IOException {
     socket = sockets.createSocket();
-    socket.connect(new InetSocketAddress(host, port), 30_000);
-    socket.setSoTimeout(30_000);
+    socket.connect(new InetSocketAddress(host, port), Patience.MILLIS);
+    socket.setSoTimeout(Patience.MILLIS);
     socket.setTcpNoDelay(true);
   }
 
-  static byte[] bytes(Body body) throws IOException {
+  public static byte[] bytes(Body body) throws IOException {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
     body.write(new DataOutputStream(bytes));
     return bytes.toByteArray();
@@ -96,7 +96,7 @@ public final class RawClient implements AutoCloseable {
   }
 
   /** Returns a frame whose header has the given length, regardless of its body. */
-  static byte[] header(int version, int stream, int opcode, int length, byte[] body)
+  public static byte[] header(int version, int stream, int opcode, int length, byte[] body)
       throws IOException {
     return bytes(out -> {
       out.writeByte(version);
@@ -131,7 +131,7 @@ public final class RawClient implements AutoCloseable {
   }
 
   /** A query for one page of ten rows. */
-  static byte[] pageBody(String cql, byte[] pagingState) throws IOException {
+  public static byte[] pageBody(String cql, byte[] pagingState) throws IOException {
     return bytes(out -> {
       longString(out, cql.getBytes(StandardCharsets.UTF_8));
       out.writeShort(1);
@@ -142,7 +142,7 @@ public final class RawClient implements AutoCloseable {
     });
   }
 
-  static byte[] executeBody(byte[] id, byte[]... values) throws IOException {
+  public static byte[] executeBody(byte[] id, byte[]... values) throws IOException {
     return bytes(out -> {
       out.writeShort(id.length);
       out.write(id);
@@ -150,7 +150,7 @@ public final class RawClient implements AutoCloseable {
     });
   }
 
-  static byte[] prepareBody(String cql) throws IOException {
+  public static byte[] prepareBody(String cql) throws IOException {
     return bytes(out -> longString(out, cql.getBytes(StandardCharsets.UTF_8)));
   }
 
@@ -176,7 +176,7 @@ public final class RawClient implements AutoCloseable {
     }
   }
 
-  RawClient startUp() throws IOException {
+  public RawClient startUp() throws IOException {
     Answer answer = ask(STARTUP, startupBody());
     if (answer.opcode() != READY) {
       throw new IOException("not READY but " + answer);
@@ -185,7 +185,7 @@ public final class RawClient implements AutoCloseable {
   }
 
   /** Sends STARTUP and the password. Returns the answer to the password. */
-  Answer logIn(String role, String password) throws IOException {
+  public Answer logIn(String role, String password) throws IOException {
     Answer answer = ask(STARTUP, startupBody());
     if (answer.opcode() != AUTHENTICATE) {
       throw new IOException("not AUTHENTICATE but " + answer);
@@ -193,17 +193,17 @@ public final class RawClient implements AutoCloseable {
     return ask(AUTH_RESPONSE, passwordBody(role, password));
   }
 
-  static byte[] passwordBody(String role, String password) throws IOException {
+  public static byte[] passwordBody(String role, String password) throws IOException {
     byte[] token = ("\0" + role + "\0" + password).getBytes(StandardCharsets.UTF_8);
     return bytes(out -> longString(out, token));
   }
 
   /** Sends a request, and decodes the answer. */
-  Response ask(Request request) {
+  public Response ask(Request request) {
     return ask(request, warning -> {});
   }
 
-  Response ask(Request request, Consumer<String> warnings) {
+  public Response ask(Request request, Consumer<String> warnings) {
     ByteSink body = new ByteSink();
     RequestCodec.encode(request, ProtocolVersion.V4, body);
     try {
@@ -218,17 +218,17 @@ public final class RawClient implements AutoCloseable {
     }
   }
 
-  Answer ask(int opcode, byte[] body) throws IOException {
+  public Answer ask(int opcode, byte[] body) throws IOException {
     send(frame(4, 1, opcode, body));
     return read();
   }
 
-  Answer query(String cql, byte[]... values) throws IOException {
+  public Answer query(String cql, byte[]... values) throws IOException {
     return ask(QUERY, queryBody(cql.getBytes(StandardCharsets.UTF_8), values));
   }
 
   /** Prepares a statement and returns its id. */
-  byte[] prepare(String cql) throws IOException {
+  public byte[] prepare(String cql) throws IOException {
     Answer answer = ask(PREPARE, prepareBody(cql));
     if (answer.opcode() != RESULT) {
       throw new IOException(cql + ": " + answer.errorMessage());
@@ -238,12 +238,12 @@ public final class RawClient implements AutoCloseable {
     return id;
   }
 
-  void send(byte[] bytes) throws IOException {
+  public void send(byte[] bytes) throws IOException {
     socket.getOutputStream().write(bytes);
     socket.getOutputStream().flush();
   }
 
-  Answer read() throws IOException {
+  public Answer read() throws IOException {
     DataInputStream in = new DataInputStream(socket.getInputStream());
     int version = in.readUnsignedByte();
     int flags = in.readUnsignedByte();
@@ -255,13 +255,13 @@ public final class RawClient implements AutoCloseable {
   }
 
   /** Closes the output side of the connection. */
-  RawClient endOfInput() throws IOException {
+  public RawClient endOfInput() throws IOException {
     socket.shutdownOutput();
     return this;
   }
 
   /** Returns all bytes until the server closes or resets the connection. */
-  byte[] readToEnd() throws IOException {
+  public byte[] readToEnd() throws IOException {
     ByteArrayOutputStream all = new ByteArrayOutputStream();
     byte[] chunk = new byte[4096];
     try {

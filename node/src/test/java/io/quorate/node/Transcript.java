@@ -60,9 +60,9 @@ import org.jspecify.annotations.Nullable;
  * // a remark
  * </pre>
  */
-final class Transcript {
+public final class Transcript {
   /** The statement that creates the keyspace of all transcripts. */
-  static final String KEYSPACE =
+  public static final String KEYSPACE =
       "CREATE KEYSPACE answers WITH replication = {'class': 'SimpleStrategy',"
           + " 'replication_factor': 1}";
 
@@ -73,7 +73,7 @@ final class Transcript {
   private static final String PAGES = "-- pages of ";
   private static final String ANSWER = "-> ";
   private static final String OWN_ANSWER = "=> ";
-  static final String WARNING = "WARNING ";
+  public static final String WARNING = "WARNING ";
   private static final String DONE = "done";
   private static final String REMARK = "//";
 
@@ -88,7 +88,7 @@ final class Transcript {
    * @param answer the answer of Cassandra
    * @param ownAnswer the answer of Quorate if it differs; otherwise empty
    */
-  record Step(
+  public record Step(
       String statement,
       @Nullable String values,
       ConsistencyLevel level,
@@ -97,16 +97,16 @@ final class Transcript {
       int pageSize,
       List<String> answer,
       List<String> ownAnswer) {
-    Step answering(List<String> other) {
+    public Step answering(List<String> other) {
       return new Step(statement, values, level, role, onlyPrepares, pageSize, other, ownAnswer);
     }
 
-    boolean isRemark() {
+    public boolean isRemark() {
       return statement.isEmpty() || statement.startsWith(REMARK);
     }
 
     /** The answer that Quorate has to give. */
-    List<String> expected() {
+    public List<String> expected() {
       if (ownAnswer.equals(List.of(DONE))) {
         return List.of();
       }
@@ -114,7 +114,7 @@ final class Transcript {
     }
   }
 
-  static List<Step> parse(List<String> lines) {
+  public static List<Step> parse(List<String> lines) {
     List<Step> steps = new ArrayList<>();
     for (int i = 0; i < lines.size(); ) {
       String statement = lines.get(i++);
@@ -151,7 +151,7 @@ final class Transcript {
     return steps;
   }
 
-  static List<String> lines(List<Step> steps) {
+  public static List<String> lines(List<Step> steps) {
     List<String> lines = new ArrayList<>();
     for (Step step : steps) {
       lines.add(step.statement());
@@ -177,12 +177,12 @@ final class Transcript {
   }
 
   /** A server, or a node in a simulation. */
-  interface Client {
+  public interface Client {
     Response ask(Request request, Consumer<String> warnings);
   }
 
   /** Sends the statement of a step, and returns the answer as text. */
-  static List<String> answer(Step step, Client client) {
+  public static List<String> answer(Step step, Client client) {
     List<String> warnings = new ArrayList<>();
     List<String> lines = new ArrayList<>(send(step, request -> client.ask(request, warnings::add)));
     // Cassandra gives this advice now and then, depending on earlier connections.
@@ -237,7 +237,7 @@ final class Transcript {
   }
 
   /** Formats a response for a transcript. */
-  static List<String> text(Response response) {
+  public static List<String> text(Response response) {
     return lines(response).stream().map(line -> line.replace("\n", "\\n")).toList();
   }
 

@@ -2,15 +2,16 @@ package io.quorate.tools.demo;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
 import io.quorate.client.RequestError;
 import io.quorate.client.Statement;
 import io.quorate.node.Browser;
-import io.quorate.tools.cluster.LocalCluster;
+import io.quorate.node.Patience;
 import io.quorate.protocol.ConsistencyLevel;
+import io.quorate.system.Subnet;
+import io.quorate.system.TestLauncher;
+import io.quorate.tools.cluster.LocalCluster;
 import io.quorate.tools.demo.PlaygroundNode.Action;
-import io.quorate.tools.drill.TestLauncher;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -18,7 +19,6 @@ import java.net.Socket;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -33,7 +33,6 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("slow")
 class PlaygroundTest {
-  private static final Duration LIMIT = Duration.ofMinutes(2);
 
   @TempDir private static Path directory;
   private static Playground playground;
@@ -46,7 +45,7 @@ class PlaygroundTest {
     TestLauncher.install(directory);
     LocalCluster cluster =
         new LocalCluster(directory.resolve("cluster"), "256m", new PrintWriter(new StringWriter()));
-    playground = new Playground(cluster, "127.0.193.1");
+    playground = new Playground(cluster, Subnet.reserve().address(1));
     playground.start();
     server = new PlaygroundServer(playground, 0);
     browser.open(server.url());
@@ -74,8 +73,7 @@ class PlaygroundTest {
   }
 
   private static void shows(String selector, String pattern) {
-    await()
-        .atMost(LIMIT)
+    Patience.await()
         .failFast(() -> assertThat(browser.text("#error:not([hidden])")).isEmpty())
         .untilAsserted(() -> assertThat(browser.text(selector)).matches(pattern));
   }
@@ -156,8 +154,7 @@ class PlaygroundTest {
     browser.evaluate("with (document.forms.request) { n.value = 3; w.value = r.value = 1 }");
     browser.evaluate("with (document.forms.request) { writer.value = 1; reader.value = 3 }");
     // The read has 100 ms to overtake the write. A busy machine may need several attempts.
-    await()
-        .atMost(LIMIT)
+    Patience.await()
         .until(() -> {
           browser.click("Write, then read");
           shows(".explanation", "The read was .*");

@@ -3,7 +3,9 @@ package io.quorate.tools.drill;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.client.Session;
-import io.quorate.tools.TestServer;
+import io.quorate.system.Clients;
+import io.quorate.system.InProcessNode;
+import io.quorate.system.Subnet;
 import java.io.PrintWriter;
 import java.io.Writer;
 import java.nio.file.Path;
@@ -12,14 +14,14 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** If this breaks, the drill {@code bank} passes although money is lost. */
 class BankWorkloadTest {
-  private static final String ADDRESS = "127.0.86.9";
+  private static final String ADDRESS = Subnet.reserve().address(1);
 
   /** Negative control: the test takes money out of one account. */
   @Test
   void theAuditsDetectLostMoney(@TempDir Path directory) throws Exception {
     Report report = new Report("lost money", new PrintWriter(Writer.nullWriter()));
-    try (TestServer _ = new TestServer(directory, ADDRESS, "seeds: none").awaitReady();
-        Session session = Session.builder().contactPoint(ADDRESS).build()) {
+    try (InProcessNode _ = new InProcessNode(directory, ADDRESS, "").awaitReady();
+        Session session = Clients.builder().contactPoint(ADDRESS).build()) {
       session.execute(
           "CREATE KEYSPACE drill WITH replication ="
               + " {'class': 'SimpleStrategy', 'replication_factor': 1}");

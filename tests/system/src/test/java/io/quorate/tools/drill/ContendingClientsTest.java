@@ -13,8 +13,11 @@ import com.datastax.oss.driver.api.core.cql.SimpleStatement;
 import com.datastax.oss.driver.api.core.servererrors.QueryValidationException;
 import com.datastax.oss.driver.api.core.servererrors.UnavailableException;
 import com.datastax.oss.driver.api.core.uuid.Uuids;
-import io.quorate.tools.cluster.LocalCluster;
+import io.quorate.node.Patience;
 import io.quorate.node.config.NodeConfig;
+import io.quorate.system.Subnet;
+import io.quorate.system.TestLauncher;
+import io.quorate.tools.cluster.LocalCluster;
 import io.quorate.tools.cluster.NodeDirectory;
 import java.io.PrintWriter;
 import java.io.Writer;
@@ -37,7 +40,6 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReferenceArray;
-import org.awaitility.Awaitility;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -103,7 +105,7 @@ class ContendingClientsTest {
             node -> network == null ? List.of() : network.commandPrefix(node));
     cluster.startNew(
         3,
-        network == null ? "127.0.85.1" : network.address(1),
+        network == null ? Subnet.reserve().address(1) : network.address(1),
         Map.of("allow_anonymous", "true"),
         Duration.ofSeconds(60));
     session =
@@ -329,8 +331,8 @@ class ContendingClientsTest {
       }
     }
     Set<UUID> waiting = Set.copyOf(undecided);
-    Awaitility.await(fault + " " + node.name() + ", seed " + seed)
-        .atMost(DECIDED_LIMIT)
+    Patience.await()
+        .alias(fault + " " + node.name() + ", seed " + seed)
         .until(() -> Collections.disjoint(waiting, undecided) && sold.get() > before);
   }
 

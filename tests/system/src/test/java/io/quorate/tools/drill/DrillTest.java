@@ -4,10 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
 import io.quorate.client.Statement;
-import io.quorate.tools.cluster.LocalCluster;
 import io.quorate.protocol.ConsistencyLevel;
-import io.quorate.tools.JsonValue;
+import io.quorate.system.JsonValue;
+import io.quorate.system.Subnet;
+import io.quorate.system.TestLauncher;
 import io.quorate.tools.Quorate;
+import io.quorate.tools.cluster.LocalCluster;
 import io.quorate.tools.cluster.NodeDirectory;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -46,13 +48,20 @@ class DrillTest {
    * Runs a drill, and returns its report. Its guarantees must hold, except for those about time:
    * the machine may be busy.
    */
-  private JsonValue drill(String name, String address) throws Exception {
+  private JsonValue drill(String name) throws Exception {
     StringWriter out = new StringWriter();
     CommandLine line = Quorate.commandLine();
     line.setOut(new PrintWriter(out));
     line.setErr(new PrintWriter(err));
     line.execute(
-        "drill", name, "--duration=1", "--rate=100", "--times=2", "-o=json", "--address", address);
+        "drill",
+        name,
+        "--duration=1",
+        "--rate=100",
+        "--times=2",
+        "-o=json",
+        "--address",
+        Subnet.reserve().address(1));
     assertThat(out.toString()).as(err.toString()).isNotEmpty();
     JsonValue drill = JsonValue.parse(out.toString()).elements().getFirst();
     assertThat(drill.at("promises").elements())
@@ -75,7 +84,7 @@ class DrillTest {
 
   @Test
   void noRequestFailsWhenTheLeaderIsKilled() throws Exception {
-    JsonValue drill = drill("leader-killed", "127.0.82.1");
+    JsonValue drill = drill("leader-killed");
     assertThat(seconds(drill, "elect")).isPositive();
     // Two nodes must report the failure, so that a single partitioned node has no effect.
     assertThat(seconds(drill, "validate")).isGreaterThanOrEqualTo(seconds(drill, "detect"));
@@ -84,23 +93,23 @@ class DrillTest {
 
   @Test
   void noRequestFailsInARollingRestart() throws Exception {
-    JsonValue drill = drill("rolling-restart", "127.0.82.4");
+    JsonValue drill = drill("rolling-restart");
     assertThat(seconds(drill, "caught up")).isPositive();
   }
 
   @Test
   void twoDeadNodesOfOneRackAreReplacedTogether() throws Exception {
-    assertThat(seconds(drill("rack-replaced", "127.0.83.1"), "rebuilt")).isPositive();
+    assertThat(seconds(drill("rack-replaced"), "rebuilt")).isPositive();
   }
 
   @Test
   void aNodeWithAnEmptyDiskTakesItsPlaceAtAnotherAddress() throws Exception {
-    assertThat(seconds(drill("disk-lost", "127.0.84.1"), "rebuilt 2")).isPositive();
+    assertThat(seconds(drill("disk-lost"), "rebuilt 2")).isPositive();
   }
 
   @Test
   void aBankKeepsItsTotalUnderFaultsAndInARestoredCluster() throws Exception {
-    assertThat(seconds(drill("bank", "127.0.86.1"), "restore")).isPositive();
+    assertThat(seconds(drill("bank"), "restore")).isPositive();
   }
 
   /** Negative control: the test deletes a row during the drill, which must report a lost write. */
@@ -111,7 +120,13 @@ class DrillTest {
     Report report = new Report("lost write", nowhere);
     try (Stage stage =
         new Stage(
-            cluster, new AllKilled(), "127.0.82.10", null, 100, Duration.ofSeconds(1), report)) {
+            cluster,
+            new AllKilled(),
+            Subnet.reserve().address(1),
+            null,
+            100,
+            Duration.ofSeconds(1),
+            report)) {
       DrillWorkload load = stage.load();
       stage.warmUp();
       load.close();
@@ -139,7 +154,13 @@ class DrillTest {
     Report report = new Report("hanging leader", nowhere);
     try (Stage stage =
         new Stage(
-            cluster, new AllKilled(), "127.0.82.13", null, 100, Duration.ofSeconds(1), report)) {
+            cluster,
+            new AllKilled(),
+            Subnet.reserve().address(1),
+            null,
+            100,
+            Duration.ofSeconds(1),
+            report)) {
       for (NodeDirectory node : stage.nodes()) {
         stage.makeLeader(node);
         long paused = System.nanoTime();
@@ -161,7 +182,7 @@ class DrillTest {
   @Test
   void aPartitionAffectsOnlyTheMinority() throws Exception {
     assumeThat(NodeNetwork.unsupported()).as("needs root and network namespaces").isNull();
-    JsonValue drill = drill("cut", "127.0.82.7");
+    JsonValue drill = drill("cut");
     assertThat(seconds(drill, "elect")).isPositive();
   }
 }

@@ -2,34 +2,34 @@ package io.quorate.tools.shell;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.client.Session;
+import io.quorate.node.Patience;
 import io.quorate.protocol.ConsistencyLevel;
-import io.quorate.tools.TestServer;
+import io.quorate.system.Clients;
+import io.quorate.system.SharedNode;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** If this breaks, the Tab key offers words that cannot stand at the cursor, or leaves some out. */
+@ExtendWith(SharedNode.class)
 class CompletionsTest {
-  private static final String ADDRESS = "127.0.75.1";
+  private static final String ADDRESS = SharedNode.ADDRESS;
 
   @TempDir static Path directory;
-  private static TestServer server;
   private static Interpreter interpreter;
 
   @BeforeAll
   static void start() throws Exception {
-    server = new TestServer(directory, ADDRESS, "").awaitReady();
     interpreter =
         new Interpreter(
-            Session.builder().contactPoint(ADDRESS).onlyContactPoints(),
+            Clients.builder().contactPoint(ADDRESS).onlyContactPoints(),
             ConsistencyLevel.ONE,
             ResultFormat.TABLE,
             Screen.ofPerson(new PrintWriter(new StringWriter()), () -> 80, () -> true));
@@ -46,13 +46,12 @@ class CompletionsTest {
         CREATE MATERIALIZED VIEW mail.sent AS SELECT * FROM mail.letters
             WHERE sender IS NOT NULL AND id IS NOT NULL PRIMARY KEY (sender, id);
         """);
-    Awaitility.await().until(() -> complete("SELECT * FROM mail.|").contains("mail.sent"));
+    Patience.await().until(() -> complete("SELECT * FROM mail.|").contains("mail.sent"));
   }
 
   @AfterAll
   static void stop() {
     interpreter.close();
-    server.close();
   }
 
   /** Returns the suggestions for the place of the bar. */
@@ -139,17 +138,18 @@ class CompletionsTest {
   @Test
   void filesAreSuggestedWhereACommandTakesOne() throws Exception {
     Files.writeString(directory.resolve("schema.cql"), "");
+    Files.createDirectory(directory.resolve("scripts"));
     assertThat(complete("SOURCE '" + directory + "/sch|"))
-        .contains(directory + "/schema.cql'", directory + "/" + ADDRESS + "/");
+        .contains(directory + "/schema.cql'", directory + "/scripts/");
   }
 
   @Test
   void aNewTableIsSuggested() {
     interpreter.runAll("USE shop; CREATE TABLE visits (page text PRIMARY KEY);");
-    Awaitility.await().until(() -> complete("SELECT * FROM |").contains("visits"));
+    Patience.await().until(() -> complete("SELECT * FROM |").contains("visits"));
     assertThat(complete("SELECT pa|")).contains("page", "customer");
     interpreter.runAll("DROP TABLE visits; USE system;");
-    Awaitility.await().until(() -> !complete("SELECT * FROM shop.|").contains("shop.visits"));
+    Patience.await().until(() -> !complete("SELECT * FROM shop.|").contains("shop.visits"));
   }
 
   @Test

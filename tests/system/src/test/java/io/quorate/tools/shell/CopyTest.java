@@ -4,10 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.client.RequestError;
-import io.quorate.client.Session;
+import io.quorate.node.Patience;
 import io.quorate.protocol.ConsistencyLevel;
+import io.quorate.system.Clients;
+import io.quorate.system.SharedNode;
 import io.quorate.tools.CommandFailed;
-import io.quorate.tools.TestServer;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.net.InetSocketAddress;
@@ -19,19 +20,19 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** If this breaks, {@code COPY} loses or changes rows. */
+@ExtendWith(SharedNode.class)
 class CopyTest {
-  private static final String ADDRESS = "127.0.76.1";
+  private static final String ADDRESS = SharedNode.ADDRESS;
 
   @TempDir static Path directory;
-  private static TestServer server;
   private static Interpreter interpreter;
   private static final StringWriter OUT = new StringWriter();
   private static final StringWriter MESSAGES =
@@ -50,10 +51,9 @@ class CopyTest {
 
   @BeforeAll
   static void start() throws Exception {
-    server = new TestServer(directory, ADDRESS, "").awaitReady();
     interpreter =
         new Interpreter(
-            Session.builder().contactPoint(ADDRESS).onlyContactPoints(),
+            Clients.builder().contactPoint(ADDRESS).onlyContactPoints(),
             ConsistencyLevel.ONE,
             ResultFormat.JSON,
             Screen.ofScript(new PrintWriter(OUT), new PrintWriter(MESSAGES), false));
@@ -65,7 +65,7 @@ class CopyTest {
         CREATE TABLE orders (id int PRIMARY KEY, item text, amount int);
         """);
     // A new cluster refuses TRUNCATE until all nodes are known to support it.
-    Awaitility.await()
+    Patience.await()
         .ignoreExceptionsInstanceOf(RequestError.class)
         .until(() -> run("TRUNCATE orders;").isEmpty());
   }
@@ -73,7 +73,6 @@ class CopyTest {
   @AfterAll
   static void stop() {
     interpreter.close();
-    server.close();
   }
 
   @BeforeEach
@@ -437,7 +436,7 @@ class CopyTest {
     try (BreakingLine line = new BreakingLine(new InetSocketAddress(ADDRESS, 9042), word, broken);
         Interpreter other =
             new Interpreter(
-                Session.builder().contactPoint(line.address()).onlyContactPoints(),
+                Clients.builder().contactPoint(line.address()).onlyContactPoints(),
                 ConsistencyLevel.ONE,
                 ResultFormat.JSON,
                 Screen.ofScript(new PrintWriter(OUT), new PrintWriter(MESSAGES), false))) {

@@ -3,10 +3,11 @@ package io.quorate.tools.shell;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorate.client.Session;
 import io.quorate.protocol.ConsistencyLevel;
+import io.quorate.system.Clients;
+import io.quorate.system.InProcessNode;
+import io.quorate.system.Subnet;
 import io.quorate.tools.Quorate;
-import io.quorate.tools.TestServer;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
@@ -23,16 +24,16 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** If this breaks, a person who types statements sees something that does not help. */
 class InterpreterTest {
-  private static final String ADDRESS = "127.0.74.1";
+  private static final String ADDRESS = Subnet.reserve().address(1);
   private static final int COLUMNS = 80;
 
   @TempDir static Path directory;
-  private static TestServer server;
+  private static InProcessNode server;
 
   private final StringWriter printed = new StringWriter();
   private final Interpreter interpreter =
       new Interpreter(
-          Session.builder().contactPoint(ADDRESS).onlyContactPoints(),
+          Clients.builder().contactPoint(ADDRESS).onlyContactPoints(),
           ConsistencyLevel.ONE,
           ResultFormat.TABLE,
           Screen.ofPerson(new PrintWriter(printed), () -> COLUMNS, () -> true));
@@ -40,12 +41,12 @@ class InterpreterTest {
   @BeforeAll
   static void start() throws Exception {
     server =
-        new TestServer(
+        new InProcessNode(
                 directory, ADDRESS, "tombstone_warn_threshold: 2\ntombstone_failure_threshold: 3")
             .awaitReady();
     try (Interpreter script =
         new Interpreter(
-            Session.builder().contactPoint(ADDRESS).onlyContactPoints(),
+            Clients.builder().contactPoint(ADDRESS).onlyContactPoints(),
             ConsistencyLevel.ONE,
             ResultFormat.TABLE,
             Screen.ofPerson(new PrintWriter(new StringWriter()), () -> COLUMNS, () -> true))) {
@@ -321,7 +322,7 @@ class InterpreterTest {
     StringWriter coloured = new StringWriter();
     try (Interpreter painting =
         new Interpreter(
-            Session.builder().contactPoint(ADDRESS).onlyContactPoints(),
+            Clients.builder().contactPoint(ADDRESS).onlyContactPoints(),
             ConsistencyLevel.ONE,
             ResultFormat.TABLE,
             Screen.ofPerson(new PrintWriter(coloured), () -> COLUMNS, () -> true).withColours())) {

@@ -2,8 +2,8 @@ package io.quorate.tools.shell;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.system.SharedNode;
 import io.quorate.tools.Quorate;
-import io.quorate.tools.TestServer;
 import java.io.ByteArrayInputStream;
 import java.io.InputStream;
 import java.io.PrintWriter;
@@ -11,31 +11,20 @@ import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
 /** If this breaks, scripts that use the shell get other output, or do not notice an error. */
+@ExtendWith(SharedNode.class)
 class ShellCommandTest {
-  private static final String ADDRESS = "127.0.73.1";
+  private static final String ADDRESS = SharedNode.ADDRESS;
 
   @TempDir static Path directory;
-  private static TestServer server;
 
   private final StringWriter out = new StringWriter();
   private final StringWriter err = new StringWriter();
-
-  @BeforeAll
-  static void start() throws Exception {
-    server = new TestServer(directory, ADDRESS, "").awaitReady();
-  }
-
-  @AfterAll
-  static void stop() {
-    server.close();
-  }
 
   private int run(String... options) {
     CommandLine line = Quorate.commandLine();

@@ -1,0 +1,131 @@
+package io.quorate.system.admin;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
+
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import com.datastax.oss.driver.api.core.CqlSession;
+import io.quorate.node.config.LogLevels;
+import io.quorate.system.InProcessNode;
+import io.quorate.system.Subnet;
+import io.quorate.tools.Quorate;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.slf4j.LoggerFactory;
+
+/** If this breaks, a reader copies a command from the documentation, and it does not work. */
+class GuideCommandsTest {
+  private final Map<String, String> logLevels = LogLevels.present();
+
+  private static final Pattern COMMAND =
+      Pattern.compile("^ *\\$ (?:\\w+=\\S+ )?\\./quorate (.*)$", Pattern.MULTILINE);
+  private static final Pattern WORD = Pattern.compile("'([^']*)'|\"([^\"]*)\"|(\\S+)");
+
+  /** Commands that change nothing that matters, by their first words. */
+  private static final List<String> HARMLESS =
+      List.of(
+          "status",
+          "info",
+          "describecluster",
+          "cluster status",
+          "raft status",
+          "metadata status",
+          "listsnapshots",
+          "backup list",
+          "repair",
+          "scrub",
+          "verify",
+          "upgradesstables",
+          "settings list",
+          "setlogginglevel",
+          "settraceprobability");
+
+  @TempDir Path directory;
+
+  /** Returns the words of each command after {@code ./quorate}, without pipes. */
+  private static List<List<String>> commands() throws IOException {
+    List<List<String>> commands = new ArrayList<>();
+    try (Stream<Path> docs = Files.walk(Path.of("../../docs"))) {
+      for (Path page :
+          Stream.concat(Stream.of(Path.of("../../README.md")), docs)
+              .filter(path -> path.toString().endsWith(".md"))
+              .toList()) {
+        for (MatchResult command : COMMAND.matcher(Files.readString(page)).results().toList()) {
+          String line = command.group(1);
+          // A command over several lines is only shown here.
+          if (!line.endsWith("\\") && line.chars().filter(c -> c == '"').count() % 2 == 0) {
+            commands.add(words(line.replaceFirst(" [|>].*", "")));
+          }
+        }
+      }
+    }
+    return commands;
+  }
+
+  private static List<String> words(String line) {
+    return WORD.matcher(line)
+        .results()
+        .map(word ->
+            Stream.of(word.group(1), word.group(2), word.group(3))
+                .filter(group -> group != null)
+                .findFirst()
+                .orElseThrow())
+        .toList();
+  }
+
+  @Test
+  void everyCommandInTheDocumentationExists() throws IOException {
+    List<List<String>> commands = commands();
+    assertThat(commands).hasSizeGreaterThan(50);
+    for (List<String> command : commands) {
+      assertThatCode(() -> Quorate.commandLine().parseArgs(command.toArray(String[]::new)))
+          .as(String.join(" ", command))
+          .doesNotThrowAnyException();
+    }
+  }
+
+  @Test
+  void theCommandsForAnyNodeWork() throws Exception {
+    int run = 0;
+    try (InProcessNode node =
+        new InProcessNode(directory, Subnet.reserve().address(1), "").awaitReady()) {
+      try (CqlSession session = node.connect()) {
+        session.execute(
+            "CREATE KEYSPACE shop WITH replication = {'class': 'SimpleStrategy',"
+                + " 'replication_factor': 1}");
+        session.execute("CREATE TABLE shop.orders (id int PRIMARY KEY)");
+      }
+      for (List<String> command : commands()) {
+        List<String> words = command.subList(1, command.size());
+        if (!words.isEmpty() && words.getFirst().equals("-h")) {
+          words = words.subList(2, words.size());
+        }
+        String line = String.join(" ", words);
+        if (command.getFirst().equals("nodetool") && HARMLESS.stream().anyMatch(line::startsWith)) {
+          assertThat(node.tool(0, words.toArray(String[]::new))).as(line).isNotEmpty();
+          run++;
+        }
+      }
+    }
+    assertThat(run).isGreaterThan(10);
+  }
+
+  /** The guide changes log levels. They belong to the JVM, in which other tests follow. */
+  @AfterEach
+  void restoreLogLevels() {
+    for (String name : LogLevels.present().keySet()) {
+      ((Logger) LoggerFactory.getLogger(name)).setLevel(Level.toLevel(logLevels.get(name), null));
+    }
+  }
+}

@@ -1,0 +1,85 @@
+package io.quorate.system.backup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.client.Session;
+import io.quorate.system.Clients;
+import io.quorate.system.InProcessNode;
+import io.quorate.system.Subnet;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * If this breaks, an operator can change the schema, read rows or get roles by a restore, without
+ * the permissions.
+ */
+class RestorePermissionsTest {
+  private static final String ADDRESS = Subnet.reserve().address(1);
+
+  @Test
+  void aRestoreNeedsThePermissionsOfItsSchemaChanges(@TempDir Path directory) throws Exception {
+    Path password = Files.writeString(directory.resolve("password"), "the secret of admin");
+    String settings = "allow_anonymous: false\nsuperuser_password_file: " + password + "\n";
+    try (InProcessNode node = new InProcessNode(directory, ADDRESS, settings).awaitReady();
+        Session admin =
+            Clients.builder()
+                .contactPoint(ADDRESS)
+                .credentials("admin", "the secret of admin")
+                .build()) {
+      admin.execute("CREATE KEYSPACE ks WITH replication = {'class': 'NetworkTopologyStrategy'}");
+      admin.execute("CREATE TABLE ks.t (k int PRIMARY KEY, v text)");
+      admin.execute("CREATE TABLE ks.u (k int PRIMARY KEY)");
+      admin.execute("CREATE ROLE anna WITH LOGIN = true AND PASSWORD = 'the secret of anna'");
+      admin.execute("GRANT SELECT ON ks.u TO anna");
+      admin.execute("CREATE ROLE olga WITH LOGIN = true AND PASSWORD = 'the secret of olga'");
+      admin.execute("GRANT ALL PERMISSIONS ON ALL NODES TO olga");
+      String[] restore = {"-u", "olga", "-pw", "the secret of olga", "restore", "one"};
+      node.tool(0, "-u", "olga", "-pw", "the secret of olga", "backup", "one");
+      admin.execute("ALTER TABLE ks.t DROP v");
+      admin.execute("DROP TABLE ks.u");
+
+      assertThat(node.tool(1, restore)).contains("no rows were restored", "no SELECT permission");
+      admin.execute("CREATE KEYSPACE hers WITH replication = {'class': 'NetworkTopologyStrategy'}");
+      admin.execute("GRANT ALL PERMISSIONS ON KEYSPACE hers TO olga");
+      assertThat(node.tool(1, with(restore, "ks.t", "--as", "hers.t")))
+          .contains("no SELECT permission");
+      admin.execute("GRANT SELECT ON KEYSPACE ks TO olga");
+      assertThat(node.tool(1, restore)).contains("no rows were restored", "no CREATE permission");
+      admin.execute("GRANT CREATE ON KEYSPACE ks TO olga");
+      assertThat(node.tool(1, restore)).contains("no rows were restored", "no ALTER permission");
+      admin.execute("GRANT ALTER ON ks.t TO olga");
+      node.tool(0, restore);
+
+      assertThat(admin.execute("LIST DROP ON ks.u OF olga").rows()).as("as its creator").hasSize(1);
+      assertThat(node.tool(1, with(restore, "--replace"))).contains("no MODIFY permission");
+      assertThat(node.tool(1, with(restore, "--roles"))).contains("only a superuser");
+      admin.execute("CREATE TABLE ks.other (k int PRIMARY KEY, v text)");
+      assertThat(node.tool(1, with(restore, "ks.t", "--as", "other", "--merge")))
+          .contains("no MODIFY permission");
+      String[] future = {"restore", "--to", "2999-01-01T00:00:00Z", "--replace", "--partial"};
+      assertThat(node.tool(1, with(Arrays.copyOf(restore, 4), future)))
+          .contains("is in the future");
+
+      // Roles come back only on request, and the operator's own role stays.
+      String[] asAdmin = {"-u", "admin", "-pw", "the new secret", "restore", "one"};
+      admin.execute("ALTER ROLE admin WITH PASSWORD = 'the new secret'");
+      assertThat(node.tool(0, with(asAdmin, "ks.u", "--roles")))
+          .contains("permissions of admin, anna");
+      assertThat(admin.execute("LIST SELECT ON ks.u OF anna").rows()).hasSize(1);
+      admin.execute("DROP ROLE anna");
+      assertThat(node.tool(0, asAdmin)).contains("--roles brings them back");
+      assertThat(admin.execute("LIST ROLES").rows()).hasSize(2);
+      assertThat(node.tool(0, with(asAdmin, "--roles"))).contains("role admin stays as it is");
+      assertThat(admin.execute("LIST SELECT ON ks.u OF anna").rows()).hasSize(1);
+      node.tool(0, "-u", "admin", "-pw", "the new secret", "status");
+    }
+  }
+
+  private static String[] with(String[] command, String... more) {
+    return Stream.concat(Stream.of(command), Stream.of(more)).toArray(String[]::new);
+  }
+}

@@ -1,0 +1,116 @@
+package io.quorate.system.backup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.environment.Bucket;
+import io.quorate.environment.real.SeaweedFs;
+import io.quorate.node.Patience;
+import io.quorate.system.Clients;
+import io.quorate.system.Subnet;
+import io.quorate.system.TestCluster;
+import io.quorate.system.TestLauncher;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.Base64;
+import java.util.Objects;
+import java.util.concurrent.Callable;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * If this breaks, backups do not work with a real S3 server, or the bucket is not enough for a
+ * restore.
+ */
+@Tag("slow")
+class S3BackupTest {
+  private static final int ROWS = 20;
+
+  @TempDir Path directory;
+
+  private static String newKey(int number) {
+    byte[] key = new byte[32];
+    Arrays.fill(key, (byte) number);
+    return Base64.getEncoder().encodeToString(key) + "\n";
+  }
+
+  @Test
+  void encryptedBackupsAreScheduledDrilledAndRestoredByAnotherCluster() throws Exception {
+    Path keys = Files.writeString(directory.resolve("keys"), newKey(1));
+    Files.setPosixFilePermissions(keys, PosixFilePermissions.fromString("rw-------"));
+    TestLauncher.install(directory);
+    try (SeaweedFs s3 = new SeaweedFs(directory.resolve("s3"), Subnet.reserve().address(1))) {
+      Bucket bucket = s3.bucket("shop");
+      Path credentials = Objects.requireNonNull(bucket.credentialsFile());
+      String settings =
+          "backup_s3_url: %s\nbackup_s3_endpoint: %s\nbackup_s3_credentials_file: %s\nencryption_key_file: %s\n"
+              .formatted(bucket.url(""), bucket.endpoint(), credentials, keys);
+
+      try (TestCluster cluster =
+          new TestCluster(directory.resolve("old")).with(settings).startNodes(2)) {
+        cluster.shell(
+            "CREATE KEYSPACE app WITH replication = {'class': 'SimpleStrategy', 'replication_factor': 1};"
+                + " CREATE TABLE app.t (k int PRIMARY KEY)");
+        for (int k = 0; k < ROWS; k++) {
+          cluster.session().execute("INSERT INTO app.t (k) VALUES (?)", k);
+        }
+        assertThat(cluster.tool(0, "backup", "monday"))
+            .contains("is complete: 2 nodes", "s3://backups/shop");
+
+        Files.writeString(keys, newKey(1) + newKey(2));
+        cluster.atEachNode("encryption", "rotate");
+        assertThat(cluster.tool(0, "encryption", "status"))
+            .containsPattern("needed +backups")
+            .doesNotContain("unused");
+        assertThat(
+                cluster.tool(
+                    0, "backup", "schedule", "--every", "1d", "--at", "03:00", "--keep", "7"))
+            .contains("every 1d from 03:00 UTC; keeps the last 7");
+        await(() -> cluster.tool(0, "backup", "list").contains("auto-"));
+        cluster.tool(0, "backup", "schedule", "--off");
+        await(() -> !cluster.tool(0, "backup", "status").contains("Running"));
+        cluster.tool(0, "backup", "delete", "monday");
+        await(
+            () -> cluster.tool(0, "-o", "json", "backup", "status").contains("\"sweeping\":false"));
+        assertThat(cluster.tool(0, "encryption", "status")).contains("unused");
+
+        Files.writeString(keys, newKey(2));
+        assertThat(
+                Clients.run(
+                    0,
+                    "drill",
+                    "restore",
+                    cluster.address(1),
+                    "--address",
+                    Subnet.reserve().address(1),
+                    "--key-file",
+                    keys.toString(),
+                    "--s3-credentials-file",
+                    credentials.toString()))
+            .containsPattern("app.t +" + ROWS);
+      }
+
+      try (TestCluster cluster =
+          new TestCluster(directory.resolve("new")).with(settings).startNodes(1)) {
+        String listed = cluster.tool(0, "backup", "list");
+        assertThat(listed).contains("complete").doesNotContain("monday");
+        String name = listed.lines().toList().getLast().replaceFirst(" .*", "");
+        assertThat(cluster.tool(0, "backup", "verify", name)).contains("is intact");
+        cluster.tool(0, "restore", name);
+        assertThat(cluster.shell("SELECT count(*) FROM app.t")).contains(Integer.toString(ROWS));
+        assertThat(cluster.tool(1, "backup", "tuesday")).contains("belongs to another cluster");
+        assertThat(cluster.tool(0, "backup", "take-over")).contains(name);
+        assertThat(cluster.tool(0, "backup", "tuesday")).contains("is complete: 1 node");
+      }
+    } finally {
+      TestLauncher.uninstall();
+    }
+  }
+
+  private static void await(Callable<Boolean> condition) {
+    Patience.await().pollInterval(Duration.ofMillis(500)).until(condition);
+  }
+}

@@ -1,0 +1,214 @@
+package io.quorate.system.drivers;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.within;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.quorate.client.Session;
+import io.quorate.environment.real.CertificateAuthority;
+import io.quorate.system.Clients;
+import io.quorate.system.JsonValue;
+import io.quorate.system.Subnet;
+import io.quorate.system.TestCluster;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Logins, TLS and traces with the official drivers of other languages and with cqlsh. If this
+ * breaks, their users cannot connect, or cannot see why a request was slow. Each test needs its
+ * driver, and is skipped without it.
+ */
+class OtherDriversTest {
+  private static final Subnet SUBNET = Subnet.reserve();
+  private static final Path SCRIPTS = Path.of("src/test/resources/drivers");
+  private static final String NODE_DRIVER = "cassandra-driver@4.10.0";
+  private static final String PASSWORD = "secret";
+  private static final long LIMIT_SECONDS = 120;
+
+  @TempDir static Path directory;
+
+  private static TestCluster cluster;
+
+  @BeforeAll
+  static void start() throws Exception {
+    CertificateAuthority.in(directory)
+        .node(List.of(SUBNET.address(1), SUBNET.address(2)), Duration.ofDays(365))
+        .write(directory, "node");
+    Files.writeString(directory.resolve("password"), PASSWORD);
+    String settings =
+        """
+        allow_anonymous: false
+        superuser_password_file: $/password
+        tls_certificate_file: $/node.crt
+        tls_key_file: $/node.key
+        """
+            .replace("$", directory.toString());
+    cluster = new TestCluster(directory, SUBNET).with(settings).startNodes(2);
+    try (Session session =
+        Clients.builder().contactPoint(SUBNET.address(1)).credentials("admin", PASSWORD).build()) {
+      session.execute(
+          "CREATE KEYSPACE app WITH replication = {'class': 'SimpleStrategy',"
+              + " 'replication_factor': 2}");
+      session.execute("CREATE TABLE app.t (k int PRIMARY KEY, v text)");
+      session.execute("INSERT INTO app.t (k, v) VALUES (1, 'a')");
+      session.execute("CREATE ROLE app WITH LOGIN = true AND PASSWORD = '" + PASSWORD + "'");
+      session.execute("GRANT SELECT, MODIFY ON app.t TO app");
+    }
+  }
+
+  @AfterAll
+  static void stop() {
+    cluster.close();
+  }
+
+  private record Result(int code, String output, String errors) {}
+
+  private static Result run(Map<String, String> environment, List<String> command)
+      throws Exception {
+    Path output = Files.createTempFile(directory, "output", ".txt");
+    Path errors = Files.createTempFile(directory, "errors", ".txt");
+    ProcessBuilder builder =
+        new ProcessBuilder(command).redirectOutput(output.toFile()).redirectError(errors.toFile());
+    builder.environment().putAll(environment);
+    Process process;
+    try {
+      process = builder.start();
+    } catch (IOException e) {
+      return new Result(-1, "", String.valueOf(e.getMessage())); // there is no such program
+    }
+    try {
+      assertThat(process.waitFor(LIMIT_SECONDS, TimeUnit.SECONDS)).as("%s ends", command).isTrue();
+    } finally {
+      process.destroyForcibly();
+    }
+    return new Result(
+        process.exitValue(),
+        Files.readString(output, StandardCharsets.UTF_8),
+        Files.readString(errors, StandardCharsets.UTF_8));
+  }
+
+  /** Checks what a script has printed. */
+  private static void assertTraces(Result result) throws IOException {
+    assertThat(result.code()).as("%s%s", result.output(), result.errors()).isZero();
+    List<JsonValue> traces = JsonValue.parse(result.output()).elements();
+    assertThat(traces)
+        .extracting(trace -> trace.text("query"))
+        .containsExactly("INSERT INTO t (k, v) VALUES (1, 'a')", "SELECT v FROM t WHERE k = 1");
+    for (JsonValue trace : traces) {
+      assertThat(trace.text("request")).isEqualTo("Execute CQL3 query");
+      assertThat(trace.text("coordinator")).startsWith(SUBNET.prefix());
+      assertThat(trace.text("client")).startsWith("127.");
+      assertThat(trace.number("micros")).isPositive();
+      assertThat(trace.number("started")).isCloseTo(Instant.now().getEpochSecond(), within(600L));
+      List<JsonValue> events = trace.at("events").elements();
+      assertThat(events)
+          .allSatisfy(
+              event -> assertThat(event.text("source")).isEqualTo(trace.text("coordinator")));
+      assertThat(events.stream().map(event -> event.number("micros"))).isSorted();
+    }
+    assertThat(activities(traces.getFirst()))
+        .contains("the request is complete")
+        .anyMatch(activity -> activity.startsWith("asking " + SUBNET.prefix()));
+    assertThat(activities(traces.getLast())).contains("the response has 1 row");
+  }
+
+  private static String authority() {
+    return directory.resolve("ca.crt").toString();
+  }
+
+  private static void assertLogin(Result result) {
+    assertThat(result.output().lines())
+        .as(result.errors())
+        .containsExactly("refused", "b", "unauthorized");
+  }
+
+  private static List<String> activities(JsonValue trace) {
+    return trace.at("events").elements().stream().map(event -> event.text("activity")).toList();
+  }
+
+  @Test
+  void thePythonDriverLogsInAndReadsTraces() throws Exception {
+    String python = null;
+    for (String candidate : List.of("python3", "/usr/bin/python3")) {
+      if (python == null
+          && run(Map.of(), List.of(candidate, "-c", "import cassandra")).code() == 0) {
+        python = candidate;
+      }
+    }
+    assumeTrue(python != null, "needs python3-cassandra");
+    assertTraces(
+        run(Map.of(), List.of(python, SCRIPTS + "/traces.py", SUBNET.address(1), PASSWORD)));
+    assertLogin(
+        run(
+            Map.of(),
+            List.of(python, SCRIPTS + "/login.py", SUBNET.address(1), PASSWORD, authority())));
+  }
+
+  @Test
+  void theNodeDriverLogsInAndReadsTraces() throws Exception {
+    Path modules = Path.of("target/drivers").toAbsolutePath();
+    Files.createDirectories(modules);
+    Result installed =
+        run(
+            Map.of(),
+            List.of(
+                "npm",
+                "install",
+                "--prefer-offline",
+                "--no-audit",
+                "--no-fund",
+                "--prefix",
+                modules.toString(),
+                NODE_DRIVER));
+    assumeTrue(installed.code() == 0, "needs npm and its registry\n" + installed.errors());
+    Map<String, String> path = Map.of("NODE_PATH", modules + "/node_modules");
+    assertTraces(run(path, List.of("node", SCRIPTS + "/traces.js", SUBNET.address(1), PASSWORD)));
+    assertLogin(
+        run(
+            path,
+            List.of("node", SCRIPTS + "/login.js", SUBNET.address(1), PASSWORD, authority())));
+  }
+
+  /**
+   * {@code CQLSH} is the official shell, such as {@code bin/cqlsh} of Apache Cassandra. Debian has
+   * no package of it, so {@code .ci/install} cannot provide it.
+   */
+  @Test
+  @Tag("manual")
+  void cqlshLogsInAndPrintsTraces() throws Exception {
+    String cqlsh = System.getenv().getOrDefault("CQLSH", "");
+    assumeTrue(!cqlsh.isEmpty(), "needs the path of cqlsh in CQLSH");
+    Result result =
+        run(
+            Map.of("SSL_CERTFILE", authority()),
+            List.of(
+                cqlsh,
+                SUBNET.address(1),
+                "--ssl",
+                "-u",
+                "app",
+                "-p",
+                PASSWORD,
+                "-e",
+                "LIST ROLES; TRACING ON; SELECT v FROM app.t WHERE k = 1"));
+    assertThat(result.code()).as("%s%s", result.output(), result.errors()).isZero();
+    assertThat(result.output())
+        .containsPattern("app \\| +False \\| +True")
+        .contains("Tracing session: ")
+        .contains("Execute CQL3 query")
+        .contains("the response has 1 row")
+        .contains("Request complete");
+  }
+}

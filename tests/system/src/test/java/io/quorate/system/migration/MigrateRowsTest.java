@@ -1,0 +1,177 @@
+package io.quorate.system.migration;
+
+import static io.quorate.protocol.ConsistencyLevel.ONE;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.client.Session;
+import io.quorate.system.Clients;
+import io.quorate.system.InProcessNode;
+import io.quorate.system.Subnet;
+import io.quorate.system.features.Contents;
+import io.quorate.system.features.EveryFeature;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * If this breaks, {@code quorate migrate} loses or changes rows, or misses a difference. Both sides
+ * are Quorate here; {@code CassandraMigrationTest} has the real Cassandra.
+ */
+class MigrateRowsTest {
+  private static final String FROM = Subnet.reserve().address(1);
+  private static final String TO = Subnet.reserve().address(1);
+
+  @TempDir static Path data;
+  private static List<InProcessNode> nodes;
+  private static Session source;
+  private static Session target;
+
+  @TempDir Path state;
+
+  @BeforeAll
+  static void start() throws Exception {
+    nodes =
+        List.of(
+            new InProcessNode(data, FROM, "").awaitReady(),
+            new InProcessNode(data, TO, "").awaitReady());
+    source = Clients.connect(FROM);
+    target = Clients.connect(TO);
+  }
+
+  @AfterAll
+  static void stop() {
+    source.close();
+    target.close();
+    nodes.forEach(InProcessNode::close);
+  }
+
+  @BeforeEach
+  void createSchema() {
+    for (Session session : List.of(source, target)) {
+      for (String keyspace : List.of("shop", "\"Other\"", "spare", "simple")) {
+        session.execute("DROP KEYSPACE IF EXISTS " + keyspace);
+      }
+      List<String> schema =
+          EveryFeature.SCHEMA.stream()
+              .map(text -> text.replaceAll("('datacenter1'|'replication_factor'): \\d", "$1: 1"))
+              .filter(text -> session.equals(source) || !text.contains("INSERT INTO"))
+              .toList();
+      EveryFeature.run(session, schema, ONE);
+    }
+    EveryFeature.write(source, 0, 4, ONE);
+  }
+
+  private String migrate(int code, String... words) {
+    Stream<String> clusters = Stream.of("--from", FROM, "--to", TO, "--state", state.toString());
+    return Clients.run(
+        code,
+        Stream.of(Stream.of("migrate"), Stream.of(words), clusters)
+            .flatMap(each -> each)
+            .toArray(String[]::new));
+  }
+
+  private static void run(Session session, String statements) {
+    EveryFeature.run(session, EveryFeature.split(statements), ONE);
+  }
+
+  /** The write time of a counter is that of its last increment, which no statement can set. */
+  private static Contents contents(Session session) {
+    Contents contents = Contents.of(session, ONE);
+    contents.writeTimes().keySet().removeIf(cell -> cell.startsWith("shop.visits "));
+    return contents;
+  }
+
+  @Test
+  void aCopyKeepsAllTimesAndARepeatedOneChangesNothing() {
+    assertThat(migrate(0)).containsPattern("pass 2: .* no difference");
+    contents(target).assertIsMigrated(contents(source));
+
+    assertThat(migrate(0)).doesNotContain("copied");
+    assertThat(migrate(0, "--overwrite")).doesNotContain("copied");
+    contents(target).assertIsMigrated(contents(source));
+  }
+
+  @Test
+  void anIndexThatRefusesOldRowsCanBeLeftOut() {
+    run(
+        source,
+        """
+        CREATE TABLE shop.meanings (k int PRIMARY KEY, v vector<float, 2>);
+        INSERT INTO shop.meanings (k, v) VALUES (1, [0, 0]);
+        CREATE INDEX nearest ON shop.meanings (v) USING 'sai';
+        """);
+    assertThat(migrate(1, "--only", "shop.meanings")).contains("could not be moved");
+
+    target.execute("DROP INDEX shop.nearest");
+    migrate(0, "--only", "shop.meanings", "--accept", "shop.nearest");
+
+    assertThat(target.execute("SELECT k FROM shop.meanings").first()).isNotNull();
+  }
+
+  @Test
+  void changesOfTheSourceAreCaughtUp() {
+    migrate(0, "--last");
+    EveryFeature.write(source, 3, 5, ONE);
+    run(
+        source,
+        """
+        DELETE FROM shop.scalars WHERE k = 0;
+        DELETE a_text, a_float FROM shop.scalars WHERE k = 1 AND c = 0;
+        UPDATE shop.scalars USING TTL 9000 SET a_bigint = 1 WHERE k = 2 AND c = 1;
+        UPDATE shop.nested SET l = ['first'] + l, s = s - {'}'}, m = m - {''} WHERE k = 0 AND c = 0;
+        UPDATE shop.nested SET l = l + ['b', 'b'], home.street = null WHERE k = 1 AND c = 0;
+        UPDATE shop.nested SET l = l - ['b'], homes = {} WHERE k = 2 AND c = 0;
+        DELETE FROM shop.keys WHERE a = 0 AND b = '';
+        DELETE owner FROM shop.keys WHERE a = 1 AND b = 'without rows';
+        DELETE FROM shop.only_keys WHERE k = 0;
+        UPDATE shop.visits SET n = n - 100 WHERE k = 0 AND c = 0;
+        DELETE FROM shop.visits WHERE k = 1;
+        DELETE other FROM shop.visits WHERE k = 2 AND c = 1;
+        """);
+    assertThat(migrate(1)).contains("no rows were copied", "--overwrite");
+    migrate(0, "--overwrite", "--last");
+    contents(target).assertIsMigrated(contents(source));
+
+    // A row that was deleted can come back.
+    EveryFeature.run(source, List.of("INSERT INTO shop.only_keys (k, c) VALUES (0, '')"), ONE);
+    migrate(0, "--overwrite");
+    contents(target).assertIsMigrated(contents(source));
+  }
+
+  @Test
+  void verifyFindsAndFixesEachKindOfDifference() throws Exception {
+    migrate(0, "--last");
+    migrate(0, "verify");
+    run(
+        target,
+        """
+        DELETE FROM shop.scalars WHERE k = 0 AND c = 0;
+        INSERT INTO shop.only_keys (k, c) VALUES (77, 'x');
+        UPDATE shop.people SET age = 31 WHERE k = 1;
+        UPDATE shop.people USING TTL 5000 SET age = 30 WHERE k = 2;
+        UPDATE shop.people SET age = 30 WHERE k = 3;
+        UPDATE shop.nested SET l = ['other'] WHERE k = 0 AND c = 0;
+        UPDATE shop.visits SET n = n + 1 WHERE k = 0 AND c = 1;
+        """);
+    assertThat(migrate(1, "verify")).contains("6 different, 1 with a later write time");
+    assertThat(Files.readString(state.resolve("report.txt")))
+        .contains(
+            "shop.scalars WHERE k = 0 AND c = 0: the target lacks the row",
+            "shop.only_keys WHERE k = 77 AND c = 'x': only the target has the row",
+            "shop.people WHERE k = 1: age has another value",
+            "shop.people WHERE k = 2: age has another TTL",
+            "shop.people WHERE k = 3: age has the write time",
+            "shop.nested WHERE k = 0 AND c = 0: l has other elements",
+            "shop.visits WHERE k = 0 AND c = 1: n has another value");
+
+    assertThat(migrate(0, "verify", "--fix", "--allow-later")).contains("6 copied");
+    contents(target).assertSameValuesAs(contents(source));
+    assertThat(migrate(0, "verify", "--allow-later")).contains("5 with a later write time");
+  }
+}

@@ -1,0 +1,80 @@
+package io.quorate.system.startup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.github.dockerjava.api.model.Network.Ipam;
+import io.quorate.client.ResultPage;
+import io.quorate.client.Session;
+import io.quorate.client.Statement;
+import io.quorate.protocol.ConsistencyLevel;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.testcontainers.containers.GenericContainer;
+import org.testcontainers.containers.Network;
+import org.testcontainers.containers.wait.strategy.Wait;
+
+/** If this breaks, nodes in containers do not form a cluster. {@code docker/test.sh} runs it. */
+@Tag("docker")
+class ContainerClusterTest {
+  private static final String IMAGE = System.getenv().getOrDefault("QUORATE_IMAGE", "quorate");
+  private static final String SUBNET = "172.31.77.";
+
+  @Test
+  void threeContainersServeRequestsAndTolerateALoss() {
+
+    List<GenericContainer<?>> nodes = new ArrayList<>();
+    try (Network network =
+        Network.builder()
+            .createNetworkCmdModifier(create ->
+                create.withIpam(
+                    new Ipam().withConfig(new Ipam.Config().withSubnet(SUBNET + "0/24"))))
+            .build()) {
+      for (int i = 1; i <= 3; i++) {
+        nodes.add(node(network, SUBNET + (10 + i)));
+      }
+      // All containers start together, because a new cluster waits for all of its voters.
+      try (ExecutorService starters = Executors.newVirtualThreadPerTaskExecutor()) {
+        CompletableFuture.allOf(
+                nodes.stream()
+                    .map(node -> CompletableFuture.runAsync(node::start, starters))
+                    .toArray(CompletableFuture<?>[]::new))
+            .join();
+      }
+      try (Session session =
+          Session.builder()
+              .contactPoint(SUBNET + "11")
+              .credentials("admin", "secret")
+              .consistency(ConsistencyLevel.QUORUM)
+              .build()) {
+        session.execute(
+            "CREATE KEYSPACE c WITH replication = {'class': 'SimpleStrategy',"
+                + " 'replication_factor': 3}");
+        session.execute("CREATE TABLE c.t (k int PRIMARY KEY, v int)");
+        session.execute("INSERT INTO c.t (k, v) VALUES (1, 1)");
+        nodes.get(2).stop();
+        ResultPage page =
+            session.execute(Statement.of("SELECT v FROM c.t WHERE k = 1").idempotent());
+        assertThat(Objects.requireNonNull(page.first()).getInt("v")).isEqualTo(1);
+      }
+    } finally {
+      nodes.forEach(GenericContainer::stop);
+    }
+  }
+
+  private static GenericContainer<?> node(Network network, String address) {
+    return new GenericContainer<>(IMAGE)
+        .withNetwork(network)
+        .withCreateContainerCmdModifier(command -> command.withIpv4Address(address))
+        .withEnv("QUORATE_SUPERUSER_PASSWORD", "secret")
+        .withEnv("QUORATE_CLUSTER_SECRET", "0123456789abcdef".repeat(2))
+        .withEnv("QUORATE_SEEDS", "[" + SUBNET + "11, " + SUBNET + "12, " + SUBNET + "13]")
+        .waitingFor(Wait.forHealthcheck().withStartupTimeout(Duration.ofMinutes(2)));
+  }
+}

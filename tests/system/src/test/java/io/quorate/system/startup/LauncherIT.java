@@ -1,0 +1,180 @@
+package io.quorate.system.startup;
+
+import static java.lang.ProcessBuilder.Redirect.DISCARD;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.node.Patience;
+import io.quorate.system.Subnet;
+import io.quorate.tools.AdminClient;
+import io.quorate.tools.CommandFailed;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Runs the launcher with the packaged jars, in the layout of a distribution. If this breaks,
+ * Quorate does not start, or starts without its startup cache.
+ */
+class LauncherIT {
+  private static final Path PACKAGED = Path.of("../../tools/target");
+
+  @TempDir Path home;
+  private final String address = Subnet.reserve().address(1);
+
+  @BeforeEach
+  void distribution() throws IOException {
+    Files.copy(Path.of("../../quorate"), home.resolve("quorate"));
+    Files.copy(PACKAGED.resolve("quorate.jar"), home.resolve("quorate.jar"));
+    Files.createDirectory(home.resolve("lib"));
+    try (var jars = Files.list(PACKAGED.resolve("lib"))) {
+      for (Path jar : jars.toList()) {
+        Files.copy(jar, home.resolve("lib").resolve(String.valueOf(jar.getFileName())));
+      }
+    }
+  }
+
+  /** Runs a command of the distribution, which must succeed, and returns its output. */
+  private String quorate(String javaOptions, String... words) throws Exception {
+    List<String> command = new ArrayList<>(List.of("/bin/sh", home.resolve("quorate").toString()));
+    command.addAll(List.of(words));
+    Path printed = Files.createTempFile(home, "printed", ".txt");
+    ProcessBuilder builder = new ProcessBuilder(command).directory(home.toFile());
+    builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
+    builder.environment().put("QUORATE_JAVA_OPTS", javaOptions);
+    builder.redirectErrorStream(true).redirectOutput(printed.toFile());
+    int code = builder.start().waitFor();
+    String output = Files.readString(printed, StandardCharsets.UTF_8);
+    assertThat(code).as("%s: %s", command, output).isZero();
+    return output;
+  }
+
+  /** In a source tree, each build is copied to a directory that is named after a process. */
+  @Test
+  void theCopyOfALauncherThatIsStartingIsKept() throws Exception {
+    Path built = Files.createDirectories(home.resolve("tools/target"));
+    Files.move(home.resolve("quorate.jar"), built.resolve("quorate.jar"));
+    Files.move(home.resolve("lib"), built.resolve("lib"));
+    Process ended = new ProcessBuilder("/bin/sh", "-c", "true").start();
+    ended.waitFor();
+    Path unused = Files.createDirectories(home.resolve("target/run/1-" + ended.pid()));
+    Path starting =
+        Files.createDirectories(home.resolve("target/run/2-" + ProcessHandle.current().pid()));
+
+    assertThat(quorate("", "--version")).startsWith("Quorate");
+
+    assertThat(unused).doesNotExist();
+    assertThat(starting).exists();
+  }
+
+  @Test
+  void serversAndCommandsUseTheStartupCache() throws Exception {
+    quorate("", "startup-cache");
+    assertThat(home.resolve("quorate.aot")).isRegularFile();
+    try (var files = Files.list(home)) {
+      assertThat(files.map(file -> String.valueOf(file.getFileName())))
+          .filteredOn(name -> name.startsWith("quorate.aot"))
+          .containsExactlyInAnyOrder("quorate.aot", "quorate.aot.log");
+    }
+
+    String must = "-XX:AOTMode=on"; // a JVM that cannot use the cache does not start
+    quorate(must, "up", "--nodes", "1", "--address", address, "--heap", "256m");
+    try {
+      assertThat(quorate(must, "shell", address, "-e", "SELECT key FROM system.local"))
+          .contains("local");
+      assertThat(quorate(must, "nodetool", "-h", address, "status")).contains("1 of 1 nodes");
+    } finally {
+      quorate("", "down");
+    }
+    assertStartsWithinTwoSeconds();
+  }
+
+  /**
+   * Starts a node as a container does, without data and without others. The time of the CPU does
+   * not depend on other tests. With a free core, the node is ready after this time: {@code
+   * ClusterStartTest} checks that it waits for nothing.
+   */
+  private void assertStartsWithinTwoSeconds() throws Exception {
+    Path config = Files.createDirectory(home.resolve("alone")).resolve("quorate.yaml");
+    Files.writeString(config, "listen_address: " + address + "\nseeds: none\n");
+    ProcessBuilder builder =
+        new ProcessBuilder("/bin/sh", home + "/quorate", "node", "--config", config.toString());
+    builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
+    builder.environment().put("QUORATE_HEAP", "512m"); // as in the image
+    Process server = builder.redirectErrorStream(true).redirectOutput(DISCARD).start();
+    try {
+      AdminClient node = new AdminClient(address, 7080, 1_000);
+      while (!isReady(node)) {
+        assertThat(server.isAlive()).isTrue();
+        Thread.sleep(10);
+      }
+      assertThat(server.info().totalCpuDuration().orElseThrow()).isLessThan(Duration.ofSeconds(2));
+      assertThat(residentBytes(server.pid())).isLessThan(300L << 20);
+    } finally {
+      server.destroyForcibly().onExit().join();
+    }
+  }
+
+  private static boolean isReady(AdminClient node) {
+    try {
+      return node.ask("GET", "/health/ready", Map.of()).isOk();
+    } catch (CommandFailed e) {
+      return false; // the port is not open yet
+    }
+  }
+
+  private static long residentBytes(long process) throws IOException {
+    for (String line : Files.readAllLines(Path.of("/proc/" + process + "/status"))) {
+      if (line.startsWith("VmRSS:")) {
+        return Long.parseLong(line.replaceAll("\\D", "")) << 10;
+      }
+    }
+    throw new IOException("the process has no resident memory");
+  }
+
+  /** A source tree is built again while a node is running. */
+  @Test
+  void aBuildDoesNotChangeTheJarsOfARunningNode() throws Exception {
+    Path built = Files.createDirectories(home.resolve("tools/target"));
+    Files.move(home.resolve("quorate.jar"), built.resolve("quorate.jar"));
+    Files.move(home.resolve("lib"), built.resolve("lib"));
+    String[] up = {"up", "--nodes", "1", "--address", address, "--heap", "256m"};
+    quorate("", up);
+    try {
+      try (var jars = Files.walk(built)) {
+        for (Path jar : jars.filter(Files::isRegularFile).toList()) {
+          Files.writeString(jar, "half of a jar");
+        }
+      }
+      AdminClient node = new AdminClient(address, 7080, 10_000);
+      assertThat(node.get("/metrics", Map.of())).contains("quorate_ready 1.0");
+      node.post("/v1/snapshot", Map.of("name", "first"));
+    } finally {
+      for (ProcessHandle process : ProcessHandle.allProcesses().toList()) {
+        if (process.info().commandLine().orElse("").contains(home + "/.quorate/node1/")) {
+          process.destroy();
+          process.onExit().get(Patience.MILLIS, TimeUnit.MILLISECONDS);
+        }
+      }
+    }
+  }
+
+  @Test
+  void anInvalidCacheIsIgnoredSilently() throws Exception {
+    Path cache = Files.writeString(home.resolve("quorate.aot"), "no cache at all");
+    String version = quorate("", "--version");
+    assertThat(version).startsWith("Quorate ").hasLineCount(1);
+    Files.setLastModifiedTime(
+        cache, FileTime.fromMillis(0)); // older than the jar, so it is not used
+    assertThat(quorate("-XX:AOTMode=on", "--version")).isEqualTo(version);
+  }
+}

@@ -1,0 +1,171 @@
+package io.quorate.system.upgrade;
+
+import static io.quorate.protocol.ConsistencyLevel.ALL;
+import static io.quorate.protocol.ConsistencyLevel.QUORUM;
+
+import io.quorate.client.Session;
+import io.quorate.client.Statement;
+import io.quorate.node.Patience;
+import io.quorate.node.api.Json;
+import io.quorate.node.config.ReleaseVersion;
+import io.quorate.system.Clients;
+import io.quorate.system.ForkedNode;
+import io.quorate.system.Subnet;
+import io.quorate.system.TestCluster;
+import io.quorate.system.features.Contents;
+import io.quorate.system.features.EveryFeature;
+import java.io.IOException;
+import java.nio.file.FileSystem;
+import java.nio.file.FileSystems;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Stream;
+
+/**
+ * The files of a release: all that three nodes leave behind when they are killed, with their
+ * backups. Each release has a zip file in {@link #FOLDER}, which is never changed.
+ *
+ * <pre>
+ *   127.0.243.N/    a node: SSTables with indexes, commit log, hints, Paxos state, Raft log and
+ *                   snapshot, history. The older SSTables are plain, and the rest is encrypted
+ *   backups/        the plain backup "plain", the encrypted backup "encrypted", the archived logs
+ *   keys            the encryption key
+ *   expected.json   this record: the answers that the release gave
+ * </pre>
+ *
+ * @param searches the queries whose results are part of the contents
+ * @param restorable a time at which the contents were {@code atEnd}, and that is archived
+ * @param pagingState after the first row of {@link #PAGED}, in hex
+ * @param secondPage the row that follows
+ */
+record GoldenFiles(
+    String version,
+    List<String> searches,
+    Contents atPlainBackup,
+    Contents atEnd,
+    String restorable,
+    long killedSeconds,
+    String pagingState,
+    String secondPage) {
+  static final Path FOLDER = Path.of("src/test/golden");
+  static final Path OWN = FOLDER.resolve(ReleaseVersion.OWN + ".zip");
+
+  /** The addresses of the nodes are part of their metadata, so a test cannot choose others. */
+  static final String ADDRESSES = "127.0.243.";
+
+  static final String PASSWORD = "the secret of anna";
+  static final Statement PAGED =
+      Statement.of("SELECT k, c FROM shop.scalars").withPageSize(1).withConsistency(QUORUM);
+
+  /** Small files, and a snapshot of the metadata. */
+  static final String PLAIN = "commitlog_segment_bytes: 1048576\nmetadata_snapshot_entries: 40\n";
+
+  static final String ENCRYPTED = PLAIN + "encryption_key_file: ../keys\n";
+
+  private static final String EXPECTED = "expected.json";
+
+  /** Unpacks the files of a release into an empty directory. */
+  static GoldenFiles unpack(Path zip, Path directory) throws IOException {
+    try (FileSystem packed = FileSystems.newFileSystem(zip)) {
+      copy(packed.getPath("/"), directory);
+    }
+    return Json.read(Files.readString(directory.resolve(EXPECTED)), GoldenFiles.class);
+  }
+
+  /** Makes the files of this build in an empty directory, and packs them into a new zip file. */
+  static void write(Path directory, Subnet subnet, Path zip) throws Exception {
+    Files.writeString(directory.resolve("keys"), Base64.getEncoder().encodeToString(new byte[32]));
+    List<String> searches = new ArrayList<>(EveryFeature.SEARCHES);
+    searches.add("LIST ALL PERMISSIONS OF anna");
+    GoldenFiles golden =
+        runEncrypted(directory, subnet, searches, runPlain(directory, subnet, searches));
+    Files.writeString(directory.resolve(EXPECTED), Json.writeIndented(golden));
+    for (int number = 1; number <= 3; number++) {
+      // The configuration belongs to the test.
+      Files.delete(directory.resolve(subnet.address(number)).resolve("quorate.yaml"));
+    }
+
+    try (FileSystem packed = FileSystems.newFileSystem(zip, Map.of("create", "true"))) {
+      copy(directory, packed.getPath("/"));
+    }
+  }
+
+  private static Contents runPlain(Path directory, Subnet subnet, List<String> searches)
+      throws Exception {
+    try (TestCluster cluster = new TestCluster(directory, subnet).with(PLAIN).startNodes(3)) {
+      Session session = cluster.session();
+      EveryFeature.run(session, EveryFeature.SCHEMA, ALL);
+      session.execute(
+          "ALTER KEYSPACE shop WITH replication = {'class': 'NetworkTopologyStrategy', 'datacenter1': 3}");
+      cluster.awaitSettled();
+      session.execute("CREATE ROLE reader");
+      session.execute("CREATE ROLE anna WITH LOGIN = true AND PASSWORD = '" + PASSWORD + "'");
+      session.execute("GRANT SELECT ON shop.locks TO reader");
+      session.execute("GRANT reader TO anna");
+      EveryFeature.write(session, 0, 4, ALL);
+      cluster.tool(0, "backup", "plain");
+      return Contents.of(session, ALL, searches);
+    }
+  }
+
+  private static GoldenFiles runEncrypted(
+      Path directory, Subnet subnet, List<String> searches, Contents atPlainBackup)
+      throws Exception {
+    String settings =
+        ENCRYPTED + TestCluster.settings(subnet, 3) + "commitlog_archive_interval: 200ms\n";
+    try (ForkedNode first = new ForkedNode(directory, subnet.address(1), settings);
+        ForkedNode second = new ForkedNode(directory, subnet.address(2), settings);
+        ForkedNode third = new ForkedNode(directory, subnet.address(3), settings)) {
+      Stream.of(first, second, third).forEach(ForkedNode::awaitReady);
+      Patience.await().until(() -> first.tool(0, "status").contains("\n3 of "));
+      try (Session session = Clients.connect(subnet.address(1))) {
+        EveryFeature.write(session, 4, 5, ALL);
+        first.tool(0, "settings", "set", "slow_query_log_timeout", "7s");
+        first.tool(0, "snapshot", "--tag", "kept");
+        first.tool(0, "backup", "encrypted");
+        first.tool(0, "backup", "schedule", "--every", "30d", "--keep", "5");
+        Patience.await().until(() -> first.tool(0, "backup", "status").contains("3 backups"));
+
+        // The last rows are only in the commit logs of two nodes, in their hints and the archive.
+        third.kill();
+        Patience.await().until(() -> first.tool(0, "status").contains("\n2 of "));
+        EveryFeature.write(session, 3, 7, QUORUM);
+        session.execute("ALTER TYPE shop.phone ADD extension int");
+        Contents atEnd = Contents.of(session, QUORUM, searches);
+        byte[] state = Objects.requireNonNull(session.execute(PAGED).pagingState());
+        String secondPage = "" + session.execute(PAGED.withPagingState(state)).first();
+        Instant restorable = Instant.now();
+        Thread.sleep(15_000); // hints are synced, and history is written, only now and then
+        return new GoldenFiles(
+            ReleaseVersion.OWN,
+            searches,
+            atPlainBackup,
+            atEnd,
+            restorable.toString(),
+            Instant.now().getEpochSecond(),
+            HexFormat.of().formatHex(state),
+            secondPage);
+      }
+    }
+  }
+
+  private static void copy(Path from, Path to) throws IOException {
+    try (Stream<Path> paths = Files.walk(from)) {
+      for (Path path : paths.sorted().toList()) {
+        Path copy = to.resolve(from.relativize(path).toString());
+        if (Files.isDirectory(path)) {
+          Files.createDirectories(copy);
+        } else {
+          Files.copy(path, copy);
+        }
+      }
+    }
+  }
+}

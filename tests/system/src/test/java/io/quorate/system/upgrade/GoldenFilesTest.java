@@ -1,0 +1,164 @@
+package io.quorate.system.upgrade;
+
+import static io.quorate.protocol.ConsistencyLevel.ONE;
+import static io.quorate.protocol.ConsistencyLevel.QUORUM;
+import static io.quorate.system.upgrade.GoldenFiles.ENCRYPTED;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.client.Session;
+import io.quorate.environment.Clock;
+import io.quorate.environment.Environment;
+import io.quorate.node.Patience;
+import io.quorate.node.api.NodeAnswers.InfoAnswer;
+import io.quorate.node.config.ReleaseVersion;
+import io.quorate.protocol.ConsistencyLevel;
+import io.quorate.system.Clients;
+import io.quorate.system.InProcessNode;
+import io.quorate.system.Subnet;
+import io.quorate.system.TestCluster;
+import io.quorate.system.features.Contents;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/**
+ * If this breaks, a user who upgrades from a release cannot start the nodes or restore a backup, or
+ * gets other rows. Change the code, never the {@link GoldenFiles}.
+ */
+class GoldenFilesTest {
+
+  private static final String NEW_NODE = Subnet.reserve().address(1);
+
+  @TempDir Path directory;
+  private GoldenFiles golden;
+
+  /** The nodes live a minute after the files were written, so that no TTL ever expires. */
+  private long behindSeconds;
+
+  static List<Path> releases() throws IOException {
+    try (Stream<Path> files = Files.list(GoldenFiles.FOLDER)) {
+      return files.sorted().toList();
+    }
+  }
+
+  @Test
+  void theVersionIsThatOfThePomAndAReleaseHasGoldenFiles() throws IOException {
+    assertThat(Path.of("../../pom.xml"))
+        .content()
+        .contains("\n  <version>" + ReleaseVersion.OWN + "</version>");
+    assertThat(Files.exists(GoldenFiles.OWN)).isEqualTo(!ReleaseVersion.OWN.endsWith("-SNAPSHOT"));
+  }
+
+  @ParameterizedTest
+  @MethodSource("releases")
+  void nodesStartOnTheFilesOfARelease(Path zip) throws Exception {
+    unpack(zip);
+    Subnet subnet = Subnet.await(GoldenFiles.ADDRESSES);
+    try (TestCluster cluster =
+        new TestCluster(directory, subnet)
+            .with(ENCRYPTED)
+            .withEnvironment(this::inThePast)
+            .startNodes(2)) {
+      assertHas(golden.atEnd(), cluster.session(), QUORUM);
+      assertThat(pendingHints(cluster)).isPositive();
+      cluster.start(3).awaitSettled();
+      Patience.await().until(() -> pendingHints(cluster) == 0);
+
+      byte[] state = HexFormat.of().parseHex(golden.pagingState());
+      assertThat(cluster.session().execute(GoldenFiles.PAGED.withPagingState(state)).first())
+          .hasToString(golden.secondPage());
+      assertThat(cluster.tool(0, "settings", "list")).containsPattern("slow_query_log_timeout +7s");
+      assertThat(cluster.tool(0, "listsnapshots")).contains("kept");
+      assertThat(cluster.tool(0, "events", "shop.address"))
+          .contains("type shop.address is created");
+      assertThat(cluster.tool(0, "backup", "status")).contains("every 30d", "3 backups");
+      cluster.tool(0, "backup", "verify", "encrypted");
+
+      // A compaction merges the old files with those of this build.
+      cluster.atEachNode("flush");
+      cluster.atEachNode("compact");
+      for (int node : cluster.running()) {
+        try (Session session = cluster.connect(node)) {
+          assertHas(golden.atEnd(), session, ONE);
+        }
+      }
+      assertThat(cluster.shell("UPDATE shop.locks SET version = 3 WHERE k = 6 IF version = 2"))
+          .contains("true");
+      cluster.tool(0, "upgrade", "finalize");
+    } finally {
+      subnet.release();
+    }
+  }
+
+  private static long pendingHints(TestCluster cluster) {
+    return Clients.admin(cluster.address(1)).get("/v1/info", InfoAnswer.class).hints().pending();
+  }
+
+  @ParameterizedTest
+  @MethodSource("releases")
+  void theBackupsOfAReleaseAreRestored(Path zip) throws Exception {
+    unpack(zip);
+    String settings = ENCRYPTED + "backup_directory: ../backups\nseeds: none\n";
+    try (InProcessNode node = start(settings);
+        Session session = Clients.connect(NEW_NODE)) {
+      node.tool(0, "restore", "plain");
+      assertHas(golden.atPlainBackup(), session, ONE);
+      node.tool(0, "restore", "--to", golden.restorable(), "--replace");
+      assertHas(golden.atEnd(), session, ONE);
+    }
+    try (InProcessNode _ = start(settings + "allow_anonymous: false\n");
+        Session anna =
+            Clients.builder()
+                .contactPoint(NEW_NODE)
+                .credentials("anna", GoldenFiles.PASSWORD)
+                .build()) {
+      assertThat(anna.execute("SELECT * FROM shop.locks")).hasSize(7);
+    }
+  }
+
+  private void unpack(Path zip) throws IOException {
+    golden = GoldenFiles.unpack(zip, directory);
+    behindSeconds = Instant.now().getEpochSecond() - golden.killedSeconds() - 60;
+  }
+
+  private InProcessNode start(String settings) throws Exception {
+    return new InProcessNode(directory, NEW_NODE, settings, this::inThePast).awaitReady();
+  }
+
+  private Environment inThePast(Environment world) {
+    Clock past =
+        new Clock() {
+          @Override
+          public long nanos() {
+            return world.clock().nanos();
+          }
+
+          @Override
+          public long wallMicros() {
+            return world.clock().wallMicros() - behindSeconds * 1_000_000;
+          }
+        };
+    return new Environment(
+        past,
+        world.shards(),
+        world.background(),
+        world.messaging(),
+        world.network(),
+        world.files(),
+        world.random());
+  }
+
+  private void assertHas(Contents expected, Session session, ConsistencyLevel level) {
+    Contents found = Contents.of(session, level, golden.searches());
+    found.fromClocksBehindBy(behindSeconds).assertSameRowsAs(expected);
+    assertThat(found.schema()).isEqualTo(expected.schema());
+  }
+}
