@@ -48,9 +48,9 @@
         <dependency><groupId>io.quorate</groupId><artifactId>quorate-tools</artifactId><version>${project.version}</version><scope>test</scope></dependency>
         <dependency><groupId>io.quorate</groupId><artifactId>quorate-environment</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
         <dependency><groupId>io.quorate</groupId><artifactId>quorate-node</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
-        <!-- MigrateFilesTest starts the reader. This orders the build, and adds no class. -->
+        <!-- MigrateFilesTest starts the reader. Its libraries stay out of this class path. -->
         <dependency>
-          <groupId>io.quorate</groupId><artifactId>quorate-cassandra-reader</artifactId><version>${project.version}</version><type>pom</type><scope>test</scope>
+          <groupId>io.quorate</groupId><artifactId>quorate-cassandra-reader</artifactId><version>${project.version}</version><scope>test</scope>
           <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
         </dependency>
         <dependency><groupId>org.apache.cassandra</groupId><artifactId>java-driver-core</artifactId><scope>test</scope></dependency>

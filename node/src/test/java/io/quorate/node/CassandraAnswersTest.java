@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
@@ -38,7 +39,14 @@ import org.junit.jupiter.params.provider.MethodSource;
 class CassandraAnswersTest {
   private static final Path TRANSCRIPTS = Path.of("src/test/resources/answers");
 
+  private static int compared;
+
   private final SimulatedNode node = new SimulatedNode();
+
+  @AfterAll
+  static void printWork() {
+    System.out.println(compared + " answers were compared with those of Cassandra");
+  }
 
   static List<Arguments> transcriptsAndDisturbances() throws IOException {
     List<Arguments> runs = new ArrayList<>();
@@ -72,8 +80,11 @@ class CassandraAnswersTest {
     node.begin();
     List<Step> expected = new ArrayList<>();
     List<Step> given = new ArrayList<>();
-    for (Step step : Transcript.parse(Files.readAllLines(TRANSCRIPTS.resolve(transcript)))) {
+    List<Step> steps = Transcript.parse(Files.readAllLines(TRANSCRIPTS.resolve(transcript)));
+    assertThat(steps).as("statements").anyMatch(step -> !step.isRemark());
+    for (Step step : steps) {
       if (!step.isRemark()) {
+        compared++;
         List<String> answer = Transcript.answer(step, node::ask);
         if (!answer.equals(step.expected())) {
           expected.add(step.answering(step.expected()));

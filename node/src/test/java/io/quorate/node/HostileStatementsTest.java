@@ -113,6 +113,7 @@ class HostileStatementsTest {
     node.disturb(Between.FLUSH);
     run("UPDATE t SET v = 1, s = 1 WHERE k IN (1, 4) AND j IN (1, 2) AND c IN (1, 4)");
     Random random = new Random(1);
+    int refused = 0;
     for (String clause :
         List.of(
             "v > 0",
@@ -127,9 +128,12 @@ class HostileStatementsTest {
       for (int i = 0; i < 100; i++) {
         if (page(select, 2, forged(real, random)) instanceof Response.Failure failure) {
           assertThat(failure.message()).isEqualTo("Invalid value for the paging state");
+          refused++;
         }
       }
     }
+    System.out.println(refused + " of 700 forged paging states were refused");
+    assertThat(refused).isBetween(50, 650);
   }
 
   /** Changes some fields of a paging state, and corrects its checksum. See docs/cql.md. */

@@ -83,14 +83,22 @@ class DocumentationTest {
     }
     assertThat(anchors).containsKey(ROOT.resolve("README.md"));
     List<String> dead = new ArrayList<>();
+    int links = 0;
     for (Path page : anchors.keySet()) {
       for (MatchResult link : LINK.matcher(prose(Files.readString(page))).results().toList()) {
+        links++;
         if (!link.group(1).contains("://") && !exists(page, link.group(1), anchors)) {
           dead.add(ROOT.relativize(page) + " -> " + link.group(1));
         }
       }
     }
     assertThat(dead).isEmpty();
+    assertChecked(300, links, "links");
+  }
+
+  private static void assertChecked(int least, int count, String things) {
+    System.out.println(count + " " + things + " were checked");
+    assertThat(count).as(things).isGreaterThanOrEqualTo(least);
   }
 
   /** The documentation names the test of each guarantee, and the main classes. */
@@ -98,6 +106,7 @@ class DocumentationTest {
   void namedClassesAndAlertsExist() throws IOException {
     List<String> code = sources("src");
     code.add(Files.readString(ROOT.resolve("docs/monitoring/alerts.yml")));
+    int names = 0;
     for (Path page : pages()) {
       List<String> named =
           CLASS
@@ -108,7 +117,9 @@ class DocumentationTest {
       assertThat(named)
           .as("classes and alerts named in %s", ROOT.relativize(page))
           .allMatch(name -> code.stream().anyMatch(source -> source.contains(name)));
+      names += named.size();
     }
+    assertChecked(300, names, "names");
   }
 
   /** Users search the page for the message on their screen. */
@@ -116,16 +127,19 @@ class DocumentationTest {
   void documentedMessagesExistInTheCode() throws IOException {
     String texts = texts();
     List<String> unknown = new ArrayList<>();
+    int quotes = 0;
     String page = Files.readString(ROOT.resolve("docs/guide/troubleshoot.md"));
     for (MatchResult message : MESSAGE.matcher(page).results().toList()) {
       for (String fixed : VARIABLE.split(message.group(1))) {
         boolean isLong = fixed.strip().split(" ").length >= 4;
+        quotes += isLong ? 1 : 0;
         if (isLong && !texts.contains(fixed.strip())) {
           unknown.add(fixed.strip());
         }
       }
     }
     assertThat(unknown).as("quoted in troubleshoot.md, and not in the code").isEmpty();
+    assertChecked(20, quotes, "parts of messages");
   }
 
   /** The string literals in the main code; concatenated literals are one text. */

@@ -5,8 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.net.httpserver.HttpServer;
 import io.quorate.tools.CommandFailed;
+import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.net.BindException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
@@ -18,7 +20,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicReference;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -26,11 +30,29 @@ import picocli.CommandLine;
 
 /** If this breaks, a command affects another cluster, or ends a process that is not a node. */
 class LocalClusterTest {
-  private static final int PORT = 19_042;
+  /** Reserves the next three ports against this test in other builds on the machine. */
+  @AutoClose private static final ServerSocket RESERVATION = reservePorts();
+
+  private static final int PORT = RESERVATION.getLocalPort() + 1;
 
   @TempDir Path directory;
 
   private final StringWriter out = new StringWriter();
+
+  /** Searches below the ports that the kernel gives to outgoing connections. */
+  private static ServerSocket reservePorts() {
+    for (int port = 19_000; ; port += 4) {
+      try {
+        ServerSocket reservation = new ServerSocket(port);
+        if (Ports.areFree("0.0.0.0", List.of(port + 1, port + 2, port + 3))) {
+          return reservation;
+        }
+        reservation.close();
+      } catch (IOException e) {
+        assertThat(e).as("only a port in use is skipped").isInstanceOf(BindException.class);
+      }
+    }
+  }
 
   @BeforeEach
   void home() {
@@ -46,8 +68,8 @@ class LocalClusterTest {
     return new LocalCluster(directory.resolve("c"), "256m", new PrintWriter(out, true));
   }
 
-  private static ClusterLayout layout(String address) {
-    return new ClusterLayout(List.of(2), address, PORT, PORT + 1, PORT + 2, Map.of());
+  private static ClusterLayout layout() {
+    return new ClusterLayout(List.of(2), "127.0.0.1", PORT, PORT + 1, PORT + 2, Map.of());
   }
 
   private static ServerSocket taken(String address) throws Exception {
@@ -70,15 +92,15 @@ class LocalClusterTest {
 
   @Test
   void aPortInUsePreventsTheStart() throws Exception {
-    try (ServerSocket _ = taken("127.0.96.2")) {
-      assertThatThrownBy(() -> cluster().create(layout("127.0.96.1")))
-          .hasMessageContaining("node2 was not started: 127.0.96.2:" + PORT + " cannot be used");
+    try (ServerSocket _ = taken("127.0.0.2")) {
+      assertThatThrownBy(() -> cluster().create(layout()))
+          .hasMessageContaining("node2 was not started: 127.0.0.2:" + PORT + " cannot be used");
       assertThat(cluster().nodes()).isEmpty();
     }
-    cluster().create(layout("127.0.96.1"));
-    try (ServerSocket _ = taken("127.0.96.2")) {
+    cluster().create(layout());
+    try (ServerSocket _ = taken("127.0.0.2")) {
       assertThatThrownBy(() -> cluster().start(cluster().nodes(), Duration.ofSeconds(1)))
-          .hasMessageContaining("127.0.96.2:" + PORT);
+          .hasMessageContaining("127.0.0.2:" + PORT);
       assertThat(cluster().nodes()).noneMatch(node -> node.process().isPresent());
     }
   }
@@ -86,13 +108,19 @@ class LocalClusterTest {
   /** A zombie keeps its process ID until its parent reaps it, which some containers never do. */
   @Test
   void anEndedProcessIsNotANode() throws Exception {
-    cluster().create(layout("127.0.97.1"));
-    // The shell would reap a process that ends before the shell has become "sleep 60".
-    Process parent = new ProcessBuilder("sh", "-c", "sleep 1 & echo $!; exec sleep 60").start();
+    cluster().create(layout());
+    // The shell would reap a process that ends before the shell has become "sleep".
+    Process parent = new ProcessBuilder("sh", "-c", "sleep 600 & echo $!; exec sleep 600").start();
     try (var lines = parent.inputReader(StandardCharsets.UTF_8)) {
       long ended = Long.parseLong(String.valueOf(lines.readLine()));
       ProcessHandle handle = ProcessHandle.of(ended).orElseThrow();
-      Thread.sleep(1_200);
+      Duration limit = Duration.ofMinutes(5);
+      Awaitility.await()
+          .atMost(limit)
+          .until(
+              () -> parent.info().commandLine().filter(line -> !line.contains("exec")).isPresent());
+      handle.destroyForcibly();
+      Awaitility.await().atMost(limit).until(() -> handle.info().command().isEmpty());
       assertThat(handle.isAlive()).as("a process that nobody has asked for its end").isTrue();
       Files.writeString(directory.resolve("c/node1/pid"), ended + "\n");
       assertThat(cluster().node(1).process()).isEmpty();
@@ -110,7 +138,7 @@ class LocalClusterTest {
   void aCommandContactsTheClusterOfItsDirectory() {
     assertThatThrownBy(() -> Contact.of(directory.resolve("none")))
         .hasMessageContaining("there is no cluster in");
-    cluster().create(layout("127.0.98.1"));
+    cluster().create(layout());
     assertThatThrownBy(() -> Contact.of(directory.resolve("c")))
         .hasMessageContaining("is not running");
   }
@@ -118,7 +146,7 @@ class LocalClusterTest {
   /** If this breaks, a user believes that a running node has a setting that it ignored. */
   @Test
   void upNamesTheRunningNodesThatIgnoreASetting() throws Exception {
-    cluster().create(layout("127.0.95.1"));
+    cluster().create(layout());
     Path dir = directory.resolve("c");
     // The process stands for a node: it has the node's configuration among its arguments.
     String config = dir.resolve("node2/quorate.yaml").toString();
@@ -150,11 +178,11 @@ class LocalClusterTest {
   /** A drained node runs, but it never becomes ready, so that {@code up} would wait in vain. */
   @Test
   void upSaysHowToBringANodeBackIntoService() throws Exception {
-    cluster().create(layout("127.0.94.1"));
+    cluster().create(layout());
     List<NodeDirectory> node = List.of(cluster().node(1));
     cluster().requireInService(node); // there is no answer yet
     AtomicReference<String> state = new AtomicReference<>("not ready: DRAINED\n");
-    HttpServer admin = HttpServer.create(new InetSocketAddress("127.0.94.1", PORT + 1), 1);
+    HttpServer admin = HttpServer.create(new InetSocketAddress("127.0.0.1", PORT + 1), 1);
     admin.createContext(
         "/health/ready",
         exchange -> {
@@ -171,7 +199,7 @@ class LocalClusterTest {
           .hasMessageEndingWith("down" + dir + " --node 1 && ./quorate up" + dir);
       state.set("not ready: the port for clients is closed\n");
       assertThatThrownBy(() -> cluster().requireInService(node))
-          .hasMessageEndingWith("nodetool -h 127.0.94.1 -p " + (PORT + 1) + " enablebinary");
+          .hasMessageEndingWith("nodetool -h 127.0.0.1 -p " + (PORT + 1) + " enablebinary");
       state.set("not ready: JOINING\n");
       cluster().requireInService(node);
     } finally {
@@ -182,7 +210,7 @@ class LocalClusterTest {
   /** Another node may answer at the same address. */
   @Test
   void aNodeIsIdentifiedByItsHostId() throws Exception {
-    cluster().create(layout("127.0.99.1"));
+    cluster().create(layout());
     NodeDirectory node = cluster().node(1);
     assertThat(node.isHostId("a")).isFalse();
     Files.writeString(node.data().resolve("identity"), "version 4\nhost_id a\nstate new\n");

@@ -43,9 +43,10 @@ class NodeToolTest {
 
   @BeforeAll
   void start() throws Exception {
-    node =
-        new InProcessNode(directory, ADDRESS, "items_per_collection_warn_threshold: 2500\n")
-            .awaitReady();
+    // A repair round flushes all tables, which would change the SSTables that tests count. It first
+    // waits twice as long as a write may take, so no round gets that far.
+    String settings = "items_per_collection_warn_threshold: 2500\nwrite_request_timeout_ms: 600000";
+    node = new InProcessNode(directory, ADDRESS, settings).awaitReady();
     try (CqlSession session = node.connect()) {
       session.execute(
           "CREATE KEYSPACE shop WITH replication = {'class': 'SimpleStrategy',"
@@ -223,7 +224,6 @@ class NodeToolTest {
             add.bind(IntStream.range(first, first + 1_500).boxed().collect(Collectors.toSet())));
         tool("flush big");
       }
-      // One batch, because a repair round may flush the table at any time.
       StringBuilder deletes = new StringBuilder("BEGIN UNLOGGED BATCH ");
       for (int id = 0; id < 300; id += 2) {
         deletes.append(
@@ -305,12 +305,6 @@ class NodeToolTest {
   /** Scripts read these tables, so they have the columns of Cassandra 5.0. */
   @Test
   void histogramsAreShownInTheColumnsOfCassandra() throws Exception {
-    // Each repair round flushes all tables. A new cluster has two rounds in its first half minute,
-    // and the next one after an hour.
-    Patience.await()
-        .until(
-            () -> node.metadata().repairRounds(),
-            rounds -> rounds.compared() >= 2 && rounds.unreported() == 0);
     try (CqlSession session = node.connect()) {
       session.execute("CREATE TABLE shop.visits (k int, c int, v text, PRIMARY KEY (k, c))");
       for (int c = 0; c < 100; c++) {

@@ -44,7 +44,7 @@ class SettingsClusterTest {
     TestCluster cluster = new TestCluster(directory).startNodes(3);
     String first = cluster.address(1);
     try {
-      cluster.stop(3);
+      cluster.stop(3).awaitSettled();
       assertThat(post(first, "set?name=auto_compaction&value=false").body())
           .contains("\"origin\":\"cluster\"", cluster.address(3));
       assertThat(cluster.node(2).running().parts().config().compaction().isAutomatic()).isFalse();

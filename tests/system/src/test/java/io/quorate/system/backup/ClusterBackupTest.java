@@ -287,7 +287,7 @@ class ClusterBackupTest {
             .start(() -> {
               try {
                 // On a busy machine, a snapshot at all nodes takes longer than the pause.
-                for (int i = 0; !ended.get() && i < 5; i++) {
+                for (int i = 0; i == 0 || (!ended.get() && i < 5); i++) {
                   session.execute("CREATE TABLE safe.t" + i + " (k int PRIMARY KEY)");
                   Thread.sleep(1_000);
                 }

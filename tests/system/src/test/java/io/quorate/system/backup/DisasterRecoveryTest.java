@@ -29,6 +29,7 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.LockSupport;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -85,11 +86,13 @@ class DisasterRecoveryTest {
         session.execute("GRANT SELECT ON app.orders TO anna");
         expected = withoutOrders(session);
         time = Instant.now();
-        Thread.sleep(1_000);
+        int written = acknowledged.size();
+        Patience.await().until(() -> acknowledged.size() > written + 30);
         session.execute("DROP TABLE app.orders");
         isWriting = false;
         load.join();
-        Thread.sleep(3_000); // three intervals of the archive
+        Instant dropped = Instant.now();
+        Patience.await().until(() -> isArchived(dropped));
       }
       killAll();
 
@@ -108,6 +111,13 @@ class DisasterRecoveryTest {
             .isGreaterThan(keys.size());
       }
     }
+  }
+
+  private static boolean isArchived(Instant time) {
+    return Pattern.compile("(?m)^from \\S+ to (\\S+)$")
+        .matcher(tool(OLD, "restore", "--times"))
+        .results()
+        .anyMatch(span -> Instant.parse(span.group(1)).isAfter(time));
   }
 
   /** Kills the third node while it uploads a scheduled backup, and starts it after that backup. */

@@ -13,9 +13,9 @@ import io.quorate.tools.Quorate;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
-import org.assertj.core.data.Offset;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -132,6 +132,7 @@ class RestoreDrillTest {
           CREATE TABLE app.v (k int PRIMARY KEY, v frozen<shape>);
           INSERT INTO app.v (k, v) VALUES (1, {a: [1]})
           """);
+      long begunSeconds = Instant.now().getEpochSecond();
       assertThat(drill()).as("%s", err).isZero();
       JsonValue statics = JsonValue.parse(out.toString()).at("tables").elements().get(1);
       assertThat(statics.number("newer")).isEqualTo(4);
@@ -144,7 +145,7 @@ class RestoreDrillTest {
       assertThat(table.number("lost")).isZero();
       Patience.await().untilAsserted(() -> assertThat(lastDrill()).isPositive());
       double good = lastDrill();
-      assertThat(good).isCloseTo(System.currentTimeMillis() / 1e3, Offset.offset(60.0));
+      assertThat(good).isBetween((double) begunSeconds, System.currentTimeMillis() / 1e3);
 
       // By their timestamps, the backup should have these rows. The last one is about to expire.
       session.execute(

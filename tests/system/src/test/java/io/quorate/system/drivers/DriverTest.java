@@ -287,11 +287,11 @@ class DriverTest {
       third.suspend(true);
       try {
         load.awaitProgress();
-        long begin = System.nanoTime();
-        assertThatThrownBy(() -> connect(3).connectTimeout(SHORT).build())
+        // Only the timeout for connections can end this attempt.
+        SessionBuilder hasty = connect(3).connectTimeout(SHORT).requestTimeout(Duration.ofDays(1));
+        assertThatThrownBy(hasty::build)
             .isInstanceOf(ConnectionError.class)
             .hasMessage("no answer from " + SUBNET.address(3) + ":9042 in time");
-        assertThat(Duration.ofNanos(System.nanoTime() - begin)).isLessThan(Duration.ofSeconds(5));
       } finally {
         third.suspend(false);
       }

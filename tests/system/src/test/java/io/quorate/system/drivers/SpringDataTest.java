@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.datastax.oss.driver.api.core.CqlSession;
+import com.datastax.oss.driver.api.core.config.DefaultDriverOption;
+import com.datastax.oss.driver.api.core.config.DriverConfigLoader;
 import io.quorate.node.Patience;
 import io.quorate.system.TestCluster;
 import java.nio.file.Path;
@@ -62,7 +64,15 @@ class SpringDataTest {
   }
 
   private static CqlSession connect(@Nullable String keyspace) {
-    return cluster.driver().withKeyspace(keyspace).build();
+    return cluster
+        .driver()
+        .withKeyspace(keyspace)
+        .withConfigLoader(
+            // A read at ONE, the default of the driver, may not see the last update.
+            DriverConfigLoader.programmaticBuilder()
+                .withString(DefaultDriverOption.REQUEST_CONSISTENCY, "QUORUM")
+                .build())
+        .build();
   }
 
   @AfterAll

@@ -34,7 +34,7 @@ class NodeDownTest {
               + " 'datacenter1': 3}");
       session.execute("CREATE TABLE app.t (k int PRIMARY KEY, v int)");
       insert(session, 1, ConsistencyLevel.ALL);
-      cluster.stop(3);
+      cluster.stop(3).awaitSettled();
       Patience.await().until(() -> node(session, cluster.contact(3)).getState() == NodeState.DOWN);
       for (int i = 0; i < 50; i++) {
         insert(session, i, ConsistencyLevel.QUORUM);

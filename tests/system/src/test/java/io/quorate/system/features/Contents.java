@@ -171,6 +171,7 @@ public record Contents(
 
   /** Checks the values alone. */
   public void assertSameValuesAs(Contents expected) {
+    assertThat(expected.values).as("cells to compare").isNotEmpty();
     assertThat(differences(expected.values, values)).as("values").isEmpty();
   }
 

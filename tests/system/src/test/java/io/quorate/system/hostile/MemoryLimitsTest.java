@@ -68,6 +68,20 @@ class MemoryLimitsTest {
     assertThat(answer.opcode()).as(() -> answer.errorMessage()).isEqualTo(RawClient.RESULT);
   }
 
+  /** Returns true for a result, and false for a refusal. Fails at any other error. */
+  private static boolean isExecuted(Answer answer) {
+    if (answer.errorCode() == OVERLOADED) {
+      return false;
+    }
+    expectResult(answer);
+    return true;
+  }
+
+  private static void assertAtLeast(int least, int executed, String requests) {
+    System.out.println(executed + " " + requests + " were executed");
+    assertThat(executed).as(requests).isGreaterThanOrEqualTo(least);
+  }
+
   private static String select(int size) {
     return "SELECT v FROM ks.t WHERE k = " + (size >> 16);
   }
@@ -210,12 +224,11 @@ class MemoryLimitsTest {
   void aConnectionDoesNotKeepTheMemoryOfALargeWrite() throws IOException {
     byte[] insert = greedyClient().startUp().prepare("INSERT INTO ks.t (k, v) VALUES (98, ?)");
     byte[] body = RawClient.executeBody(insert, new byte[3 << 20]);
+    int written = 0;
     for (int i = 0; i < 90; i++) {
-      Answer answer = greedyClient().startUp().ask(RawClient.EXECUTE, body);
-      if (answer.opcode() != RawClient.RESULT) {
-        assertThat(answer.errorCode()).as(answer::errorMessage).isEqualTo(OVERLOADED);
-      }
+      written += isExecuted(greedyClient().startUp().ask(RawClient.EXECUTE, body)) ? 1 : 0;
     }
+    assertAtLeast(10, written, "large writes");
   }
 
   /** Each is executed, or refused because the others hold the memory. */
@@ -227,12 +240,11 @@ class MemoryLimitsTest {
       greedyClient().startUp().send(RawClient.frame(4, 1, RawClient.QUERY, body));
     }
     othersAreServedWhileTheyStay();
+    int executed = 0;
     for (RawClient client : greedy.subList(1, greedy.size())) {
-      Answer answer = client.read();
-      if (answer.opcode() != RawClient.RESULT) {
-        assertThat(answer.errorCode()).as(answer::errorMessage).isEqualTo(OVERLOADED);
-      }
+      executed += isExecuted(client.read()) ? 1 : 0;
     }
+    assertAtLeast(1, executed, "long statements");
   }
 
   /** Sends {@code count} concurrent reads of the row with the given size. */
@@ -277,12 +289,16 @@ class MemoryLimitsTest {
           }
         }));
     Thread.sleep(1_000);
+    int results = 0;
     for (int i = 0; i < 300; i++) {
       Answer answer = client.read();
-      if (answer.opcode() != RawClient.RESULT) {
+      if (answer.opcode() == RawClient.RESULT) {
+        results++;
+      } else {
         assertThat(answer.errorMessage()).doesNotContain("these rows");
       }
     }
+    assertAtLeast(1, results, "transactions");
   }
 
   /** Each partition has its own proposer, which holds the rows until a majority has answered. */

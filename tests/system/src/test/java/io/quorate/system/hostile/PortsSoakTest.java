@@ -36,8 +36,9 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * If this breaks, anybody who can reach the ports of a node can stop it or slow it down. The test
  * sends mutated messages to the ports for clients, peers and administration, while another client
- * reads at QUORUM and measures its latency. The node has a heap of 256 MiB. The test runs for a few
- * seconds; {@code -Dports.soak.seconds=600} makes it a soak test, which also limits the latency.
+ * reads at QUORUM and measures its latency. The node has a heap of 256 MiB. The test sends a fixed
+ * number of messages. {@code -Dports.soak.seconds=600} makes it a benchmark for a quiet machine,
+ * which also limits the latency.
  */
 class PortsSoakTest {
   private static final Subnet SUBNET = Subnet.reserve();
@@ -45,7 +46,9 @@ class PortsSoakTest {
   private static final int CQL = 9042;
   private static final int ADMIN = 7080;
   private static final int OVERLOADED = 0x1001;
-  private static final long SECONDS = Long.getLong("ports.soak.seconds", 8);
+  private static final long SECONDS = Long.getLong("ports.soak.seconds", 0);
+  private static final int MIN_MESSAGES = 10_000;
+  private static final int MIN_ANSWERS = 100;
 
   /** The short test also runs on machines that are busy with other work. */
   private static final boolean IS_SOAK = SECONDS >= 60;
@@ -146,7 +149,10 @@ class PortsSoakTest {
     long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(SECONDS);
     try (RawClient client = new RawClient(HOST, CQL).startUp()) {
       byte[] select = client.prepare("SELECT v FROM app.kept WHERE k = ?");
-      while (System.nanoTime() < end) {
+      while (System.nanoTime() < end
+          || messages.get() < MIN_MESSAGES
+          || latencyMicros.size() - refused < MIN_ANSWERS) {
+        assertThat(attackers).allMatch(Thread::isAlive);
         long begin = System.nanoTime();
         Answer answer =
             client.ask(RawClient.EXECUTE, RawClient.executeBody(select, new byte[] {0, 0, 0, 1}));
@@ -159,20 +165,20 @@ class PortsSoakTest {
         maxResidentKib = Math.max(maxResidentKib, residentKib());
         Thread.sleep(PAUSE_MILLIS);
       }
+    } finally {
+      stopped = true;
     }
-    stopped = true;
     for (Thread attacker : attackers) {
       attacker.join();
     }
     latencyMicros.sort(null);
     long p99Micros = latencyMicros.get(latencyMicros.size() * 99 / 100);
     System.out.printf(
-        "%d s: %,d changed messages; %,d reads, %d refused, p99 %,d us; at most %,d MiB resident%n",
-        SECONDS, messages.get(), latencyMicros.size(), refused, p99Micros, maxResidentKib >> 10);
+        "%,d changed messages; %,d reads, %d refused, p99 %,d us; at most %,d MiB resident%n",
+        messages.get(), latencyMicros.size(), refused, p99Micros, maxResidentKib >> 10);
     assertThat(server.errors()).isEmpty();
     assertThat(server.process().isAlive()).isTrue();
     assertThat(server.output()).doesNotContain("a task failed").doesNotContain("LEAK");
-    assertThat(messages.get()).isGreaterThan(1_000);
     assertThat(maxResidentKib).isBetween(1L, MAX_RESIDENT_KIB);
     if (IS_SOAK) {
       assertThat(p99Micros).isLessThan(1_000_000);

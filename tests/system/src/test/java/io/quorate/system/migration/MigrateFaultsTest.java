@@ -100,7 +100,10 @@ class MigrateFaultsTest {
   /** {@code -Dquorate.migrate.seeds=50} runs more. */
   @Test
   void randomChangesBetweenAndDuringPassesAreCaughtUp() {
-    for (int seed = 1; seed <= Integer.getInteger("quorate.migrate.seeds", 1); seed++) {
+    int seeds = Integer.getInteger("quorate.migrate.seeds", 1);
+    assertThat(seeds).isPositive();
+    System.out.println("seeds of random changes: " + seeds);
+    for (int seed = 1; seed <= seeds; seed++) {
       createKeyspace();
       RandomChanges changes = new RandomChanges("ks", 12, seed);
       inBoth(String.join(";\n", changes.schema()) + ";");

@@ -64,6 +64,7 @@ class MigrateFilesTest {
 
   @BeforeAll
   static void start() throws Exception {
+    linkReader(Files.createDirectory(data.resolve("reader")));
     try (InProcessNode _ = new InProcessNode(data, EXPECTED, "").awaitReady();
         Session expected = Clients.connect(EXPECTED)) {
       expectedAt = Instant.now();
@@ -77,6 +78,17 @@ class MigrateFilesTest {
       withOtherWrites = Contents.withoutSearches(expected, ONE);
     }
     target = Clients.connect(TO);
+  }
+
+  /** The class path has the reader, but not its libraries: they conflict with those of a node. */
+  private static void linkReader(Path home) throws Exception {
+    Class<?> main =
+        Class.forName(MigrateFilesTest.class.getModule(), "io.quorate.cassandra.ReaderMain");
+    Files.createSymbolicLink(
+        home.resolve("classes"),
+        Path.of(main.getProtectionDomain().getCodeSource().getLocation().toURI()));
+    Files.createSymbolicLink(
+        home.resolve("lib"), Path.of("../../cassandra-reader/target/lib").toRealPath());
   }
 
   @AfterAll
@@ -130,7 +142,7 @@ class MigrateFilesTest {
   private String migrate(int code, Object... words) {
     Stream<Object> common =
         Stream.of(
-            "--to", TO, "--state", scratch.resolve("state"), "--reader", "../../cassandra-reader");
+            "--to", TO, "--state", scratch.resolve("state"), "--reader", data.resolve("reader"));
     return Clients.run(
         code,
         Stream.of(Stream.of("migrate"), Stream.of(words), common)

@@ -106,6 +106,7 @@ class MonitoringTest {
 
   @Test
   void requestsAreCountedByKindLevelAndError() throws Exception {
+    long begunNanos = System.nanoTime();
     for (int i = 0; i < 5; i++) {
       execute(ConsistencyLevel.QUORUM, "INSERT INTO app.t (k, c, v) VALUES (1, " + i + ", 1)");
     }
@@ -135,7 +136,9 @@ class MonitoringTest {
             "quorate_request_errors_total{consistency=\"QUORUM\",error=\"timeout\",kind=\"write\"}",
             0.0);
     String seconds = answers("write", "QUORUM").replace("_count", "_sum");
-    assertThat(samples.get(seconds)).as("seconds for five writes").isBetween(1e-6, 10.0);
+    assertThat(samples.get(seconds))
+        .as("seconds for five writes")
+        .isBetween(1e-6, (System.nanoTime() - begunNanos) / 1e9);
   }
 
   @Test

@@ -194,18 +194,20 @@ class OverviewTest {
   void aNodeThatHangsIsSilentAndDoesNotDelayTheOthers() throws Exception {
     hanging = cluster.address(3);
     Map<?, ?> first = awaitState(hanging, "SILENT");
-    assertThat(node(first, cluster.address(2)).get("state")).isEqualTo("UP");
+    awaitState(cluster.address(2), "UP");
     String problem = "no answer within a second from " + hanging;
     assertThat(first.get("problems")).asString().as("one slow answer").doesNotContain(problem);
     Patience.await()
         .untilAsserted(() -> assertThat(overview(1).get("problems")).asString().contains(problem));
-    long firstEnded = System.nanoTime();
-    for (int i = 0; i < 5; i++) {
-      assertThat(node(overview(1), hanging).get("state")).isEqualTo("SILENT");
-    }
-    assertThat(System.nanoTime() - firstEnded)
-        .as("five requests that do not wait")
-        .isLessThan(TimeUnit.SECONDS.toNanos(3));
+    // A request that waited for the node would outlast its round, and the next one would ask again.
+    Patience.await()
+        .untilAsserted(() -> {
+          int before = questions.get();
+          for (int i = 0; i < 5; i++) {
+            assertThat(node(overview(1), hanging).get("state")).isEqualTo("SILENT");
+          }
+          assertThat(questions).as("questions for five requests").hasValue(before);
+        });
     String was = hanging;
     hanging = "";
     awaitState(was, "UP");

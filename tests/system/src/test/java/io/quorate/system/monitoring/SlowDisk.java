@@ -10,7 +10,7 @@ import java.lang.reflect.Proxy;
 
 /** A disk whose syncs take longer from some time on. */
 final class SlowDisk {
-  /** Added to each sync. */
+  /** The duration of each sync. The real disk gets none, because other work may slow it down. */
   volatile long delayMillis;
 
   Environment in(Environment world) {
@@ -32,6 +32,7 @@ final class SlowDisk {
         (proxy, method, arguments) -> {
           if (method.getName().equals("sync")) {
             Thread.sleep(delayMillis);
+            return null;
           }
           return call(file, method, arguments);
         });

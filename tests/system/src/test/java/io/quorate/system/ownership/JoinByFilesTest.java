@@ -18,6 +18,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Random;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -79,10 +80,17 @@ class JoinByFilesTest {
         session.execute("INSERT INTO app.t (k, v) VALUES (?, ?)", row, value(row));
       }
 
-      setLimit(1);
+      setLimit(4);
       TestNode joining = cluster.begin(2, "");
       Patience.await().until(() -> tableBytes(2) > 3 * MIB);
-      assertThat(tableBytes(2)).as("at 1 MiB/s").isLessThan(20 * MIB);
+      setLimit(1);
+      long loweredNanos = System.nanoTime();
+      long before = tableBytes(2);
+      Patience.await().until(() -> tableBytes(2) > Math.min(before + 14 * MIB, 50 * MIB));
+      // Only a stream that is too fast fails here. Some MiB were on their way at the change.
+      assertThat((tableBytes(2) - before) / MIB)
+          .as("MiB at 1 MiB/s")
+          .isLessThan(8 + TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - loweredNanos));
       setLimit(0);
       joining.awaitReady();
 

@@ -61,6 +61,7 @@ class SecuredAnswersTest {
       cluster.close();
     }
     List<Step> recorded = Transcript.parse(Files.readAllLines(transcript));
+    assertThat(recorded).as("statements").anyMatch(step -> !step.isRemark());
     for (int i = recorded.size() - 1; i >= 0; i--) {
       if (recorded.get(i).expected().equals(given.get(i).answer())) {
         given.remove(i);

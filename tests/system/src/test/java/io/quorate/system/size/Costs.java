@@ -1,5 +1,7 @@
 package io.quorate.system.size;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import com.sun.management.ThreadMXBean;
 import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
@@ -23,7 +25,7 @@ final class Costs {
   enum Measure {
     /** Also bounds the growth of the memory in use. */
     ALLOCATED("MB allocated", 1e6, 5, 4),
-    /** Depends on the compiler and on the caches, so it has the widest limit. */
+    /** Depends on the machine and its other work. Only the benchmark at full size limits it. */
     CPU("ms of CPU", 1e6, 8, 500),
     WRITTEN("MB written", 1e6, 5, 0.5),
     SENT("MB sent", 1e6, 5, 0.5),
@@ -67,13 +69,15 @@ final class Costs {
    * @return a line for each cost that has grown more than linearly
    */
   List<String> excessOver(Costs smaller, String title) {
+    assertThat(operations.keySet()).isNotEmpty().isEqualTo(smaller.operations.keySet());
     List<String> excess = new ArrayList<>();
     operations.forEach((name, costs) -> {
       List<String> line = new ArrayList<>();
       costs.forEach((measure, cost) -> {
         double before = smaller.operations.getOrDefault(name, Map.of()).getOrDefault(measure, 0.0);
         line.add(String.format(Locale.ROOT, "%.1f -> %.1f %s", before, cost, measure.unit));
-        if (cost > measure.factor * before + measure.slack) {
+        boolean isLimited = measure != Measure.CPU || Dimension.IS_FULL;
+        if (isLimited && cost > measure.factor * before + measure.slack) {
           excess.add(name + ": " + line.getLast());
         }
       });

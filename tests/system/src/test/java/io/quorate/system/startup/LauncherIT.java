@@ -12,7 +12,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -95,15 +94,15 @@ class LauncherIT {
     } finally {
       quorate("", "down");
     }
-    assertStartsWithinTwoSeconds();
+    assertStartsInLittleMemory();
   }
 
   /**
-   * Starts a node as a container does, without data and without others. The time of the CPU does
-   * not depend on other tests. With a free core, the node is ready after this time: {@code
+   * Starts a node as a container does, without data and without others. The CPU time depends on the
+   * machine, so it is only printed. With a free core, the node is ready after this time: {@code
    * ClusterStartTest} checks that it waits for nothing.
    */
-  private void assertStartsWithinTwoSeconds() throws Exception {
+  private void assertStartsInLittleMemory() throws Exception {
     Path config = Files.createDirectory(home.resolve("alone")).resolve("quorate.yaml");
     Files.writeString(config, "listen_address: " + address + "\nseeds: none\n");
     ProcessBuilder builder =
@@ -117,7 +116,10 @@ class LauncherIT {
         assertThat(server.isAlive()).isTrue();
         Thread.sleep(10);
       }
-      assertThat(server.info().totalCpuDuration().orElseThrow()).isLessThan(Duration.ofSeconds(2));
+      System.out.println(
+          "CPU time of a start: "
+              + server.info().totalCpuDuration().orElseThrow().toMillis()
+              + " ms");
       assertThat(residentBytes(server.pid())).isLessThan(300L << 20);
     } finally {
       server.destroyForcibly().onExit().join();

@@ -1,6 +1,7 @@
 package io.quorate.tools.drill;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.datastax.oss.driver.api.core.ConsistencyLevel;
 import com.datastax.oss.driver.api.core.CqlSession;
@@ -52,7 +53,7 @@ import org.junit.jupiter.api.io.TempDir;
  * If this breaks, two clients have the same lock or name, or a sale is lost or counts twice. Three
  * node processes are killed, suspended and cut off, one after the other. The test makes one fault
  * of each kind. {@code -Dquorate.faults.seconds=600} makes it run for ten minutes, with random
- * faults.
+ * faults. That run needs a quiet machine: each outcome must be known ten seconds after a fault.
  */
 @Tag("slow")
 class ContendingClientsTest {
@@ -61,8 +62,8 @@ class ContendingClientsTest {
   private static final int LOCKS = 2;
   private static final int STOCK = 1_000_000;
 
-  /** The time after a fault in which each outcome must become known. Other tests may run too. */
-  private static final Duration DECIDED_LIMIT = Duration.ofSeconds(IS_LONG ? 10 : 30);
+  /** After this time, a client takes the outcome of a statement as unknown. */
+  private static final Duration ATTEMPT = Duration.ofSeconds(3);
 
   private enum Fault {
     KILLED,
@@ -90,12 +91,9 @@ class ContendingClientsTest {
   @BeforeEach
   void start() throws Exception {
     TestLauncher.install(directory);
-    String unsupported = NodeNetwork.unsupported();
-    if (unsupported == null) {
+    if (NodeNetwork.unsupported() == null) {
       network = new NodeNetwork();
       network.open();
-    } else {
-      System.err.println("NOT TESTED: nodes that are cut off, because " + unsupported);
     }
     cluster =
         new LocalCluster(
@@ -107,15 +105,13 @@ class ContendingClientsTest {
         3,
         network == null ? Subnet.reserve().address(1) : network.address(1),
         Map.of("allow_anonymous", "true"),
-        Duration.ofSeconds(60));
+        Patience.LIMIT);
     session =
         CqlSession.builder()
             .addContactPoints(cluster.nodes().stream().map(node -> cql(node)).toList())
             .withLocalDatacenter("datacenter1")
             .withConfigLoader(
                 DriverConfigLoader.programmaticBuilder()
-                    .withDuration(DefaultDriverOption.REQUEST_TIMEOUT, Duration.ofSeconds(3))
-                    .withDuration(DefaultDriverOption.RECONNECTION_MAX_DELAY, Duration.ofSeconds(1))
                     .withString(
                         DefaultDriverOption.REQUEST_CONSISTENCY, ConsistencyLevel.QUORUM.toString())
                     .build())
@@ -154,7 +150,8 @@ class ContendingClientsTest {
     SimpleStatement statement =
         SimpleStatement.newInstance(cql, values)
             .setCustomPayload(Map.of("quorate-request-id", bytes))
-            .setIdempotent(true);
+            .setIdempotent(true)
+            .setTimeout(ATTEMPT);
     undecided.add(id);
     while (true) {
       try {
@@ -250,7 +247,9 @@ class ContendingClientsTest {
 
   private void count() {
     try {
-      session.execute("UPDATE shop.visits SET n = n + 1 WHERE id = 1");
+      session.execute(
+          SimpleStatement.newInstance("UPDATE shop.visits SET n = n + 1 WHERE id = 1")
+              .setTimeout(ATTEMPT));
       counted.incrementAndGet();
     } catch (UnavailableException refused) {
       pause(50);
@@ -292,12 +291,13 @@ class ContendingClientsTest {
     }
     isWorking = false;
     for (Thread client : clients) {
-      assertThat(client.join(DECIDED_LIMIT)).as("a client has ended").isTrue();
+      assertThat(client.join(Patience.LIMIT)).as("a client has ended").isTrue();
     }
     System.out.printf(
         "%d locks, %d names, %d sales, %d visits and %d unknown ones%n",
         locksTaken.get(), names.size(), sold.get(), counted.get(), perhapsCounted.get());
     checkRows();
+    assumeTrue(network != null, "needs root and network namespaces, to cut nodes off");
   }
 
   /** Makes a fault at one node, ends it, and waits for the outcomes of all earlier statements. */
@@ -309,7 +309,7 @@ class ContendingClientsTest {
       case KILLED -> {
         cluster.kill(node);
         pause(2_000);
-        cluster.start(List.of(node), Duration.ofSeconds(60));
+        cluster.start(List.of(node), Patience.LIMIT);
       }
       case SUSPENDED -> {
         node.pause(true);
@@ -327,18 +327,20 @@ class ContendingClientsTest {
       }
       case ALL_KILLED -> {
         cluster.kill(cluster.nodes());
-        cluster.start(cluster.nodes(), Duration.ofSeconds(60));
+        cluster.start(cluster.nodes(), Patience.LIMIT);
       }
     }
     Set<UUID> waiting = Set.copyOf(undecided);
     Patience.await()
         .alias(fault + " " + node.name() + ", seed " + seed)
+        .atMost(IS_LONG ? Duration.ofSeconds(10) : Patience.LIMIT)
         .until(() -> Collections.disjoint(waiting, undecided) && sold.get() > before);
   }
 
   private void checkRows() {
     assertThat(wrong).as("seed %d", seed).isEmpty();
     assertThat(locksTaken.get()).isPositive();
+    assertThat(counted.get()).isPositive();
     assertThat(row("SELECT n FROM shop.stock WHERE id = 1", ConsistencyLevel.SERIAL).getInt("n"))
         .as("seed %d", seed)
         .isEqualTo(STOCK - sold.get());

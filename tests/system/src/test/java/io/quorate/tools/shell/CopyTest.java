@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.client.RequestError;
+import io.quorate.client.Session;
 import io.quorate.node.Patience;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.system.Clients;
@@ -16,8 +17,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
@@ -226,7 +225,12 @@ class CopyTest {
     String file = file("long.csv", manyRows(1_000));
     String command = "COPY orders FROM '" + file + "' WITH INGESTRATE = 100";
     Thread shell = Thread.currentThread();
-    CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS).execute(shell::interrupt);
+    Thread.startVirtualThread(() -> {
+      try (Session session = Clients.connect(ADDRESS)) {
+        Patience.await().until(() -> session.execute("SELECT id FROM shop.orders").first() != null);
+        shell.interrupt();
+      }
+    });
     assertThatThrownBy(() -> run(command + ";")).hasMessageMatching("stopped after row \\d+");
     assertThat(Thread.interrupted()).isFalse();
     String rest =
