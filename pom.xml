@@ -38,6 +38,7 @@
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-11-20T00:00:00Z</project.build.outputTimestamp>
     <maven.compiler.release>25</maven.compiler.release>
+    <java.command>java</java.command>
     <compiler.lint>-Xlint:all,-processing,-serial,-options,-classfile,-requires-automatic,-exports,-this-escape</compiler.lint>
 
     <netty.version>4.2.18.Final</netty.version>
@@ -89,7 +90,7 @@
     <skipTests>false</skipTests>
     <!-- The JUnit tags of the tests that do not run. CONTRIBUTING.md explains them. -->
     <test.excluded>slow,soak,docker,manual</test.excluded>
-    <!-- The JVM option for the coverage agent. The profile "ci" sets it. -->
+    <!-- The JVM option for the coverage agent. The profile "coverage" sets it. -->
     <test.coverage/>
     <!-- The number of JVMs that run test classes side by side. -->
     <test.jvms>2</test.jvms>
@@ -251,8 +252,8 @@
         </executions>
         <configuration>
           <version>[25,26)</version>
-          <!-- Also if Maven runs on JDK 25. Otherwise the formatter gets the "java" of the PATH. -->
-          <useJdk>Never</useJdk>
+          <!-- On JDK 25, Maven compiles all modules in its own JVM, which is much faster. -->
+          <useJdk>IfMatch</useJdk>
         </configuration>
       </plugin>
       <plugin>
@@ -260,7 +261,6 @@
         <artifactId>maven-compiler-plugin</artifactId>
         <version>3.16.0</version>
         <configuration>
-          <fork>true</fork>
           <parameters>true</parameters>
           <compilerArgs>
             <arg>${compiler.lint}</arg>
@@ -275,7 +275,7 @@
 
   <profiles>
     <profile>
-      <!-- Builds only the jars: no tests, no Error Prone. The launcher uses it. -->
+      <!-- Builds only the jars, and compiles no tests. The launcher uses it. -->
       <id>quick</id>
       <activation><property><name>quick</name></property></activation>
       <properties>
@@ -285,57 +285,16 @@
     </profile>
 
     <profile>
-      <!-- Error Prone and NullAway triple the time of the compiler, so they check only main code. -->
-      <id>error-prone</id>
-      <activation><property><name>!quick</name></property></activation>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-compiler-plugin</artifactId>
-            <executions>
-              <execution>
-                <id>default-compile</id>
-                <configuration>
-                  <compilerArgs combine.children="append">
-                    <arg>-XDcompilePolicy=simple</arg>
-                    <arg>--should-stop=ifError=FLOW</arg>
-                    <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
-                    <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/generated-sources/.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true -Xep:MissingSummary:OFF -Xep:StatementSwitchToExpressionSwitch:OFF -Xep:InlineMeSuggester:OFF -Xep:StringSplitter:OFF -Xep:ArrayRecordComponent:OFF -Xep:FutureReturnValueIgnored:OFF</arg>
-                    <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
-                    <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>
-                    <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED</arg>
-                    <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.model=ALL-UNNAMED</arg>
-                    <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.parser=ALL-UNNAMED</arg>
-                    <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.processing=ALL-UNNAMED</arg>
-                    <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.tree=ALL-UNNAMED</arg>
-                    <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.util=ALL-UNNAMED</arg>
-                    <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED</arg>
-                    <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.comp=ALL-UNNAMED</arg>
-                  </compilerArgs>
-                  <annotationProcessorPaths>
-                    <path>
-                      <groupId>com.google.errorprone</groupId>
-                      <artifactId>error_prone_core</artifactId>
-                      <version>${errorprone.version}</version>
-                    </path>
-                    <path>
-                      <groupId>com.uber.nullaway</groupId>
-                      <artifactId>nullaway</artifactId>
-                      <version>${nullaway.version}</version>
-                    </path>
-                  </annotationProcessorPaths>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-        </plugins>
-      </build>
+      <!-- Maven itself runs on JDK 25, so there is no toolchain whose "java" could be started. -->
+      <id>maven-on-jdk-25</id>
+      <activation><jdk>[25,26)</jdk></activation>
+      <properties><java.command>${java.home}/bin/java</java.command></properties>
     </profile>
 
     <profile>
       <!-- Writes the class path of each module for ./test, and compiles nothing. -->
       <id>class-paths</id>
+      <modules><module>tests/runner</module></modules>
       <properties>
         <maven.main.skip>true</maven.main.skip>
         <maven.test.skip>true</maven.test.skip>
@@ -411,45 +370,9 @@
       <id>ci</id>
       <properties>
         <test.excluded>soak,docker,manual</test.excluded>
-        <format>check</format>
       </properties>
       <build>
         <plugins>
-          <!-- The formatter reads Java 25 only on JDK 25, and Maven may run on JDK 17. So the
-               formatter gets a JVM of its own. -->
-          <plugin>
-            <groupId>org.codehaus.mojo</groupId>
-            <artifactId>exec-maven-plugin</artifactId>
-            <inherited>false</inherited>
-            <dependencies>
-              <dependency><groupId>com.google.googlejavaformat</groupId><artifactId>google-java-format</artifactId><version>${google-java-format.version}</version></dependency>
-            </dependencies>
-            <executions>
-              <execution>
-                <id>format</id>
-                <phase>validate</phase>
-                <goals><goal>exec</goal></goals>
-                <configuration>
-                  <executable>java</executable>
-                  <includePluginDependencies>true</includePluginDependencies>
-                  <arguments>
-                    <argument>--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</argument>
-                    <argument>--add-exports=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED</argument>
-                    <argument>--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</argument>
-                    <argument>--add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED</argument>
-                    <argument>--add-exports=jdk.compiler/com.sun.tools.javac.parser=ALL-UNNAMED</argument>
-                    <argument>--add-exports=jdk.compiler/com.sun.tools.javac.tree=ALL-UNNAMED</argument>
-                    <argument>--add-exports=jdk.compiler/com.sun.tools.javac.util=ALL-UNNAMED</argument>
-                    <argument>-XX:+UseParallelGC</argument>
-                    <argument>--class-path</argument>
-                    <classpath/>
-                    <argument>.ci/Format.java</argument>
-                    <argument>${format}</argument>
-                  </arguments>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-surefire-plugin</artifactId>
@@ -469,6 +392,15 @@
               </systemPropertyVariables>
             </configuration>
           </plugin>
+        </plugins>
+      </build>
+    </profile>
+
+    <profile>
+      <!-- Fails at a broken link in a comment. .ci/soak uses it. -->
+      <id>javadoc</id>
+      <build>
+        <plugins>
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-javadoc-plugin</artifactId>
@@ -493,6 +425,15 @@
               </additionalJOptions>
             </configuration>
           </plugin>
+        </plugins>
+      </build>
+    </profile>
+
+    <profile>
+      <!-- Writes report/target/coverage. .ci/soak uses it. -->
+      <id>coverage</id>
+      <build>
+        <plugins>
           <plugin>
             <groupId>org.jacoco</groupId>
             <artifactId>jacoco-maven-plugin</artifactId>

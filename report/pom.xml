@@ -11,7 +11,7 @@
   <artifactId>quorate-report</artifactId>
   <packaging>pom</packaging>
   <name>Quorate :: report</name>
-  <description>The last step of the build: the skipped tests, and the coverage of all modules</description>
+  <description>The last step of the build: the slowest and the skipped tests, and the coverage of all modules</description>
 
   <properties>
     <maven.install.skip>true</maven.install.skip>
@@ -48,15 +48,15 @@
         <artifactId>exec-maven-plugin</artifactId>
         <executions>
           <execution>
-            <id>skipped-tests</id>
+            <id>test-report</id>
             <phase>verify</phase>
             <goals><goal>exec</goal></goals>
             <configuration>
               <skip>${skipTests}</skip>
-              <executable>java</executable>
+              <executable>${java.command}</executable>
               <workingDirectory>${project.parent.basedir}</workingDirectory>
               <arguments>
-                <argument>.ci/SkippedTests.java</argument>
+                <argument>report/TestReport.java</argument>
                 <argument>${report.build}</argument>
                 <argument>${maven.build.timestamp}</argument>
               </arguments>
@@ -71,6 +71,9 @@
     <profile>
       <id>ci</id>
       <properties><report.build>ci</report.build></properties>
+    </profile>
+    <profile>
+      <id>coverage</id>
       <build>
         <plugins>
           <plugin>

@@ -55,7 +55,7 @@
                 <phase>integration-test</phase>
                 <goals><goal>exec</goal></goals>
                 <configuration>
-                  <executable>java</executable>
+                  <executable>${java.command}</executable>
                   <classpathScope>test</classpathScope>
                   <commandlineArgs>-cp %classpath org.openjdk.jmh.Main ${benchmarks} ${benchmark.arguments}</commandlineArgs>
                 </configuration>

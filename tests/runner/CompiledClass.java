@@ -46,6 +46,11 @@ record CompiledClass(String name, long api, List<String> supertypes, Set<String>
       case ConstantValueAttribute value -> " = " + value.constant().constantValue();
       case ExceptionsAttribute thrown -> " throws " + names(thrown.exceptions());
       case PermittedSubclassesAttribute sealed -> " permits " + names(sealed.permittedSubclasses());
+      case RuntimeVisibleTypeAnnotationsAttribute nullness ->
+          " "
+              + nullness.annotations().stream()
+                  .map(each -> each.targetInfo() + " " + each.targetPath())
+                  .toList();
       // Their order matters to record patterns.
       case RecordAttribute record ->
           " " + record.components().stream().map(RecordComponentInfo::name).toList();

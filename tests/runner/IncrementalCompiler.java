@@ -11,7 +11,7 @@ final class IncrementalCompiler {
   /**
    * The last compilation of a source file.
    *
-   * @param text a hash of the source and of the names of the libraries
+   * @param text a hash of the source, the options and the names of the libraries
    * @param usedApis a hash of the APIs that its classes were compiled against
    */
   private record Unit(long text, long usedApis, List<CompiledClass> classes)
@@ -20,17 +20,21 @@ final class IncrementalCompiler {
   private final JavaCompiler javac = ToolProvider.getSystemJavaCompiler();
   private final Set<SourceSet> upToDate = new HashSet<>();
   private final Map<String, CompiledClass> classes = new HashMap<>();
+  private final List<String> extraOptions;
 
-  /** Compiles the tests of the modules, and all code that they need. */
-  static void compile(List<MavenModule> modules) throws Exception {
+  private IncrementalCompiler(List<String> extraOptions) {
+    this.extraOptions = extraOptions;
+  }
+
+  /** Compiles the source sets, and all code that they need. */
+  static void compile(List<SourceSet> sets, List<String> extraOptions) throws IOException {
     Path lock = Files.createDirectories(MavenModule.OUTPUT).resolve("lock");
     try (FileChannel channel =
         FileChannel.open(lock, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
       channel.lock();
-      MavenModule.resolveAll();
-      IncrementalCompiler compiler = new IncrementalCompiler();
-      for (MavenModule module : modules) {
-        compiler.update(module.tests());
+      IncrementalCompiler compiler = new IncrementalCompiler(extraOptions);
+      for (SourceSet set : sets) {
+        compiler.update(set);
       }
     }
   }
@@ -42,10 +46,10 @@ final class IncrementalCompiler {
     for (SourceSet dependency : set.dependencies()) {
       update(dependency);
     }
-    long libraries = CompiledClass.hash(set.libraries().toString());
+    long settings = CompiledClass.hash(options(set) + " " + set.libraries());
     Map<String, Long> texts = new TreeMap<>();
     for (Path source : set.sources()) {
-      texts.put(source.toString(), libraries + CompiledClass.hash(Files.readString(source)));
+      texts.put(source.toString(), settings + CompiledClass.hash(Files.readString(source)));
     }
     Map<String, Unit> units = load(set);
     units
@@ -87,13 +91,22 @@ final class IncrementalCompiler {
         : type.api() + 31 * type.supertypes().stream().mapToLong(this::api).sum();
   }
 
+  private List<String> options(SourceSet set) {
+    List<String> options = new ArrayList<>(List.of("-g", "-parameters", "-proc:none", "-Werror"));
+    options.add(set.module().property("compiler.lint"));
+    if (set.isMain()) {
+      options.addAll(List.of("--release", set.module().property("maven.compiler.release")));
+    }
+    options.addAll(extraOptions);
+    return options;
+  }
+
   /** Returns the classes of each source file. */
   private Map<String, List<CompiledClass>> runJavac(SourceSet set, List<String> sources)
       throws IOException {
     System.err.printf(
         "compiling %s: %d %s%n", set, sources.size(), sources.size() == 1 ? "file" : "files");
-    List<String> options = new ArrayList<>(List.of("-g", "-parameters", "-proc:none", "-Werror"));
-    options.add(set.module().property("compiler.lint"));
+    List<String> options = options(set);
     options.addAll(List.of("-cp", set.classPath(), "-d", set.classes().toString()));
     Map<Path, String> sourceOfClass = new TreeMap<>();
     try (StandardJavaFileManager files = javac.getStandardFileManager(null, null, null)) {

@@ -8,8 +8,8 @@ import module java.base;
 record MavenModule(String name) {
   static final Path ROOT = Path.of("").toAbsolutePath();
 
-  /** Apart from the classes of Maven, which would otherwise take these as checked. */
-  static final Path OUTPUT = ROOT.resolve("target/test");
+  /** The tests and the lint each have their own classes, apart from those of Maven. */
+  static final Path OUTPUT = ROOT.resolve(System.getProperty("output", "target/test"));
 
   static final List<MavenModule> ALL =
       values(ROOT, "module").distinct().map(MavenModule::new).toList();
@@ -39,6 +39,18 @@ record MavenModule(String name) {
 
   SourceSet tests() {
     return new SourceSet(this, "test");
+  }
+
+  /** Returns the Java files that are not generated, also programs that run from their source. */
+  List<Path> writtenSources() throws IOException {
+    List<Path> files = new ArrayList<>();
+    for (String folder : List.of("src/main/java", "src/test/java")) {
+      files.addAll(SourceSet.files(directory().resolve(folder), ".java"));
+    }
+    try (DirectoryStream<Path> programs = Files.newDirectoryStream(directory(), "*.java")) {
+      programs.forEach(files::add);
+    }
+    return files;
   }
 
   /** Returns the first value of a property in this module's pom, or else in the root pom. */
@@ -78,7 +90,7 @@ record MavenModule(String name) {
         inputs.append(Files.readString(grammar));
       }
     }
-    Path resolved = OUTPUT.resolve("resolved.txt");
+    Path resolved = Files.createDirectories(OUTPUT).resolve("resolved.txt");
     if (Files.exists(resolved)
         && Files.readString(resolved).contentEquals(inputs)
         && ALL.stream().allMatch(module -> Files.exists(module.classPathFile()))) {

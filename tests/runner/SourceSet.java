@@ -11,7 +11,7 @@ record SourceSet(MavenModule module, String kind) {
     return module.output().resolve(isMain() ? "classes" : "test-classes");
   }
 
-  private boolean isMain() {
+  boolean isMain() {
     return kind.equals("main");
   }
 

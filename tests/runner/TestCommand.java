@@ -68,20 +68,25 @@ final class TestCommand {
   private boolean run() throws Exception {
     if (flags.contains("--compile") || flags.contains("--class-path")) {
       List<MavenModule> modules = names.stream().map(MavenModule::named).toList();
-      IncrementalCompiler.compile(modules);
+      compile(modules);
       if (flags.contains("--class-path")) {
         IO.println(modules.getFirst().tests().classPath());
       }
       return true;
     }
     List<Selection> selections = Selection.of(names, flags.contains("--slow"));
-    IncrementalCompiler.compile(selections.stream().map(Selection::module).toList());
+    compile(selections.stream().map(Selection::module).toList());
     boolean hasPassed = true;
     for (Selection selection : selections) {
       ProcessBuilder tests = selection.needsJars() ? withMaven(selection) : withJUnit(selection);
       hasPassed &= tests.inheritIO().start().waitFor() == 0;
     }
     return hasPassed;
+  }
+
+  private static void compile(List<MavenModule> modules) throws Exception {
+    MavenModule.resolveAll();
+    IncrementalCompiler.compile(modules.stream().map(MavenModule::tests).toList(), List.of());
   }
 
   private ProcessBuilder withJUnit(Selection selection) throws IOException {
