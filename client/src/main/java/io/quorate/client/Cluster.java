@@ -292,8 +292,7 @@ final class Cluster {
    */
   boolean tryLater(int pauses, long deadlineNanos, Runnable task, Runnable cancelled) {
     long pauseNanos = RetryPauses.pauseNanos(pauses);
-    if (pauses == RetryPauses.MAX_PAUSES
-        || System.nanoTime() + pauseNanos - deadlineNanos >= 0
+    if (!RetryPauses.isAllowed(pauses, pauseNanos, deadlineNanos - System.nanoTime())
         || !repeatBudget.take()) {
       return false;
     }

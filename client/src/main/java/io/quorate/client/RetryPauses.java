@@ -17,6 +17,16 @@ final class RetryPauses {
   private RetryPauses() {}
 
   /**
+   * Returns true if a statement may make another pause.
+   *
+   * @param number the number of pauses before it
+   * @param leftNanos the rest of the statement's time limit
+   */
+  static boolean isAllowed(int number, long pauseNanos, long leftNanos) {
+    return number < MAX_PAUSES && pauseNanos < leftNanos;
+  }
+
+  /**
    * Returns the length of a pause.
    *
    * @param number the number of pauses before it

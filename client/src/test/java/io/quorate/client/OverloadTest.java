@@ -62,7 +62,7 @@ class OverloadTest {
             .isInstanceOfAny(RequestError.class, ConnectionError.class);
       }
       int asked = cluster.node(0).asked() + cluster.node(1).asked() + cluster.node(2).asked();
-      assertThat(asked).isLessThan(2 * requests);
+      assertThat(asked).isBetween(1, 2 * requests - 1);
     }
   }
 }

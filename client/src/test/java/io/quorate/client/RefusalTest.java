@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.protocol.ErrorCode;
 import io.quorate.protocol.Response;
-import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -50,14 +49,20 @@ class RefusalTest {
   }
 
   @Test
-  void theErrorComesWithinTheTimeLimit() {
-    refuse(Integer.MAX_VALUE);
-    Statement update = Statement.of("UPDATE t SET v = 1").withTimeout(Duration.ofMillis(300));
-    long begin = System.nanoTime();
-    assertThatThrownBy(() -> session.execute(update))
+  void theErrorComesAfterTheLastPause() {
+    AtomicInteger requests = refuse(Integer.MAX_VALUE);
+    assertThatThrownBy(() -> session.execute("UPDATE t SET v = 1"))
         .isInstanceOf(RequestError.class)
         .hasMessage("too busy");
-    assertThat(Duration.ofNanos(System.nanoTime() - begin)).isLessThan(Duration.ofSeconds(2));
+    assertThat(requests)
+        .hasValueBetween(RetryPauses.MAX_PAUSES + 1, 3 * (RetryPauses.MAX_PAUSES + 1));
+  }
+
+  /** So the application gets the refusal of the node, and not a timeout. */
+  @Test
+  void noPauseEndsAfterTheTimeLimit() {
+    assertThat(RetryPauses.isAllowed(0, 10, 11)).isTrue();
+    assertThat(RetryPauses.isAllowed(0, 10, 10)).isFalse();
   }
 
   @Test

@@ -33,6 +33,7 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 /**
  * If this breaks, an application sees errors that the driver can handle, or a write happens twice.
@@ -205,17 +206,25 @@ class RetryTest {
   }
 
   @Test
+  @Timeout(60)
   void aStatementEndsAtItsTimeout() {
     for (int i = 0; i < 3; i++) {
       cluster.node(i).answers(request -> null);
     }
-    long began = System.nanoTime();
-    assertThatThrownBy(() -> session.execute(Statement.of("UPDATE t SET v = 1").withTimeout(SHORT)))
-        .isInstanceOf(ConnectionError.class)
-        .hasMessageContaining("in time");
-    assertThat(Duration.ofNanos(System.nanoTime() - began)).isLessThan(Duration.ofSeconds(5));
-    answerEverywhere(Response.VoidResult.INSTANCE);
-    session.execute("UPDATE t SET v = 1");
+    try (Session patient =
+        Session.builder()
+            .contactPoint(cluster.node(0).address())
+            .requestTimeout(Duration.ofHours(1))
+            .build()) {
+      Statement update = Statement.of("UPDATE t SET v = 1");
+      // Asynchronous, because a blocking call has a second time limit.
+      assertThatThrownBy(() -> patient.executeAsync(update.withTimeout(SHORT)).get())
+          .cause()
+          .isInstanceOf(ConnectionError.class)
+          .hasMessageContaining("in time");
+      answerEverywhere(Response.VoidResult.INSTANCE);
+      patient.execute(update);
+    }
   }
 
   private static final Md5 ID = new Md5(1, 2);
@@ -496,11 +505,12 @@ class RetryTest {
   void aStatementIsPreparedOnAnotherNodeWhenOneIsSilent() {
     answerEverywhere(PREPARED);
     cluster.node(1).pause();
-    long began = System.nanoTime();
     for (int i = 0; i < 6; i++) {
       session.prepare("INSERT INTO t (v) VALUES (?)");
     }
-    assertThat(Duration.ofNanos(System.nanoTime() - began)).isLessThan(BEFORE_HEARTBEATS);
+    assertThat(session.metrics().get(cluster.node(1).address()).openConnections())
+        .as("the driver has not waited until missing heartbeats close the connection")
+        .isEqualTo(1);
   }
 
   /** The answer claims more or longer rows than the message holds. */

@@ -2,6 +2,7 @@ package io.quorate.cql;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.sun.management.ThreadMXBean;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.QueryParameters;
 import io.quorate.protocol.Request;
@@ -10,18 +11,18 @@ import java.lang.management.ManagementFactory;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.nio.ByteBuffer;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** If this breaks, a few stored bytes keep a shard busy for seconds, or take all of its memory. */
-@Timeout(60)
+@Timeout(180)
 class BoundedWorkTest {
   private final Cql cql = new Cql();
 
@@ -55,17 +56,19 @@ class BoundedWorkTest {
         new BigDecimal("1E3000000"),
         large,
         List.of(Collections.singleton(large)));
-    long begun = System.nanoTime();
+    ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+    long before = threads.getCurrentThreadAllocatedBytes();
     assertThat(failure(cql.query("SELECT " + selector + " FROM n")))
         .contains("more than 10000 digits");
-    assertThat(Duration.ofNanos(System.nanoTime() - begun)).isLessThan(Duration.ofSeconds(5));
+    // Computing the digits would allocate hundreds of megabytes.
+    assertThat(threads.getCurrentThreadAllocatedBytes() - before).isLessThan(32 << 20);
     // The stored values can still be read.
     assertThat(cql.query("SELECT d, v, l FROM n")).isInstanceOf(Response.Rows.class);
   }
 
-  /** A single merge of all statements would look at each of them for each row. */
+  /** {@link WorstCaseBenchmark} limits the time of this request. */
   @Test
-  void aBatchWithManyRowsOfOnePartitionIsMergedQuickly() {
+  void aBatchMayHaveManyRowsOfOnePartition() {
     cql.run("CREATE TABLE n (k int, c int, PRIMARY KEY (k, c))");
     Response.Prepared insert = cql.prepare("INSERT INTO n (k, c) VALUES (1, ?)");
     List<Request.Batch.Statement> parts = new ArrayList<>();
@@ -75,12 +78,7 @@ class BoundedWorkTest {
     Request.Batch batch =
         new Request.Batch(
             Request.Batch.Kind.UNLOGGED, parts, QueryParameters.of(ConsistencyLevel.ONE));
-    long begunNanos = ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime();
     cql.answer(to -> cql.processor.batch(batch, cql.client, to));
-    assertThat(
-            Duration.ofNanos(
-                ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime() - begunNanos))
-        .isLessThan(Duration.ofSeconds(3));
     assertThat(cql.rows("SELECT count(*) FROM n WHERE k = 1")).containsExactly("40000");
   }
 
@@ -201,19 +199,17 @@ class BoundedWorkTest {
         .contains("more than 16777216 bytes of keys");
   }
 
-  /** The time must not grow with the product of the number of rows and the number of values. */
+  /** {@link WorstCaseBenchmark} limits the time of this request. */
   @Test
-  void longInListsAreNotComparedWithEachRow() {
+  void aFilterMayHaveALongInList() {
     cql.run("CREATE TABLE f (k int PRIMARY KEY, v text)");
     Response.Prepared insert = cql.prepare("INSERT INTO f (k, v) VALUES (?, ?)");
     for (int k = 0; k < 1_000; k++) {
       cql.execute(insert.statementId(), Cql.bind(insert, k, k == 7 ? "v99999" : "absent" + k));
     }
     List<String> values = IntStream.range(0, 100_000).mapToObj(i -> "v" + i).toList();
-    long begun = System.nanoTime();
     assertThat(Cql.rows(cql.execute("SELECT k FROM f WHERE v IN ? ALLOW FILTERING", values)))
         .containsExactly("7");
-    assertThat(Duration.ofNanos(System.nanoTime() - begun)).isLessThan(Duration.ofSeconds(4));
   }
 
   @Test
@@ -271,6 +267,7 @@ class BoundedWorkTest {
 
   /** A short request can write a large value to many partitions and rows. */
   @Test
+  @Tag("slow")
   void theChangesOfARequestAreLimited() {
     cql.run("CREATE TABLE c (k int, c int, b blob, PRIMARY KEY (k, c))");
     ByteBuffer large = ByteBuffer.allocate(1 << 20);

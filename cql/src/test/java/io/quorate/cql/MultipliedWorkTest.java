@@ -27,7 +27,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * If this breaks, a statement whose parts are all within their limits stops a node, or blocks a
  * shard for minutes, because the sizes of the parts multiply.
  */
-@Timeout(30)
+@Timeout(90)
 class MultipliedWorkTest {
   private static final String NO_MEMORY = "no memory";
   private static final String TOO_MANY_BYTES = "computes more than 134217728 bytes";

@@ -89,7 +89,7 @@ class StatementFuzzTest {
             "UPDATE t SET # -= @ WHERE k = 1 AND c = 1; DELETE FROM t WHERE k = 1 AND c > @;",
             "UPDATE t SET #[@] = @ WHERE k = 1 AND c = 1;");
     int executed = 0;
-    for (int round = 0; round < Integer.getInteger("quorate.fuzz.transactions", 4_000); round++) {
+    for (int round = 0; round < 4_000; round++) {
       cql.run(
           "INSERT INTO t (k, c, v, d, w, at, m, l, e, u, s) VALUES"
               + " (1, 1, 1, 1.5, 'a', 5, {'a': 1}, [1, 2], {1}, {x: 1, y: [1]}, 1)");
@@ -179,6 +179,7 @@ class StatementFuzzTest {
                     + " ALLOW FILTERING"),
             cql.prepare("SELECT k, a, b, sum(s) FROM t WHERE k IN ? AND a IN ? AND b >= ?"));
     Random random = new Random(SEED);
+    int executed = 0;
     for (int round = 0; round < 20_000; round++) {
       Response.Prepared statement = statements.get(random.nextInt(statements.size()));
       List<byte @Nullable []> values = new ArrayList<>();
@@ -186,12 +187,15 @@ class StatementFuzzTest {
         values.add(bytes(random));
       }
       try {
-        cql.execute(statement.statementId(), BoundValues.of(values));
+        Response response = cql.execute(statement.statementId(), BoundValues.of(values));
+        executed += response instanceof Response.Failure ? 0 : 1;
       } catch (RuntimeException | AssertionError e) {
         throw new AssertionError(
             "round " + round + " of seed " + SEED + ": " + statement.markers(), e);
       }
     }
+    System.out.println(executed + " statements with random values were executed");
+    assertThat(executed).as("statements without an error").isGreaterThan(100);
   }
 
   @ParameterizedTest

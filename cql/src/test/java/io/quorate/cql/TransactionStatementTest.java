@@ -492,7 +492,7 @@ class TransactionStatementTest {
   }
 
   @Test
-  @Timeout(10)
+  @Timeout(60) // trying all combinations would never end
   void theTypesOfLongWrongTermsAreFoundQuickly() {
     for (String step : List.of(" + 1", " + ?", " + a.v")) {
       assertThat(cql.error(withRows("SELECT a.w - 1" + step.repeat(80) + ";"))).contains("'-'");

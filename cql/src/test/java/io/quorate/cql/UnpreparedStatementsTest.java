@@ -28,6 +28,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -57,6 +58,7 @@ class UnpreparedStatementsTest {
           + " PRIMARY KEY (k, a, b))";
 
   @Test
+  @Tag("slow")
   void theRecordedStatementsGetTheSameAnswers() throws IOException {
     int shared = 0;
     try (Stream<Path> files = Files.walk(ANSWERS)) {

@@ -300,16 +300,14 @@ class MessageTest {
     toDriver(version, Response.VoidResult.INSTANCE);
   }
 
-  /** An execution with 65,535 names took seconds. */
+  /** {@code WorstCaseBenchmark} in the module cql limits the time. */
   @Test
-  void manyNamedValuesAreOrderedQuickly() {
+  void manyNamedValuesAreOrdered() {
     int count = 0xFFFF;
     List<String> names = IntStream.range(0, count).mapToObj(i -> "name" + i).toList();
     BoundValues values = BoundValues.of(Collections.nCopies(count, ID)).named(names);
     List<String> markers = IntStream.range(0, count).mapToObj(i -> "other" + i).toList();
-    long begin = System.nanoTime();
     assertThat(values.inOrderOf(markers).count()).isEqualTo(count);
-    assertThat(System.nanoTime() - begin).isLessThan(2_000_000_000L);
   }
 
   @Test

@@ -3,8 +3,10 @@ package io.quorate.protocol.types;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.sun.management.ThreadMXBean;
 import io.quorate.protocol.types.CqlType.Scalar;
 import io.quorate.protocol.types.CqlType.UserType;
+import java.lang.management.ManagementFactory;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.nio.ByteBuffer;
@@ -23,7 +25,6 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -50,16 +51,15 @@ class ByteComparableTest {
 
   /** A key is decoded in place, among the other rows of its page. */
   @Test
-  @Timeout(20)
   void aNegativeDecimalDoesNotCopyTheBytesAfterIt() {
     CqlType type = CqlType.Scalar.DECIMAL;
     byte[] value = JavaValues.encode(type, new BigDecimal("-1.5"));
     byte[] page = Arrays.copyOf(ByteComparable.encode(type, value), 4 << 20);
     ByteSink out = new ByteSink();
-    for (int i = 0; i < 50_000; i++) {
-      out.clear();
-      ByteComparable.decode(type, page, 0, out);
-    }
+    ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+    long before = threads.getCurrentThreadAllocatedBytes();
+    ByteComparable.decode(type, page, 0, out);
+    assertThat(threads.getCurrentThreadAllocatedBytes() - before).isLessThan(page.length / 4);
     assertThat(out.toByteArray()).isEqualTo(value);
   }
 

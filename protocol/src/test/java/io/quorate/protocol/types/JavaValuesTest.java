@@ -171,9 +171,9 @@ class JavaValuesTest {
   }
 
   @Test
-  @Timeout(value = 5, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+  @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
   void longAddressesAreRefusedQuickly() {
-    String text = ":".repeat(200_000) + "x";
+    String text = ":".repeat(4_000_000) + "x"; // quadratic time would be hours
     assertThatThrownBy(() -> Literals.parse(Scalar.INET, text))
         .isInstanceOf(InvalidValueException.class);
   }
