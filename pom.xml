@@ -80,6 +80,7 @@
     <spring-data-cassandra.version>5.2.0</spring-data-cassandra.version>
     <kubernetes-model.version>7.9.0</kubernetes-model.version>
 
+    <jacoco.version>0.8.15</jacoco.version>
     <errorprone.version>2.50.0</errorprone.version>
     <nullaway.version>0.14.3</nullaway.version>
     <google-java-format.version>2.0.0</google-java-format.version>
@@ -209,7 +210,7 @@
         <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-source-plugin</artifactId><version>3.4.0</version></plugin>
         <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-javadoc-plugin</artifactId><version>3.12.0</version></plugin>
         <plugin><groupId>org.cyclonedx</groupId><artifactId>cyclonedx-maven-plugin</artifactId><version>2.9.3</version></plugin>
-        <plugin><groupId>org.jacoco</groupId><artifactId>jacoco-maven-plugin</artifactId><version>0.8.15</version></plugin>
+        <plugin><groupId>org.jacoco</groupId><artifactId>jacoco-maven-plugin</artifactId><version>${jacoco.version}</version></plugin>
         <plugin><groupId>org.antlr</groupId><artifactId>antlr4-maven-plugin</artifactId><version>${antlr.version}</version></plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
@@ -379,9 +380,7 @@
             <configuration>
               <!-- The numbers of seeds. Without this profile, each test has a smaller default. -->
               <systemPropertyVariables>
-                <engine.runs>120</engine.runs>
-                <engine.encrypted>30</engine.encrypted>
-                <raft.seeds>400</raft.seeds>
+                <seeds.factor>4</seeds.factor>
                 <quorate.simulation.seeds>25</quorate.simulation.seeds>
                 <quorate.simulation.shapes>100</quorate.simulation.shapes>
                 <quorate.simulation.streams>60</quorate.simulation.streams>

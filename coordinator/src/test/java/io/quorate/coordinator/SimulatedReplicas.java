@@ -132,7 +132,7 @@ public final class SimulatedReplicas {
   public long messages;
 
   /** The options with which nodes start again. */
-  public EngineOptions options = EngineOptions.DEFAULT;
+  public EngineOptions options;
 
   /** The requests about conditional updates that have arrived at a node from another one. */
   public final List<Class<? extends PaxosRequest>> paxosRequests = new ArrayList<>();
@@ -560,11 +560,20 @@ public final class SimulatedReplicas {
 
   /** Starts nodes that know each other, with a table that has the given replication. */
   public SimulatedReplicas(int nodes, Replication replication) throws IOException {
-    this(1, nodes, replication);
+    this(1, nodes, replication, node -> "dc" + node);
   }
 
+  /**
+   * For many seeds with many restarts: a start reads whole segments of the log, so they are small.
+   */
   public SimulatedReplicas(long seed, int nodes, Replication replication) throws IOException {
-    this(seed, nodes, replication, node -> "dc" + node);
+    this(
+        seed,
+        nodes,
+        replication,
+        node -> "dc" + node,
+        evenTokens(nodes),
+        EngineOptions.DEFAULT.withSegmentBytes(1 << 20));
   }
 
   /**
@@ -573,12 +582,11 @@ public final class SimulatedReplicas {
   public SimulatedReplicas(
       long seed, int nodes, Replication replication, IntFunction<String> datacenter)
       throws IOException {
-    this(
-        seed,
-        nodes,
-        replication,
-        datacenter,
-        node -> List.of(Long.MIN_VALUE / 2 + (Long.MAX_VALUE / nodes * (node - 1)) * 2));
+    this(seed, nodes, replication, datacenter, evenTokens(nodes));
+  }
+
+  private static IntFunction<List<Long>> evenTokens(int nodes) {
+    return node -> List.of(Long.MIN_VALUE / 2 + (Long.MAX_VALUE / nodes * (node - 1)) * 2);
   }
 
   /**
@@ -591,6 +599,18 @@ public final class SimulatedReplicas {
       IntFunction<String> datacenter,
       IntFunction<List<Long>> tokens)
       throws IOException {
+    this(seed, nodes, replication, datacenter, tokens, EngineOptions.DEFAULT);
+  }
+
+  private SimulatedReplicas(
+      long seed,
+      int nodes,
+      Replication replication,
+      IntFunction<String> datacenter,
+      IntFunction<List<Long>> tokens,
+      EngineOptions options)
+      throws IOException {
+    this.options = options;
     world = new SimulatedWorld(seed);
     Map<SimulatedHost, NodeInfo> hosts = new LinkedHashMap<>();
     for (int i = 1; i <= nodes; i++) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.environment.Environment;
 import io.quorate.environment.FileSystem.Operation;
+import io.quorate.environment.simulated.Seeds;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.environment.simulated.SimulatedWorld;
 import java.io.IOException;
@@ -19,6 +20,7 @@ import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -403,8 +405,9 @@ class HintedHandoffTest {
    * written ones.
    */
   @Test
+  @Tag("seeded")
   void aPowerLossLosesNoSyncedHint() {
-    for (long seed = 1; seed <= 150; seed++) {
+    for (long seed : Seeds.of(50)) {
       Node node = new Node(seed, HintConfig.DEFAULT.withRoom(1 << 20, 1 << 20, 500));
       Set<String> durable = new LinkedHashSet<>();
       Set<String> written = new LinkedHashSet<>();

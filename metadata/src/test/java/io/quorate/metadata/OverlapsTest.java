@@ -3,6 +3,7 @@ package io.quorate.metadata;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.environment.Endpoint;
+import io.quorate.environment.simulated.Seeds;
 import io.quorate.metadata.Transition.Kind;
 import io.quorate.metadata.Transition.Step;
 import io.quorate.protocol.types.CqlType.Scalar;
@@ -18,6 +19,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -466,10 +468,12 @@ class OverlapsTest {
   }
 
   @Test
+  @Tag("seeded")
   void readAndWriteQuorumsOverlapInAnyOrderOfSteps() {
     int together = 0;
     int threeTogether = 0;
-    for (long seed = 1; seed <= 600; seed++) {
+    List<Long> seeds = Seeds.of(150);
+    for (long seed : seeds) {
       Walk walk = new Walk(seed, true);
       walk.go();
       assertThat(walk.broken).as("seed %d", seed).isNull();
@@ -477,7 +481,7 @@ class OverlapsTest {
       threeTogether += walk.most >= 3 ? 1 : 0;
     }
     // Checks that changes really ran at the same time.
-    assertThat(together).isGreaterThan(100);
+    assertThat(together).isGreaterThan(seeds.size() / 6);
     assertThat(threeTogether).isPositive();
   }
 

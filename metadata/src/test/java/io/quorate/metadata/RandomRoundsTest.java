@@ -3,6 +3,7 @@ package io.quorate.metadata;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.environment.Endpoint;
+import io.quorate.environment.simulated.Seeds;
 import io.quorate.metadata.MetadataChange.AcknowledgeStep;
 import io.quorate.metadata.MetadataChange.BeginRound;
 import io.quorate.metadata.MetadataChange.BeginTransition;
@@ -25,8 +26,8 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
-import java.util.stream.IntStream;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -35,7 +36,6 @@ import org.junit.jupiter.params.provider.MethodSource;
  * too early, or never. The steps come in a random order, and a simple model follows some tokens.
  */
 class RandomRoundsTest {
-  private static final int SEEDS = Integer.getInteger("rounds.seeds", 150);
   private static final int TOKENS = 1_000;
 
   /** The proof that all holders of a token are equal. */
@@ -57,13 +57,14 @@ class RandomRoundsTest {
   private ClusterMetadata metadata = ClusterMetadata.EMPTY;
   private int nodeCount;
 
-  static IntStream seeds() {
-    return IntStream.range(0, SEEDS);
+  static List<Long> seeds() {
+    return Seeds.of(38);
   }
 
   @ParameterizedTest
   @MethodSource("seeds")
-  void noHorizonPassesItsProofAndAllHoldsEnd(int seed) {
+  @Tag("seeded")
+  void noHorizonPassesItsProofAndAllHoldsEnd(long seed) {
     random = new Random(seed);
     LongStream.range(0, 25).forEach(i -> proofs.put(i * TOKENS / 25, new Proof()));
     while (metadata.nodes().size() < 7) {

@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.environment.Endpoint;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
@@ -45,6 +47,8 @@ class ReceiversTest {
           next.add(node);
         }
       }
+      Map<UUID, List<NodeInfo>> sources = new HashMap<>();
+      next.forEach(replica -> sources.put(replica.hostId(), Receivers.sources(replica, old, next)));
       for (int write = 1; write < 1 << old.size(); write++) {
         Set<UUID> has = new TreeSet<>();
         for (int i = 0; i < old.size(); i++) {
@@ -54,7 +58,7 @@ class ReceiversTest {
         }
         Set<UUID> after = new TreeSet<>(has);
         for (NodeInfo replica : next) {
-          if (Receivers.sources(replica, old, next).stream()
+          if (sources.get(replica.hostId()).stream()
               .anyMatch(source -> has.contains(source.hostId()))) {
             after.add(replica.hostId());
           }

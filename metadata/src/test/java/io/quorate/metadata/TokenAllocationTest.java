@@ -13,6 +13,7 @@ import java.util.Random;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.IntFunction;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -85,6 +86,7 @@ class TokenAllocationTest {
 
   /** In a ring of more than 1,024 ranges, a token is tried only in a sample of them. */
   @Test
+  @Tag("slow")
   void aLargeClusterIsBalancedWithinTenPercent() {
     List<NodeInfo> nodes = cluster(135, 3, node -> "r" + node % 3);
 

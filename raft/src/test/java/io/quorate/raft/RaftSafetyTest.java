@@ -5,22 +5,25 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.fail;
 
+import io.quorate.environment.simulated.Seeds;
 import io.quorate.raft.TestRing.Flaw;
 import java.util.List;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** If this fails, two nodes can disagree on the schema or forget a change that was acknowledged. */
 class RaftSafetyTest {
-  private static final int SEEDS = Integer.getInteger("raft.seeds", 100);
+  private static final List<Long> SEEDS = Seeds.of(100);
   private static final int STEPS = 8_000;
 
   @Test
+  @Tag("seeded")
   void theSafetyPropertiesHoldUnderFaults() {
     long committed = 0;
     long reads = 0;
     long exchanges = 0;
-    for (long seed = 1; seed <= SEEDS; seed++) {
+    for (long seed : SEEDS) {
       RandomRun run = new RandomRun(seed, seed % 2 == 0 ? 3 : 5, Flaw.NONE, 2 + (int) (seed % 5));
       try {
         run.run(STEPS);
@@ -31,10 +34,13 @@ class RaftSafetyTest {
       reads += run.servedReads;
       exchanges += run.exchanges;
     }
+    System.out.printf(
+        "Raft: %d seeds, %d commits, %d reads, %d changes of voters%n",
+        SEEDS.size(), committed, reads, exchanges);
     // Checks that the run had enough events to be meaningful.
-    assertThat(committed).isGreaterThan(SEEDS * 10L);
-    assertThat(reads).isGreaterThan(SEEDS);
-    assertThat(exchanges).isGreaterThan(SEEDS);
+    assertThat(committed).isGreaterThan(SEEDS.size() * 10L);
+    assertThat(reads).isGreaterThan(SEEDS.size());
+    assertThat(exchanges).isGreaterThan(SEEDS.size());
   }
 
   @Test

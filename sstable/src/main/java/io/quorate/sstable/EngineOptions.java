@@ -71,6 +71,20 @@ public record EngineOptions(
         rowSizes);
   }
 
+  public EngineOptions withSegmentBytes(int bytes) {
+    return new EngineOptions(
+        syncMode,
+        syncPeriodMillis,
+        bytes,
+        commitLogBytes,
+        memtableBytes,
+        memtableMaxAgeMillis,
+        blockCacheBytes,
+        reservedDiskBytes,
+        readEffort,
+        rowSizes);
+  }
+
   CommitLogOptions commitLog() {
     return new CommitLogOptions(
         syncPeriodMillis, segmentBytes, memtableMaxAgeMillis, commitLogBytes, reservedDiskBytes);

@@ -75,7 +75,6 @@ final class CrashingEngine {
       long seed,
       Random random,
       RandomOptions randomOptions,
-      boolean roomyCache,
       boolean damaging,
       UnaryOperator<FileSystem> disk,
       Consumer<StorageEngine> prepare)
@@ -88,7 +87,7 @@ final class CrashingEngine {
     this.prepare = prepare;
     this.world = new SimulatedWorld(seed);
     this.host = world.addHost("node", 1 + random.nextInt(3));
-    this.options = randomOptions.engine(roomyCache);
+    this.options = randomOptions.engine(false);
     this.environment = bootedEnvironment();
     this.engine = opened();
   }

@@ -79,31 +79,25 @@ final class EngineModel {
   record Setting(
       boolean exact,
       boolean damaging,
-      boolean roomyCache,
       UnaryOperator<FileSystem> disk,
       Consumer<StorageEngine> prepare) {
 
     /** Compares all bytes, tombstones included. */
-    static final Setting EXACT = new Setting(true, false, false, files -> files, engine -> {});
+    static final Setting EXACT = new Setting(true, false, files -> files, engine -> {});
 
     /** Compares the visible data only. Tombstones are purged as early as possible. */
-    static final Setting PURGING = new Setting(false, false, false, files -> files, engine -> {});
+    static final Setting PURGING = new Setting(false, false, files -> files, engine -> {});
 
     /** Flips bits in SSTables. Reads and background work may fail, but never return wrong data. */
-    static final Setting DAMAGING = new Setting(true, true, false, files -> files, engine -> {});
-
-    /** Uses a cache that evicts nothing. Only then are two runs equal. */
-    Setting withRoomyCache() {
-      return new Setting(exact, damaging, true, disk, prepare);
-    }
+    static final Setting DAMAGING = new Setting(true, true, files -> files, engine -> {});
 
     Setting on(UnaryOperator<FileSystem> otherDisk) {
-      return new Setting(exact, damaging, roomyCache, otherDisk, prepare);
+      return new Setting(exact, damaging, otherDisk, prepare);
     }
 
     /** Changes each engine after its start. */
     Setting with(Consumer<StorageEngine> change) {
-      return new Setting(exact, damaging, roomyCache, disk, change);
+      return new Setting(exact, damaging, disk, change);
     }
   }
 
@@ -121,13 +115,7 @@ final class EngineModel {
     }
     this.tested =
         new CrashingEngine(
-            seed,
-            random,
-            randomOptions,
-            setting.roomyCache,
-            setting.damaging,
-            setting.disk,
-            setting.prepare);
+            seed, random, randomOptions, setting.damaging, setting.disk, setting.prepare);
     this.settings = randomOptions.table();
     createTable();
   }

@@ -24,7 +24,7 @@ final class RandomOptions {
   }
 
   /**
-   * @param roomyCache whether the cache evicts nothing. Only then are two runs equal
+   * @param roomyCache whether the cache evicts nothing
    */
   EngineOptions engine(boolean roomyCache) {
     SyncMode mode = random.nextBoolean() ? SyncMode.GROUP : SyncMode.BATCH;

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.environment.Shards;
 import io.quorate.environment.simulated.RecordedAnswer;
+import io.quorate.environment.simulated.Seeds;
 import io.quorate.sstable.commitlog.SyncMode;
 import io.quorate.sstable.file.SSTableParts;
 import io.quorate.sstable.index.Candidates;
@@ -36,7 +37,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.function.Predicate;
-import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -60,13 +61,14 @@ class SecondaryIndexTest {
 
   SecondaryIndexTest() throws IOException {}
 
-  static IntStream seeds() {
-    return IntStream.range(0, Integer.getInteger("seeds", 30));
+  static List<Long> seeds() {
+    return Seeds.of(8);
   }
 
   @ParameterizedTest
   @MethodSource("seeds")
-  void aSearchFindsAllRowsWhateverHappensToTheFiles(int seed) throws IOException {
+  @Tag("seeded")
+  void aSearchFindsAllRowsWhateverHappensToTheFiles(long seed) throws IOException {
     Random random = new Random(seed);
     RandomOptions options = new RandomOptions(random, false);
     fixture = new EngineFixture(options.engine(true), 1 + random.nextInt(3));

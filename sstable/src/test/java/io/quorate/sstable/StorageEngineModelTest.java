@@ -6,6 +6,7 @@ import io.quorate.environment.FileSystem;
 import io.quorate.environment.Randomness;
 import io.quorate.environment.encrypted.EncryptedFiles;
 import io.quorate.environment.encrypted.MasterKeys;
+import io.quorate.environment.simulated.Seeds;
 import io.quorate.environment.simulated.SimulatedWorld;
 import io.quorate.sstable.table.PurgeLimit;
 import java.io.IOException;
@@ -16,7 +17,6 @@ import java.util.Random;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /**
  * If this breaks, an acknowledged write can be lost, or a read returns data that was never written.
@@ -27,8 +27,7 @@ class StorageEngineModelTest {
 
   private static final int STEPS = 120;
 
-  /** The number of runs with each setting. */
-  private static final int RUNS = Integer.getInteger("engine.runs", 30);
+  private static final List<Long> SEEDS = Seeds.of(24);
 
   /** The setting depends on the seed, so that the seed alone repeats a run. */
   private static EngineModel.Setting setting(long seed) {
@@ -39,61 +38,58 @@ class StorageEngineModelTest {
     };
   }
 
-  /** Runs a seed. A failure says how to run it again. */
-  private static EngineModel hold(long seed) {
+  private static EngineModel hold(long seed, EngineModel.Setting setting) {
     try {
-      EngineModel model = new EngineModel(seed, setting(seed));
+      EngineModel model = new EngineModel(seed, setting);
       model.run(STEPS);
       return model;
     } catch (AssertionError | IOException | RuntimeException e) {
-      throw new AssertionError(
-          "seed "
-              + seed
-              + " fails; again: mvn -pl sstable -am test -Dsurefire.failIfNoSpecifiedTests=false"
-              + " -Dtest=StorageEngineModelTest#soak -Dengine.seeds="
-              + seed
-              + "-"
-              + seed,
-          e);
+      throw new AssertionError("seed " + seed + " fails; repeat it with -Dseeds.first=" + seed, e);
     }
   }
 
+  private static List<Long> seedsWith(EngineModel.Setting setting) {
+    List<Long> seeds = SEEDS.stream().filter(seed -> setting(seed) == setting).toList();
+    assertThat(seeds).hasSize(SEEDS.size() / 3);
+    return seeds;
+  }
+
   @Test
+  @Tag("seeded")
   void noAcknowledgedWriteIsLost() {
     int partialAnswers = 0;
     int continuedRows = 0;
-    for (long seed = 0; seed < 3 * RUNS; seed += 3) {
-      EngineModel model = hold(seed);
+    List<Long> seeds = seedsWith(EngineModel.Setting.EXACT);
+    for (long seed : seeds) {
+      EngineModel model = hold(seed, setting(seed));
       partialAnswers += model.partialAnswers;
       continuedRows += model.continuedRows;
     }
-    assertThat(partialAnswers).as("answers that left cells out").isGreaterThan(RUNS / 2);
-    assertThat(continuedRows).as("pages that began inside a row").isGreaterThan(RUNS);
+    assertThat(partialAnswers).as("answers that left cells out").isGreaterThan(seeds.size() / 2);
+    assertThat(continuedRows).as("pages that began inside a row").isGreaterThan(seeds.size());
   }
 
   @Test
+  @Tag("seeded")
   void deletedDataStaysDeletedWhenTombstonesArePurged() {
-    for (long seed = 1; seed < 3 * RUNS; seed += 3) {
-      hold(seed);
-    }
+    seedsWith(EngineModel.Setting.PURGING).forEach(seed -> hold(seed, setting(seed)));
   }
 
   @Test
+  @Tag("seeded")
   void damagedDataIsNeverReturned() {
-    int failedReads = 0;
-    for (long seed = 2; seed < 3 * RUNS; seed += 3) {
-      failedReads += hold(seed).failedReads();
-    }
-    assertThat(failedReads).as("damage was met").isGreaterThan(RUNS);
+    List<Long> seeds = seedsWith(EngineModel.Setting.DAMAGING);
+    int failedReads =
+        seeds.stream().mapToInt(seed -> hold(seed, setting(seed)).failedReads()).sum();
+    assertThat(failedReads).as("damage was met").isGreaterThan(seeds.size());
   }
 
   @Test
+  @Tag("seeded")
   void encryptedFilesKeepAllGuarantees() throws IOException {
     int failedReads = 0;
-    for (long seed = 0; seed < Long.getLong("engine.encrypted", 12); seed++) {
-      EngineModel model = new EngineModel(seed, setting(seed).on(encrypted(seed)));
-      model.run(STEPS);
-      failedReads += model.failedReads();
+    for (long seed : Seeds.of(3)) {
+      failedReads += hold(seed, setting(seed).on(encrypted(seed))).failedReads();
     }
     assertThat(failedReads).as("damage was met").isPositive();
   }
@@ -111,20 +107,6 @@ class StorageEngineModelTest {
     MasterKeys keys =
         MasterKeys.parse("test", Base64.getEncoder().encodeToString(random.secretBytes(32)));
     return files -> new EncryptedFiles(files, random, keys);
-  }
-
-  /** Runs many seeds, or one that has failed: {@code -Dengine.seeds=3000-9000}. */
-  @Test
-  @Tag("manual")
-  @EnabledIfSystemProperty(named = "engine.seeds", matches = "\\d+-\\d+")
-  void soak() {
-    String[] range = System.getProperty("engine.seeds", "").split("-");
-    for (long seed = Long.parseLong(range[0]); seed <= Long.parseLong(range[1]); seed++) {
-      hold(seed);
-      if (seed % 500 == 0) {
-        System.out.println("seed " + seed + " holds");
-      }
-    }
   }
 
   /** Negative control: the disk does not sync the commit log. */
@@ -146,7 +128,7 @@ class StorageEngineModelTest {
   }
 
   private static int foundOutOn(UnaryOperator<FileSystem> disk) {
-    return foundOut(EngineModel.Setting.EXACT.on(disk), 10);
+    return foundOut(EngineModel.Setting.EXACT.on(disk), 10, 6);
   }
 
   /** Negative control: tombstones are purged although another SSTable has data that they cover. */
@@ -155,7 +137,7 @@ class StorageEngineModelTest {
     PurgeLimit wrong =
         (token, memtablesMicros, others, seconds) ->
             PurgeLimit.EVERYTHING.leastTimestampMicros(token, memtablesMicros, List.of(), seconds);
-    assertThat(foundOut(EngineModel.Setting.PURGING.with(e -> e.breakPurgeLimit(wrong)), 30))
+    assertThat(foundOut(EngineModel.Setting.PURGING.with(e -> e.breakPurgeLimit(wrong)), 30, 3))
         .isGreaterThan(2);
   }
 
@@ -165,14 +147,14 @@ class StorageEngineModelTest {
     PurgeLimit wrong =
         (token, memtablesMicros, others, seconds) ->
             PurgeLimit.EVERYTHING.leastTimestampMicros(token, Long.MAX_VALUE, others, seconds);
-    assertThat(foundOut(EngineModel.Setting.PURGING.with(e -> e.breakPurgeLimit(wrong)), 30))
+    assertThat(foundOut(EngineModel.Setting.PURGING.with(e -> e.breakPurgeLimit(wrong)), 30, 3))
         .isGreaterThan(2);
   }
 
-  /** Returns how many of some seeds fail. */
-  private static int foundOut(EngineModel.Setting setting, int seeds) {
+  /** Returns how many of some seeds fail. It stops when enough have failed. */
+  private static int foundOut(EngineModel.Setting setting, int seeds, int enough) {
     int foundOut = 0;
-    for (long seed = 0; seed < seeds; seed++) {
+    for (long seed = 0; seed < seeds && foundOut < enough; seed++) {
       try {
         new EngineModel(seed, setting).run(STEPS);
       } catch (AssertionError | SimulatedWorld.SimulationFailure | IOException e) {
@@ -185,9 +167,9 @@ class StorageEngineModelTest {
   @Test
   void theSameSeedGivesTheSameSteps() throws IOException {
     for (long seed = 0; seed < 5; seed++) {
-      EngineModel first = new EngineModel(seed, EngineModel.Setting.EXACT.withRoomyCache());
+      EngineModel first = new EngineModel(seed, EngineModel.Setting.EXACT);
       first.run(80);
-      EngineModel second = new EngineModel(seed, EngineModel.Setting.EXACT.withRoomyCache());
+      EngineModel second = new EngineModel(seed, EngineModel.Setting.EXACT);
       second.run(80);
       assertThat(second.world().traceHash())
           .as("seed %d", seed)

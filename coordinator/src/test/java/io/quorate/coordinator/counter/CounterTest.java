@@ -7,6 +7,7 @@ import io.quorate.coordinator.SimulatedReplicas.Peer;
 import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.environment.Done;
 import io.quorate.environment.simulated.RecordedAnswer;
+import io.quorate.environment.simulated.Seeds;
 import io.quorate.metadata.MetadataChange;
 import io.quorate.metadata.Replication;
 import io.quorate.protocol.ConsistencyLevel;
@@ -17,6 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -198,13 +200,19 @@ class CounterTest {
   }
 
   @Test
+  @Tag("seeded")
   void noIncrementIsLostOrCountedTwiceUnderFaults() throws IOException {
+    long acknowledged = 0;
     long unknown = 0;
-    for (long seed = 1; seed <= 100; seed++) {
+    for (long seed : Seeds.of(25)) {
       Count count = simulate(seed, false);
       assertThat(count.isExact()).as("seed %s: %s", seed, count).isTrue();
+      acknowledged += count.acknowledged();
       unknown += count.unknown();
     }
+    System.out.printf(
+        "counters: %d acknowledged and %d unknown increments%n", acknowledged, unknown);
+    assertThat(acknowledged).isGreaterThan(100);
     assertThat(unknown).as("faults that mattered").isPositive();
   }
 

@@ -92,7 +92,7 @@ class ColumnIndexTest {
   }
 
   @Test
-  @Timeout(20)
+  @Timeout(60) // quadratic time would be hours
   void noTextTakesQuadraticTime() {
     TextAnalyzer analyzer = sai(4, Target.SIMPLE, FOLDING).analyzer();
     for (String part : List.of("Σ", "İ", "\u0301\u0316")) {

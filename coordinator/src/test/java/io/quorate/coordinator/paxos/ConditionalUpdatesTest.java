@@ -18,6 +18,7 @@ import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.coordinator.request.SerialStatement;
 import io.quorate.environment.Done;
 import io.quorate.environment.simulated.RecordedAnswer;
+import io.quorate.environment.simulated.Seeds;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.metadata.Replication;
@@ -37,6 +38,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -367,16 +369,17 @@ public class ConditionalUpdatesTest {
   }
 
   @Test
+  @Tag("seeded")
   void historiesAreLinearizable() throws IOException {
-    int runs = Integer.getInteger("serial.seeds", 50);
-    long first = Long.getLong("serial.first", 1);
+    List<Long> seeds = Seeds.of(15);
     int applied = 0;
-    for (long seed = first; seed < first + runs; seed++) {
+    for (long seed : seeds) {
       SerialSimulation run = SerialSimulation.run(seed, Bug.NONE);
       assertThat(run.isLinearizable()).as("seed %d: %s", seed, run.histories()).isTrue();
       applied += run.applied;
     }
-    assertThat(applied).isGreaterThan(2 * runs);
+    System.out.printf("Paxos: %d seeds, %d applied updates%n", seeds.size(), applied);
+    assertThat(applied).isGreaterThan(2 * seeds.size());
   }
 
   @Test

@@ -11,6 +11,7 @@ import io.quorate.coordinator.internode.Internode;
 import io.quorate.coordinator.internode.Internode.MalformedPayload;
 import io.quorate.coordinator.request.Coordinator.RangeRows;
 import io.quorate.environment.Invariant;
+import io.quorate.environment.simulated.Seeds;
 import io.quorate.protocol.Murmur3;
 import io.quorate.sstable.RangeCommand;
 import io.quorate.sstable.ReadCommand;
@@ -30,6 +31,7 @@ import java.util.Random;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -39,7 +41,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * node or takes its memory.
  */
 class ReadCodecTest {
-  private static final int MESSAGES = 100;
+  private static final List<Long> SEEDS = Seeds.of(25);
 
   /** A decoder may allocate a few times the size of its message, and never what a length says. */
   private static final long MAX_ALLOCATED_BYTES = 512 << 10;
@@ -245,8 +247,9 @@ class ReadCodecTest {
 
   @ParameterizedTest
   @EnumSource
+  @Tag("seeded")
   void whatIsWrittenIsRead(Kind kind) {
-    for (int seed = 0; seed < MESSAGES; seed++) {
+    for (long seed : SEEDS) {
       byte[] message = message(kind, new Random(seed));
       assertThat(copy(kind, message)).as("seed %s", seed).isEqualTo(message);
     }
@@ -254,8 +257,9 @@ class ReadCodecTest {
 
   @ParameterizedTest
   @EnumSource
+  @Tag("seeded")
   void aTruncatedMessageIsRefusedOrShorter(Kind kind) {
-    for (int seed = 0; seed < MESSAGES; seed++) {
+    for (long seed : SEEDS) {
       byte[] message = message(kind, new Random(seed));
       for (int length = 0; length < message.length; length++) {
         byte[] truncated = Arrays.copyOf(message, length);
@@ -270,9 +274,10 @@ class ReadCodecTest {
 
   @ParameterizedTest
   @EnumSource
+  @Tag("seeded")
   void aFlippedBitDoesNoHarm(Kind kind) {
     int refused = 0;
-    for (int seed = 0; seed < MESSAGES; seed++) {
+    for (long seed : SEEDS) {
       byte[] message = message(kind, new Random(seed));
       for (int bit = 0; bit < 8 * message.length; bit++) {
         message[bit / 8] ^= (byte) (1 << bit % 8);

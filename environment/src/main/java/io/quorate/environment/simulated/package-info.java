@@ -16,6 +16,7 @@
  *       links.
  *   <li>{@link io.quorate.environment.simulated.RecordedAnswer}: keeps the answer that a test waits
  *       for.
+ *   <li>{@link io.quorate.environment.simulated.Seeds}: the seeds that a randomized test runs.
  * </ul>
  *
  * <p>Everything here is single-threaded. The thread that calls {@code SimulatedWorld.step} runs the

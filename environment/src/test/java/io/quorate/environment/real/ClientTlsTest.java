@@ -32,6 +32,7 @@ import org.bouncycastle.asn1.sec.ECPrivateKey;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -92,6 +93,7 @@ class ClientTlsTest {
   }
 
   @Test
+  @Tag("slow")
   void aSessionIsNotResumedAfterItsCertificateHasExpired() throws Exception {
     exchange(connect(ours.client(null), "TLSv1.3")); // loads the classes
     CertifiedKey own = ours.authority().client("shop", Duration.ofSeconds(4));

@@ -27,6 +27,7 @@ import java.util.Random;
 import java.util.UUID;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -36,6 +37,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * If this breaks, a backup is incomplete or unreadable in one kind of store, or the simulated store
  * promises more than S3 does.
  */
+@Tag("slow")
 class ObjectStoreTest {
   private static final Duration SILENCE = Duration.ofSeconds(30);
   private static final Randomness RANDOM = new Random(1)::nextLong;

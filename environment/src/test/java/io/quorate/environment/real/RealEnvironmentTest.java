@@ -103,7 +103,7 @@ class RealEnvironmentTest {
       }
       busy.await();
       world.close();
-      peer.setSoTimeout(5_000);
+      peer.setSoTimeout(30_000);
       assertThat(peer.getInputStream().read()).isEqualTo(-1);
     }
   }

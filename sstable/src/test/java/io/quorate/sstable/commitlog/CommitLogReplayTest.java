@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.environment.Environment;
 import io.quorate.environment.Shards;
+import io.quorate.environment.simulated.Seeds;
 import io.quorate.environment.simulated.SimulatedWorld;
 import io.quorate.sstable.row.ByteWriter;
 import io.quorate.sstable.row.FragmentWriter;
@@ -21,6 +22,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -73,13 +75,14 @@ class CommitLogReplayTest {
   private final List<Integer> delivered = new ArrayList<>();
   private final List<Integer> whole = new ArrayList<>();
 
-  static List<Integer> seeds() {
-    return List.of(1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12);
+  static List<Long> seeds() {
+    return Seeds.of(3);
   }
 
   @ParameterizedTest
   @MethodSource("seeds")
-  void intactRecordsAreReplayedOnceAndDamagedOnesReportedOnce(int seed) throws IOException {
+  @Tag("seeded")
+  void intactRecordsAreReplayedOnceAndDamagedOnesReportedOnce(long seed) throws IOException {
     random.setSeed(seed);
     Environment environment = new SimulatedWorld(seed).addHost("node", 1).boot();
     environment.files().createDirectories(LOG);

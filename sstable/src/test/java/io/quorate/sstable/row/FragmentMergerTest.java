@@ -2,18 +2,20 @@ package io.quorate.sstable.row;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.environment.simulated.Seeds;
 import io.quorate.sstable.row.ReferencePartition.Broken;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** If this breaks, replicas with the same writes give different answers. */
 class FragmentMergerTest {
-  private static final int RUNS = 20_000;
+  private static final List<Long> SEEDS = Seeds.of(5_000);
 
   private final FragmentMerger merger = new FragmentMerger();
 
@@ -26,8 +28,9 @@ class FragmentMergerTest {
   }
 
   @Test
+  @Tag("seeded")
   void theOrderOfUpdatesHasNoEffect() {
-    for (long seed = 0; seed < RUNS; seed++) {
+    for (long seed : SEEDS) {
       RandomFragments random = new RandomFragments(seed, 4);
       byte[] a = random.next();
       byte[] b = random.next();
@@ -43,8 +46,9 @@ class FragmentMergerTest {
 
   /** Compares the merger with a simple implementation of the same rules. */
   @Test
+  @Tag("seeded")
   void theMergerEqualsASimpleImplementation() {
-    for (long seed = 0; seed < RUNS; seed++) {
+    for (long seed : SEEDS) {
       assertThat(disagreement(seed, Broken.NOTHING)).as("seed %d", seed).isNull();
     }
   }
@@ -82,8 +86,9 @@ class FragmentMergerTest {
   }
 
   @Test
+  @Tag("seeded")
   void aRepairedReplicaIsUpToDate() {
-    for (long seed = 0; seed < RUNS; seed++) {
+    for (long seed : SEEDS) {
       RandomFragments random = new RandomFragments(seed, 4);
       byte[] shared = random.next();
       byte[] replica = merge(shared, random.next());
@@ -100,8 +105,9 @@ class FragmentMergerTest {
   }
 
   @Test
+  @Tag("seeded")
   void aLimitedReadIsAPrefixOfTheFullRead() {
-    for (long seed = 0; seed < RUNS; seed++) {
+    for (long seed : SEEDS) {
       RandomFragments random = new RandomFragments(seed, 6);
       byte[] a = random.next();
       byte[] b = random.next();
@@ -130,8 +136,9 @@ class FragmentMergerTest {
   }
 
   @Test
+  @Tag("seeded")
   void purgingTombstonesChangesNoVisibleData() {
-    for (long seed = 0; seed < RUNS; seed++) {
+    for (long seed : SEEDS) {
       RandomFragments random = new RandomFragments(seed, 4);
       byte[] a = random.next();
       byte[] b = random.next();
