@@ -74,6 +74,9 @@
     </profile>
     <profile>
       <id>coverage</id>
+      <dependencies>
+        <dependency><groupId>org.jacoco</groupId><artifactId>org.jacoco.core</artifactId><version>${jacoco.version}</version></dependency>
+      </dependencies>
       <build>
         <plugins>
           <plugin>
@@ -87,6 +90,22 @@
                 <configuration>
                   <outputDirectory>${project.build.directory}/coverage</outputDirectory>
                   <excludes><exclude>**/CqlParser*</exclude><exclude>**/CqlLexer*</exclude><exclude>**/Cql*Visitor*</exclude><exclude>**/server.zip</exclude></excludes>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.codehaus.mojo</groupId>
+            <artifactId>exec-maven-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>coverage-report</id>
+                <phase>verify</phase>
+                <goals><goal>exec</goal></goals>
+                <configuration>
+                  <executable>${java.command}</executable>
+                  <workingDirectory>${project.parent.basedir}</workingDirectory>
+                  <commandlineArgs>-cp %classpath report/CoverageReport.java</commandlineArgs>
                 </configuration>
               </execution>
             </executions>

@@ -41,7 +41,6 @@ jobs:
           path: |
             */target/*-reports
             node/target/server-logs
-            report/target/coverage
 
   upgrade:
     runs-on: ubuntu-latest

@@ -5,13 +5,14 @@ import module java.base;
  *
  * @param classes their full names
  * @param methodPrefix empty for all methods
+ * @param tagOptions the options of JUnit that include or exclude tags
  * @param needsJars true for classes whose names end with IT. Only Maven can package their jars
  */
 record Selection(
     MavenModule module,
     List<String> classes,
     String methodPrefix,
-    List<String> excludedTags,
+    List<String> tagOptions,
     boolean needsJars) {
 
   /** Finds the tests of each name. Fails if a name has none. */
@@ -36,7 +37,7 @@ record Selection(
   }
 
   private Selection with(Collection<String> classes) {
-    return new Selection(module, List.copyOf(classes), methodPrefix, excludedTags, needsJars);
+    return new Selection(module, List.copyOf(classes), methodPrefix, tagOptions, needsJars);
   }
 
   private static Optional<Selection> select(
@@ -46,6 +47,13 @@ record Selection(
             .toString()
             .replace(File.separatorChar, '.')
             .replaceAll("^.*\\.test\\.java\\.|\\.java$", "");
+    if (name.startsWith("tag:")) {
+      String tag = name.substring("tag:".length());
+      return Files.readString(source).contains("@Tag(\"" + tag + "\")") && type.endsWith("Test")
+          ? Optional.of(
+              new Selection(module, List.of(type), "", List.of("--include-tag=" + tag), false))
+          : Optional.empty();
+    }
     String[] parts = name.split("#", 2);
     String method = parts.length == 2 ? parts[1] : "";
     List<String> excluded = new ArrayList<>(List.of(module.property("test.excluded").split(",")));
@@ -62,7 +70,8 @@ record Selection(
     } else {
       return Optional.empty();
     }
-    return Optional.of(new Selection(module, List.of(type), method, excluded, type.endsWith("IT")));
+    List<String> options = excluded.stream().map(tag -> "--exclude-tag=" + tag).toList();
+    return Optional.of(new Selection(module, List.of(type), method, options, type.endsWith("IT")));
   }
 
   /** Tells if a class is in the named module or, if no module has that name, in the package. */

@@ -10,6 +10,7 @@ final class TestCommand {
         ./test MemtableTest#flush     its methods whose names begin with "flush"
         ./test coordinator.paxos      a package, with the packages in it
         ./test sstable raft           two modules
+        ./test tag:soak               all tests with a tag
 
       A package or a module runs the same tests as "mvn verify". A class runs its
       slow tests too. A test that you name itself runs whatever its tag is.
@@ -19,6 +20,10 @@ final class TestCommand {
         --compile MODULE      only compiles
         --class-path MODULE   compiles, and prints the class path of the tests
       """;
+
+  private static final Pattern FAILED_TEST =
+      Pattern.compile(
+          "name=\"(\\w+)\\([^\"]*\" classname=\"io\\.quorate\\.([\\w.]+)[^>]*>\\s*<(failure|error)");
 
   /** An error whose message is all that the user needs. */
   static final class Failure extends RuntimeException {
@@ -76,12 +81,34 @@ final class TestCommand {
     }
     List<Selection> selections = Selection.of(names, flags.contains("--slow"));
     compile(selections.stream().map(Selection::module).toList());
-    boolean hasPassed = true;
+    Set<String> failed = new LinkedHashSet<>();
     for (Selection selection : selections) {
+      Files.deleteIfExists(report(selection.module()));
       ProcessBuilder tests = selection.needsJars() ? withMaven(selection) : withJUnit(selection);
-      hasPassed &= tests.inheritIO().start().waitFor() == 0;
+      if (tests.inheritIO().start().waitFor() != 0) {
+        failed.addAll(failedTests(selection));
+      }
     }
-    return hasPassed;
+    for (String test : failed) {
+      IO.println(("FAILED; repeat: ./test " + test + " " + String.join(" ", jvmOptions)).strip());
+    }
+    return failed.isEmpty();
+  }
+
+  private static Path report(MavenModule module) {
+    return module.output().resolve("reports/TEST-junit-jupiter.xml");
+  }
+
+  /** Returns the names that repeat the failures: all of the selection, if no report tells more. */
+  private static List<String> failedTests(Selection selection) throws IOException {
+    Path report = report(selection.module());
+    List<String> tests =
+        FAILED_TEST
+            .matcher(Files.exists(report) ? Files.readString(report) : "")
+            .results()
+            .map(test -> test.group(2) + "#" + test.group(1))
+            .toList();
+    return tests.isEmpty() ? List.of(String.join(" ", selection.classes())) : tests;
   }
 
   private static void compile(List<MavenModule> modules) throws Exception {
@@ -98,14 +125,16 @@ final class TestCommand {
     command.addAll(jvmOptions);
     command.addAll(List.of("-cp", module.tests().classPath()));
     command.addAll(List.of("org.junit.platform.console.ConsoleLauncher", "execute"));
-    command.addAll(List.of("--disable-banner", "--fail-if-no-tests", "--details=tree"));
+    command.addAll(List.of("--disable-banner", "--fail-if-no-tests"));
+    // The tree is printed at the end. The feed shows the progress of a long run.
+    command.add(selection.classes().size() == 1 ? "--details=tree" : "--details=testfeed");
     if (System.console() == null) {
       command.add("--disable-ansi-colors");
     }
-    command.add("--reports-dir=" + module.output().resolve("reports"));
+    command.add("--reports-dir=" + report(module).getParent());
     command.add("--include-methodname=.*#" + Pattern.quote(selection.methodPrefix()) + ".*");
     selection.classes().forEach(type -> command.add("--select-class=" + type));
-    selection.excludedTags().forEach(tag -> command.add("--exclude-tag=" + tag));
+    command.addAll(selection.tagOptions());
     int count = selection.classes().size();
     System.err.printf(
         "testing %s: %d %s%n", module.name(), count, count == 1 ? "class" : "classes");

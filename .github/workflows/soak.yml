@@ -1,0 +1,40 @@
+name: Soak
+
+on:
+  schedule:
+    - cron: "17 2 * * *"
+  workflow_dispatch:
+
+permissions:
+  contents: read
+
+jobs:
+  soak:
+    runs-on: ubuntu-latest
+    timeout-minutes: 180
+    container:
+      image: debian:bookworm
+      # Tests mount file systems and create network namespaces. They also wait for processes to
+      # end, so the container needs an init process that reaps them.
+      options: --privileged --init
+      # NioFileSystemTest needs its files on ext4 or XFS.
+      volumes: [/tmp]
+    steps:
+      - run: apt-get update && apt-get install -y --no-install-recommends bzip2 ca-certificates git
+      - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
+      - uses: actions/checkout@v5
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: 25
+          cache: maven
+      - uses: mamba-org/setup-micromamba@v2 # installs SeaweedFS and Helm
+      - run: .ci/soak 120
+      - if: ${{ !cancelled() }}
+        uses: actions/upload-artifact@v4
+        with:
+          name: reports
+          path: |
+            target/soak
+            tests/fuzz/target/findings
+            report/target/coverage
