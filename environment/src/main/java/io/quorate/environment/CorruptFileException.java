@@ -14,6 +14,12 @@ public final class CorruptFileException extends IOException {
     this.file = file.toString();
   }
 
+  /** For a file whose checksums are right, but whose content a parser has refused. */
+  public CorruptFileException(Path file, RuntimeException refusal) {
+    this(file, "it is malformed: " + refusal.getMessage());
+    initCause(refusal);
+  }
+
   public Path file() {
     return Path.of(file);
   }

@@ -5,6 +5,7 @@ import io.quorate.environment.CorruptFileException;
 import io.quorate.sstable.file.BlockCompression;
 import io.quorate.sstable.row.ByteReader;
 import io.quorate.sstable.row.ByteWriter;
+import io.quorate.sstable.row.MalformedException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -65,7 +66,7 @@ public final class ArchivePart {
   }
 
   /** Begins a part. It is filled by one thread. */
-  ArchivePart(long fromMicros, long epoch) {
+  public ArchivePart(long fromMicros, long epoch) {
     this.fromMicros = fromMicros;
     this.untilMicros = fromMicros + 1;
     this.epoch = epoch;
@@ -95,7 +96,7 @@ public final class ArchivePart {
   }
 
   /** Sets the time and the epoch of the next entries. The time never goes back. */
-  void advanceTo(long wallMicros, long newEpoch) {
+  public void advanceTo(long wallMicros, long newEpoch) {
     untilMicros = Math.max(untilMicros, wallMicros);
     epoch = newEpoch;
     isTimeWritten = false;
@@ -110,14 +111,14 @@ public final class ArchivePart {
   /**
    * @param change the epoch i64, and the bytes of the change
    */
-  void addChange(byte[] change) {
+  public void addChange(byte[] change) {
     begin(CHANGE);
     plain.put(change, 0, Long.BYTES);
     plain.putLengthPrefixed(change, Long.BYTES, change.length - Long.BYTES);
     content = Content.CHANGES;
   }
 
-  void addImport(byte[] tableId) {
+  public void addImport(byte[] tableId) {
     begin(IMPORT);
     plain.put(tableId);
     content = Content.CHANGES;
@@ -163,7 +164,16 @@ public final class ArchivePart {
       long lastMicros,
       Entries entries)
       throws IOException {
-    ByteReader in = entries(object, origin, untilMicros);
+    try {
+      deliver(entries(object, origin, untilMicros), origin, firstMicros, lastMicros, entries);
+    } catch (MalformedException e) {
+      throw new CorruptFileException(origin, e);
+    }
+  }
+
+  private static void deliver(
+      ByteReader in, Path origin, long firstMicros, long lastMicros, Entries entries)
+      throws IOException {
     Entries ignoring = new Entries() {};
     long micros = 0;
     long epoch = 0;
@@ -197,7 +207,7 @@ public final class ArchivePart {
     BlockCompression compression = BlockCompression.ofCode(in.readByte());
     int length = in.readInt();
     int storedBytes = body.limit() - HEAD_BYTES;
-    if (compression != null && length >= 0) {
+    if (compression != null && compression.canExpand(storedBytes, length)) {
       byte[] entries = new byte[length];
       if (compression.decompress(in.bytes(), in.position(), storedBytes, entries, length)
           == length) {

@@ -101,6 +101,19 @@ public enum BlockCompression {
     return code;
   }
 
+  /**
+   * Returns whether the format can store so much content in so few bytes. Ask before allocating.
+   */
+  public boolean canExpand(int storedBytes, int contentBytes) {
+    long greatestRatio =
+        switch (this) {
+          case NONE -> 1;
+          case LZ4 -> 255; // each further byte lengthens a match by at most 255
+          case ZSTD -> 1 << 15; // a block of 128 KiB takes at least four bytes
+        };
+    return contentBytes >= 0 && contentBytes <= greatestRatio * storedBytes;
+  }
+
   /** Appends the compressed content and returns its length in bytes. */
   public abstract int compress(byte[] content, int length, ByteWriter out);
 

@@ -41,6 +41,7 @@ final class BlockReader {
       ByteWriter block,
       boolean unpacks)
       throws IOException {
+    StoredBlock.checkExtent(path, file, position, length);
     BlockReader reader = OF_THREAD.get();
     try {
       reader.stored.clear();

@@ -63,6 +63,7 @@ final class BlockStretch {
 
   /** Brings a block into {@link #stored}, and returns its offset there. */
   private int load(long position, int length) throws IOException {
+    StoredBlock.checkExtent(path, file, position, length);
     if (position < storedPosition || position + length > storedPosition + storedLength) {
       readAhead(position, length);
     }

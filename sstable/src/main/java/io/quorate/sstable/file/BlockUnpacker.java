@@ -67,7 +67,7 @@ final class BlockUnpacker {
   /** The searchable block for a packed block, which is the first part of an array. */
   static byte[] unpacked(Path file, byte[] packed, int length, Partitioner partitioner)
       throws CorruptFileException {
-    byte[] out = new byte[unpackedLength(packed, length)];
+    byte[] out = new byte[unpackedLength(file, packed, length)];
     new BlockUnpacker(partitioner).unpack(file, packed, length, out);
     return out;
   }
@@ -76,15 +76,21 @@ final class BlockUnpacker {
     return content[0] < 0;
   }
 
-  private static int unpackedLength(byte[] packed, int length) {
-    return ByteReader.intAt(packed, length - Integer.BYTES);
+  private static int unpackedLength(Path file, byte[] packed, int length)
+      throws CorruptFileException {
+    int unpacked = length < Integer.BYTES ? -1 : ByteReader.intAt(packed, length - Integer.BYTES);
+    // At worst each entry repeats all bytes of the block, and gets a token, lengths and a restart.
+    if (unpacked < 0 || unpacked > length * (length + 64L)) {
+      throw new CorruptFileException(file, "the length of a block is wrong");
+    }
+    return unpacked;
   }
 
   /** Replaces the content of {@code unpacked} by the searchable block. Changes {@code packed}. */
   void unpack(Path file, byte[] packed, int length, ByteWriter unpacked)
       throws CorruptFileException {
     unpacked.clear();
-    unpacked.reserve(unpackedLength(packed, length));
+    unpacked.reserve(unpackedLength(file, packed, length));
     unpack(file, packed, length, unpacked.bytes());
     unpacked.setLength(at);
   }
@@ -93,7 +99,7 @@ final class BlockUnpacker {
       throws CorruptFileException {
     out = unpacked;
     at = 0;
-    int length = unpackedLength(packed, packedLength);
+    int length = unpackedLength(file, packed, packedLength);
     try {
       entries.over(packed, packedLength);
       unpackEntries();

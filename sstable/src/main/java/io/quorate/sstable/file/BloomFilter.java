@@ -54,7 +54,7 @@ final class BloomFilter {
   private final AtomicLongArray shortcuts;
 
   /** Reads the section of the filter. */
-  BloomFilter(BlockFile file, byte[] section) throws CorruptFileException {
+  BloomFilter(BlockFile file, byte[] section, long fileBytes) throws CorruptFileException {
     if (section.length == 1 || section.length % GROUP_BYTES != 1) {
       throw new CorruptFileException(file.path(), "filter of " + section.length + " bytes");
     }
@@ -75,6 +75,9 @@ final class BloomFilter {
       runCounts[group] = in.readInt();
       firstPages[group] = pageCount;
       pageCount += Math.ceilDiv(runCounts[group], PAGE_RUNS);
+      if (runCounts[group] < 0 || pageCount > groupCount + fileBytes / STORED_PAGE_BYTES) {
+        throw new CorruptFileException(file.path(), "its filter is larger than the file");
+      }
     }
     shortcuts = new AtomicLongArray(pageCount);
   }

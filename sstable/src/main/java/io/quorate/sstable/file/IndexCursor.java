@@ -1,5 +1,6 @@
 package io.quorate.sstable.file;
 
+import io.quorate.sstable.row.MalformedException;
 import java.io.IOException;
 
 /**
@@ -87,7 +88,12 @@ final class IndexCursor {
     long position = position();
     int storedLength = storedLength();
     page = root; // a failed read leaves anything in the array of the current page
-    page = pages.page(level, position, storedLength);
+    byte[] below = pages.page(level, position, storedLength);
+    if (IndexPage.level(below) != level) {
+      // Otherwise a page that points to itself would be read for ever.
+      throw new MalformedException("the index page at " + position + " has a wrong level");
+    }
+    page = below;
   }
 
   /** Returns the position of the current block. */

@@ -45,7 +45,10 @@ final class IndexPage {
     if (content.length < HEADER_BYTES
         || content[0] != KIND
         || content.length < sharedStart(content)
-        || content.length != restStart(content, count(content))) {
+        || content.length != restStart(content, count(content))
+        || level(content) < 0
+        || (level(content) == 0
+            && endBlock(content) != (long) firstBlock(content, 0) + count(content))) {
       throw new CorruptFileException(file, "the root of an index is malformed");
     }
     return content;

@@ -79,7 +79,7 @@ public final class SSTable {
     Sections sections = Sections.read(path, blocks.file());
     this.statistics = SSTableStatistics.read(sections.content(Sections.STATISTICS));
     this.samples = new TokenSamples(sections.content(Sections.TOKENS), statistics.maxToken());
-    this.filter = new BloomFilter(blocks, sections.content(Sections.FILTER));
+    this.filter = new BloomFilter(blocks, sections.content(Sections.FILTER), fileBytes);
     this.index = IndexPage.checked(path, sections.content(Sections.INDEX));
     for (String name : sections.names()) {
       if (name.startsWith(Sections.POSTINGS)) {
@@ -139,8 +139,8 @@ public final class SSTable {
           new SSTable(files, number, level, new BlockFile(path, file, cached, partitioner));
       isOpen = true;
       return table;
-    } catch (MalformedException e) {
-      throw new CorruptFileException(path, String.valueOf(e.getMessage()));
+    } catch (IllegalArgumentException | IndexOutOfBoundsException e) {
+      throw new CorruptFileException(path, e);
     } finally {
       if (!isOpen) { // also when there is no memory
         if (cached != null) {
@@ -159,6 +159,14 @@ public final class SSTable {
         sections.content(name); // also the sections that this version does not know
       }
     }
+    try {
+      verifyPages();
+    } catch (MalformedException | IndexOutOfBoundsException e) {
+      throw new CorruptFileException(path(), e);
+    }
+  }
+
+  private void verifyPages() throws IOException {
     filter.verify();
     IndexCursor pages = uncachedIndex();
     for (int block = 0; block < pages.blockCount(); block++) {

@@ -26,6 +26,9 @@ final class StoredBlock {
   /** Greater than the content of every block that is written. */
   private static final int MAX_CONTENT_BYTES = 1 << 30;
 
+  /** A smaller block is read without asking for the size of the file, which is a system call. */
+  private static final int MAX_UNCHECKED_BYTES = 1 << 20;
+
   private StoredBlock() {}
 
   /** Appends a block to {@code out} and returns its stored length. */
@@ -109,14 +112,28 @@ final class StoredBlock {
         compression == BlockCompression.NONE
             ? contentLength == length - TRAILER_BYTES
             : contentLength > 0 && contentLength <= MAX_CONTENT_BYTES;
-    if (compression == null || !plausible) {
+    if (compression == null
+        || !plausible
+        || !compression.canExpand(length - TRAILER_BYTES, contentLength)) {
       throw new CorruptFileException(file, "block at " + position + " has a wrong trailer");
     }
     return compression;
   }
 
+  /** Refuses the place of a block before memory is allocated for it. */
+  static void checkExtent(Path path, StoredFile file, long position, int length)
+      throws IOException {
+    if (position < 0
+        || length < 0
+        || position + length < 0
+        || (length > MAX_UNCHECKED_BYTES && length > file.size() - position)) {
+      throw new CorruptFileException(path, "the file ends within the block at " + position);
+    }
+  }
+
   /** Reads a block from the file and verifies it. */
   static byte[] read(Path path, StoredFile file, long position, int length) throws IOException {
+    checkExtent(path, file, position, length);
     byte[] stored = new byte[length];
     try {
       file.readFully(ByteBuffer.wrap(stored), position);

@@ -168,7 +168,7 @@ public record SnapshotManifest(
     return tables.stream().flatMap(table -> table.files().stream()).collect(Collectors.toSet());
   }
 
-  byte[] encode() {
+  public byte[] encode() {
     ByteWriter out = new ByteWriter(1024);
     putText(out, name);
     putText(out, series);
@@ -214,11 +214,16 @@ public record SnapshotManifest(
    * @throws CorruptFileException when it is damaged
    */
   static SnapshotManifest load(FileSystem files, Path directory) throws IOException {
-    return decode(ByteReader.of(FORMAT.read(files, directory.resolve(FILE_NAME))));
+    Path path = directory.resolve(FILE_NAME);
+    return decode(files.readAll(path), path);
   }
 
   static SnapshotManifest decode(byte[] bytes, Path origin) throws IOException {
-    return decode(ByteReader.of(FORMAT.decode(bytes, origin)));
+    try {
+      return decode(ByteReader.of(FORMAT.decode(bytes, origin)));
+    } catch (IllegalArgumentException e) {
+      throw new CorruptFileException(origin, e);
+    }
   }
 
   private static SnapshotManifest decode(ByteReader in) {

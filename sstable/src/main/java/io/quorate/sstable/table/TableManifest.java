@@ -98,7 +98,14 @@ public record TableManifest(
 
   public static TableManifest load(FileSystem fileSystem, Path directory) throws IOException {
     Path path = directory.resolve(FILE_NAME);
-    ByteReader in = ByteReader.of(FORMAT.read(fileSystem, path));
+    try {
+      return decode(ByteReader.of(FORMAT.read(fileSystem, path)), path);
+    } catch (IllegalArgumentException e) {
+      throw new CorruptFileException(path, e);
+    }
+  }
+
+  private static TableManifest decode(ByteReader in, Path path) throws CorruptFileException {
     UUID tableId = new UUID(in.readLong(), in.readLong());
     double bloomChance = Double.longBitsToDouble(in.readLong());
     BlockCompression compression = BlockCompression.ofCode(in.readByte());
