@@ -17,6 +17,9 @@ import org.jspecify.annotations.Nullable;
  * equal if all stored properties are equal.
  */
 public final class TableMetadata {
+  /** Arrays have an element for each column ID, so a malformed schema must not name any number. */
+  private static final int MAX_COLUMN_IDS = 1 << 20;
+
   private final UUID id;
   private final String keyspace;
   private final String name;
@@ -126,6 +129,11 @@ public final class TableMetadata {
     inOrder.addAll(statics);
     inOrder.addAll(regulars);
     this.columns = List.copyOf(inOrder);
+    if (nextColumnId < 0
+        || nextColumnId > MAX_COLUMN_IDS
+        || columns.stream().anyMatch(each -> each.id() < 0 || each.id() >= nextColumnId)) {
+      throw new IllegalArgumentException("table " + name + " has invalid column IDs");
+    }
     this.byId = new ColumnMetadata[nextColumnId];
     for (ColumnMetadata column : inOrder) {
       if (byName.put(column.name(), column) != null) {

@@ -8,6 +8,7 @@ import io.quorate.protocol.types.CqlType.SetType;
 import io.quorate.protocol.types.CqlType.TupleType;
 import io.quorate.protocol.types.CqlType.UserType;
 import io.quorate.protocol.types.CqlType.VectorType;
+import io.quorate.protocol.types.InvalidTypeException;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,6 +30,9 @@ final class TypeCodec {
   private static final int TUPLE = 5;
   private static final int USER = 6;
   private static final int VECTOR = 7;
+
+  /** Far more than CQL allows. Malformed bytes must not overflow the stack. */
+  private static final int MAX_DEPTH = 256;
 
   private TypeCodec() {}
 
@@ -78,22 +82,34 @@ final class TypeCodec {
   }
 
   static CqlType read(MetadataInput in) throws IOException {
+    try {
+      return read(in, 0);
+    } catch (InvalidTypeException e) {
+      throw new IOException(e.getMessage(), e);
+    }
+  }
+
+  private static CqlType read(MetadataInput in, int depth) throws IOException {
+    if (depth > MAX_DEPTH) {
+      throw new IOException("a type is nested too deeply");
+    }
+    MetadataInput.Reader<CqlType> part = rest -> read(rest, depth + 1);
     int code = in.readByte();
     return switch (code) {
       case SCALAR -> in.readEnum(Scalar.values());
       case LIST -> {
         boolean frozen = in.readBoolean();
-        yield new ListType(read(in), frozen);
+        yield new ListType(part.read(in), frozen);
       }
       case SET -> {
         boolean frozen = in.readBoolean();
-        yield new SetType(read(in), frozen);
+        yield new SetType(part.read(in), frozen);
       }
       case MAP -> {
         boolean frozen = in.readBoolean();
-        yield new MapType(read(in), read(in), frozen);
+        yield new MapType(part.read(in), part.read(in), frozen);
       }
-      case TUPLE -> new TupleType(in.readList(TypeCodec::read));
+      case TUPLE -> new TupleType(in.readList(part));
       case USER -> {
         boolean frozen = in.readBoolean();
         String keyspace = in.readText();
@@ -102,11 +118,11 @@ final class TypeCodec {
         List<CqlType> fieldTypes = new ArrayList<>();
         for (int left = in.readInt(); left > 0; left--) {
           fieldNames.add(in.readText());
-          fieldTypes.add(read(in));
+          fieldTypes.add(part.read(in));
         }
         yield new UserType(keyspace, name, fieldNames, fieldTypes, frozen);
       }
-      case VECTOR -> new VectorType(read(in), in.readInt());
+      case VECTOR -> new VectorType(part.read(in), in.readInt());
       default -> throw MetadataInput.unknown("kind " + code + " of type");
     };
   }
