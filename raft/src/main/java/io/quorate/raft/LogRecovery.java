@@ -118,11 +118,15 @@ final class LogRecovery {
       return;
     }
     ByteBuffer bytes = DurableLog.SNAPSHOT.read(files, path);
-    bytes.getShort();
-    long index = bytes.getLong();
-    long term = bytes.getLong();
-    Configuration configuration = configuration(path, readBytes(bytes));
-    snapshot = new Snapshot(index, term, configuration, readBytes(bytes));
+    try {
+      bytes.getShort();
+      long index = bytes.getLong();
+      long term = bytes.getLong();
+      Configuration configuration = configuration(path, readBytes(bytes));
+      snapshot = new Snapshot(index, term, configuration, readBytes(bytes));
+    } catch (BufferUnderflowException | IllegalArgumentException e) {
+      throw new LogCorruption(path + " is corrupt: " + e);
+    }
   }
 
   /** Sets the initial voters in an empty snapshot. */
@@ -141,7 +145,11 @@ final class LogRecovery {
   }
 
   private static byte[] readBytes(ByteBuffer in) {
-    byte[] bytes = new byte[in.getInt()];
+    int length = in.getInt();
+    if (length < 0 || length > in.remaining()) {
+      throw new BufferUnderflowException();
+    }
+    byte[] bytes = new byte[length];
     in.get(bytes);
     return bytes;
   }
@@ -278,7 +286,9 @@ final class LogRecovery {
           default -> throw new LogCorruption(path + " has an item of unknown type " + kind);
         }
       }
-    } catch (BufferUnderflowException | NegativeArraySizeException e) {
+    } catch (IllegalArgumentException e) {
+      throw new LogCorruption(path + " is corrupt: " + e.getMessage());
+    } catch (BufferUnderflowException e) {
       throw new LogCorruption(path + " is corrupt: a frame ends within an item");
     }
   }

@@ -223,9 +223,13 @@ final class MessageFrames {
                 + cluster
                 + "'");
       }
-      Endpoint sender = new Endpoint(host, in.getUnsignedShort(portAt));
-      in.readerIndex(portAt + 6);
-      return sender;
+      try {
+        Endpoint sender = new Endpoint(host, in.getUnsignedShort(portAt));
+        in.readerIndex(portAt + 6);
+        return sender;
+      } catch (IllegalArgumentException e) {
+        throw new CorruptedFrameException("the hello has no valid address: " + e.getMessage(), e);
+      }
     }
   }
 }
