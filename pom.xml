@@ -31,6 +31,7 @@
     <module>testing</module>
     <module>tools</module>
     <module>tests/system</module>
+    <module>tests/fuzz</module>
     <module>report</module>
   </modules>
 
@@ -75,6 +76,7 @@
     <archunit.version>1.5.0</archunit.version>
     <jmh.version>1.37</jmh.version>
     <lincheck.version>3.7</lincheck.version>
+    <jazzer.version>0.30.0</jazzer.version>
     <testcontainers.version>2.0.5</testcontainers.version>
     <java-driver.version>4.19.3</java-driver.version>
     <spring-data-cassandra.version>5.2.0</spring-data-cassandra.version>

@@ -1,0 +1,175 @@
+package io.quorate.fuzz;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.quorate.environment.DirectoryStore;
+import io.quorate.environment.Environment;
+import io.quorate.environment.FileSystem;
+import io.quorate.environment.ObjectStore;
+import io.quorate.environment.simulated.SimulatedFileSystem;
+import io.quorate.environment.simulated.SimulatedWorld;
+import io.quorate.node.api.Json;
+import io.quorate.node.backup.BackupFolder;
+import io.quorate.node.backup.SavedSchema;
+import io.quorate.protocol.Murmur3;
+import io.quorate.sstable.commitlog.ArchivePart;
+import io.quorate.sstable.commitlog.CommitLogEvents;
+import io.quorate.sstable.commitlog.CommitLogReplay;
+import io.quorate.sstable.file.BlockBuffers;
+import io.quorate.sstable.file.BlockCache;
+import io.quorate.sstable.file.SSTable;
+import io.quorate.sstable.maintenance.Exports;
+import io.quorate.sstable.row.EntryCursor;
+import io.quorate.sstable.row.MalformedException;
+import io.quorate.sstable.row.Mutation;
+import io.quorate.sstable.table.TableManifest;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.UUID;
+import java.util.stream.Stream;
+
+/** Files of a node, and objects of a backup. */
+public final class FileFuzzing {
+  static final String BACKUP = "monday";
+
+  private static final Path DIRECTORY = Path.of("/files");
+
+  private FileFuzzing() {}
+
+  /** Returns the recorded files whose names match a pattern. */
+  static List<byte[]> seeds(String pattern) throws IOException {
+    return recorded(pattern)
+        .map(FileFuzzing::withoutPadding)
+        .filter(bytes -> bytes.length > 0)
+        .map(Checksums::mark)
+        .toList();
+  }
+
+  private static Stream<byte[]> recorded(String pattern) throws IOException {
+    return Specimens.get().files.entrySet().stream()
+        .filter(file -> file.getKey().matches(pattern))
+        .map(Map.Entry::getValue);
+  }
+
+  /** Cuts off the zeros with which a segment of the commit log is allocated. */
+  private static byte[] withoutPadding(byte[] file) {
+    int end = Math.min(file.length, Trial.MAX_INPUT_BYTES * 7 / 8);
+    while (end > 0 && file[end - 1] == 0) {
+      end--;
+    }
+    return file.length < Trial.MAX_INPUT_BYTES ? file : Arrays.copyOf(file, end + Long.BYTES);
+  }
+
+  /** Returns a disk with one file. */
+  public static FileSystem diskWith(Path path, byte[] bytes) throws IOException {
+    FileSystem disk = new SimulatedFileSystem(new Random(1)::nextLong, "host");
+    disk.createDirectories(path.getParent());
+    disk.replace(path, bytes);
+    return disk;
+  }
+
+  private static ObjectStore storeWith(String key, byte[] bytes) throws IOException {
+    return new DirectoryStore(
+        diskWith(DIRECTORY.resolve(key), bytes), new Random(1)::nextLong, DIRECTORY);
+  }
+
+  /** Verifies an SSTable, scans it as a compaction does, and then as a read does. */
+  static void sstable(byte[] input) throws IOException {
+    Path path = DIRECTORY.resolve("1.sst");
+    BlockCache cache = new BlockCache(0);
+    try {
+      SSTable table =
+          SSTable.open(diskWith(path, Checksums.repair(input)), path, 1, 0, cache, Murmur3::token);
+      try {
+        table.verifySections();
+        scan(table.scanCursor(_ -> {}));
+        scan(table.cursor(new BlockBuffers()));
+      } finally {
+        table.release();
+      }
+    } finally {
+      cache.close();
+    }
+  }
+
+  private static void scan(EntryCursor entries) throws IOException {
+    try {
+      boolean hasEntry = entries.seekAtOrAfter(new byte[0], 0);
+      while (hasEntry) {
+        hasEntry = entries.next();
+      }
+    } catch (MalformedException | IndexOutOfBoundsException e) {
+      // For speed, a cursor checks only array bounds behind a checksum. This fails one read.
+      throw new Refused(e.toString());
+    }
+  }
+
+  static void commitLog(byte[] input) throws IOException {
+    byte[] segment = Checksums.repair(input);
+    Path path = DIRECTORY.resolve("commitlog-%016x.log".formatted(Inputs.longAt(segment, 8)));
+    Environment environment =
+        new SimulatedWorld(1).addHost("host", 1).boot().withFiles(diskWith(path, segment));
+    CommitLogReplay replay =
+        new CommitLogReplay(environment, DIRECTORY, DIRECTORY, new CommitLogEvents() {});
+    replay.begin();
+    while (replay.next()) {
+      replay.deliver(
+          (_, _, mutation) -> Mutation.merge(List.of(mutation, mutation)).newestMicros());
+      replay.settle();
+    }
+    if (replay.recordCount() == 0 && replay.setAsideCount() > 0) {
+      throw new Refused("the segment is damaged");
+    }
+  }
+
+  static void tableManifest(byte[] input) throws IOException {
+    TableManifest.load(
+        diskWith(DIRECTORY.resolve(TableManifest.FILE_NAME), Checksums.repair(input)), DIRECTORY);
+  }
+
+  static void snapshotManifest(byte[] input) throws IOException {
+    UUID host = new UUID(1, 1);
+    ObjectStore store =
+        storeWith(host + "/snapshots/" + BACKUP + "/MANIFEST", Checksums.repair(input));
+    SavedSchema.read(new Exports(store, "").manifest(host, BACKUP).origin(), null, null);
+  }
+
+  static List<byte[]> backupManifestSeeds() throws IOException {
+    return recorded(".*@\\d+\\.json")
+        .map(json ->
+            new String(json, UTF_8).replaceFirst("(\"number\" ?: )\\d+", "$11").getBytes(UTF_8))
+        .toList();
+  }
+
+  static void backupManifest(byte[] input) throws IOException {
+    Json.write(new BackupFolder(storeWith(BACKUP + "@1.json", input), "").manifest(BACKUP));
+  }
+
+  static void archivedLog(byte[] input) throws IOException {
+    archivedLog(input, new ArchivePart.Entries() {});
+  }
+
+  static void archivedLog(byte[] input, ArchivePart.Entries entries) throws IOException {
+    byte[] part = Checksums.repair(input);
+    long untilMicros = Inputs.longAt(part, 14);
+    ArchivePart.read(part, DIRECTORY, untilMicros, Long.MIN_VALUE, Long.MAX_VALUE, entries);
+  }
+
+  /** Returns a whole file, and a line for each key. */
+  static List<byte[]> yamlSeeds() throws IOException {
+    Stream<String> lines =
+        Specimens.get().nodes.first().settings().allKeys().stream()
+            .map(setting -> setting.name() + ": " + setting.value());
+    return Stream.concat(Stream.of(FuzzedNodes.yaml("127.0.0.1")), lines)
+        .map(text -> text.getBytes(UTF_8))
+        .toList();
+  }
+
+  static void yaml(byte[] input) {
+    FuzzedNodes.config(new String(input, UTF_8));
+  }
+}

@@ -1,0 +1,4 @@
+<configuration>
+  <!-- Nodes log each malformed input. -->
+  <root level="OFF"/>
+</configuration>

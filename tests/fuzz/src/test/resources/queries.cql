@@ -1,0 +1,28 @@
+SELECT * FROM k.t WHERE k = 1 AND (c, d) >= (1, 'a') ORDER BY c DESC LIMIT 5;
+SELECT JSON * FROM k.t WHERE token(k) > -9223372036854775808 PER PARTITION LIMIT 2;
+SELECT DISTINCT k, s FROM k.t WHERE k IN (1, 2, 3);
+SELECT k, count(*), max(v), avg(c) FROM k.t GROUP BY k, c;
+SELECT sum(v), min(w) FROM k.t WHERE e CONTAINS 'a' AND c < 5 ALLOW FILTERING;
+SELECT m['a'..'x'], u.y, ttl(v), writetime(m), -v * 2 % 3 AS x FROM k.t WHERE v >= 1;
+SELECT k FROM k.t WHERE m['b'] = 2;
+SELECT similarity_cosine(f, [1, 1]) FROM k.t ORDER BY f ANN OF [0.25, 1] LIMIT 3;
+SELECT * FROM k.v WHERE v = 1;
+SELECT * FROM k.v;
+SELECT * FROM k.b;
+SELECT * FROM k.n;
+SELECT CAST(f AS text), o + 1h, floor(o, 2d), to_date(p), round(f / 3), blob_as_int(0x00000001),
+    to_json(h), (list<int>) [1, k], collection_max({1, 2}) FROM k.scalars;
+UPDATE k.t SET l[0] = 7 WHERE k = 1 AND c = 1 AND d = 'a' IF v IN (1, 2) AND m['a'] != 5;
+INSERT INTO k.t (k, c, d) VALUES (4, 1, 'a') IF NOT EXISTS;
+BEGIN TRANSACTION LET a = (SELECT * FROM k.t WHERE k = 1 LIMIT 1); SELECT a.v;
+    IF a.v > 0 AND a.w IS NOT NULL THEN UPDATE k.t SET v += a.v WHERE k = 2 AND c = 1 AND d = 'a';
+    ELSE DELETE FROM k.t WHERE k = 3; END IF COMMIT TRANSACTION;
+SELECT * FROM system_schema.columns WHERE keyspace_name = 'k' AND table_name = 'n';
+DESCRIBE KEYSPACE k;
+EXPLAIN SELECT * FROM k.t WHERE v = 1;
+USE k;
+UPDATE k.scalars SET b = 1 WHERE k = 3 IF b = null;
+DELETE FROM k.scalars WHERE k = 6 IF EXISTS;
+BEGIN BATCH UPDATE k.scalars SET b = 2 WHERE k = 3 IF b > 0; DELETE FROM k.t WHERE k = 6;
+    DELETE FROM k.t WHERE k = 8; APPLY BATCH;
+SELECT * FROM system_traces.events WHERE session_id = 50554d6e-29bb-11e5-b345-feff819cdc9f;
