@@ -36,5 +36,5 @@ jobs:
           name: reports
           path: |
             target/soak
-            tests/fuzz/target/findings
+            target/fuzz/*/findings
             report/target/coverage
