@@ -35,7 +35,8 @@ import org.slf4j.LoggerFactory;
  */
 public final class Authenticator {
   private static final Logger log = LoggerFactory.getLogger(Authenticator.class);
-  private static final Verdict STARTING = new Verdict.Busy("This node is starting. Try again");
+  private static final LoginVerdict STARTING =
+      new LoginVerdict.Busy("This node is starting. Try again");
 
   /** No role has a longer name. */
   private static final int MAX_NAME_LENGTH = 256;
@@ -108,7 +109,7 @@ public final class Authenticator {
    * @param answer called on the calling shard; after a pause if the login has failed
    */
   public void byPassword(
-      String role, String password, InetSocketAddress from, Consumer<Verdict> answer) {
+      String role, String password, InetSocketAddress from, Consumer<LoginVerdict> answer) {
     if (!isOpen) {
       answer.accept(STARTING);
       return;
@@ -130,7 +131,7 @@ public final class Authenticator {
   }
 
   private void check(
-      String name, String password, InetSocketAddress from, Consumer<Verdict> answer) {
+      String name, String password, InetSocketAddress from, Consumer<LoginVerdict> answer) {
     Role role = roles().named(name);
     String hash = role == null ? "" : role.credentials().passwordHash();
     // The hash contains a random salt, so the fingerprint is salted too.
@@ -153,14 +154,14 @@ public final class Authenticator {
                 // An unknown name is not logged: it may be a password in the wrong field.
                 record(
                     now == null ? "" : name, from, now == null ? "unknown role" : "wrong password");
-                answer.accept(new Verdict.Refused(why));
+                answer.accept(new LoginVerdict.Refused(why));
               }
             },
-            why -> answer.accept(new Verdict.Busy(why))));
+            why -> answer.accept(new LoginVerdict.Busy(why))));
   }
 
   /** Checks the certificate of a client. Returns null if it has none that belongs to a role. */
-  public @Nullable Verdict byCertificate(@Nullable TlsSession tls, InetSocketAddress from) {
+  public @Nullable LoginVerdict byCertificate(@Nullable TlsSession tls, InetSocketAddress from) {
     if (tls == null || environment.clock().wallSeconds() >= tls.expiresSeconds()) {
       return null;
     }
@@ -174,29 +175,29 @@ public final class Authenticator {
   }
 
   /** Checks a token. Nobody can guess a token, so failures need no pause. */
-  public Verdict byToken(String token, InetSocketAddress from) {
+  public LoginVerdict byToken(String token, InetSocketAddress from) {
     if (!isOpen) {
       return STARTING;
     }
     Role role = roles().withTokenHash(Passwords.fastHash(token));
     if (role == null) {
       record("", from, "unknown token");
-      return new Verdict.Refused("The token is unknown");
+      return new LoginVerdict.Refused("The token is unknown");
     }
     return admit(role, "", from);
   }
 
   /** Applies the limits of a role whose proof is right. */
-  private Verdict admit(Role role, String identity, InetSocketAddress from) {
+  private LoginVerdict admit(Role role, String identity, InetSocketAddress from) {
     RoleUsage usage =
         usages.computeIfAbsent(role.id(), id -> new RoleUsage(environment.clock().nanos()));
     Login login = new Login(role, identity, from.getAddress(), datacenter, usage);
     String refusal = login.refusal(roles());
     if (refusal == null) {
-      return new Verdict.Accepted(login);
+      return new LoginVerdict.Accepted(login);
     }
     record(role.name(), from, refusal);
-    return new Verdict.Refused(refusal);
+    return new LoginVerdict.Refused(refusal);
   }
 
   private void record(String role, InetSocketAddress from, String why) {

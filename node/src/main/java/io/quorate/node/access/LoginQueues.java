@@ -43,16 +43,17 @@ final class LoginQueues {
   /** An IPv6 client can choose the rest of its address. */
   private static final int SOURCE_BYTES = 8;
 
-  private static final Verdict BUSY = new Verdict.Busy("Too many attempts to log in. Try again");
+  private static final LoginVerdict BUSY =
+      new LoginVerdict.Busy("Too many attempts to log in. Try again");
 
   /** Checks a password, and gives the verdict on the shard. */
   interface Check {
-    void run(Consumer<Verdict> verdict);
+    void run(Consumer<LoginVerdict> verdict);
   }
 
   private record Key(String source, String role) {}
 
-  private record Attempt(Check check, Consumer<Verdict> answer, long deadlineNanos) {}
+  private record Attempt(Check check, Consumer<LoginVerdict> answer, long deadlineNanos) {}
 
   private final Clock clock;
   private final Shard shard;
@@ -70,7 +71,7 @@ final class LoginQueues {
     this.shard = shard;
   }
 
-  void add(InetAddress from, String role, Check check, Consumer<Verdict> answer) {
+  void add(InetAddress from, String role, Check check, Consumer<LoginVerdict> answer) {
     byte[] address = from.getAddress();
     Key key =
         new Key(HexFormat.of().formatHex(address, 0, Math.min(address.length, SOURCE_BYTES)), role);
@@ -99,7 +100,7 @@ final class LoginQueues {
     }
     first.check.run(verdict -> {
       Integer before = failures.remove(key);
-      if (verdict instanceof Verdict.Accepted) {
+      if (verdict instanceof LoginVerdict.Accepted) {
         answerFirst(key, queue, verdict);
         return;
       }
@@ -113,7 +114,7 @@ final class LoginQueues {
     });
   }
 
-  private void answerFirst(Key key, ArrayDeque<Attempt> queue, Verdict verdict) {
+  private void answerFirst(Key key, ArrayDeque<Attempt> queue, LoginVerdict verdict) {
     Attempt first = queue.remove();
     waiting--;
     if (queue.isEmpty()) {

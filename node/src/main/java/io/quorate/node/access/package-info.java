@@ -3,7 +3,7 @@
  *
  * <ul>
  *   <li>{@link io.quorate.node.access.Authenticator}: checks a password, a client certificate or a
- *       token, and gives a {@link io.quorate.node.access.Verdict}.
+ *       token, and gives a {@link io.quorate.node.access.LoginVerdict}.
  *   <li>{@code LoginQueues}: slows down clients that guess passwords.
  *   <li>{@link io.quorate.node.access.LoginStart}: prepares the logins when the node starts, and
  *       creates the first superuser.

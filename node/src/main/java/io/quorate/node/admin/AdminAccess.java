@@ -10,7 +10,7 @@ import io.quorate.metadata.roles.Roles;
 import io.quorate.node.access.AuditEvent;
 import io.quorate.node.access.AuditLog;
 import io.quorate.node.access.Authenticator;
-import io.quorate.node.access.Verdict;
+import io.quorate.node.access.LoginVerdict;
 import io.quorate.node.admin.AdminServer.Reply;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
@@ -97,10 +97,10 @@ final class AdminAccess {
         authorization,
         verdict -> {
           switch (verdict) {
-            case Verdict.Accepted accepted ->
+            case LoginVerdict.Accepted accepted ->
                 authorize(accepted.login(), authenticator.roles(), needed, from, action, answer);
-            case Verdict.Refused no -> answer.failed(unauthenticated(no.message()));
-            case Verdict.Busy busy -> answer.failed(Reply.error(429, busy.message()));
+            case LoginVerdict.Refused no -> answer.failed(unauthenticated(no.message()));
+            case LoginVerdict.Busy busy -> answer.failed(Reply.error(429, busy.message()));
           }
         });
   }
@@ -109,12 +109,12 @@ final class AdminAccess {
       Authenticator authenticator,
       Connection connection,
       @Nullable String authorization,
-      Consumer<Verdict> answer) {
+      Consumer<LoginVerdict> answer) {
     InetSocketAddress from = connection.remote();
     if (authorization == null) {
-      Verdict verdict = authenticator.byCertificate(connection.tls(), from);
+      LoginVerdict verdict = authenticator.byCertificate(connection.tls(), from);
       answer.accept(
-          verdict != null ? verdict : new Verdict.Refused("this node needs a login: " + HOW));
+          verdict != null ? verdict : new LoginVerdict.Refused("this node needs a login: " + HOW));
       return;
     }
     String[] words = authorization.strip().split(" +", 2);
@@ -123,9 +123,10 @@ final class AdminAccess {
     if (proof != null) {
       authenticator.byPassword(proof.role(), proof.password(), from, answer);
     } else if (!scheme.equals("bearer")) {
-      answer.accept(new Verdict.Refused("the Authorization header is neither Basic nor Bearer"));
+      answer.accept(
+          new LoginVerdict.Refused("the Authorization header is neither Basic nor Bearer"));
     } else if (connection.tls() == null && !from.getAddress().isLoopbackAddress()) {
-      answer.accept(new Verdict.Refused("a token is accepted only over TLS"));
+      answer.accept(new LoginVerdict.Refused("a token is accepted only over TLS"));
     } else {
       answer.accept(authenticator.byToken(words[1], from));
     }

@@ -9,7 +9,7 @@ import io.quorate.metadata.roles.RoleLimits;
 import io.quorate.node.access.AuditEvent;
 import io.quorate.node.access.AuditLog;
 import io.quorate.node.access.Authenticator;
-import io.quorate.node.access.Verdict;
+import io.quorate.node.access.LoginVerdict;
 import io.quorate.protocol.ErrorCode;
 import io.quorate.protocol.Response;
 import java.net.InetSocketAddress;
@@ -70,7 +70,7 @@ final class ClientLogin implements Admission {
   public Response start(Runnable endConnection) {
     end = endConnection;
     TlsSession tls = connection.tls();
-    Verdict verdict = authenticator.byCertificate(tls, from);
+    LoginVerdict verdict = authenticator.byCertificate(tls, from);
     if (tls == null || verdict == null) {
       return AUTHENTICATE;
     }
@@ -112,11 +112,11 @@ final class ClientLogin implements Admission {
         });
   }
 
-  private Response answer(Verdict verdict, Response success) {
+  private Response answer(LoginVerdict verdict, Response success) {
     return switch (verdict) {
-      case Verdict.Accepted accepted -> admit(accepted.login(), success);
-      case Verdict.Refused no -> new Response.Failure(ErrorCode.BAD_CREDENTIALS, no.message());
-      case Verdict.Busy busy -> new Response.Failure(ErrorCode.OVERLOADED, busy.message());
+      case LoginVerdict.Accepted accepted -> admit(accepted.login(), success);
+      case LoginVerdict.Refused no -> new Response.Failure(ErrorCode.BAD_CREDENTIALS, no.message());
+      case LoginVerdict.Busy busy -> new Response.Failure(ErrorCode.OVERLOADED, busy.message());
     };
   }
 

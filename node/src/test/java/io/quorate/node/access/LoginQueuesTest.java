@@ -19,9 +19,9 @@ import org.junit.jupiter.api.Test;
  * If this breaks, an attacker guesses passwords quickly, or keeps other clients from logging in.
  */
 class LoginQueuesTest {
-  private static final Verdict WRONG = new Verdict.Refused("wrong");
-  private static final Verdict RIGHT =
-      new Verdict.Accepted(
+  private static final LoginVerdict WRONG = new LoginVerdict.Refused("wrong");
+  private static final LoginVerdict RIGHT =
+      new LoginVerdict.Accepted(
           new Login(
               Role.named(new UUID(0, 1), "anna"),
               "",
@@ -36,8 +36,8 @@ class LoginQueuesTest {
   private int checks;
 
   /** Returns the list that gets the answer. */
-  private List<Verdict> attempt(String address, String role, Verdict verdict) {
-    List<Verdict> answers = new ArrayList<>();
+  private List<LoginVerdict> attempt(String address, String role, LoginVerdict verdict) {
+    List<LoginVerdict> answers = new ArrayList<>();
     shard.execute(() ->
         queues.add(
             InetAddress.ofLiteral(address),
@@ -56,7 +56,7 @@ class LoginQueuesTest {
 
   @Test
   void moreConnectionsAndAddressesOfOneNetworkGiveNoMoreGuesses() {
-    List<List<Verdict>> answers = new ArrayList<>();
+    List<List<LoginVerdict>> answers = new ArrayList<>();
     for (int second = 0; second < 60; second++) {
       for (int connection = 1; connection <= 100; connection++) {
         answers.add(attempt("2001:db8::" + connection, "admin", WRONG));
@@ -71,7 +71,7 @@ class LoginQueuesTest {
   @Test
   void aGuessThatFindsTheNodeBusyIsNoFaster() {
     for (int guess = 0; guess < 100; guess++) {
-      attempt("10.0.0.7", "admin", new Verdict.Busy("the queue is full"));
+      attempt("10.0.0.7", "admin", new LoginVerdict.Busy("the queue is full"));
     }
     pass(1_000);
     assertThat(checks).isEqualTo(4);
@@ -83,8 +83,8 @@ class LoginQueuesTest {
       attempt("10.0.0.7", "admin", WRONG);
     }
     pass(5_000);
-    List<Verdict> owner = attempt("10.0.0.8", "admin", RIGHT);
-    List<Verdict> neighbour = attempt("10.0.0.7", "anna", RIGHT);
+    List<LoginVerdict> owner = attempt("10.0.0.8", "admin", RIGHT);
+    List<LoginVerdict> neighbour = attempt("10.0.0.7", "anna", RIGHT);
     pass(5);
     assertThat(owner).containsExactly(RIGHT);
     assertThat(neighbour).containsExactly(RIGHT);
@@ -101,7 +101,7 @@ class LoginQueuesTest {
 
   @Test
   void anApplicationOpensManyConnectionsWithoutAPause() {
-    List<List<Verdict>> answers = new ArrayList<>();
+    List<List<LoginVerdict>> answers = new ArrayList<>();
     for (int connection = 0; connection < 200; connection++) {
       answers.add(attempt("10.0.0.7", "anna", RIGHT));
     }

@@ -60,7 +60,7 @@ public final class BenchCommand implements Callable<Integer> {
       arity = "0..1",
       paramLabel = "WORKLOAD",
       description = "${COMPLETION-CANDIDATES} (default: ${DEFAULT-VALUE})")
-  private Workload.Kind kind = Workload.Kind.WRITE;
+  private BenchWorkload.Kind kind = BenchWorkload.Kind.WRITE;
 
   @Option(
       names = "--host",
@@ -99,7 +99,7 @@ public final class BenchCommand implements Callable<Integer> {
       names = "--index",
       paramLabel = "KIND",
       description = "for tagged and search: ${COMPLETION-CANDIDATES} (default: ${DEFAULT-VALUE})")
-  private Workload.Index index = Workload.Index.SAI;
+  private BenchWorkload.Index index = BenchWorkload.Index.SAI;
 
   @Option(
       names = "--requests",
@@ -241,13 +241,13 @@ public final class BenchCommand implements Callable<Integer> {
     servers.forEach(builder::contactPoint);
     try (Session session = builder.build()) {
       if (!noSetup) {
-        Workload.createSchema(session, keyspace, replication);
-        if (kind == Workload.Kind.TAGGED || kind == Workload.Kind.SEARCH) {
-          Workload.createTagged(session, keyspace, index);
+        BenchWorkload.createSchema(session, keyspace, replication);
+        if (kind == BenchWorkload.Kind.TAGGED || kind == BenchWorkload.Kind.SEARCH) {
+          BenchWorkload.createTagged(session, keyspace, index);
         }
       }
       Measurements measured;
-      Workload workload = workload(session);
+      BenchWorkload workload = workload(session);
       try (StalledConnections _ =
           StalledConnections.open(stalled, servers, "SELECT * FROM " + keyspace + ".rows")) {
         measured = run(session, workload);
@@ -294,12 +294,12 @@ public final class BenchCommand implements Callable<Integer> {
     }
   }
 
-  private Workload workload(Session session) {
+  private BenchWorkload workload(Session session) {
     KeyChooser chooser =
         distribution == Distribution.UNIFORM
             ? new KeyChooser.Uniform(keys)
             : KeyChooser.Zipfian.of(keys);
-    return new Workload(
+    return new BenchWorkload(
         kind,
         chooser,
         consistency,
@@ -311,7 +311,7 @@ public final class BenchCommand implements Callable<Integer> {
         session);
   }
 
-  private Measurements run(Session session, Workload workload) {
+  private Measurements run(Session session, BenchWorkload workload) {
     if (prepare) {
       load(session, workload);
     }
@@ -363,9 +363,9 @@ public final class BenchCommand implements Callable<Integer> {
         series == null ? List.of() : series.intervals());
   }
 
-  private void load(Session session, Workload workload) {
+  private void load(Session session, BenchWorkload workload) {
     LoadGenerator loader = new LoadGenerator();
-    long count = Workload.loadCount(kind, keys, sliceRows);
+    long count = BenchWorkload.loadCount(kind, keys, sliceRows);
     try (Progress progress = new Progress(loader)) {
       progress.begin("writing " + Amounts.count(count) + " rows");
       loader.closedLoop(

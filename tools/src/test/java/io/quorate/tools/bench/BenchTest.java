@@ -69,7 +69,7 @@ class BenchTest {
   void keysAreSixteenBytesAndDifferent() {
     Set<String> keys = new HashSet<>();
     for (long key = 0; key < 10_000; key++) {
-      byte[] bytes = Workload.keyBytes(key);
+      byte[] bytes = BenchWorkload.keyBytes(key);
       assertThat(bytes).hasSize(16);
       keys.add(Arrays.toString(bytes));
     }
@@ -83,7 +83,7 @@ class BenchTest {
     Set<String> seen = new HashSet<>();
     Set<Byte> bytes = new HashSet<>();
     for (int i = 0; i < 10_000; i++) {
-      byte[] value = Workload.value(random, 100, 40);
+      byte[] value = BenchWorkload.value(random, 100, 40);
       assertThat(value).hasSize(100);
       seen.add(Arrays.toString(Arrays.copyOf(value, 40)));
       bytes.add(value[0]);
@@ -93,7 +93,7 @@ class BenchTest {
     }
     assertThat(seen).hasSize(10_000);
     assertThat(bytes).hasSize(256);
-    assertThat(Workload.value(random, 100, 100)).doesNotContain(new byte[8]);
+    assertThat(BenchWorkload.value(random, 100, 100)).doesNotContain(new byte[8]);
   }
 
   @Test

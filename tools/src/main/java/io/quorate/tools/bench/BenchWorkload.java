@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Every write has a different value. With a few repeated values, servers that compress large
  * chunks would look better than they are.
  */
-final class Workload {
+final class BenchWorkload {
   /** The type of operations. */
   enum Kind {
     WRITE,
@@ -66,7 +66,7 @@ final class Workload {
   private final PreparedStatement write;
   private final PreparedStatement read;
 
-  Workload(
+  BenchWorkload(
       Kind kind,
       KeyChooser keys,
       ConsistencyLevel level,
