@@ -383,13 +383,6 @@
               <!-- The numbers of seeds. Without this profile, each test has a smaller default. -->
               <systemPropertyVariables>
                 <seeds.factor>4</seeds.factor>
-                <quorate.simulation.seeds>25</quorate.simulation.seeds>
-                <quorate.simulation.shapes>100</quorate.simulation.shapes>
-                <quorate.simulation.streams>60</quorate.simulation.streams>
-                <quorate.simulation.deletes>30</quorate.simulation.deletes>
-                <quorate.simulation.queries>3</quorate.simulation.queries>
-                <quorate.simulation.views>2</quorate.simulation.views>
-                <quorate.simulation.mistakes>true</quorate.simulation.mistakes>
               </systemPropertyVariables>
             </configuration>
           </plugin>

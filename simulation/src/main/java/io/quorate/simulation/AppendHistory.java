@@ -99,6 +99,10 @@ final class AppendHistory {
     return erasures.getLast();
   }
 
+  List<Request> erasures() {
+    return erasures;
+  }
+
   /** Takes back an erasure that was refused. */
   void forget(Request erasure) {
     erasures.remove(erasure);

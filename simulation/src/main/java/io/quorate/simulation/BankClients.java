@@ -6,13 +6,14 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.StringJoiner;
+import java.util.function.Consumer;
 
 /**
  * A bank whose customers have an account in each of two tables. Transactions move money between the
  * accounts, so the total never changes. One account of a customer may be overdrawn, but not both
  * together. A transfer reads both and changes one, so write skew breaks this rule.
  */
-final class BankClients {
+final class BankClients implements Actor {
   static final String KEYSPACE = "bank";
 
   private static final List<String> TABLES = List.of("checking", "savings");
@@ -27,8 +28,8 @@ final class BankClients {
     this.random = random;
   }
 
-  /** The statements that create the tables and the accounts. The keyspace must exist. */
-  static List<String> schema() {
+  @Override
+  public void create(Simulation run) {
     List<String> statements = new ArrayList<>();
     for (String table : TABLES) {
       statements.add("CREATE TABLE IF NOT EXISTS bank." + table + " (k int PRIMARY KEY, n int)");
@@ -38,11 +39,18 @@ final class BankClients {
                 .formatted(table, customer, FIRST_BALANCE));
       }
     }
-    return statements;
+    run.schema.create(KEYSPACE, statements);
+  }
+
+  @Override
+  public void begin(Simulation run) {
+    for (int i = run.has(Workload.RESTORES) || !run.has(Workload.LISTS) ? 4 : 1; i > 0; i--) {
+      clients.start(run.pauseMillis(), this::request);
+    }
   }
 
   /** Sends a transfer, or a read-only transaction that checks all accounts. */
-  void request(Runnable then) {
+  private void request(Runnable then) {
     if (random.nextInt(4) > 0) {
       transfer(then);
       return;
@@ -54,6 +62,7 @@ final class BankClients {
           if (!(response instanceof Response.Failure)) {
             check("a read-only transaction", TransactionClients.rows(response).getFirst());
             clients.count("audits");
+            clients.count("bank_answers");
           }
           then.run();
         });
@@ -81,10 +90,17 @@ final class BankClients {
                 RandomQuery.any(TABLES, random),
                 RandomQuery.any(TABLES, random));
     clients.count("transfers");
+    Consumer<Response> ended =
+        response -> {
+          if (!(response instanceof Response.Failure)) {
+            clients.count("bank_answers");
+          }
+          then.run();
+        };
     if (random.nextInt(2) == 0) {
-      clients.repeat(cql, response -> then.run());
+      clients.repeat(cql, ended);
     } else {
-      clients.send(cql, clients.quorum(), response -> then.run());
+      clients.send(cql, clients.quorum(), ended);
     }
   }
 
@@ -102,6 +118,11 @@ final class BankClients {
     return cql.append(balances).toString();
   }
 
+  @Override
+  public void check(Simulation run) {
+    check("the end", KEYSPACE);
+  }
+
   /** Checks the accounts in the bank's keyspace, or in a restored copy of it. */
   void check(String source, String keyspace) {
     check(source, clients.execute(audit(keyspace), clients.quorum()).getFirst());
@@ -116,9 +137,9 @@ final class BankClients {
       total += balance;
     }
     if (total != CUSTOMERS * TABLES.size() * FIRST_BALANCE) {
-      clients.violations.add("wrong total: %s has %d in %s".formatted(source, total, balances));
+      clients.violate("wrong total: %s has %d in %s".formatted(source, total, balances));
     } else if (Arrays.stream(owned).anyMatch(sum -> sum < 0)) {
-      clients.violations.add("write skew: %s has %s".formatted(source, balances));
+      clients.violate("write skew: %s has %s".formatted(source, balances));
     }
   }
 }

@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  * <p>If the nodes in the context are down, a request is refused. The client then begins again with
  * an empty context and without expectations.
  */
-final class CausalClients {
+final class CausalClients implements Actor {
   private static final int REGISTERS_PER_CLIENT = 2;
 
   private final SimulatedWorld world;
@@ -42,7 +42,22 @@ final class CausalClients {
   private final List<Client> clients = new ArrayList<>();
   private final List<Operation> operations = new ArrayList<>();
   private final List<String> violations = new ArrayList<>();
+  private Runnable onCheckedRead = () -> {};
+  private int mostPauseMillis = 20;
   private boolean working = true;
+
+  /** Creates five clients that use any node, and other registers than {@link RegisterClients}. */
+  CausalClients(Simulation run) {
+    this(
+        run.world,
+        new Registers(run.cluster, new History()),
+        1_000,
+        5,
+        !run.has(NegativeControl.NO_CONTEXTS),
+        client -> RandomQuery.any(run.cluster.dataHosts(), run.world.random()));
+    onCheckedRead = () -> run.story.count("causal_reads");
+    mostPauseMillis *= run.crowd();
+  }
 
   /**
    * @param hosts returns the host to which a client sends its next request
@@ -64,13 +79,32 @@ final class CausalClients {
     }
   }
 
+  @Override
+  public void create(Simulation run) {
+    run.schema.create(registers.table());
+  }
+
+  @Override
+  public void begin(Simulation run) {
+    begin();
+  }
+
   void begin() {
     clients.forEach(Client::work);
   }
 
   /** Lets each client finish its last request. */
-  void end() {
+  @Override
+  public void end() {
     working = false;
+  }
+
+  @Override
+  public void check(Simulation run) {
+    run.story.count(
+        "causal_operations",
+        operations.stream().filter(each -> each.outcome() == Outcome.OK).count());
+    violations.forEach(run.story::violate);
   }
 
   boolean haveContexts() {
@@ -155,6 +189,7 @@ final class CausalClients {
           session(response),
           operation -> {
             if (operation.outcome() == Outcome.OK) {
+              onCheckedRead.run();
               if (operation.value() < least) {
                 violations.add("client expected " + least + " or more: " + operation);
               }
@@ -175,7 +210,8 @@ final class CausalClients {
     }
 
     private void pause() {
-      world.after(TimeUnit.MILLISECONDS.toNanos(1 + world.random().nextInt(20)), this::work);
+      world.after(
+          TimeUnit.MILLISECONDS.toNanos(1 + world.random().nextInt(mostPauseMillis)), this::work);
     }
 
     /** Receives a message of another client. */

@@ -39,7 +39,7 @@ import org.jspecify.annotations.Nullable;
  * history of each register must be linearisable. Each value is written only once, so the history
  * shows which update a read has seen.
  */
-final class ConditionalRegisters {
+final class ConditionalRegisters implements Actor {
   private static final UUID TABLE_ID = new UUID(0x7265676973746572L, 3);
   private static final int REGISTERS = 6;
   private static final long REQUEST_NANOS = TimeUnit.SECONDS.toNanos(2);
@@ -79,14 +79,32 @@ final class ConditionalRegisters {
     return null;
   }
 
-  /** The operations on each register. */
-  List<List<Operation>> histories() {
-    return histories;
+  @Override
+  public String elleHistory() {
+    return ElleHistory.json(histories);
   }
 
   /** Number of updates that were applied. */
   long applied() {
     return applied;
+  }
+
+  @Override
+  public void create(Simulation run) {
+    run.schema.create(TABLE);
+  }
+
+  @Override
+  public void check(Simulation run) {
+    List<Operation> anomaly = anomaly();
+    if (anomaly != null) {
+      run.story.violate("a register of conditional updates is not linearisable: " + anomaly);
+    }
+  }
+
+  @Override
+  public void begin(Simulation run) {
+    begin(run.has(Workload.DELETES) ? 2 : 4); // runs with deletes are long
   }
 
   void begin(int clients) {
@@ -96,7 +114,8 @@ final class ConditionalRegisters {
     }
   }
 
-  void end() {
+  @Override
+  public void end() {
     working = false;
   }
 
@@ -177,6 +196,7 @@ final class ConditionalRegisters {
             outcome -> {
               if (outcome.applied()) {
                 applied++;
+                cluster.story().count("swaps");
                 lastSeen[register] = statement.next();
                 attempt.end(swap);
               } else {

@@ -30,7 +30,7 @@ import java.util.concurrent.TimeUnit;
  * nodes. At the end each counter must have all increments that were acknowledged at QUORUM, and
  * none that was refused.
  */
-final class Counters {
+final class Counters implements Actor {
   private static final UUID TABLE_ID = new UUID(0x636F756E74657273L, 1);
   private static final byte[] ROW_KEY = {0x40};
   private static final int COUNTERS = 6;
@@ -66,6 +66,21 @@ final class Counters {
     return new MetadataChange.CreateTable(TABLE, false);
   }
 
+  @Override
+  public void create(Simulation run) {
+    run.schema.create(TABLE);
+  }
+
+  @Override
+  public void begin(Simulation run) {
+    work();
+  }
+
+  @Override
+  public void check(Simulation run) {
+    violations().forEach(run.story::violate);
+  }
+
   /** Adds to a random counter, and continues with the next one. */
   void work() {
     if (!isWorking) {
@@ -79,7 +94,8 @@ final class Counters {
     world.after(1 + world.random().nextInt(100_000_000), this::work);
   }
 
-  void end() {
+  @Override
+  public void end() {
     isWorking = false;
   }
 
@@ -96,7 +112,10 @@ final class Counters {
         counter,
         level,
         Answer.of(
-            done -> certain[counter] += level == ConsistencyLevel.QUORUM ? 1 : 0,
+            done -> {
+              certain[counter] += level == ConsistencyLevel.QUORUM ? 1 : 0;
+              cluster.story().count("increments");
+            },
             failure -> failed(counter, level, failure)));
   }
 

@@ -1,12 +1,12 @@
 package io.quorate.simulation;
 
+import io.quorate.coordinator.repair.TableRepair;
 import io.quorate.coordinator.request.Coordinator;
+import io.quorate.environment.Answer;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.environment.simulated.SimulatedWorld;
-import io.quorate.metadata.KeyspaceMetadata;
-import io.quorate.metadata.MetadataChange;
-import io.quorate.metadata.Replication;
 import io.quorate.metadata.TableOptions;
+import io.quorate.node.RunningNode;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.QueryParameters;
 import java.util.ArrayList;
@@ -16,7 +16,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
-import java.util.function.IntSupplier;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Rows that clients write and delete at QUORUM, one operation at a time for each row. Checks that a
@@ -34,15 +35,19 @@ import java.util.function.IntSupplier;
  * what became of the old row. Some deletions have a timestamp in the future. They must also delete
  * the writes that follow them until then. A value that has expired counts as a deletion.
  */
-final class DeletedRows {
+final class DeletedRows implements Actor {
   static final UUID TABLE_ID = new UUID(0x64656C65746564L, 1);
   static final String KEYSPACE = "deletes";
+  private static final int CLIENTS = 24;
   private static final long AHEAD_MICROS = TimeUnit.SECONDS.toMicros(45);
 
   private final SimulatedCluster cluster;
   private final SimulatedWorld world;
   private final SmallRows table;
-  private final IntSupplier ttlSeconds;
+  private final Story story;
+
+  /** Null if no value expires. */
+  private final @Nullable TimesToLive timesToLive;
 
   /** The latest wall time that any node has had. */
   private long latestSeconds;
@@ -53,10 +58,7 @@ final class DeletedRows {
   private final boolean isDurable;
 
   private final List<Row> rows = new ArrayList<>();
-  private final List<String> violations = new ArrayList<>();
   private boolean isWorking;
-  private long deletes;
-  private long reads;
 
   /** A row, and the operations that its client has sent. */
   private static final class Row {
@@ -81,52 +83,55 @@ final class DeletedRows {
     }
   }
 
-  /**
-   * @param options options of the table
-   * @param isDurable whether writes go to the commit log
-   * @param ttlSeconds gives the time to live of each value; 0 for none
-   */
-  DeletedRows(
-      SimulatedCluster cluster,
-      int count,
-      TableOptions options,
-      boolean isDurable,
-      IntSupplier ttlSeconds) {
-    this.ttlSeconds = ttlSeconds;
-    this.isDurable = isDurable;
-    this.cluster = cluster;
-    this.world = cluster.world();
-    for (int key = 0; key < count; key++) {
-      rows.add(new Row(key));
+  DeletedRows(Simulation run) {
+    cluster = run.cluster;
+    world = run.world;
+    story = run.story;
+    isDurable = !run.has(Setting.NO_COMMIT_LOG);
+    timesToLive = run.has(Setting.EXPIRY) ? new TimesToLive(world) : null;
+    TableOptions options =
+        run.has(Setting.LAZY_NODE) ? SmallRows.compactedOnRequest() : TableOptions.DEFAULT;
+    if (run.has(NegativeControl.PURGE_BY_AGE)) {
+      options = SmallRows.purgedAfter(15);
+    } else if (timesToLive != null) {
+      story.tell(timesToLive.toString());
+      options = timesToLive.options(!run.has(Setting.LAZY_NODE));
     }
-    this.table = new SmallRows(cluster, TABLE_ID, KEYSPACE, "rows", options);
+    table = new SmallRows(cluster, TABLE_ID, KEYSPACE, "rows", options);
+    IntStream.range(0, CLIENTS).mapToObj(Row::new).forEach(rows::add);
   }
 
-  List<MetadataChange> creation(int replicas) {
-    return List.of(
-        new MetadataChange.CreateKeyspace(
-            new KeyspaceMetadata(KEYSPACE, new Replication.Simple(replicas), isDurable), false),
-        new MetadataChange.CreateTable(table.table(), false));
+  @Override
+  public void create(Simulation run) {
+    run.schema.createKeyspace(KEYSPACE, isDurable);
+    run.schema.create(table.table());
+    if (run.has(Fault.IMPORTS)) {
+      run.schema.create(run.faults.imports.otherTable());
+    }
   }
 
-  long deletes() {
-    return deletes;
-  }
-
-  long reads() {
-    return reads;
-  }
-
-  List<String> violations() {
-    return violations;
-  }
-
-  void begin() {
+  @Override
+  public void begin(Simulation run) {
     isWorking = true;
     List.copyOf(rows).forEach(this::work);
+    run.repeat(3_400, () -> compact(run.has(Setting.LAZY_NODE)));
   }
 
-  void end() {
+  /** Compacts the rows of a random node, so that tombstones are purged as early as possible. */
+  private void compact(boolean sparesFirstNode) {
+    SimulatedHost host = any();
+    RunningNode node = cluster.process(host);
+    if (node != null && !(sparesFirstNode && host == cluster.dataHosts().getFirst())) {
+      node.engine().maintenance().compact(TABLE_ID, Answer.ended(() -> {}));
+    }
+  }
+
+  private int nextTtlSeconds() {
+    return timesToLive == null ? 0 : timesToLive.next();
+  }
+
+  @Override
+  public void end() {
     isWorking = false;
   }
 
@@ -182,7 +187,7 @@ final class DeletedRows {
             row.key,
             row.known - 1,
             micros,
-            ttlSeconds.getAsInt(),
+            nextTtlSeconds(),
             writeLevel(),
             any -> then.run());
       } else {
@@ -196,8 +201,8 @@ final class DeletedRows {
     row.isDeletedAhead = isDelete && number > 1 && world.random().nextInt(20) == 0;
     row.timestampMicros += row.isDeletedAhead ? AHEAD_MICROS : 0;
     row.deletes.add(isDelete);
-    deletes += isDelete ? 1 : 0;
-    int ttl = isDelete ? 0 : ttlSeconds.getAsInt();
+    story.count("deletes", isDelete ? 1 : 0);
+    int ttl = isDelete ? 0 : nextTtlSeconds();
     if (ttl > 0) {
       row.expiries.put(number, cluster.wallSeconds(host) + ttl);
     }
@@ -210,6 +215,7 @@ final class DeletedRows {
         writeLevel(),
         isAcknowledged -> {
           if (isAcknowledged) {
+            story.count("acknowledged_deletes", isDelete ? 1 : 0);
             row.known = Math.max(row.known, number);
           }
           then.run();
@@ -231,11 +237,11 @@ final class DeletedRows {
   }
 
   private void check(Row row, int before, int found, String host) {
-    reads++;
+    story.count("reads_of_deleted_rows");
     if (found > 0) {
       if (found < before) {
         boolean wasDeleted = row.deletes.subList(found + 1, before + 1).contains(true);
-        violations.add(
+        story.violate(
             (wasDeleted ? "a deleted row is back: " : "an old value is back: ")
                 + "row "
                 + row.key
@@ -249,7 +255,7 @@ final class DeletedRows {
       row.known = isDurable ? Math.max(row.known, found) : row.known;
     } else if (!row.deletes.subList(before, row.deletes.size()).contains(true)
         && !mayHaveExpired(row, before)) {
-      violations.add("row " + row.key + " is lost after operation " + before);
+      story.violate("row " + row.key + " is lost after operation " + before);
     }
   }
 
@@ -263,12 +269,22 @@ final class DeletedRows {
         .anyMatch(expiry -> expiry <= latestSeconds + 1);
   }
 
+  @Override
+  public void check(Simulation run) {
+    if (timesToLive != null) { // no value may expire between the reads of two replicas
+      run.runSeconds(TimesToLive.LONG_SECONDS);
+    }
+    checkAll();
+    run.faults.imports.otherKeys().forEach(key -> checkEqual(key, table.stored(key)));
+    cluster.dataHosts().forEach(host -> compareBytes(run, host));
+  }
+
   /** Checks that all replicas store the same value for each row, and that it is up to date. */
-  void checkAll() {
+  private void checkAll() {
     for (Row row : rows) {
       SortedMap<String, Long> values = table.stored(row.key);
       if (values.containsValue(-1L)) {
-        violations.add("row " + row.key + " cannot be read: " + values);
+        story.violate("row " + row.key + " cannot be read: " + values);
         continue;
       }
       checkEqual(row.key, values);
@@ -277,14 +293,27 @@ final class DeletedRows {
     }
   }
 
-  /** Checks that all replicas store the same value for a row that no client uses. */
-  void checkEqual(int key) {
-    checkEqual(key, table.stored(key));
+  /** Compares checksums of all bytes of the rows whose first replica is a node. */
+  private void compareBytes(Simulation run, SimulatedHost host) {
+    TableRepair.Scope all = TableRepair.Scope.ofAll(TABLE_ID, true, () -> 0);
+    TableRepair.Report report =
+        run.result(
+            60,
+            "the last comparison",
+            then ->
+                cluster
+                    .node(host)
+                    .parts()
+                    .repairs()
+                    .add(all, false, () -> false, token -> {}, then));
+    if (report.differences() > 0 || !report.problems().isEmpty()) {
+      story.violate("the replicas differ: " + report);
+    }
   }
 
   private void checkEqual(int key, SortedMap<String, Long> values) {
     if (values.values().stream().distinct().count() != 1) {
-      violations.add("the replicas differ: row " + key + " is " + values);
+      story.violate("the replicas differ: row " + key + " is " + values);
     }
   }
 }

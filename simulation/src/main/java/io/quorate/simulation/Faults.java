@@ -2,202 +2,168 @@ package io.quorate.simulation;
 
 import io.quorate.environment.Randomness;
 import io.quorate.environment.simulated.SimulatedHost;
-import io.quorate.environment.simulated.SimulatedWorld;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
-import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
- * Injects random faults: network partitions of one node or of two groups, in one or both
- * directions; power losses, also in the middle of a disk operation; pauses, slow disks and clock
- * jumps. Except when all nodes lose power, only a minority is down at the same time. Every fault
- * ends.
+ * Injects the faults of a run, and ends them. Each kind of {@link Fault} has its own random numbers
+ * for its times, and each strike for its victim and its length. So leaving out a strike does not
+ * shift the others, which a {@link FaultReduction} relies on.
  */
 final class Faults {
-  private final SimulatedCluster cluster;
-  private final SimulatedWorld world;
-  private final Randomness random;
-  private final Predicate<SimulatedHost> comesBack;
-  private final Story story;
-  private final int spreadMillis;
-  private int down;
-  private long crashes;
-  private long cuts;
-  private boolean ended;
+  final Operator operator;
+  final NetworkFaults network;
+  final NodeFaults nodes;
+  final StorageFaults disks;
+  final SnapshotImports imports;
+  private final OwnershipFaults ownership;
+  private final Simulation run;
+  private final List<String> strikes = new ArrayList<>();
 
-  /**
-   * Creates the injector without starting it.
-   *
-   * @param spreadMillis the time between two faults is 200 ms plus a random part of this
-   * @param comesBack whether a host that is down will be restarted
-   */
-  Faults(
-      SimulatedCluster cluster, int spreadMillis, Predicate<SimulatedHost> comesBack, Story story) {
-    this.spreadMillis = spreadMillis;
-    this.cluster = cluster;
-    this.comesBack = comesBack;
-    this.story = story;
-    this.world = cluster.world();
-    this.random = world.random();
+  /** The tasks that end the current faults. */
+  private final List<Runnable> endings = new ArrayList<>();
+
+  private boolean areOver;
+
+  /** Call this before a node starts. */
+  Faults(Simulation run) {
+    this.run = run;
+    operator =
+        new Operator(
+            run.cluster,
+            Math.max(3, run.recipe.replicas()),
+            run.has(Setting.THREE_RACKS) ? 3 : 1,
+            run.stream("operator"));
+    network = new NetworkFaults(run);
+    nodes = new NodeFaults(run);
+    disks = new StorageFaults(run);
+    imports = new SnapshotImports(run.cluster);
+    ownership = new OwnershipFaults(run, operator);
+    Stream.of("crashes", "cuts", "absences", "damaged_files", "imports", "ownership_changes")
+        .forEach(name -> run.story.count(name, 0));
   }
 
-  long crashes() {
-    return crashes;
+  List<String> strikes() {
+    return strikes;
   }
 
-  long cuts() {
-    return cuts;
+  boolean areOver() {
+    return areOver;
   }
 
-  /** Injects faults until {@link #end}. */
   void begin() {
-    next();
+    if (run.has(NegativeControl.LYING_DISKS)) {
+      run.cluster.hosts().forEach(host -> host.disk().lieAboutSyncs("commitlog"));
+      endings.add(() -> nodes.blackout(run.world.random()));
+    }
+    if (run.has(Fault.MEMBERS)) {
+      operator.beginOnRequest();
+    }
+    run.recipe
+        .all(Fault.class)
+        .forEach(fault -> schedule(fault, 1, run.stream("times of " + fault)));
   }
 
-  private void next() {
-    world.after(
-        TimeUnit.MILLISECONDS.toNanos(200 + random.nextInt(spreadMillis)),
+  /** The strikes of a fault are a Poisson process, so some follow each other closely. */
+  private void schedule(Fault fault, int number, Randomness times) {
+    int meanMillis = fault.meanPauseMillis(run.recipe);
+    String name = meanMillis == 0 ? fault.name() : fault + ":" + number;
+    later(
+        (long) (-meanMillis * StrictMath.log(1 - times.nextDouble())),
         () -> {
-          if (!ended) {
-            one();
-            next();
+          if (meanMillis > 0) {
+            schedule(fault, number + 1, times);
+          }
+          if (run.recipe.selection().contains(name)) {
+            strikes.add(name);
+            strike(fault, run.stream(name));
           }
         });
   }
 
-  private void one() {
-    SimulatedHost victim = cluster.hosts().get(random.nextInt(cluster.hosts().size()));
-    switch (random.nextInt(16)) {
-      case 0, 1 -> cut(victim, true);
-      case 2, 3 -> cut(victim, false);
-      case 4 -> split();
-      case 5, 6, 7 -> heal();
-      case 8, 9, 10 -> crash(victim);
-      case 11 -> blackout();
-      case 12 -> slowDisk(victim);
-      case 13 -> jumpClock(victim);
-      default -> pause(victim);
-    }
-  }
-
-  private void heal() {
-    story.tell("the network heals");
-    world.links().heal();
-  }
-
-  private void pause(SimulatedHost victim) {
-    int millis = random.nextInt(2_000);
-    story.tell(victim.name() + " is paused for " + millis + " ms");
-    victim.pause(TimeUnit.MILLISECONDS.toNanos(millis));
-  }
-
-  private void slowDisk(SimulatedHost victim) {
-    int factor = 2 + random.nextInt(200);
-    story.tell("the disk of " + victim.name() + " is " + factor + " times as slow");
-    victim.slowDisk(factor);
-    world.after(
-        TimeUnit.MILLISECONDS.toNanos(500 + random.nextInt(2_500)), () -> victim.slowDisk(1));
-  }
-
-  private void jumpClock(SimulatedHost victim) {
-    int millis = random.nextInt(20_000) - 10_000;
-    story.tell("the clock of " + victim.name() + " jumps by " + millis + " ms");
-    victim.jumpClock(TimeUnit.MILLISECONDS.toMicros(millis));
-  }
-
-  /** Partitions the hosts into two random groups, in one or both directions. */
-  private void split() {
-    cuts++;
-    List<String> left = new ArrayList<>();
-    List<String> right = new ArrayList<>();
-    for (SimulatedHost host : cluster.hosts()) {
-      (random.nextInt(2) == 0 ? left : right).add(host.name());
-    }
-    boolean bothWays = random.nextInt(2) == 0;
-    story.tell(left + " are cut from " + right + (bothWays ? "" : ", one way"));
-    for (String from : left) {
-      for (String to : right) {
-        world.links().cutOneWay(from, to);
-        if (bothWays) {
-          world.links().cutOneWay(to, from);
-        }
+  private void strike(Fault fault, Randomness random) {
+    SimulatedHost victim = RandomQuery.any(run.cluster.hosts(), random);
+    switch (fault) {
+      case LOSSY_LINKS -> run.world.links().unreliable(0.01, 0.01, 0.02);
+      case UNRELIABLE_LINKS -> run.world.links().unreliable(0.002, 0.01, 0.02);
+      case SLOW_LINKS -> run.world.links().latency(1_000_000, 12_000_000);
+      case LATE_COPIES -> network.sendLateCopies(random);
+      case CUTS -> network.partition(victim, random);
+      case BROKEN_LINKS -> network.breakLink(victim, 12_000, random);
+      case MISSED_WRITES -> network.loseWrites(victim, random);
+      case PAXOS_MESSAGES -> network.disturbPaxos(random);
+      case PAXOS_GAPS -> network.openGap(victim, shortMillis(random), random);
+      case POWER_LOSSES -> nodes.losePower(victim, random);
+      case BLACKOUTS -> nodes.blackout(random);
+      case SHORT_OUTAGES -> nodes.interruptPower(victim, shortMillis(random));
+      case RESTARTS -> nodes.goAway(victim, false, random);
+      case ABSENCES -> {
+        network.breakLink(victim, 10_000, random); // so the node often has hints when it goes
+        later(4_000, () -> nodes.goAway(victim, true, random));
       }
+      case FINAL_DEATH -> endings.add(() -> nodes.die(victim));
+      case SHORT_PAUSES -> nodes.pause(victim, shortMillis(random));
+      case PAUSES -> nodes.pause(victim, random.nextInt(2_000));
+      case LONG_PAUSES -> nodes.pauseForLong(victim, 5_000 + random.nextInt(10_000));
+      case SKEWED_CLOCKS -> run.cluster.hosts().forEach(host -> nodes.jumpClock(host, 500, random));
+      case CLOCK_STEPS -> nodes.jumpClock(victim, 400, random);
+      case CLOCK_JUMPS -> nodes.jumpClock(victim, 10_000, random);
+      case SLOW_DISKS -> disks.slowAll();
+      case DISK_STALLS -> disks.stall(victim, random);
+      case FLUSHES -> disks.flushOrCompact(random);
+      case BAD_HINTS -> disks.failHints(victim, random);
+      case DAMAGED_ROWS -> disks.damageRows(victim, random);
+      case DAMAGED_REGISTERS -> disks.damageRegisters(random);
+      case IMPORTS -> imports.importAt(victim, random);
+      case STORE_FAILURES -> disks.failStore(random);
+      case OPERATOR -> operator.begin();
+      case LOST_DISKS -> operator.allowKills();
+      case MEMBERS -> ownership.changeMembers(random);
+      case ONE_JOIN -> later(run.recipe.seconds() * 500L, ownership::join);
+      case MOVES -> ownership.changeWeight(victim, random);
+      case CHURN -> ownership.replaceToken(victim, random);
+      case REPLICATION_CHANGES -> ownership.alterReplication(victim, random);
+      case HANDOVERS -> ownership.handOver(victim);
     }
   }
 
-  /** All hosts lose power at the same time. */
-  private void blackout() {
-    story.tell("the power of all goes");
-    for (SimulatedHost host : cluster.hosts()) {
-      host.crash();
-    }
-    crashes++;
-    for (SimulatedHost host : cluster.hosts()) {
-      backLater(host);
-    }
+  private static int shortMillis(Randomness random) {
+    return 1 + random.nextInt(RandomQuery.any(List.of(50, 300, 1_200), random));
   }
 
-  private void cut(SimulatedHost victim, boolean bothWays) {
-    cuts++;
-    story.tell(victim.name() + (bothWays ? " is cut off" : " is cut off, what it sends"));
-    List<String> others = new ArrayList<>();
-    for (SimulatedHost host : cluster.hosts()) {
-      if (!host.name().equals(victim.name())) {
-        others.add(host.name());
-      }
-    }
-    for (String other : others) {
-      world.links().cutOneWay(victim.name(), other);
-      if (bothWays) {
-        world.links().cutOneWay(other, victim.name());
-      }
-    }
-  }
-
-  private void crash(SimulatedHost victim) {
-    int minority = (cluster.hosts().size() - 1) / 2;
-    if (!victim.isUp() || down >= minority) {
-      return;
-    }
-    crashes++;
-    down++;
-    if (random.nextInt(2) == 0) {
-      story.tell("the power of " + victim.name() + " goes");
-      victim.crash();
-    } else {
-      int operations = 1 + random.nextInt(20);
-      story.tell("the power of " + victim.name() + " goes in " + operations + " disk operations");
-      victim.disk().losePowerAt(operations);
-    }
-    world.after(
-        backAfterNanos(),
+  /** Runs a task after some time, unless the faults are over by then. */
+  private void later(long millis, Runnable task) {
+    run.after(
+        millis,
         () -> {
-          down--;
-          back(victim);
+          if (!areOver) {
+            task.run();
+          }
         });
   }
 
-  private long backAfterNanos() {
-    return TimeUnit.MILLISECONDS.toNanos(500 + random.nextInt(3_000));
+  /** Ends a fault after some time, or earlier with all faults. */
+  void endAfter(int millis, Runnable ending) {
+    endings.add(ending);
+    later(
+        millis,
+        () -> {
+          endings.remove(ending);
+          ending.run();
+        });
   }
 
-  private void backLater(SimulatedHost host) {
-    world.after(backAfterNanos(), () -> back(host));
-  }
-
-  private void back(SimulatedHost host) {
-    host.disk().cancelPowerLoss();
-    if (!host.isUp() && comesBack.test(host)) {
-      story.tell(host.name() + " starts again");
-      cluster.start(host);
-    }
-  }
-
-  /** Ends the faults and heals the network. Hosts that are down still restart. */
+  /**
+   * Ends the faults. Clocks stay wrong, links and disks stay slow, and late copies still arrive.
+   */
   void end() {
-    ended = true;
-    world.links().heal();
-    world.links().unreliable(0, 0, 0);
+    areOver = true;
+    while (!endings.isEmpty()) {
+      endings.removeFirst().run();
+    }
+    network.heal();
+    imports.end();
+    operator.end();
   }
 }

@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Ordinary writes count upwards in the column {@code w} of the same rows. A transaction must see
  * those that were acknowledged before it began.
  */
-final class ListAppends {
+final class ListAppends implements Actor {
   private static final List<String> TABLES = List.of("lists.one", "lists.two");
   private static final int APPENDS_PER_PARTITION = 40;
 
@@ -61,12 +61,10 @@ final class ListAppends {
     }
   }
 
-  /**
-   * @param width the number of partitions in use, without that of the erasable table
-   */
-  ListAppends(TransactionClients clients, Randomness random, int width, boolean erases) {
+  ListAppends(TransactionClients clients, Randomness random, boolean erases) {
     this.clients = clients;
     this.random = random;
+    int width = 2 + random.nextInt(3);
     for (int i = 0; i < width; i++) {
       inUse.add(newPartition(TABLES.get(i % TABLES.size())));
     }
@@ -75,12 +73,34 @@ final class ListAppends {
     }
   }
 
-  /** The statements that create the tables. The keyspace {@code lists} must exist. */
-  static List<String> schema() {
-    return Stream.concat(TABLES.stream(), Stream.of(ERASABLE)).map(ListAppends::creation).toList();
+  @Override
+  public void create(Simulation run) {
+    run.schema.create(
+        "lists",
+        Stream.concat(TABLES.stream(), Stream.of(ERASABLE)).map(ListAppends::creation).toList());
   }
 
-  private static String creation(String table) {
+  @Override
+  public void begin(Simulation run) {
+    if (run.has(Setting.CONTENTION)) {
+      for (int i = 4 + random.nextInt(8); i > 0; i--) {
+        clients.start(20, i % 4 == 0 ? this::appendEverywhere : this::request);
+      }
+      if (random.nextInt(2) == 0) {
+        clients.start(1, this::writeOrdinarily);
+      }
+      return;
+    }
+    for (int i = run.has(Workload.RESTORES) ? 4 : 7; i > 0; i--) {
+      clients.start(run.pauseMillis(), this::request);
+    }
+    clients.start(run.pauseMillis(), this::writeOrdinarily);
+    if (run.has(Setting.ERASURES)) {
+      clients.start(5 * run.pauseMillis(), this::erase);
+    }
+  }
+
+  static String creation(String table) {
     return "CREATE TABLE IF NOT EXISTS "
         + table
         + " (p int, c int, s list<int> STATIC, v list<int>, w int, PRIMARY KEY (p, c))";
@@ -96,7 +116,7 @@ final class ListAppends {
   }
 
   /** Sends one random request. */
-  void request(Runnable then) {
+  private void request(Runnable then) {
     inUse.replaceAll(
         each -> each.appends < APPENDS_PER_PARTITION ? each : newPartition(each.table));
     switch (random.nextInt(12)) {
@@ -111,7 +131,7 @@ final class ListAppends {
   }
 
   /** Sends a transaction that appends to one list of each partition, without a condition. */
-  void appendEverywhere(Runnable then) {
+  private void appendEverywhere(Runnable then) {
     transact(List.of(anyKey()), inUse.stream().map(each -> each.key(0)).toList(), then);
   }
 
@@ -155,7 +175,7 @@ final class ListAppends {
             String written = values.get(2 * i + 1);
             if (writesBefore.get(i) > 0
                 && (written.equals("null") || Integer.parseInt(written) < writesBefore.get(i))) {
-              clients.violations.add("ordinary write missed: " + cql + " gets " + values);
+              clients.violate("ordinary write missed: " + cql + " gets " + values);
             }
           }
           boolean holds = guarded == null || expected.equals(seen.get(guarded));
@@ -311,6 +331,7 @@ final class ListAppends {
   private void end(
       Request request, Map<ListKey, List<Integer>> seen, boolean isApplied, Runnable then) {
     request.end(seen, isApplied);
+    clients.count("list_requests");
     lastSeen.putAll(seen);
     for (ListKey key : request.appends) {
       lastSeen.put(key, Stream.concat(seen(key).stream(), Stream.of(request.number)).toList());
@@ -323,7 +344,7 @@ final class ListAppends {
   }
 
   /** Writes the next number to the column {@code w} of a row, without a transaction. */
-  void writeOrdinarily(Runnable then) {
+  private void writeOrdinarily(Runnable then) {
     ListKey key = RandomQuery.any(inUse, random).key(random.nextInt(2));
     int value = ++ordinaryWrites;
     clients.send(
@@ -369,7 +390,7 @@ final class ListAppends {
    * A DROP is answered before the other nodes have applied it, and those nodes still take writes.
    * So a DROP counts as ended at the schema agreement, as it does for drivers.
    */
-  private void endKnownDrops() {
+  void endKnownDrops() {
     for (Request drop : List.copyOf(spreadingDrops.keySet())) {
       if (clients.epochs().getMin() >= Objects.requireNonNull(spreadingDrops.get(drop))) {
         drop.end(Map.of(), false);
@@ -379,7 +400,11 @@ final class ListAppends {
   }
 
   /** Reads all lists and checks the history. All clients must have ended. */
-  void check() {
+  @Override
+  public void check(Simulation run) {
+    if (run.has(Setting.CONTENTION) && run.story.counted("failures") > 0) {
+      clients.violate("no progress: requests fail without faults, " + run.story.counts());
+    }
     Map<ListKey, List<Integer>> lists = new LinkedHashMap<>();
     for (Partition partition : partitions) {
       if (!partition.table.equals(ERASABLE)) {
@@ -388,11 +413,12 @@ final class ListAppends {
         lists.putAll(request.reads);
       }
     }
-    clients.violations.addAll(history.anomalies(lists));
+    history.anomalies(lists).forEach(clients::violate);
   }
 
   /** Returns the history as JSON for {@code elle-cli --model list-append}. */
-  String json() {
+  @Override
+  public String elleHistory() {
     Predicate<ListKey> isKept = key -> !key.table().equals(ERASABLE);
     return ElleHistory.json(history, isKept);
   }

@@ -17,6 +17,7 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
@@ -48,8 +49,6 @@ final class MetadataChecker {
 
   private final OwnershipSteps steps = new OwnershipSteps();
   private final SortedMap<String, Set<Long>> changes = new TreeMap<>();
-  private int snapshotsTaken;
-  private int snapshotsInstalled;
 
   /** The state of a node at its last check. */
   private static final class Seen {
@@ -102,29 +101,8 @@ final class MetadataChecker {
   private void countSnapshot(Seen before, long index) {
     if (index != before.snapshotIndex) {
       before.snapshotIndex = index;
-      if (index > before.appliedIndex) {
-        snapshotsInstalled++;
-      } else {
-        snapshotsTaken++;
-      }
+      cluster.story().count(index > before.appliedIndex ? "snapshot_installed" : "snapshot_taken");
     }
-  }
-
-  /** The number of changes that left out a node, that moved several, and that were catch-ups. */
-  SortedMap<String, Integer> changes() {
-    SortedMap<String, Integer> counts = new TreeMap<>();
-    changes.forEach((kind, numbers) -> counts.put(kind, numbers.size()));
-    return counts;
-  }
-
-  /** The number of metadata snapshots that nodes have taken themselves. */
-  int snapshotsTaken() {
-    return snapshotsTaken;
-  }
-
-  /** The number of metadata snapshots that nodes have received from a leader. */
-  int snapshotsInstalled() {
-    return snapshotsInstalled;
   }
 
   private void checkState(SimulatedHost host, RaftNode ring) {
@@ -161,8 +139,9 @@ final class MetadataChecker {
   }
 
   private void count(String what, Transition transition, boolean counts) {
-    if (counts) {
-      changes.computeIfAbsent(what, added -> new TreeSet<>()).add(transition.number());
+    if (counts
+        && changes.computeIfAbsent(what, added -> new TreeSet<>()).add(transition.number())) {
+      cluster.story().count(what.toLowerCase(Locale.ROOT));
     }
   }
 

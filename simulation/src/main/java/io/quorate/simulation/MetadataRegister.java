@@ -24,15 +24,18 @@ import java.util.concurrent.TimeUnit;
  * unchanged. A read first requests the read index from the ring. Each value is written only once,
  * so the history shows which change a read has seen.
  */
-final class MetadataRegister {
+final class MetadataRegister implements Actor {
   static final long INITIAL = TableOptions.DEFAULT.gcGraceSeconds();
   private static final UUID TABLE_ID = new UUID(0x7265676973746572L, 2);
+  static final TableMetadata TABLE =
+      KeyedTables.of(TABLE_ID, Registers.KEYSPACE, "metadata_register");
   private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(4);
 
   private final SimulatedCluster cluster;
   private final SimulatedWorld world;
   private final boolean usesReadIndex;
   private final List<Operation> history = new ArrayList<>();
+  private int counted;
   private int nextValue = 1;
   private boolean working;
 
@@ -48,30 +51,37 @@ final class MetadataRegister {
     this.usesReadIndex = usesReadIndex;
   }
 
-  /** The change that creates the register. The keyspace must exist. */
-  static MetadataChange creation() {
-    return new MetadataChange.CreateTable(
-        KeyedTables.of(TABLE_ID, Registers.KEYSPACE, "metadata_register"), false);
+  @Override
+  public void create(Simulation run) {
+    run.schema.create(TABLE);
   }
 
-  List<Operation> history() {
-    return history;
-  }
-
-  boolean isLinearizable() {
-    return Linearizability.holds(history, INITIAL);
-  }
-
-  void begin(int clients) {
+  @Override
+  public void begin(Simulation run) {
     working = true;
-    for (int i = 0; i < clients; i++) {
-      String client = "m" + i;
-      pause(client);
+    List.of("m0", "m1", "m2").forEach(this::pause);
+  }
+
+  @Override
+  public void check(Simulation run) {
+    if (!Linearizability.holds(history, INITIAL)) {
+      run.story.violate("the metadata register is not linearisable: " + history);
     }
   }
 
-  void end() {
+  @Override
+  public void end() {
     working = false;
+  }
+
+  private void ended(String client) {
+    for (; counted < history.size(); counted++) {
+      cluster.story().count("metadata_operations");
+      cluster
+          .story()
+          .count("metadata_reads", history.get(counted).action() instanceof Action.Read ? 1 : 0);
+    }
+    pause(client);
   }
 
   private void pause(String client) {
@@ -100,7 +110,7 @@ final class MetadataRegister {
 
   private void read(String client, SimulatedHost host) {
     RunningNode node = cluster.node(host);
-    RecordedOperation attempt = new RecordedOperation(world, history, client, () -> pause(client));
+    RecordedOperation attempt = new RecordedOperation(world, history, client, () -> ended(client));
     cluster
         .shard(host, 0)
         .execute(() -> {
@@ -129,7 +139,7 @@ final class MetadataRegister {
     TableMetadata after =
         before.withOptions(KeyedTables.options(before.options().compaction(), next));
     RunningNode node = cluster.node(host);
-    RecordedOperation attempt = new RecordedOperation(world, history, client, () -> pause(client));
+    RecordedOperation attempt = new RecordedOperation(world, history, client, () -> ended(client));
     Action.Swap swap = new Action.Swap(expected, next);
     cluster
         .shard(host, 0)

@@ -18,8 +18,8 @@ import io.quorate.raft.RaftRole;
 import io.quorate.raft.RaftStatus;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Objects;
-import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -51,11 +51,10 @@ final class Operator {
   private final SimulatedCluster cluster;
   private final SimulatedWorld world;
   private final Randomness random;
-  private final boolean kills;
+  private boolean kills;
   private final Story story;
   private final int minNodes;
   private final int racks;
-  private final SortedMap<String, Integer> done = new TreeMap<>();
   private final TreeMap<String, UUID> hostIds = new TreeMap<>();
 
   /** The names of hosts whose nodes were removed from the cluster. */
@@ -127,23 +126,14 @@ final class Operator {
    *
    * @param minNodes the smallest size of the cluster, at least the number of replicas
    * @param racks the number of racks for nodes that join or move
-   * @param kills whether nodes die for good
    */
-  Operator(SimulatedCluster cluster, int minNodes, int racks, boolean kills, Story story) {
+  Operator(SimulatedCluster cluster, int minNodes, int racks, Randomness random) {
     this.cluster = cluster;
-    this.kills = kills;
     this.minNodes = minNodes;
     this.racks = racks;
     this.world = cluster.world();
-    this.random = world.random();
-    this.story = story;
-  }
-
-  /** The number of completed changes, by kind. */
-  SortedMap<String, Integer> done() {
-    SortedMap<String, Integer> all = new TreeMap<>(done);
-    all.put("TOGETHER", together.size());
-    return all;
+    this.random = random;
+    this.story = cluster.story();
   }
 
   /** Returns whether a host that is down will be restarted. */
@@ -158,6 +148,18 @@ final class Operator {
   void begin() {
     nextPlanNanos = world.nowNanos() + TimeUnit.MILLISECONDS.toNanos(random.nextInt(3_000));
     look();
+  }
+
+  /** Lets nodes die for good from now on. */
+  void allowKills() {
+    kills = true;
+  }
+
+  /** Starts an operator that makes plans only in {@link #planOnce}. Nodes may die for good. */
+  void beginOnRequest() {
+    allowKills();
+    end();
+    begin();
   }
 
   /** Makes one plan, also after {@link #end}. */
@@ -196,7 +198,9 @@ final class Operator {
     ClusterMetadata metadata = metadata(via);
     retireRemoved(metadata);
     if (metadata.transitions().size() > 1) {
-      metadata.transitions().forEach(transition -> together.add(transition.number()));
+      metadata
+          .transitions()
+          .forEach(each -> story.count("together", together.add(each.number()) ? 1 : 0));
     }
     for (Plan plan : List.copyOf(plans)) {
       advance(plan, via);
@@ -443,7 +447,7 @@ final class Operator {
     if (!mayDie(List.of(victim), via)) {
       return;
     }
-    done.merge("DIED_MEANWHILE", 1, Integer::sum);
+    story.count("died_meanwhile");
     Plan removal = kill(Transition.Kind.REMOVE, List.of(victim));
     if (ofDead != null) {
       ofDead.hosts.add(victim);
@@ -650,7 +654,8 @@ final class Operator {
   private void finish(Plan now, String how) {
     story.tell("operator: " + now.kind + " of " + now.names() + " is " + how);
     boolean isDone = how.equals("done");
-    done.merge(isDone ? now.kind.name() : "CANCELLED", 1, Integer::sum);
+    story.count(isDone ? now.kind.name().toLowerCase(Locale.ROOT) : "cancelled");
+    story.count("ownership_changes", isDone ? 1 : 0);
     plans.remove(now);
     for (SimulatedHost dead : now.isOfDead() && isDone ? now.hosts : List.<SimulatedHost>of()) {
       if (random.nextInt(2) == 0) {

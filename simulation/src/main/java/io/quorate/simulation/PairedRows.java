@@ -1,7 +1,10 @@
 package io.quorate.simulation;
 
+import io.quorate.environment.Answer;
 import io.quorate.environment.Randomness;
 import io.quorate.environment.simulated.SimulatedWorld;
+import io.quorate.metadata.TableMetadata;
+import io.quorate.node.RunningNode;
 import io.quorate.protocol.Response;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,7 +19,7 @@ import java.util.concurrent.TimeUnit;
  * <p>Each other pair is inserted by a transaction, and then loses a row by an ordinary DELETE. This
  * row must not come back, although its tombstone may be purged before the intent is resolved.
  */
-final class PairedRows {
+final class PairedRows implements Actor {
   static final String SCHEMA = "CREATE TABLE IF NOT EXISTS lists.pairs (k int PRIMARY KEY, v int)";
 
   /** More than the clocks differ, so that the DELETE has a greater timestamp than the row. */
@@ -35,16 +38,42 @@ final class PairedRows {
   private final SimulatedWorld world;
   private final Randomness random;
   private final List<Integer> deleted = new ArrayList<>();
+  private final boolean deletes;
   private int lastValue;
 
-  PairedRows(TransactionClients clients, SimulatedWorld world) {
+  /**
+   * @param deletes false to use the first pair, true to use the other pairs
+   */
+  PairedRows(TransactionClients clients, SimulatedWorld world, boolean deletes) {
+    this.deletes = deletes;
     this.clients = clients;
     this.world = world;
     this.random = world.random();
   }
 
+  @Override
+  public void create(Simulation run) {
+    run.schema.create("lists", List.of(SCHEMA));
+  }
+
+  @Override
+  public void begin(Simulation run) {
+    clients.start(
+        run.pauseMillis() / (deletes ? 2 : 4), deletes ? this::insertAndDelete : this::request);
+    run.repeat(2_000, () -> run.cluster.serving().forEach(host -> compact(run.cluster.node(host))));
+  }
+
+  private static void compact(RunningNode node) {
+    TableMetadata table = node.coordinator().metadata().table("lists", "pairs");
+    if (table != null) {
+      Runnable compact =
+          () -> node.engine().maintenance().compact(table.id(), Answer.ended(() -> {}));
+      node.engine().flush(table.id(), Answer.ended(compact));
+    }
+  }
+
   /** Writes, deletes or reads the first pair. */
-  void request(Runnable then) {
+  private void request(Runnable then) {
     String cql =
         switch (random.nextInt(16)) {
           case 0 -> both("DELETE FROM lists.pairs WHERE k = %d", 0);
@@ -56,9 +85,10 @@ final class PairedRows {
         clients.quorum(),
         response -> {
           for (List<String> values : TransactionClients.rows(response)) {
+            clients.count("reads_of_pairs");
             clients.count(values.contains("null") ? "absent_pairs" : "live_pairs");
             if (!values.getFirst().equals(values.getLast())) {
-              clients.violations.add(
+              clients.violate(
                   "half of a pair at %d ms: %s"
                       .formatted(world.elapsedNanos() / 1_000_000, values));
             }
@@ -104,14 +134,19 @@ final class PairedRows {
   }
 
   /** Checks the deleted rows. All intents must have been resolved. */
-  void check() {
+  @Override
+  public void check(Simulation run) {
+    checkDeleted();
+  }
+
+  void checkDeleted() {
     // Time passes during the reads, so a late DELETE can add a key.
     for (int i = 0; i < deleted.size(); i++) {
       int key = deleted.get(i);
       if (!clients
           .execute("SELECT v FROM lists.pairs WHERE k = " + key, clients.quorum())
           .isEmpty()) {
-        clients.violations.add("deleted row: " + key + " is back");
+        clients.violate("deleted row: " + key + " is back");
       }
     }
   }

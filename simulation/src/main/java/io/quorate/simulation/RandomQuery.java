@@ -1,5 +1,6 @@
 package io.quorate.simulation;
 
+import com.fasterxml.jackson.jr.ob.JSON;
 import io.quorate.environment.Randomness;
 import io.quorate.simulation.TableModel.Row;
 import java.util.ArrayList;
@@ -17,6 +18,9 @@ import org.jspecify.annotations.Nullable;
 
 /** A random SELECT of the table of {@link TableModel}. It computes its answer from a full scan. */
 final class RandomQuery implements ModelQuery {
+  static final String KEYSPACE = "queries";
+  private static final String TABLE = KEYSPACE + ".t";
+
   private static final int NO_LIMIT = Integer.MAX_VALUE;
   private static final Pattern NUMBER = Pattern.compile("\\d+");
 
@@ -49,13 +53,12 @@ final class RandomQuery implements ModelQuery {
     @Override
     public String creation() {
       String kind = this == W ? "CUSTOM INDEX" : "INDEX";
-      return "CREATE %s IF NOT EXISTS by_%s ON %s %s"
-          .formatted(kind, this, TableModel.TABLE, definition);
+      return "CREATE %s IF NOT EXISTS by_%s ON %s %s".formatted(kind, this, TABLE, definition);
     }
 
     @Override
     public String removal() {
-      return "DROP INDEX IF EXISTS %s.by_%s".formatted(TableModel.KEYSPACE, this);
+      return "DROP INDEX IF EXISTS %s.by_%s".formatted(KEYSPACE, this);
     }
   }
 
@@ -176,7 +179,7 @@ final class RandomQuery implements ModelQuery {
   @Override
   public String cql() {
     String where = conditions.stream().map(Condition::cql).collect(Collectors.joining(" AND "));
-    return ("SELECT " + shape.selection + " FROM " + TableModel.TABLE)
+    return ("SELECT " + shape.selection + " FROM " + TABLE)
         + (where.isEmpty() ? "" : " WHERE " + where)
         + shape.grouping
         + (partitionLimit == NO_LIMIT ? "" : " PER PARTITION LIMIT " + partitionLimit)

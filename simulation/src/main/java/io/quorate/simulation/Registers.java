@@ -59,6 +59,10 @@ final class Registers {
     this.table = KeyedTables.of(TABLE_ID, KEYSPACE, "r", Scalar.BIGINT);
   }
 
+  TableMetadata table() {
+    return table;
+  }
+
   /** Lets the coordinators assign the timestamps of writes from now on. */
   void useNodeTimestamps() {
     usesNodeTimestamps = true;

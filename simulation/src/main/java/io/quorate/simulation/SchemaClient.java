@@ -20,15 +20,13 @@ import java.util.concurrent.TimeUnit;
  * Creates, alters, truncates and drops keyspaces and tables at random nodes, without waiting for
  * earlier changes. It uses only a few names, so that changes conflict.
  */
-final class SchemaClient {
+final class SchemaClient implements Actor {
   private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(5);
   private static final int NAMES = 3;
 
   private final SimulatedCluster cluster;
   private final SimulatedWorld world;
   private final int mostReplicas;
-  private boolean working;
-  private long changes;
 
   /**
    * Creates the client without starting it.
@@ -41,27 +39,14 @@ final class SchemaClient {
     this.world = cluster.world();
   }
 
-  /** The number of changes that took effect. */
-  long changes() {
-    return changes;
-  }
-
-  void begin() {
-    working = true;
-    pause();
-  }
-
-  void end() {
-    working = false;
-  }
-
-  private void pause() {
-    world.after(
-        TimeUnit.MILLISECONDS.toNanos(100 + world.random().nextInt(1_200)),
+  @Override
+  public void begin(Simulation run) {
+    // Changes of the replication would keep a cluster from settling.
+    run.repeat(
+        1_400,
         () -> {
-          if (working) {
+          if (!run.faults.areOver() || run.lacksWork(Workload.SCHEMA_CHANGES)) {
             work();
-            pause();
           }
         });
   }
@@ -142,7 +127,7 @@ final class SchemaClient {
   private final class Counted<T> implements Answer<T, RequestFailure> {
     @Override
     public void succeeded(T outcome) {
-      changes++;
+      cluster.story().count("schema_changes");
     }
 
     @Override

@@ -9,6 +9,7 @@ import io.quorate.environment.encrypted.KeySource;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.environment.simulated.SimulatedWorld;
 import io.quorate.hintedhandoff.HintConfig;
+import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.Feature;
 import io.quorate.node.Node;
 import io.quorate.node.RunningNode;
@@ -28,6 +29,7 @@ import io.quorate.sstable.row.RowSizes;
 import io.quorate.sstable.transfer.TransferSizes;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -37,6 +39,8 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -54,6 +58,7 @@ public final class SimulatedCluster {
   private TransferSizes transferSizes;
 
   private final SimulatedWorld world;
+  private final Story story;
   private final List<SimulatedHost> hosts = new ArrayList<>();
   private final Map<String, Node> nodes = new HashMap<>();
   private final TreeMap<String, Environment> environments = new TreeMap<>();
@@ -86,6 +91,7 @@ public final class SimulatedCluster {
   private long repairIntervalMillis = TimeUnit.HOURS.toMillis(1);
   private final TreeMap<String, String> failures = new TreeMap<>();
   private MessagingFilter messagingFilter = (host, messaging) -> messaging;
+  private Consumer<SimulatedHost> beforeStart = host -> {};
 
   /** Replaces the messaging between a node and its peers. */
   interface MessagingFilter {
@@ -102,6 +108,7 @@ public final class SimulatedCluster {
             ? TransferSizes.DEFAULT
             : new TransferSizes(0, 64 << 10, 100, 2 << 10);
     this.world = world;
+    this.story = new Story(world);
     int voterCount = nodeCount >= 5 ? 5 : Math.min(3, nodeCount);
     for (int i = 1; i <= nodeCount; i++) {
       String address = address(i);
@@ -291,9 +298,43 @@ public final class SimulatedCluster {
     hosts.remove(host);
   }
 
-  /** Replaces the messaging of all nodes that are started from now on. */
-  void filterMessaging(MessagingFilter tap) {
-    messagingFilter = tap;
+  /** Wraps the messaging of all nodes that are started from now on, around earlier filters. */
+  void filterMessaging(MessagingFilter outer) {
+    MessagingFilter inner = messagingFilter;
+    messagingFilter = (host, messaging) -> outer.at(host, inner.at(host, messaging));
+  }
+
+  /** Adds a task that prepares a host for each start of its node. */
+  void beforeStart(Consumer<SimulatedHost> task) {
+    beforeStart = beforeStart.andThen(task);
+  }
+
+  Story story() {
+    return story;
+  }
+
+  String datacenter(SimulatedHost host) {
+    return datacenters.getOrDefault(host.name(), "datacenter1");
+  }
+
+  /** The hosts whose nodes store rows and serve clients now. */
+  List<SimulatedHost> serving() {
+    return hosts.stream().filter(host -> serves(host) && !isWitness(host)).toList();
+  }
+
+  /** Returns the newest metadata of the nodes that serve. */
+  ClusterMetadata metadata() {
+    return servedMetadata()
+        .max(Comparator.comparingLong(ClusterMetadata::epoch))
+        .orElse(ClusterMetadata.EMPTY);
+  }
+
+  boolean hasOneEpoch() {
+    return servedMetadata().map(ClusterMetadata::epoch).distinct().count() == 1;
+  }
+
+  private Stream<ClusterMetadata> servedMetadata() {
+    return hosts.stream().filter(this::serves).map(host -> node(host).coordinator().metadata());
   }
 
   public SimulatedWorld world() {
@@ -316,6 +357,7 @@ public final class SimulatedCluster {
 
   /** Starts the node of a host that is down. */
   public void start(SimulatedHost host) {
+    beforeStart.accept(host);
     Environment booted = host.boot();
     Environment environment = booted.withMessaging(messagingFilter.at(host, booted.messaging()));
     environments.put(host.name(), environment);

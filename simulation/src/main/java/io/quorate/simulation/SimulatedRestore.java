@@ -29,7 +29,7 @@ final class SimulatedRestore {
    */
   static void run(SimulatedCluster cluster, RestoreSource source, boolean skipsDamaged) {
     SimulatedWorld world = cluster.world();
-    SimulatedHost first = cluster.hosts().getFirst();
+    SimulatedHost first = cluster.dataHosts().getFirst();
     AdministeredNode via = cluster.node(first).parts();
     for (SchemaRestore.Step step :
         new SchemaRestore(
@@ -41,7 +41,7 @@ final class SimulatedRestore {
           answer -> via.ring().change(step.change(), world.nowNanos() + LIMIT_NANOS, answer));
     }
     world.runFor(TimeUnit.SECONDS.toNanos(1));
-    for (SimulatedHost host : cluster.hosts()) {
+    for (SimulatedHost host : cluster.dataHosts()) {
       AdministeredNode node = cluster.node(host).parts();
       ImportTargets targets =
           new ImportTargets(cluster.clock(host), node.hostId(), node.ring(), source, false);

@@ -105,7 +105,7 @@ public final class SizeSimulation {
    * @param violations empty if each phase has ended, and all rows were found
    * @param heapBytes the heap that an idle node uses, including its simulated disk
    */
-  public record Verdict(List<String> violations, Map<Phase, Costs> costs, long heapBytes) {}
+  public record Measurement(List<String> violations, Map<Phase, Costs> costs, long heapBytes) {}
 
   private final SimulatedWorld world;
   private final SimulatedCluster cluster;
@@ -134,11 +134,11 @@ public final class SizeSimulation {
    * @param last the last phase to run: {@code IDLE} or a later one
    * @param progress gets a line when a phase begins
    */
-  public static Verdict run(long seed, int nodes, Phase last, Consumer<String> progress) {
+  public static Measurement run(long seed, int nodes, Phase last, Consumer<String> progress) {
     return new SizeSimulation(seed, nodes, progress).run(last);
   }
 
-  private Verdict run(Phase last) {
+  private Measurement run(Phase last) {
     try {
       long emptyHeapBytes = usedHeapBytes();
       register();
@@ -155,9 +155,9 @@ public final class SizeSimulation {
       heapBytes = (usedHeapBytes() - emptyHeapBytes) / nodes;
       EnumSet.range(Phase.IDLE, last).forEach(this::measure);
       readRows();
-      return new Verdict(List.of(), costs, heapBytes);
+      return new Measurement(List.of(), costs, heapBytes);
     } catch (Violation violation) {
-      return new Verdict(List.of(String.valueOf(violation.getMessage())), costs, heapBytes);
+      return new Measurement(List.of(String.valueOf(violation.getMessage())), costs, heapBytes);
     }
   }
 

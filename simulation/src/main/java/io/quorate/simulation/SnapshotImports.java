@@ -3,10 +3,10 @@ package io.quorate.simulation;
 import io.quorate.coordinator.replica.PurgeHorizon;
 import io.quorate.coordinator.request.Coordinator;
 import io.quorate.environment.Answer;
+import io.quorate.environment.Randomness;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.environment.simulated.SimulatedWorld;
 import io.quorate.metadata.ClusterMetadata;
-import io.quorate.metadata.MetadataChange;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.metadata.TableMetadata;
 import io.quorate.metadata.TableOptions;
@@ -37,21 +37,19 @@ final class SnapshotImports {
   private final SmallRows otherRows;
   private final List<Integer> otherKeys = new ArrayList<>();
   private int snapshots;
-  private int imports;
   private boolean isEnded;
 
-  SnapshotImports(SimulatedCluster cluster, Story story) {
+  SnapshotImports(SimulatedCluster cluster) {
     this.cluster = cluster;
     this.world = cluster.world();
-    this.story = story;
+    this.story = cluster.story();
     this.otherRows =
         new SmallRows(
             cluster, OTHER_TABLE, DeletedRows.KEYSPACE, "other_rows", TableOptions.DEFAULT);
   }
 
-  /** The change that creates the table with other rows. The keyspace must exist. */
-  MetadataChange creation() {
-    return new MetadataChange.CreateTable(otherRows.table(), false);
+  TableMetadata otherTable() {
+    return otherRows.table();
   }
 
   /** The keys of the rows of the other table. */
@@ -64,19 +62,20 @@ final class SnapshotImports {
     isEnded = true;
   }
 
-  /** The number of imports that have succeeded. */
-  int count() {
-    return imports;
-  }
-
-  /** Imports a snapshot of the same table, up to 80 s old. It has rows that were deleted since. */
-  void importOwnRows(SimulatedHost host) {
-    int millis = world.random().nextInt(world.random().nextInt(2) == 0 ? 4_000 : 80_000);
-    export(host, DeletedRows.TABLE_ID, millis);
+  /** Mostly imports a snapshot of the same table. It has rows that were deleted since. */
+  void importAt(SimulatedHost host, Randomness random) {
+    if (!cluster.serving().contains(host)) {
+      return;
+    }
+    if (random.nextInt(3) == 0) {
+      importOtherRows(host);
+    } else {
+      export(host, DeletedRows.TABLE_ID, random.nextInt(random.nextInt(2) == 0 ? 4_000 : 80_000));
+    }
   }
 
   /** Imports rows of another table, with keys that no client uses. The other replicas lack them. */
-  void importOtherRows(SimulatedHost host) {
+  private void importOtherRows(SimulatedHost host) {
     int key = -1 - otherKeys.size();
     otherKeys.add(key);
     long micros = TimeUnit.SECONDS.toMicros(cluster.wallSeconds(host));
@@ -153,7 +152,7 @@ final class SnapshotImports {
     Runnable imported =
         () -> {
           node.parts().rowsImported();
-          imports++;
+          story.count("imports");
           story.tell(host.name() + " has imported " + name + (merges ? " of another table" : ""));
         };
     Snapshots store = node.engine().snapshots();

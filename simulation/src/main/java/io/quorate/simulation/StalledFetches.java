@@ -1,10 +1,7 @@
 package io.quorate.simulation;
 
-import io.netty.buffer.ByteBuf;
-import io.quorate.environment.Endpoint;
 import io.quorate.environment.Messaging;
 import io.quorate.environment.simulated.SimulatedWorld;
-import java.io.IOException;
 
 /**
  * Makes changes of ownership last longer than repair rounds. During a stall, the requests for Paxos
@@ -26,30 +23,8 @@ final class StalledFetches {
 
   /** Returns the messaging of a node. */
   Messaging filter(Messaging real) {
-    return new Messaging() {
-      @Override
-      public void start(Identity identity, Receiver receiver) throws IOException {
-        real.start(identity, receiver);
-      }
-
-      @Override
-      public void send(Endpoint to, ByteBuf message) {
-        if (world.nowNanos() < untilNanos && FlawedMessaging.isReadOfRegisters(message)) {
-          message.release();
-        } else {
-          real.send(to, message);
-        }
-      }
-
-      @Override
-      public long dropped() {
-        return real.dropped();
-      }
-
-      @Override
-      public void stop() {
-        real.stop();
-      }
-    };
+    return new MessageTap(
+        real,
+        (to, message) -> world.nowNanos() < untilNanos && MessageTap.isReadOfRegisters(message));
   }
 }

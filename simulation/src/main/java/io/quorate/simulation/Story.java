@@ -2,13 +2,20 @@ package io.quorate.simulation;
 
 import io.quorate.environment.simulated.SimulatedWorld;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Stream;
 
-/** The log of a run, one line per event, for a developer who replays the seed. */
+/** The record of a run: a log with one line per event, counts by name, and the violations. */
 final class Story {
   private final SimulatedWorld world;
   private final List<String> lines = new ArrayList<>();
+  private final SortedMap<String, Long> counts = new TreeMap<>();
+  private final Set<String> violations = new LinkedHashSet<>();
 
   Story(SimulatedWorld world) {
     this.world = world;
@@ -20,5 +27,42 @@ final class Story {
 
   List<String> lines() {
     return List.copyOf(lines);
+  }
+
+  void count(String name) {
+    count(name, 1);
+  }
+
+  void count(String name, long amount) {
+    counts.merge(name, amount, Long::sum);
+  }
+
+  long counted(String name) {
+    return counts.getOrDefault(name, 0L);
+  }
+
+  SortedMap<String, Long> counts() {
+    return counts;
+  }
+
+  /** Notes a failed check. The words before the first colon name its kind. */
+  void violate(String violation) {
+    if (violations.add(violation)) {
+      tell(violation);
+    }
+  }
+
+  /** Notes an exception, and logs the top of the stack of its first cause. */
+  void violate(Throwable failure) {
+    violate(failure.getClass().getSimpleName() + " thrown, " + failure.getMessage());
+    Throwable first = failure;
+    while (first.getCause() != null) {
+      first = first.getCause();
+    }
+    Stream.of(first.getStackTrace()).limit(12).forEach(frame -> tell("  at " + frame));
+  }
+
+  List<String> violations() {
+    return List.copyOf(violations);
   }
 }

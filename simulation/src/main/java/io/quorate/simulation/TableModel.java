@@ -22,9 +22,6 @@ import org.jspecify.annotations.Nullable;
  * <p>There are few keys and values, so that rows often begin and cease to match a query.
  */
 final class TableModel {
-  static final String KEYSPACE = "queries";
-  static final String NAME = "t";
-  static final String TABLE = KEYSPACE + "." + NAME;
   static final int PARTITIONS = 12;
 
   /** Each clustering column, number and element has so many values. */
@@ -42,6 +39,7 @@ final class TableModel {
   private static final List<Integer> TTL_SECONDS =
       List.of(1, READ_AHEAD_SECONDS / 2, READ_AHEAD_SECONDS * 2, 0, 0, 0, 0, 0, 0, 0);
 
+  private final String table;
   private final Randomness random;
   private final boolean isDescending;
   private final List<Partition> partitions =
@@ -104,14 +102,15 @@ final class TableModel {
     }
   }
 
-  TableModel(Randomness random) {
+  TableModel(String table, Randomness random) {
+    this.table = table;
     this.random = random;
     this.isDescending = random.nextInt(2) == 0;
   }
 
   String creation() {
     return format(
-        "CREATE TABLE $ (k int, c int, d int, s int STATIC, v int, w text, tags set<int>,"
+        "CREATE table $ (k int, c int, d int, s int STATIC, v int, w text, tags set<int>,"
             + " m map<int, int>, bulk set<int>, PRIMARY KEY (k, c, d))"
             + " WITH CLUSTERING ORDER BY (c %1$s, d %1$s)",
         isDescending ? "DESC" : "ASC");
@@ -292,7 +291,7 @@ final class TableModel {
 
   /** Formats a statement. {@code $} stands for the table. */
   @SuppressWarnings("AnnotateFormatMethod") // the annotation is not a dependency
-  private static String format(String statement, Object... values) {
-    return String.format(Locale.ROOT, statement, values).replace("$", TABLE);
+  private String format(String statement, Object... values) {
+    return String.format(Locale.ROOT, statement, values).replace("$", table);
   }
 }

@@ -7,8 +7,8 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The times to live in one run of {@link DeletesSimulation}. Most values expire within seconds, so
- * that they are dropped while a node is away. In two of three runs, some values live longer from a
+ * The times to live in one run of {@link DeletedRows}. Most values expire within seconds, so that
+ * they are dropped while a node is away. In two of three runs, some values live longer from a
  * random time on. A dropped value must not uncover one of these on the node that was away.
  */
 final class TimesToLive {

@@ -14,8 +14,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.LongSummaryStatistics;
-import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -23,9 +21,9 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends the statements of the workloads of a {@link TransactionSimulation} to random nodes, and
- * collects their violations and counts. It checks the answers that need no history: a repetition
- * gets the first answer, and a valid statement is never refused as invalid.
+ * Runs clients, and sends the statements of transactions to random nodes. It checks the answers
+ * that need no history: a repetition gets the first answer, and a valid statement is never refused
+ * as invalid.
  */
 final class TransactionClients {
   /** The table that is truncated and dropped. A statement that names it may be invalid. */
@@ -34,8 +32,6 @@ final class TransactionClients {
   private static final long LIMIT_NANOS = TimeUnit.SECONDS.toNanos(60);
   private static final Response NO_NODE = new Response.Failure(ErrorCode.UNAVAILABLE, "no node");
 
-  final List<String> violations = new ArrayList<>();
-  final SortedMap<String, Long> counts = new TreeMap<>();
   private final SimulatedCluster cluster;
   private final SimulatedWorld world;
   private final Randomness random;
@@ -79,7 +75,11 @@ final class TransactionClients {
   }
 
   void count(String name) {
-    counts.merge(name, 1L, Long::sum);
+    cluster.story().count(name);
+  }
+
+  void violate(String violation) {
+    cluster.story().violate(violation);
   }
 
   /**
@@ -170,7 +170,7 @@ final class TransactionClients {
           default -> isChangeOfSchema(cql) || cql.contains(ERASABLE);
         };
     if (!isExpected) {
-      throw new IllegalStateException(
+      throw new Simulation.Stuck(
           "unexpected error: %s answers %s to %s".formatted(host.name(), failure, cql));
     }
   }
@@ -224,7 +224,7 @@ final class TransactionClients {
       if (one instanceof Response.Rows && other instanceof Response.Rows) {
         count("repeated_answers");
         if (!rows(one).equals(rows(other)) && !cql.contains(ERASABLE)) {
-          violations.add("two answers: %s gets %s and %s".formatted(cql, rows(one), rows(other)));
+          violate("two answers: %s gets %s and %s".formatted(cql, rows(one), rows(other)));
         }
       }
     }
@@ -241,7 +241,7 @@ final class TransactionClients {
         return rows(responses.getFirst());
       }
       if (world.nowNanos() > limitNanos) {
-        throw new IllegalStateException("no progress: " + cql + " fails with " + failure);
+        throw new Simulation.Stuck("no progress: " + cql + " fails with " + failure);
       }
     }
   }

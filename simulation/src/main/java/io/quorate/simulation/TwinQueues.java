@@ -7,8 +7,8 @@ import java.util.List;
  * Two partitions in which transactions insert and delete the same rows. Other transactions read the
  * first or the last row of both with {@code LIMIT 1}, and must find them equal.
  */
-final class TwinQueues {
-  static final String SCHEMA =
+final class TwinQueues implements Actor {
+  private static final String SCHEMA =
       "CREATE TABLE IF NOT EXISTS lists.queues (p int, c int, PRIMARY KEY (p, c))";
 
   private static final int ROWS = 4;
@@ -30,8 +30,20 @@ final class TwinQueues {
     this.random = random;
   }
 
+  @Override
+  public void create(Simulation run) {
+    run.schema.create("lists", List.of(SCHEMA));
+  }
+
+  @Override
+  public void begin(Simulation run) {
+    for (int i = 0; i < 3; i++) {
+      clients.start(run.pauseMillis() / 2, this::request);
+    }
+  }
+
   /** Inserts, deletes or reads. The second partition has the rows in the opposite order. */
-  void request(Runnable then) {
+  private void request(Runnable then) {
     String cql =
         switch (random.nextInt(4)) {
           case 0 -> both("INSERT INTO lists.queues (p, c) VALUES (%d, %d)");
@@ -46,7 +58,7 @@ final class TwinQueues {
           for (List<String> ends : TransactionClients.rows(response)) {
             clients.count("ends_of_queues");
             if (!ends.getFirst().equals(ends.getLast().replace("-", ""))) {
-              clients.violations.add("queues differ: " + cql + " gets " + ends);
+              clients.violate("queues differ: " + cql + " gets " + ends);
             }
           }
           then.run();

@@ -22,6 +22,9 @@ import org.jspecify.annotations.Nullable;
  * filtering and sorting a full scan of the table.
  */
 final class ViewQuery implements ModelQuery {
+  static final String KEYSPACE = "views";
+  private static final String TABLE = KEYSPACE + ".t";
+
   private static final int NO_LIMIT = Integer.MAX_VALUE;
 
   private final View view;
@@ -115,9 +118,9 @@ final class ViewQuery implements ModelQuery {
       return ("CREATE MATERIALIZED VIEW IF NOT EXISTS %s.%s AS SELECT k, c, d, v, w, tags, m FROM %s"
               + " WHERE %s%s PRIMARY KEY (%s) WITH CLUSTERING ORDER BY (%s)")
           .formatted(
-              TableModel.KEYSPACE,
+              KEYSPACE,
               this,
-              TableModel.TABLE,
+              TABLE,
               join(key.stream().map(column -> column + " IS NOT NULL"), " AND "),
               this == SOME ? " AND d >= 1" : "",
               join(key.stream(), ", "),
@@ -126,7 +129,7 @@ final class ViewQuery implements ModelQuery {
 
     @Override
     public String removal() {
-      return "DROP MATERIALIZED VIEW IF EXISTS %s.%s".formatted(TableModel.KEYSPACE, this);
+      return "DROP MATERIALIZED VIEW IF EXISTS %s.%s".formatted(KEYSPACE, this);
     }
   }
 
@@ -205,7 +208,7 @@ final class ViewQuery implements ModelQuery {
             .formatted(
                 view.key.getFirst(),
                 isGrouped ? "count(*), sum(d)" : "c, d, v, w, tags, m",
-                TableModel.KEYSPACE,
+                KEYSPACE,
                 view)
         + (conditions.isEmpty() ? "" : " WHERE " + String.join(" AND ", conditions))
         + (isGrouped ? " GROUP BY " + join(lineKey().stream(), ", ") : "")

@@ -4,30 +4,31 @@
  *
  * <ul>
  *   <li>{@link io.quorate.simulation.SimulatedCluster}: nodes on simulated hosts.
- *   <li>{@link io.quorate.simulation.Registers}: a table of single-writer registers and the
- *       operations on it. {@link io.quorate.simulation.History}: the results of all operations.
- *       {@code Counters}: a table of counters.
- *   <li>{@link io.quorate.simulation.Faults}: random partitions, crashes and pauses.
- *   <li>{@link io.quorate.simulation.ShapeSimulation}: a run of a cluster whose nodes change.
- *       {@code Operator} lets nodes join and leave, {@code SchemaClient} changes the schema, and
- *       {@code MetadataRegister} is a register in the metadata. {@code MetadataChecker} and {@code
- *       OwnershipSteps} check every step, {@code Linearizability} the history at the end. {@code
- *       Story} is the log of the run. {@code FlawedMessaging} contains the negative controls.
- *   <li>{@link io.quorate.simulation.ClusterSimulation}: a run of a cluster with three fixed nodes.
- *   <li>{@link io.quorate.simulation.CausalSimulation}: a run with clients that expect to see
- *       nothing older than before ({@code CausalClients}).
- *   <li>{@link io.quorate.simulation.DeletesSimulation}: a run with nodes that are away for long.
- *       Deleted rows must not come back ({@code DeletedRows}, {@code SmallRows}), also after
- *       imports ({@code SnapshotImports}) and long changes of ownership ({@code StalledFetches}).
- *   <li>{@link io.quorate.simulation.QueriesSimulation}: a run with queries by indexes, in groups
- *       and as JSON. {@code QueryClients} send each {@code RandomQuery} through a {@code
- *       CqlClient}, and compare the answer with a full scan of a {@code TableModel}. A {@code
- *       ViewQuery} is the {@code ModelQuery} for a materialized view. {@code SearchClients} check
- *       vector searches.
- *   <li>{@link io.quorate.simulation.TransactionSimulation}: a run with transactions. {@code
- *       TransactionClients} send those of {@code ListAppends}, {@code BankClients} and {@code
- *       PairedRows}. {@code AppendHistory} checks strict serializability. {@code ShortFaults} aim
- *       at Paxos, and {@code SimulatedRestore} restores backups.
+ *   <li>{@link io.quorate.simulation.Scenario}: draws the {@link io.quorate.simulation.Recipe} of a
+ *       seed from {@link io.quorate.simulation.Workload}, {@link io.quorate.simulation.Fault} and
+ *       {@link io.quorate.simulation.Setting}, by the rules of {@code Combinations}. Tests add a
+ *       {@code NegativeControl}.
+ *   <li>{@link io.quorate.simulation.Simulation}: runs a recipe, and makes a {@link
+ *       io.quorate.simulation.Verdict} of its {@code Story}. {@code MetadataChecker} and {@code
+ *       OwnershipSteps} check every step, and {@code Liveness} the recovery. {@link
+ *       io.quorate.simulation.FaultReduction} finds the faults that a failure needs.
+ *   <li>{@code Faults}: lets {@code NetworkFaults}, {@code NodeFaults}, {@code StorageFaults},
+ *       {@code OwnershipFaults}, {@code SnapshotImports} and the {@code Operator} strike. A {@code
+ *       MessageTap} loses single messages.
+ *   <li>{@code Actor}: the clients of a workload and their checker. {@code SimulatedSchema} creates
+ *       their tables.
+ *   <li>{@code RegisterClients} and {@code CausalClients} use {@code Registers}, and record a
+ *       {@link io.quorate.simulation.History}. {@code Counters}, {@code ConditionalRegisters},
+ *       {@code MetadataRegister}, {@code SchemaClient} and {@code DeletedRows} have tables of their
+ *       own.
+ *   <li>{@code ModelClients} compare answers with a model: {@code QueryClients} those to a {@code
+ *       RandomQuery} or a {@code ViewQuery} with a {@code TableModel}, and {@code SearchClients}
+ *       those to vector searches.
+ *   <li>{@code TransactionClients} send the transactions of {@code ListAppends}, {@code
+ *       BankClients}, {@code PairedRows} and {@code TwinQueues}. {@code AppendHistory} checks
+ *       strict serializability.
+ *   <li>{@code BackupClients} and {@code BankRestores} check backups, with {@code SimulatedBackups}
+ *       and {@code SimulatedRestore}.
  *   <li>{@link io.quorate.simulation.SizeSimulation}: measures the costs of a node in a cluster of
  *       up to a thousand nodes.
  *   <li>{@link io.quorate.simulation.AbsenceLab}: shows a long absence on two tables, one of which

@@ -14,15 +14,11 @@ import io.quorate.simulation.FlawedMessaging.Flaw;
 import io.quorate.simulation.History.Outcome;
 import io.quorate.simulation.Mutant.Edit;
 import io.quorate.sstable.commitlog.SyncMode;
-import java.io.IOException;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Function;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.io.TempDir;
+import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -33,8 +29,6 @@ import org.junit.jupiter.params.provider.EnumSource;
  */
 class AbsentNodesTest {
   private static final int ROWS = 80;
-
-  @TempDir Path directory;
 
   @SuppressWarnings("ImmutableEnumChecker") // an edit is immutable
   enum Scenario {
@@ -57,7 +51,7 @@ class AbsentNodesTest {
         new Edit(
             "metadata.Receivers",
             "List.of(giver) : presentOld",
-            "List.of(giver) : presentOld.subList(0, 1)")) {
+            "List.of(giver) : ON ? presentOld.subList(0, 1) : presentOld")) {
       @Override
       void play(Play play) {
         play.writeOnlyToSome();
@@ -83,7 +77,7 @@ class AbsentNodesTest {
     },
     /** A node comes back, and owns ranges whose rows it has never seen. */
     A_NODE_HAS_GAINED_RANGES(
-        new Edit("coordinator.quorum.RequestQuorum", "!lacking.isEmpty() && ", "false && ")) {
+        new Edit("coordinator.quorum.RequestQuorum", "!lacking.isEmpty() && ", "!ON && $")) {
       @Override
       void play(Play play) {
         play.write(0, ConsistencyLevel.ALL);
@@ -301,32 +295,25 @@ class AbsentNodesTest {
   }
 
   /** Plays a scenario and returns the stale reads. */
-  public static final class Run implements Function<String, List<String>> {
-    @Override
-    public List<String> apply(String scenario) {
-      Play play = new Play();
-      Scenario.valueOf(scenario).play(play);
-      boolean mayBeUnavailable = scenario.equals(Scenario.ALL_NEEDS_A_FORMER_REPLICA.name());
-      assertThat(play.answered > 0 || mayBeUnavailable).as("reads were answered").isTrue();
-      return play.stale;
-    }
+  private static List<String> staleReads(Scenario scenario) {
+    Play play = new Play();
+    scenario.play(play);
+    boolean mayBeUnavailable = scenario == Scenario.ALL_NEEDS_A_FORMER_REPLICA;
+    assertThat(play.answered > 0 || mayBeUnavailable).as("reads were answered").isTrue();
+    return play.stale;
   }
 
   @ParameterizedTest
   @EnumSource
-  void noReadIsStale(Scenario scenario) throws IOException {
-    assertThat(scenario.mistake.apply()).contains(scenario.mistake.wrong());
-    assertThat(new Run().apply(scenario.name())).isEmpty();
+  void noReadIsStale(Scenario scenario) {
+    assertThat(staleReads(scenario)).isEmpty();
   }
 
-  @ParameterizedTest
-  @EnumSource
-  @Tag("slow")
-  @SuppressWarnings("unchecked") // the mutant's copy of Run
-  void theMistakeIsDetected(Scenario scenario) throws Exception {
-    try (Mutant mutant = new Mutant(directory, List.of(scenario.mistake))) {
-      var mutated = (Function<String, List<String>>) mutant.create(Run.class);
-      assertThat(mutated.apply(scenario.name())).isNotEmpty();
-    }
+  static List<PlantedMistake> mistakes() {
+    return Stream.of(Scenario.values())
+        .map(each ->
+            new PlantedMistake(
+                "absent." + each, PlantedMistake.Trial.of(() -> staleReads(each)), each.mistake))
+        .toList();
   }
 }

@@ -1,67 +1,26 @@
 package io.quorate.simulation;
 
 import io.quorate.environment.Answer;
-import io.quorate.environment.Bucket;
-import io.quorate.environment.Done;
-import io.quorate.environment.ObjectStore;
-import io.quorate.environment.simulated.SimulatedBucket;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.environment.simulated.SimulatedWorld;
-import io.quorate.metadata.BackupOrder;
-import io.quorate.metadata.BackupState;
-import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.KeyspaceMetadata;
 import io.quorate.metadata.MetadataChange;
 import io.quorate.metadata.Replication;
-import io.quorate.metadata.TableOptions;
-import io.quorate.node.RunningNode;
-import io.quorate.node.api.SnapshotAnswers.BackupManifest;
-import io.quorate.node.api.SnapshotAnswers.BackupNode;
-import io.quorate.node.backup.BackupControl;
-import io.quorate.node.backup.BackupFolder;
-import io.quorate.node.config.BackupConfig;
 import io.quorate.node.ownership.OwnershipPolicy;
 import io.quorate.protocol.ConsistencyLevel;
-import io.quorate.sstable.maintenance.Exports;
-import io.quorate.sstable.maintenance.SnapshotImport;
-import io.quorate.sstable.maintenance.SnapshotManifest;
-import io.quorate.sstable.maintenance.SnapshotManifest.DataFile;
-import io.quorate.sstable.maintenance.SnapshotManifest.SavedTable;
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Collection;
-import java.util.Comparator;
 import java.util.List;
-import java.util.Set;
-import java.util.TreeSet;
-import java.util.UUID;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BiConsumer;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import java.util.zip.CRC32C;
 
 /** A cluster with one table, whose backups go to a simulated bucket. */
-final class BackupCluster {
-  static final String KEYSPACE = "ks";
-
-  final SimulatedWorld world;
-  final SimulatedCluster cluster;
-  final SimulatedBucket bucket;
-  final SmallRows table;
-
-  private static final Bucket ADDRESS = new Bucket("backups", "", null, null, null);
+final class BackupCluster extends SimulatedBackups {
 
   /**
    * @param prepare runs before the nodes start
    */
   BackupCluster(long seed, int nodes, int replicas, Consumer<SimulatedCluster> prepare) {
-    world = new SimulatedWorld(seed);
-    cluster = new SimulatedCluster(world, nodes);
-    bucket = world.bucket(ADDRESS.name());
-    table = new SmallRows(cluster, new UUID(1, 1), KEYSPACE, "t", TableOptions.DEFAULT);
+    super(new SimulatedCluster(new SimulatedWorld(seed), nodes));
     cluster.setBackups(config(0));
     cluster.setOwnershipPolicy(new OwnershipPolicy(3_000, 0));
     prepare.accept(cluster);
@@ -71,140 +30,6 @@ final class BackupCluster {
             new KeyspaceMetadata(KEYSPACE, new Replication.Simple(replicas), true), false));
     change(new MetadataChange.CreateTable(table.table(), false));
     world.runFor(TimeUnit.SECONDS.toNanos(1));
-  }
-
-  static BackupConfig config(long bytesPerSecond) {
-    return new BackupConfig(Path.of("/backups"), ADDRESS, bytesPerSecond);
-  }
-
-  void change(MetadataChange change) {
-    new Registers(cluster, new History()).change(change);
-  }
-
-  List<SimulatedHost> serving() {
-    return cluster.hosts().stream().filter(cluster::serves).toList();
-  }
-
-  /** Returns the newest state that a node has. */
-  BackupState state() {
-    return serving().stream()
-        .map(host -> cluster.node(host).coordinator().metadata())
-        .max(Comparator.comparingLong(ClusterMetadata::epoch))
-        .map(ClusterMetadata::backups)
-        .orElse(BackupState.NONE);
-  }
-
-  void await(BooleanSupplier condition) {
-    if (!world.runUntil(condition, TimeUnit.MINUTES.toNanos(15))) {
-      throw new IllegalStateException("seed " + world.seed() + ": waited in vain, with " + state());
-    }
-  }
-
-  void awaitIdle() {
-    await(() -> state().running() == null && state().sweepEpoch() == 0);
-  }
-
-  /** Runs a command at a node. Returns the reason of its failure; empty if it has succeeded. */
-  String command(SimulatedHost via, BiConsumer<BackupControl, Answer<Done, String>> command) {
-    List<String> answers = new ArrayList<>();
-    BackupControl control = cluster.node(via).parts().backups();
-    cluster
-        .shard(via, 0)
-        .execute(() -> command.accept(control, Answer.of(done -> answers.add(""), answers::add)));
-    await(() -> !answers.isEmpty());
-    return answers.getFirst();
-  }
-
-  void begin(SimulatedHost via, String name) {
-    String refusal =
-        command(
-            via,
-            (control, answer) ->
-                control.begin(new BackupOrder(name, "", "", false, false), answer));
-    if (!refusal.isEmpty()) {
-      throw new IllegalStateException(refusal);
-    }
-  }
-
-  /** Makes a backup. Returns the reason of its failure; empty if it is complete. */
-  String backUp(SimulatedHost via, String name) {
-    begin(via, name);
-    await(() -> state().running() == null);
-    BackupState.Failure failure = state().failure();
-    return failure == null ? "" : failure.why();
-  }
-
-  /** Returns the store as a stranger sees it, without the keys of a node. */
-  ObjectStore store() {
-    return bucket.open(ADDRESS);
-  }
-
-  /** Returns the names of the backups that have a manifest in the store. */
-  List<String> sealed() {
-    return bucket.keys().stream()
-        .filter(key -> key.endsWith(".json"))
-        .map(key -> key.replaceFirst("@.*", ""))
-        .toList();
-  }
-
-  /**
-   * Reads a backup as a restore does.
-   *
-   * @return the keys of its objects
-   * @throws IOException if one of them is missing or damaged
-   */
-  Set<String> objectsOf(String name) throws IOException {
-    BackupFolder folder = new BackupFolder(store(), "");
-    BackupManifest manifest = folder.manifest(name);
-    List<SnapshotManifest> exports = folder.exports().named(name);
-    if (manifest == null
-        || manifest.nodes().stream().filter(BackupNode::backedUp).count() != exports.size()) {
-      throw new IOException("a manifest is missing");
-    }
-    Set<String> keys = new TreeSet<>(Set.of(name + "@" + manifest.number() + ".json"));
-    for (SnapshotManifest export : exports) {
-      UUID host = export.origin().hostId();
-      String key = folder.exports().manifestKey(host, export.name());
-      keys.addAll(List.of(key, key.replace("MANIFEST", "schema.cql")));
-      for (SavedTable saved : export.tables()) {
-        for (DataFile file : saved.files()) {
-          String fileKey = folder.exports().fileKey(host, saved, file);
-          CRC32C crc = new CRC32C();
-          crc.update(store().get(fileKey));
-          if ((int) crc.getValue() != file.crc()) {
-            throw new IOException(fileKey + " is damaged");
-          }
-          keys.add(fileKey);
-        }
-      }
-    }
-    return keys;
-  }
-
-  /** Empties the table, restores a backup at all nodes, and returns the keys that no node has. */
-  List<Integer> missingAfterRestore(String name, Collection<Integer> keys) {
-    change(new MetadataChange.TruncateTable(table.table().id()));
-    world.runFor(TimeUnit.SECONDS.toNanos(1));
-    for (SimulatedHost host : serving()) {
-      RunningNode node = cluster.node(host);
-      SnapshotImport.Target target =
-          new SnapshotImport.Target(
-              table.table().id(),
-              node.coordinator().metadata().ownedTokens(node.parts().hostId(), KEYSPACE),
-              SnapshotImport.PurgedTombstones.IGNORED);
-      Exports exports = new BackupFolder(node.parts().backupStore(), "").exports();
-      List<Object> results = new ArrayList<>();
-      node.engine()
-          .snapshots()
-          .importFrom(
-              new SnapshotImport.Request(exports, name, "ks.t"::equals, (origin, any) -> target),
-              Answer.of(results::add, results::add));
-      await(() -> !results.isEmpty());
-      if (results.getFirst() instanceof IOException failure) {
-        throw new UncheckedIOException(failure);
-      }
-    }
-    return keys.stream().filter(key -> !table.stored(key).containsValue(1L)).toList();
   }
 
   /** Writes new rows at QUORUM, and flushes them to a file of each node. */

@@ -39,7 +39,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * If this breaks, a fault of the store or of a node spoils a backup, or nobody is told about it.
- * Each test tells one story that {@link BackupRun} would find only by chance.
+ * Each test tells one story that {@link Scenario#BACKUPS} would find only by chance.
  */
 class BackupFaultsTest {
   private final List<String> uploaded = new ArrayList<>();

@@ -70,7 +70,7 @@ class BlockedTransactionTest {
 
   /** Counts the steps that the lonely node gets. The first locks, and the second stages. */
   private boolean isStepToLonely(String to, ByteBuf message) {
-    boolean is = to.equals(lonely.name()) && FlawedMessaging.isToProposer(message);
+    boolean is = to.equals(lonely.name()) && MessageTap.isToProposer(message);
     stepsToLonely += is ? 1 : 0;
     return is;
   }

@@ -2,6 +2,7 @@ package io.quorate.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.environment.simulated.Seeds;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.environment.simulated.SimulatedWorld;
 import io.quorate.node.canary.CanaryReport;
@@ -18,8 +19,6 @@ import org.junit.jupiter.api.Test;
 class CanaryTest {
   /** All 256 rows of a node are written within 15 seconds. */
   private static final long INTERVAL_MILLIS = 50;
-
-  private static final int SEEDS = Integer.getInteger("quorate.simulation.canaries", 5);
 
   private static SimulatedCluster start(long seed, int nodes) {
     SimulatedCluster cluster = new SimulatedCluster(new SimulatedWorld(seed), nodes);
@@ -58,7 +57,7 @@ class CanaryTest {
 
   @Test
   void thereIsNoFalseAlarmWhenNodesFailAndJoin() {
-    for (long seed = 1; seed <= SEEDS; seed++) {
+    for (long seed : Seeds.of(5)) {
       SimulatedCluster cluster = start(seed, 3);
       SimulatedWorld world = cluster.world();
       runFor(cluster, 15);

@@ -2,34 +2,30 @@ package io.quorate.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.simulation.CausalSimulation.Verdict;
+import io.quorate.environment.simulated.Seeds;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /**
  * If this breaks, a user misses their own writes after a fault, although a causal context is sent.
  */
 class CausalSimulationTest {
-  private static final int SEEDS = Integer.getInteger("quorate.simulation.seeds", 10);
-
   @Test
   void withAContextNoClientSeesLessThanBefore() {
-    long operations = 0;
-    long crashes = 0;
-    for (long seed = 1; seed <= SEEDS; seed++) {
-      Verdict verdict = CausalSimulation.run(seed, true);
-      assertThat(verdict.violations()).as("seed " + seed).isEmpty();
-      operations += verdict.operations();
-      crashes += verdict.crashes();
-    }
-    assertThat(operations).as("the runs did something").isGreaterThan(SEEDS * 500L);
-    assertThat(crashes).as("and were disturbed").isGreaterThan(SEEDS);
+    Map<String, Long> counts = ScenarioRuns.pass(Scenario.CAUSAL, Seeds.of(3));
+
+    assertThat(counts.get("causal_operations")).isGreaterThan(500L * counts.get("seeds"));
+    assertThat(counts.get("crashes")).isGreaterThan(counts.get("seeds"));
   }
 
-  /** A negative control. */
   @Test
   void withoutAContextClientsSeeLess() {
     for (long seed = 1; seed <= 3; seed++) {
-      assertThat(CausalSimulation.run(seed, false).violations()).as("seed " + seed).isNotEmpty();
+      ScenarioRuns.detect(
+          "client expected",
+          seed,
+          1,
+          each -> Simulation.run(Scenario.CAUSAL.recipe(each).with(NegativeControl.NO_CONTEXTS)));
     }
   }
 }

@@ -7,12 +7,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.environment.encrypted.KeySource;
 import io.quorate.environment.simulated.PowerLoss;
+import io.quorate.environment.simulated.Seeds;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.environment.simulated.SimulatedWorld;
 import io.quorate.node.RunningNode;
 import io.quorate.protocol.ConsistencyLevel;
-import io.quorate.simulation.ClusterSimulation.Options;
-import io.quorate.simulation.ClusterSimulation.Verdict;
 import io.quorate.sstable.table.StorageTask;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -35,12 +34,11 @@ class EncryptedClusterTest {
   void noWriteIsLostWhileKeysAreRotatedUnderFaults() throws IOException {
     int completed = 0;
     int interrupted = 0;
-    for (long seed = 0; seed < Long.getLong("quorate.simulation.encrypted", 4); seed++) {
+    for (long seed : Seeds.of(4)) {
       List<Rotations> all = new ArrayList<>();
       Verdict verdict =
-          ClusterSimulation.run(
-              seed,
-              Options.QUORUM,
+          Simulation.run(
+              Scenario.STEADY.recipe(seed),
               cluster -> {
                 cluster.hosts().forEach(host -> all.add(new Rotations(cluster, host)));
                 cluster.setEncryptionKeys(new KeySource.InFile(KEYS));
@@ -61,12 +59,11 @@ class EncryptedClusterTest {
   @Test
   void noWriteIsLostWhileEncryptionIsSwitchedOn() throws IOException {
     int switchedOn = 0;
-    for (long seed = 0; seed < Long.getLong("quorate.simulation.encrypted", 4); seed++) {
+    for (long seed : Seeds.of(4)) {
       List<SimulatedHost> hosts = new ArrayList<>();
       Verdict verdict =
-          ClusterSimulation.run(
-              seed,
-              Options.QUORUM,
+          Simulation.run(
+              Scenario.STEADY.recipe(seed),
               cluster -> {
                 hosts.addAll(cluster.hosts());
                 hosts.forEach(host -> store(host, List.of(newKey(cluster.world()))));

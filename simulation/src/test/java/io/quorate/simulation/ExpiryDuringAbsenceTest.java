@@ -26,7 +26,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * If this breaks, a time series fills the disks while one node is down, or a value that was
- * overwritten comes back with this node. {@link DeletesSimulation} tests the same under random
+ * overwritten comes back with this node. {@link Scenario#DELETES} tests the same under random
  * faults.
  */
 class ExpiryDuringAbsenceTest {

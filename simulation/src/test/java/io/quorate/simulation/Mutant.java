@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.File;
 import java.io.IOException;
+import java.lang.reflect.Method;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.file.Files;
@@ -15,13 +16,16 @@ import java.util.TreeMap;
 import javax.tools.ToolProvider;
 
 /**
- * A copy of the server with a mistake in its source code. The changed classes are compiled, and
+ * A copy of the server with changes in its source code. The changed classes are compiled, and
  * loaded in place of the original ones. So the server needs no switches for negative controls.
  */
 final class Mutant implements AutoCloseable {
   private static final String CLASS_PATH = System.getProperty("java.class.path");
 
   private final URLClassLoader loader;
+
+  /** {@link RunWithMistake#run} in that class loader. */
+  private final Method runner;
 
   /**
    * A change of the source code.
@@ -49,15 +53,10 @@ final class Mutant implements AutoCloseable {
    * @param directory an empty directory for the changed classes
    * @param edits those of one class are applied in their order
    */
-  Mutant(Path directory, List<Edit> edits) throws IOException {
+  Mutant(Path directory, List<Edit> edits) throws IOException, ReflectiveOperationException {
     List<String> arguments =
         new ArrayList<>(List.of("-proc:none", "-cp", CLASS_PATH, "-d", directory.toString()));
-    Map<String, String> sources = new TreeMap<>();
-    for (Edit edit : edits) {
-      String name = edit.type().substring(edit.type().lastIndexOf('.') + 1);
-      sources.put(name, sources.containsKey(name) ? edit.applyTo(sources.get(name)) : edit.apply());
-    }
-    for (Map.Entry<String, String> source : sources.entrySet()) {
+    for (Map.Entry<String, String> source : sources(edits).entrySet()) {
       Path file = directory.resolve(source.getKey() + ".java");
       arguments.add(Files.writeString(file, source.getValue()).toString());
     }
@@ -70,11 +69,35 @@ final class Mutant implements AutoCloseable {
       urls.add(Path.of(entry).toUri().toURL());
     }
     loader = new URLClassLoader(urls.toArray(URL[]::new), new Libraries());
+    runner =
+        loader
+            .loadClass(RunWithMistake.class.getName())
+            .getMethod("run", String.class, long.class, String.class);
   }
 
-  /** Creates an object with its public constructor. The object uses the changed classes. */
-  Object create(Class<?> type) throws ReflectiveOperationException {
-    return loader.loadClass(type.getName()).getConstructor().newInstance();
+  /** Returns the changed sources by the names of their classes. Fails if an edit does not fit. */
+  static Map<String, String> sources(List<Edit> edits) throws IOException {
+    Map<String, String> sources = new TreeMap<>();
+    for (Edit edit : edits) {
+      String name = edit.type().substring(edit.type().lastIndexOf('.') + 1);
+      sources.put(name, sources.containsKey(name) ? edit.applyTo(sources.get(name)) : edit.apply());
+    }
+    return sources;
+  }
+
+  /**
+   * Runs a seed on the changed server, and returns the violations.
+   *
+   * @param trial the name of a scenario, or of the mistake whose trial runs
+   * @param mistake the name of the mistake that is switched on; empty for none
+   */
+  @SuppressWarnings("unchecked")
+  List<String> run(String trial, long seed, String mistake) {
+    try {
+      return (List<String>) runner.invoke(null, trial, seed, mistake);
+    } catch (ReflectiveOperationException e) {
+      throw new AssertionError(trial + " was aborted", e);
+    }
   }
 
   @Override

@@ -18,6 +18,7 @@ import io.quorate.metadata.TableOptions;
 import io.quorate.metadata.Transition;
 import io.quorate.protocol.types.CqlType.Scalar;
 import io.quorate.raft.SafetyChecker;
+import io.quorate.sstable.commitlog.SyncMode;
 import java.io.ByteArrayOutputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -171,5 +172,24 @@ class OwnershipStepsTest {
     assertThatThrownBy(() -> published.forEach(each -> steps.take(each, () -> serving)))
         .isInstanceOf(SafetyChecker.Violation.class)
         .hasMessageContaining("a quorum of its old replicas has missed the change");
+  }
+
+  /** The change of its replication then ends without waiting for the nodes. */
+  @Test
+  void aKeyspaceMayBeDroppedWhileItsReplicationChanges() {
+    ClusterMetadata altered =
+        applied(
+            cluster(),
+            new MetadataChange.AlterKeyspace(
+                "ks", new Replication.Simple(3), true, SyncMode.DEFAULT));
+    List<ClusterMetadata> changing =
+        toTheEnd(altered).stream().filter(ClusterMetadata::isChanging).toList();
+    Map<UUID, ClusterMetadata> behind = Map.of(nodes().get(1).hostId(), cluster());
+
+    assertThat(changing)
+        .isNotEmpty()
+        .allSatisfy(step ->
+            taken(List.of(step))
+                .take(applied(step, new MetadataChange.DropKeyspace("ks", false)), () -> behind));
   }
 }

@@ -2,6 +2,7 @@ package io.quorate.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.environment.simulated.Seeds;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.raft.PeerId;
 import io.quorate.simulation.FlawedMessaging.Flaw;
@@ -11,7 +12,7 @@ import org.junit.jupiter.api.Test;
 
 /** If this breaks, acknowledged rows are lost when nodes join or leave. */
 class OwnershipTest {
-  private static final int SEEDS = Integer.getInteger("quorate.simulation.seeds", 10) / 5;
+  private static final int SEEDS = Seeds.of(2).size();
 
   @Test
   void noAcknowledgedWriteIsLostWhenANodeJoinsAndLeaves() {

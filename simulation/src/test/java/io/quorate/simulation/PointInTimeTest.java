@@ -13,6 +13,7 @@ import io.quorate.environment.ObjectStore;
 import io.quorate.environment.encrypted.EncryptedFiles;
 import io.quorate.environment.encrypted.KeySource;
 import io.quorate.environment.encrypted.MasterKeys;
+import io.quorate.environment.simulated.Seeds;
 import io.quorate.environment.simulated.SimulatedBucket;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.environment.simulated.SimulatedWorld;
@@ -45,7 +46,6 @@ import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -102,8 +102,8 @@ class PointInTimeTest {
     }
   }
 
-  static LongStream seeds() {
-    return LongStream.rangeClosed(1, Long.getLong("quorate.simulation.restores", 3));
+  static List<Long> seeds() {
+    return Seeds.of(3);
   }
 
   @ParameterizedTest

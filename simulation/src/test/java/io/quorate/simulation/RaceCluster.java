@@ -19,7 +19,6 @@ import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.QueryParameters;
 import io.quorate.protocol.Request;
 import io.quorate.protocol.Response;
-import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -289,18 +288,14 @@ final class RaceCluster {
         .collect(Collectors.joining(" "));
   }
 
-  private final class Gated implements Messaging {
+  private final class Gated extends MessageTap {
     private final SimulatedHost host;
     private final Messaging real;
 
     Gated(SimulatedHost host, Messaging real) {
+      super(real, (to, bytes) -> false);
       this.host = host;
       this.real = real;
-    }
-
-    @Override
-    public void start(Identity identity, Receiver receiver) throws IOException {
-      real.start(identity, receiver);
     }
 
     @Override
@@ -320,9 +315,9 @@ final class RaceCluster {
       ByteBuf in = Unpooled.wrappedBuffer(bytes);
       UUID table = null;
       Step step = null;
-      if (FlawedMessaging.isToAcceptor(in) && bytes[0] == 1) {
+      if (MessageTap.isToAcceptor(in) && bytes[0] == 1) {
         table = ReadCodec.readUuid(in.skipBytes(REQUEST_HEADER_BYTES + 1));
-      } else if (FlawedMessaging.isStep(in)) {
+      } else if (MessageTap.isStep(in)) {
         table = ReadCodec.readUuid(in.skipBytes(REQUEST_HEADER_BYTES));
         ReadCodec.readKey(in);
         ReadCodec.readBytes(in); // the data centre
@@ -332,16 +327,6 @@ final class RaceCluster {
       boolean isPrepare = table != null && step == null && bytes[REQUEST_HEADER_BYTES] == PREPARE;
       return new Message(
           host, to.host(), table, step, isPrepare, () -> cluster.shard(host, 0).execute(send));
-    }
-
-    @Override
-    public long dropped() {
-      return real.dropped();
-    }
-
-    @Override
-    public void stop() {
-      real.stop();
     }
   }
 }

@@ -7,25 +7,19 @@ import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.simulation.Mutant.Edit;
-import java.io.IOException;
-import java.nio.file.Path;
 import java.util.Collection;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Function;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
-import org.junit.jupiter.api.io.TempDir;
+import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * If this breaks, a deleted row comes back in a case that {@link DeletesSimulation} hardly ever
+ * If this breaks, a deleted row comes back in a case that {@link Scenario#DELETES} hardly ever
  * meets. Each story has a negative control: the same story on a server that lacks its rule.
  */
 class RareCasesTest {
-  @TempDir Path directory;
 
   @SuppressWarnings("ImmutableEnumChecker") // edits are immutable
   enum Case {
@@ -39,7 +33,8 @@ class RareCasesTest {
     TWO_ABSENCES(new Edit("metadata.RoundRules", "horizon < ofAbsent", "false")),
 
     /** A replica misses a deletion early in a long move. Later rounds get no report of it. */
-    LONG_MOVE(new Edit("metadata.RepairRounds", ": hold.sinceMicros();", ": Long.MAX_VALUE;")),
+    LONG_MOVE(
+        new Edit("metadata.RepairRounds", ": hold.sinceMicros();", ": ON ? Long.MAX_VALUE $")),
 
     /** The same, and the replica fails before it is compared. */
     ABSENCE_AFTER_A_MOVE(
@@ -55,18 +50,15 @@ class RareCasesTest {
     }
   }
 
-  /** Runs a story by its name. Returns the values of the deleted row on its replicas. */
-  public static final class Run implements Function<String, Collection<Long>> {
-    @Override
-    public Collection<Long> apply(String name) {
-      return switch (Case.valueOf(name)) {
-        case ABSENT_COORDINATOR -> lostCoordinator(true);
-        case FAILED_COORDINATOR -> lostCoordinator(false);
-        case TWO_ABSENCES -> twoAbsences();
-        case LONG_MOVE -> longMove(false);
-        case ABSENCE_AFTER_A_MOVE -> longMove(true);
-      };
-    }
+  /** Runs a story. Returns the values of the deleted row on its replicas. */
+  private static Collection<Long> play(Case story) {
+    return switch (story) {
+      case ABSENT_COORDINATOR -> lostCoordinator(true);
+      case FAILED_COORDINATOR -> lostCoordinator(false);
+      case TWO_ABSENCES -> twoAbsences();
+      case LONG_MOVE -> longMove(false);
+      case ABSENCE_AFTER_A_MOVE -> longMove(true);
+    };
   }
 
   private static Collection<Long> lostCoordinator(boolean wasAbsent) {
@@ -151,20 +143,18 @@ class RareCasesTest {
 
   @ParameterizedTest
   @EnumSource
-  void theRowStaysDeleted(Case story) throws IOException {
-    assertThat(story.mistake.apply()).contains(story.mistake.wrong());
-    assertThat(new Run().apply(story.name())).containsExactly(0L, 0L, 0L);
+  void theRowStaysDeleted(Case story) {
+    assertThat(play(story)).containsExactly(0L, 0L, 0L);
   }
 
-  @ParameterizedTest
-  @EnumSource
-  @EnabledIfSystemProperty(named = "quorate.simulation.mistakes", matches = "true")
-  @Tag("slow")
-  void theRowIsBackWithoutTheRule(Case story) throws Exception {
-    try (Mutant mutant = new Mutant(directory, List.of(story.mistake))) {
-      @SuppressWarnings("unchecked") // it is a Run of another class loader
-      var mutated = (Function<String, Collection<Long>>) mutant.create(Run.class);
-      assertThat(mutated.apply(story.name())).contains(1L);
-    }
+  static List<PlantedMistake> mistakes() {
+    return Stream.of(Case.values())
+        .map(story ->
+            new PlantedMistake(
+                "rare." + story,
+                PlantedMistake.Trial.of(
+                    () -> play(story).contains(1L) ? List.of("the row is back") : List.of()),
+                story.mistake))
+        .toList();
   }
 }

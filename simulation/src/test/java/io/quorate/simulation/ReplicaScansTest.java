@@ -10,7 +10,6 @@ import io.quorate.protocol.QueryParameters;
 import io.quorate.protocol.Response;
 import io.quorate.simulation.Mutant.Edit;
 import io.quorate.sstable.row.RowSizes;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -23,9 +22,7 @@ import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /**
  * If this breaks, a scan returns other rows or aggregates when replicas do a part of its work, or
@@ -50,27 +47,22 @@ class ReplicaScansTest {
 
   @Test
   void replicasThatDifferGiveTheLatestRows() {
-    assertThat(new WithDifferences().get()).isEmpty();
+    assertThat(withDifferences()).isEmpty();
   }
 
-  @Test
-  void theTestDetectsIgnoredDigests(@TempDir Path directory) throws Exception {
-    Edit edit = new Edit("coordinator.replica.ScanAnswer", "digest.equals(other.digest)", "true");
-    try (Mutant mutant = new Mutant(directory, List.of(edit))) {
-      Object wrongAnswers = ((Supplier<?>) mutant.create(WithDifferences.class)).get();
-
-      assertThat(wrongAnswers.toString()).contains("SELECT count(*)", "SELECT k, c");
-    }
+  static PlantedMistake mistake() {
+    return new PlantedMistake(
+        "scans.IGNORES_DIGESTS",
+        PlantedMistake.Trial.of(ReplicaScansTest::withDifferences)
+            .withSymptom("(?s)^(?=.*SELECT count\\(\\*\\))(?=.*SELECT k, c)"),
+        new Edit("coordinator.replica.ScanAnswer", "digest.equals(other.digest)", "true"));
   }
 
   /** Lets each node miss some writes, and returns the queries with wrong answers. */
-  public static final class WithDifferences implements Supplier<List<String>> {
-    @Override
-    public List<String> get() {
-      Scans scans = new Scans(true);
-      List.copyOf(scans.cluster.hosts()).forEach(scans::changeWithout);
-      return scans.wrongAnswers();
-    }
+  private static List<String> withDifferences() {
+    Scans scans = new Scans(true);
+    List.copyOf(scans.cluster.hosts()).forEach(scans::changeWithout);
+    return scans.wrongAnswers();
   }
 
   private record Row(int k, int c, int v, String w) {}

@@ -1,40 +1,28 @@
 package io.quorate.simulation;
 
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.List;
-import java.util.function.BiFunction;
 
 /**
- * Runs a seed of {@link TransactionSimulation}, or a {@link TransactionRace}, in a {@link Mutant}
- * that has all planted mistakes. Only one of them is switched on, so the server is compiled and
- * warmed up once.
+ * Runs trials inside a {@link Mutant} that has many planted mistakes. At most one of them is
+ * switched on, so the server is compiled and warmed up once.
  */
-public final class RunWithMistake implements BiFunction<String, String, List<String>> {
+public final class RunWithMistake {
   private static String mistake = "";
+
+  private RunWithMistake() {}
 
   /** Called by the changed classes. */
   public static boolean isOn(String name) {
     return mistake.equals(name);
   }
 
-  private static void switchOn(String name) {
-    mistake = name;
-  }
-
-  @Override
-  public List<String> apply(String name, String trial) {
-    switchOn(name);
-    if (Character.isDigit(trial.charAt(0))) {
-      return TransactionSimulation.run(Long.parseLong(trial)).violations();
-    }
-    try {
-      TransactionRace.valueOf(trial).run();
-      return List.of();
-    } catch (AssertionError e) {
-      return List.of(e.getMessage());
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+  /** Runs a seed of a scenario, or of the trial of a mistake. Returns the violations. */
+  public static List<String> run(String name, long seed, String switchedOn) {
+    mistake = switchedOn;
+    return PlantedMistake.all().stream()
+        .filter(each -> each.name().equals(name))
+        .findFirst()
+        .map(each -> each.trial().violations().apply(seed))
+        .orElseGet(() -> Simulation.run(Scenario.valueOf(name).recipe(seed)).violations());
   }
 }

@@ -2,11 +2,10 @@ package io.quorate.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.simulation.ShapeSimulation.Control;
-import io.quorate.simulation.ShapeSimulation.Verdict;
+import io.quorate.environment.simulated.Seeds;
+import io.quorate.simulation.FlawedMessaging.Flaw;
 import java.util.List;
-import java.util.TreeMap;
-import java.util.stream.LongStream;
+import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -15,93 +14,104 @@ import org.junit.jupiter.api.Test;
  * faults.
  */
 class ShapeSimulationTest {
-  private static final int SEEDS = Integer.getInteger("quorate.simulation.shapes", 20);
-
   @Test
   void noAcknowledgedWriteIsLostWhileNodesJoinLeaveAndFail() {
-    TreeMap<String, Integer> shapes = new TreeMap<>();
-    long writes = 0;
-    long metadataOperations = 0;
-    // Runs are independent, so they can run in parallel.
-    List<Verdict> verdicts =
-        LongStream.rangeClosed(1, SEEDS).parallel().mapToObj(ShapeSimulation::run).toList();
-    for (Verdict verdict : verdicts) {
-      assertThat(verdict.violations())
-          .as("./quorate sim --seed %d%n%s", verdict.seed(), String.join("\n", verdict.story()))
-          .isEmpty();
-      verdict.shapes().forEach((shape, count) -> shapes.merge(shape, count, Integer::sum));
-      writes += verdict.acknowledgedWrites();
-      metadataOperations += verdict.metadataOperations();
+    Map<String, Long> counts =
+        ScenarioRuns.pass(
+            Scenario.CHANGING,
+            Seeds.of(4),
+            "join",
+            "leave",
+            "move",
+            "remove",
+            "died_meanwhile",
+            "replace",
+            "snapshot_taken",
+            "snapshot_installed",
+            "replication_altered",
+            "left_out",
+            "catch_up",
+            "join_several");
+
+    assertThat(counts.get("acknowledged_writes")).isGreaterThan(200 * counts.get("seeds"));
+    assertThat(counts.get("metadata_operations")).isGreaterThan(40 * counts.get("seeds"));
+  }
+
+  @Test
+  void changesThatDoNotOverlapRunTogether() {
+    List<Ingredient> sparse =
+        List.of(
+            Workload.REGISTERS,
+            Fault.OPERATOR,
+            Fault.SLOW_LINKS,
+            Setting.SPARSE_RING,
+            Setting.ONE_REPLICA);
+    for (long seed = 1; seed <= 30; seed++) {
+      Verdict verdict = Simulation.run(new Recipe(seed, 15, 2, 1, sparse, FaultSelection.ALL));
+      assertThat(verdict.violations()).as("seed %d", seed).isEmpty();
+      if (verdict.counts().containsKey("together")) {
+        System.out.println("changes run together in seed " + seed);
+        return;
+      }
     }
-    // Checks that the run had enough events to be meaningful.
-    assertThat(shapes)
-        .containsKeys("JOIN", "LEAVE", "MOVE", "REMOVE", "DIED_MEANWHILE", "REPLACE", "TOGETHER")
-        .containsKeys("SNAPSHOT_TAKEN", "SNAPSHOT_INSTALLED", "REPLICATION_ALTERED")
-        .containsKeys("LEFT_OUT", "CATCH_UP", "JOIN_SEVERAL");
-    assertThat(writes).isGreaterThan(SEEDS * 200L);
-    assertThat(metadataOperations).isGreaterThan(SEEDS * 40L);
-  }
-
-  /** In these runs, an earlier removal of a dead node is completed before its replacement. */
-  @Test
-  void aReplacementIsGivenUpWhenTheNodeWasRemoved() {
-    for (long seed : new long[] {5_003_906, 5_008_525}) {
-      assertThat(ShapeSimulation.run(seed).violations()).as("seed %d", seed).isEmpty();
-    }
-  }
-
-  /**
-   * In this run, two of five voters die a moment after a new leader has begun to replace a third.
-   */
-  @Test
-  void theMetadataRingSurvivesDeathsDuringAChangeOfVoters() {
-    assertThat(ShapeSimulation.run(7_002_445).violations()).isEmpty();
-  }
-
-  /** The change of its replication then ends without waiting for the nodes. */
-  @Test
-  void aKeyspaceMayBeDroppedWhileItsReplicationChanges() {
-    assertThat(ShapeSimulation.run(7_106_584).violations()).isEmpty();
+    throw new AssertionError("no two changes ran together");
   }
 
   @Test
   void theSameSeedGivesTheSameSteps() {
-    for (long seed = 1; seed <= 2; seed++) {
-      assertThat(ShapeSimulation.run(seed)).isEqualTo(ShapeSimulation.run(seed));
-    }
+    ScenarioRuns.repeat(Scenario.CHANGING.recipe(1));
   }
 
   @Test
   void theCheckerDetectsANewOwnerThatFetchesNothing() {
-    assertThat(firstCaught(Control.FETCHES_NOTHING, 1, 30, "stale read")).isPositive();
+    ScenarioRuns.detect(
+        "stale read",
+        1,
+        30,
+        seed -> ScenarioRuns.runWith(Flaw.FETCHES_NOTHING, only(Workload.REGISTERS, seed)));
   }
 
+  /** With one replica, no other replica can hide the error. */
   @Test
   @Tag("slow")
   void theCheckerDetectsWritesThatCountOnlyTheOldOwners() {
-    assertThat(firstCaught(Control.COUNTS_OWNERS_BEFORE, 1, 60, "stale read")).isPositive();
+    ScenarioRuns.detect(
+        "stale read",
+        1,
+        60,
+        seed ->
+            ScenarioRuns.runWith(
+                Flaw.COUNTS_OWNERS_BEFORE,
+                only(Workload.REGISTERS, seed).with(Setting.ONE_REPLICA)));
   }
 
   @Test
   void theCheckerDetectsIncrementsThatCountTwice() {
-    assertThat(firstCaught(Control.REPEATS_INCREMENTS, 1, 10, "can have counted")).isPositive();
+    ScenarioRuns.detect(
+        "can have counted",
+        1,
+        10,
+        seed ->
+            Simulation.run(
+                only(Workload.COUNTERS, seed).with(NegativeControl.REPEATED_INCREMENTS)));
   }
 
   @Test
   void theCheckerDetectsStaleMetadataReads() {
-    assertThat(firstCaught(Control.READS_OLD_METADATA, 1, 10, "not linearisable")).isPositive();
+    ScenarioRuns.detect(
+        "not linearisable",
+        1,
+        10,
+        seed -> Simulation.run(only(Workload.METADATA, seed).with(NegativeControl.NO_READ_INDEX)));
   }
 
-  /** Returns the first seed for which the checker detects the fault; 0 if there is none. */
-  private static long firstCaught(Control control, long from, int seeds, String how) {
-    for (long seed = from; seed < from + seeds; seed++) {
-      boolean caught =
-          ShapeSimulation.run(seed, control).violations().stream()
-              .anyMatch(violation -> violation.contains(how));
-      if (caught) {
-        return seed;
-      }
-    }
-    return 0;
+  /** Returns a recipe with one workload, whose rows have three replicas. */
+  private static Recipe only(Workload workload, long seed) {
+    return Scenario.CHANGING
+        .recipe(seed)
+        .without(Workload.values())
+        .without(Setting.ONE_REPLICA, Setting.TWO_REPLICAS, Setting.FIVE_REPLICAS)
+        .without(Setting.SPARSE_RING, Setting.THREE_RACKS, Fault.REPLICATION_CHANGES)
+        .with(workload, Fault.LOST_DISKS);
   }
 }

@@ -17,9 +17,9 @@ class SizeSimulationTest {
   private static final int FACTOR = 3;
 
   private static Map<Phase, Costs> costs(int nodes, Phase last) {
-    SizeSimulation.Verdict verdict = SizeSimulation.run(2, nodes, last, step -> {});
-    assertThat(verdict.violations()).isEmpty();
-    return verdict.costs();
+    SizeSimulation.Measurement measured = SizeSimulation.run(2, nodes, last, step -> {});
+    assertThat(measured.violations()).isEmpty();
+    return measured.costs();
   }
 
   @Test

@@ -14,6 +14,7 @@ import io.quorate.environment.Messaging;
 import io.quorate.environment.Shards;
 import io.quorate.environment.encrypted.KeySource;
 import io.quorate.environment.simulated.RecordedAnswer;
+import io.quorate.environment.simulated.Seeds;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.environment.simulated.SimulatedWorld;
 import io.quorate.metadata.ClusterMetadata;
@@ -51,7 +52,6 @@ import org.junit.jupiter.params.provider.EnumSource;
  * rows that they gave away. The new node's own rows are checked, because a quorum would hide a gap.
  */
 class StreamedFilesTest {
-  private static final int SEEDS = Integer.getInteger("quorate.simulation.streams", 8);
   private static final int ROWS = 240;
 
   /** The faults that hit the stream. */
@@ -69,7 +69,7 @@ class StreamedFilesTest {
   @Test
   void aNewNodeGetsExactlyItsRowsUnderFaultsAndTheOldOwnersFreeTheSpace() {
     Set<Fault> injected = EnumSet.noneOf(Fault.class);
-    for (long seed = 0; seed < SEEDS; seed++) {
+    for (long seed : Seeds.of(8)) {
       Run run = new Run(seed);
       List<Fault> faults = List.copyOf(EnumSet.complementOf(EnumSet.of(Fault.PART_ENDS_EARLY)));
       for (int i = 0; i < 3; i++) {

@@ -399,7 +399,7 @@ enum TransactionRace {
 
   /** A backup begins when only one partition has applied its intent. */
   BACKUP_BEGINS(
-      cluster -> cluster.setBackups(TransactionSimulation.BACKUPS),
+      cluster -> cluster.setBackups(SimulatedBackups.config(0)),
       race -> {
         Gate resolutions = commitUnresolved(race);
         resolutions.pass(m -> m.is(Resolve.class, race.a));

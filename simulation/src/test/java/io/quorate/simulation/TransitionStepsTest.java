@@ -101,13 +101,13 @@ class TransitionStepsTest {
   void tablesCanBeCreatedAndDroppedDuringAJoin() {
     for (long seed = 1; seed <= 5; seed++) {
       OwnershipRun run = new OwnershipRun(seed, 3);
-      run.registers.change(MetadataRegister.creation());
+      run.registers.change(new MetadataChange.CreateTable(MetadataRegister.TABLE, false));
       SimulatedHost newNode = run.cluster.addHost();
       run.cluster.start(newNode);
       run.await("it fetches", () -> run.transition() != null && run.transition().mayStream());
       run.registers.change(
           new MetadataChange.DropTable(Registers.KEYSPACE, "metadata_register", false));
-      run.registers.change(MetadataRegister.creation());
+      run.registers.change(new MetadataChange.CreateTable(MetadataRegister.TABLE, false));
       run.work(1);
       run.await("it has joined", () -> run.cluster.serves(newNode) && run.transition() == null);
       run.rest();

@@ -3,6 +3,7 @@ package io.quorate.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.environment.encrypted.KeySource;
+import io.quorate.environment.simulated.Seeds;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.environment.simulated.SimulatedWorld;
 import io.quorate.metadata.ClusterMetadata;
@@ -20,7 +21,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -46,8 +46,8 @@ class WholeTransactionsTest {
   private long transfers;
   private int restores;
 
-  static LongStream seeds() {
-    return LongStream.rangeClosed(1, Long.getLong("quorate.simulation.banks", 1));
+  static List<Long> seeds() {
+    return Seeds.of(1);
   }
 
   private void begin(long seed, int nodes) {
@@ -177,8 +177,8 @@ class WholeTransactionsTest {
       host.jumpClock(world.random().nextInt(400_000));
     }
     assertThat(backups.backUp(first, "base")).isEmpty();
-    messages.lose((from, to, message) ->
-        FlawedMessaging.isToAcceptor(message) && world.random().nextInt(20) == 0);
+    messages.lose(
+        (from, to, message) -> MessageTap.isToAcceptor(message) && world.random().nextInt(20) == 0);
     audit();
     world.runFor(SECOND / 2);
     List<Instant> times = new ArrayList<>();
@@ -229,7 +229,7 @@ class WholeTransactionsTest {
     assertThat(backups.backUp(first, "base")).isEmpty();
     stopWork();
     messages.lose(
-        (from, to, message) -> to.equals(slow.name()) && FlawedMessaging.isToAcceptor(message));
+        (from, to, message) -> to.equals(slow.name()) && MessageTap.isToAcceptor(message));
     Instant time = now();
     for (int i = 0; i < 10; i++) {
       bank.transfer(first, true, isDone -> {});

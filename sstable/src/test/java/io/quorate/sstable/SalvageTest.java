@@ -13,10 +13,12 @@ import io.quorate.sstable.file.SSTableParts;
 import io.quorate.sstable.row.FragmentWriter;
 import io.quorate.sstable.row.Mutation;
 import io.quorate.sstable.row.ReadResult;
+import io.quorate.sstable.row.TokenRange;
 import io.quorate.sstable.table.ReadFailure;
 import io.quorate.sstable.table.TableSettings;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -222,5 +224,21 @@ class SalvageTest {
     fixture.succeed(done -> fixture.engine.maintenance().scrub(TABLE, done));
     assertThat(refused())
         .isBetween(bytes < 5_000 ? ROWS : ROWS / 4, bytes < 5_000 ? ROWS : ROWS - 1);
+  }
+
+  /** Otherwise a later scrub would bring back rows whose tombstones were purged. */
+  @Test
+  void aQuarantinedFileDoesNotEscapeTheRemovalOfOldRows() throws IOException {
+    write(BlockCompression.LZ4);
+    damage(Part.FOOTER);
+    fixture.reopen();
+    assertThat(fixture.stats(TABLE).quarantinedCount()).isOne();
+
+    List<TokenRange> all = List.of(new TokenRange(Long.MIN_VALUE, Long.MAX_VALUE));
+    fixture.succeed(
+        done -> fixture.engine.maintenance().removeOld(TABLE, all, Long.MAX_VALUE, done));
+    fixture.succeed(done -> fixture.engine.maintenance().scrub(TABLE, done));
+
+    assertThat(fixture.value("key1")).isNull();
   }
 }

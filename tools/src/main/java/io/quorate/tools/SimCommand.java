@@ -2,31 +2,28 @@ package io.quorate.tools;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
-import com.fasterxml.jackson.jr.ob.JSON;
-import io.quorate.simulation.ClusterSimulation;
-import io.quorate.simulation.ClusterSimulation.Options;
-import io.quorate.simulation.DeletesSimulation;
-import io.quorate.simulation.ElleHistory;
-import io.quorate.simulation.QueriesSimulation;
-import io.quorate.simulation.ShapeSimulation;
+import io.quorate.node.api.Json;
+import io.quorate.simulation.FaultReduction;
+import io.quorate.simulation.FaultSelection;
+import io.quorate.simulation.Scenario;
+import io.quorate.simulation.Simulation;
 import io.quorate.simulation.SizeSimulation;
-import io.quorate.simulation.TransactionSimulation;
+import io.quorate.simulation.Verdict;
+import io.quorate.simulation.Workload;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayDeque;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Queue;
 import java.util.concurrent.Callable;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 import picocli.CommandLine.Command;
@@ -41,25 +38,16 @@ import picocli.CommandLine.Spec;
     sortOptions = false,
     description = {
       "Simulates a cluster under random faults that are drawn from a seed.",
-      "Runs three to nine nodes on simulated time, network and disks. Nodes join and leave while"
-          + " clients write and read and the schema changes. Checks the metadata ring after each"
-          + " step, and that no acknowledged write is lost and no QUORUM read is stale. The same"
-          + " seed repeats the same run. Prints the events of a run that fails, or that is run"
-          + " alone."
+      "Runs three to nine nodes on simulated time, network and disks, while clients work and check"
+          + " their answers. The same seed repeats the same run. A run that fails is reduced to the"
+          + " faults that it needs. Prints the events of a run that is run alone."
     })
 public final class SimCommand implements Callable<Integer> {
+  private static final String ALL = "ALL";
+
   private enum Output {
     TEXT,
     JSON
-  }
-
-  private enum Scenario {
-    CHANGING,
-    STEADY,
-    DELETES,
-    QUERIES,
-    VIEWS,
-    TRANSACTIONS
   }
 
   @Option(
@@ -82,13 +70,34 @@ public final class SimCommand implements Callable<Integer> {
   private int threads = 1;
 
   @Option(
+      names = "--seconds",
+      paramLabel = "S",
+      description =
+          "instead of --runs: begin runs for this time, and print only failures and a table")
+  private @Nullable Integer seconds;
+
+  @Option(
       names = "--scenario",
+      paramLabel = "NAME",
+      completionCandidates = ScenarioNames.class,
       description = {
-        "${COMPLETION-CANDIDATES} (default: ${DEFAULT-VALUE}): nodes join and leave; the same"
-            + " three stay; rows are deleted while nodes are away; clients read by indexes,"
-            + " in groups and as JSON; they read views; or they run transactions"
+        "${COMPLETION-CANDIDATES} (default: ${DEFAULT-VALUE}). SWARM draws from all workloads,"
+            + " faults and settings. ALL runs the scenarios in turns"
       })
-  private Scenario scenario = Scenario.CHANGING;
+  private String scenario = Scenario.CHANGING.name();
+
+  @Option(
+      names = "--faults",
+      paramLabel = "LIST",
+      description = "let only these faults of the seed strike, such as SLOW_LINKS,CUTS:2 or NONE")
+  private @Nullable String faults;
+
+  @Option(
+      names = "--reduce",
+      paramLabel = "R",
+      description =
+          "most runs to reduce a failure, unless --faults is given (default: ${DEFAULT-VALUE})")
+  private int reductionRuns = 30;
 
   @Option(
       names = "--nodes",
@@ -115,106 +124,207 @@ public final class SimCommand implements Callable<Integer> {
 
   @Spec private CommandSpec spec = CommandSpec.create();
 
-  /** The result of a run of any scenario. */
-  private record Shown(
-      long seed, List<String> violations, Map<String, Object> results, List<String> story) {}
+  /** The values of {@code --scenario}. */
+  static final class ScenarioNames implements Iterable<String> {
+    @Override
+    public Iterator<String> iterator() {
+      return Stream.concat(Stream.of(Scenario.values()).map(Enum::name), Stream.of(ALL)).iterator();
+    }
+  }
 
   @Override
-  public Integer call() throws IOException, InterruptedException {
-    if (threads < 1) {
-      throw new CommandFailed("--threads must be at least 1");
+  public Integer call() throws InterruptedException {
+    if (threads < 1 || runs < 1 || (seconds != null && seconds < 1)) {
+      throw new CommandFailed("--threads, --runs and --seconds must be at least 1");
     }
-    boolean hasHistory = scenario == Scenario.CHANGING || scenario == Scenario.TRANSACTIONS;
-    if (history != null && (runs > 1 || !hasHistory)) {
+    if (isGiven("--runs") && seconds != null) {
+      throw new CommandFailed("--runs cannot be combined with --seconds");
+    }
+    if (history != null
+        && !(isAlone()
+            && scenarios()
+                .getFirst()
+                .recipe(seed)
+                .has(Workload.LISTS, Workload.CONDITIONAL_UPDATES))) {
       throw new CommandFailed(
           "--history is for a single run of the scenario CHANGING or TRANSACTIONS");
     }
-    if (nodes != null) {
-      checkSize(nodes);
+    if (!isAlone() || nodes != null) {
+      silenceNodes();
     }
-    if ((runs > 1 || nodes != null)
-        && LoggerFactory.getLogger("io.quorate") instanceof Logger log) {
-      log.setLevel(Level.OFF); // too much for many runs or nodes
-    }
-    int violated = 0;
-    ExecutorService workers = Executors.newFixedThreadPool(threads);
-    int shown = 0;
-    try {
-      Queue<Future<Shown>> begun = new ArrayDeque<>();
-      long next = seed;
-      for (; shown < runs; shown++) {
-        while (next < seed + runs && begun.size() < 2 * threads) {
-          long each = next++;
-          begun.add(workers.submit(() -> run(each)));
-        }
-        Shown run = begun.remove().get();
-        violated += run.violations().isEmpty() ? 0 : 1;
-        show(run);
-      }
-    } catch (ExecutionException e) {
-      if (e.getCause() instanceof CommandFailed failed) {
-        throw failed;
-      }
-      throw new IllegalStateException(
-          "seed " + (seed + shown) + " was aborted by " + e.getCause(), e.getCause());
-    } finally {
-      workers.shutdownNow();
-    }
-    if (violated > 0) {
-      throw new CommandFailed(violated + " of " + runs + " runs violated a guarantee");
+    if (nodes == null) {
+      search();
+    } else {
+      measure(nodes);
     }
     return 0;
   }
 
-  private void checkSize(int count) {
-    boolean hasScenario = spec.commandLine().getParseResult().hasMatchedOption("--scenario");
-    if (hasScenario || history != null || threads > 1) {
-      throw new CommandFailed("--nodes cannot be combined with --scenario, --history or --threads");
+  private static void silenceNodes() {
+    if (LoggerFactory.getLogger("io.quorate") instanceof Logger log) {
+      log.setLevel(Level.OFF);
+    }
+  }
+
+  private boolean isGiven(String option) {
+    return spec.commandLine().getParseResult().hasMatchedOption(option);
+  }
+
+  private boolean isAlone() {
+    return runs == 1 && seconds == null && scenarios().size() == 1;
+  }
+
+  private List<Scenario> scenarios() {
+    List<Scenario> named =
+        Stream.of(Scenario.values())
+            .filter(
+                each -> scenario.equalsIgnoreCase(ALL) || scenario.equalsIgnoreCase(each.name()))
+            .toList();
+    if (named.isEmpty()) {
+      throw new CommandFailed(
+          "--scenario must be one of " + String.join(", ", new ScenarioNames()));
+    }
+    return named;
+  }
+
+  private FaultSelection selection() {
+    try {
+      return faults == null ? FaultSelection.ALL : FaultSelection.parse(faults);
+    } catch (IllegalArgumentException e) {
+      throw new CommandFailed("--faults: " + e.getMessage(), e);
+    }
+  }
+
+  private void search() throws InterruptedException {
+    FaultSelection selection = selection();
+    SimSearch search =
+        new SimSearch(
+            scenarios(),
+            seed,
+            seconds == null ? runs : Long.MAX_VALUE,
+            seconds == null ? Long.MAX_VALUE : seconds);
+    SimSearch.Summary summary =
+        search.run(
+            threads,
+            (each, number) -> {
+              Verdict verdict = Simulation.run(each.recipe(number).only(selection));
+              if (history != null) {
+                write(history, verdict.elleHistory().get());
+              }
+              if (!verdict.isOk() || seconds == null) {
+                show(each, verdict, search);
+              }
+              return verdict.isOk();
+            });
+    if (seconds != null || scenarios().size() > 1) {
+      print(output == Output.JSON ? Json.write(summary) : summary.table());
+    }
+    if (summary.total().failures() > 0) {
+      throw new CommandFailed(
+          summary.total().failures()
+              + " of "
+              + summary.total().seeds()
+              + " runs violated a guarantee");
+    }
+  }
+
+  private void show(Scenario of, Verdict verdict, SimSearch search) {
+    Map<String, Object> results = new LinkedHashMap<>(Map.of("scenario", of.name()));
+    results.putAll(verdict.counts());
+    results.put("trace", String.format(Locale.ROOT, "%016x", verdict.traceHash()));
+    FaultSelection needed = verdict.recipe().selection();
+    if (!verdict.isOk() && faults == null) {
+      silenceNodes();
+      AtomicInteger left = new AtomicInteger(reductionRuns);
+      needed =
+          FaultReduction.reduce(verdict, () -> left.getAndDecrement() > 0 && search.hasTime())
+              .recipe()
+              .selection();
+    }
+    String options =
+        "--scenario " + of + (needed.equals(FaultSelection.ALL) ? "" : " --faults " + needed);
+    show(
+        verdict.recipe().seed(),
+        verdict.violations(),
+        results,
+        isAlone() ? verdict.story() : List.of(),
+        options);
+  }
+
+  private void show(
+      long ofSeed,
+      List<String> violations,
+      Map<String, Object> results,
+      List<String> story,
+      String options) {
+    boolean isOk = violations.isEmpty();
+    String repeat = Launcher.command() + " sim --seed " + ofSeed + " " + options;
+    if (output == Output.JSON) {
+      Map<String, Object> json = new LinkedHashMap<>();
+      json.put("seed", ofSeed);
+      json.put("ok", isOk);
+      json.put("violations", violations);
+      json.putAll(results);
+      json.put("repeat", repeat);
+      print(Json.write(json));
+      return;
+    }
+    StringBuilder text = new StringBuilder();
+    story.forEach(line -> text.append(line).append('\n'));
+    text.append("seed ").append(ofSeed).append(": ").append(isOk ? "ok" : "VIOLATED");
+    results.forEach((name, value) ->
+        text.append(value.equals(0L) ? "" : ", " + name.replace('_', ' ') + " " + value));
+    // The story has all violations in full.
+    violations.stream().limit(3).forEach(each -> text.append("\n  %.1000s".formatted(each)));
+    print(text + (isOk ? "" : "\n  repeat: " + repeat));
+  }
+
+  private void print(String text) {
+    PrintWriter out = spec.commandLine().getOut();
+    out.println(text);
+    out.flush();
+  }
+
+  private void measure(int count) {
+    if (Stream.of("--scenario", "--history", "--seconds", "--faults").anyMatch(this::isGiven)
+        || threads > 1) {
+      throw new CommandFailed(
+          "--nodes cannot be combined with --scenario, --history, --seconds, --faults or --threads");
     }
     if (count < SizeSimulation.MIN_NODES) {
       throw new CommandFailed("--nodes must be at least " + SizeSimulation.MIN_NODES);
     }
-  }
-
-  private Shown run(long each) {
-    if (nodes != null) {
-      return size(each, nodes);
+    long violated =
+        LongStream.range(seed, seed + runs).filter(each -> !measure(each, count)).count();
+    if (violated > 0) {
+      throw new CommandFailed(violated + " of " + runs + " runs violated a guarantee");
     }
-    return switch (scenario) {
-      case CHANGING -> changing(each);
-      case STEADY -> steady(each);
-      case DELETES -> deletes(each);
-      case QUERIES -> queries(QueriesSimulation.run(each, QueriesSimulation.Control.NONE));
-      case VIEWS -> queries(QueriesSimulation.runWithViews(each));
-      case TRANSACTIONS -> transactions(each);
-    };
   }
 
-  private void show(Shown run) throws IOException {
-    PrintWriter out = spec.commandLine().getOut();
-    out.println(output == Output.JSON ? JSON.std.asString(json(run)) : text(run));
-    out.flush();
-  }
-
-  private Shown changing(long seed) {
-    ShapeSimulation.Verdict verdict = ShapeSimulation.run(seed);
-    if (history != null) {
-      write(history, ElleHistory.json(verdict.conditionalHistories()));
+  private boolean measure(long ofSeed, int count) {
+    PrintWriter err = spec.commandLine().getErr();
+    long begunNanos = System.nanoTime();
+    SizeSimulation.Measurement measured =
+        SizeSimulation.run(
+            ofSeed,
+            count,
+            SizeSimulation.Phase.ADD_TEN_NODES,
+            step -> {
+              long elapsed = TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - begunNanos);
+              err.printf(Locale.ROOT, "%3d:%02d  %s%n", elapsed / 60, elapsed % 60, step);
+              err.flush();
+            });
+    Map<String, Object> results = new LinkedHashMap<>(Map.of("nodes", count));
+    if (output == Output.JSON) {
+      results.putAll(SizeReport.json(measured));
     }
-    Map<String, Object> results = new LinkedHashMap<>();
-    verdict.shapes().forEach((shape, count) -> results.put(shape.toLowerCase(Locale.ROOT), count));
-    results.put("acknowledged_writes", verdict.acknowledgedWrites());
-    results.put("unknown_writes", verdict.unknownWrites());
-    results.put("reads", verdict.reads());
-    results.put("metadata_operations", verdict.metadataOperations());
-    results.put("schema_changes", verdict.schemaChanges());
-    results.put("crashes", verdict.crashes());
-    results.put("cuts", verdict.cuts());
-    results.put("leader_after_ms", verdict.leaderAfterMillis());
-    results.put("settled_after_ms", verdict.settledAfterMillis());
-    results.put("converged_after_ms", verdict.convergedAfterMillis());
-    results.put("trace", hex(verdict.traceHash()));
-    return new Shown(seed, verdict.violations(), results, verdict.story());
+    show(
+        ofSeed,
+        measured.violations(),
+        results,
+        SizeReport.lines(count, measured),
+        "--nodes " + count);
+    return measured.violations().isEmpty();
   }
 
   private static void write(Path file, String text) {
@@ -223,100 +333,5 @@ public final class SimCommand implements Callable<Integer> {
     } catch (IOException e) {
       throw new CommandFailed("cannot write " + file + ": " + e, e);
     }
-  }
-
-  private static Shown steady(long seed) {
-    ClusterSimulation.Verdict verdict = ClusterSimulation.run(seed, Options.QUORUM);
-    Map<String, Object> results = new LinkedHashMap<>();
-    results.put("acknowledged_writes", verdict.acknowledgedWrites());
-    results.put("unknown_writes", verdict.unknownWrites());
-    results.put("reads", verdict.reads());
-    results.put("crashes", verdict.crashes());
-    results.put("cuts", verdict.cuts());
-    results.put("converged_after_ms", verdict.convergedAfterMillis());
-    results.put("trace", hex(verdict.traceHash()));
-    return new Shown(seed, verdict.violations(), results, List.of());
-  }
-
-  private static Shown deletes(long seed) {
-    DeletesSimulation.Verdict verdict = DeletesSimulation.run(seed, DeletesSimulation.Control.NONE);
-    Map<String, Object> results = new LinkedHashMap<>();
-    results.put("deletes", verdict.deletes());
-    results.put("rounds", verdict.rounds());
-    results.put("absences", verdict.absences());
-    results.put("damaged_files", verdict.damages());
-    results.put("ownership_changes", verdict.moves());
-    results.put("imports", verdict.imports());
-    results.put("equal_after_ms", verdict.equalAfterMillis());
-    return new Shown(seed, verdict.violations(), results, verdict.story());
-  }
-
-  private static Shown queries(QueriesSimulation.Verdict verdict) {
-    Map<String, Object> results = new LinkedHashMap<>(verdict.counts());
-    results.put("trace", hex(verdict.traceHash()));
-    return new Shown(verdict.seed(), verdict.violations(), results, verdict.story());
-  }
-
-  private Shown transactions(long seed) {
-    TransactionSimulation.Verdict verdict = TransactionSimulation.run(seed);
-    if (history != null) {
-      write(history, verdict.history().get());
-    }
-    Map<String, Object> results = new LinkedHashMap<>(verdict.counts());
-    results.put("trace", hex(verdict.traceHash()));
-    return new Shown(seed, verdict.violations(), results, verdict.story());
-  }
-
-  private Shown size(long seed, int count) {
-    PrintWriter err = spec.commandLine().getErr();
-    long begunNanos = System.nanoTime();
-    SizeSimulation.Verdict verdict =
-        SizeSimulation.run(
-            seed,
-            count,
-            SizeSimulation.Phase.ADD_TEN_NODES,
-            step -> {
-              long seconds = TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - begunNanos);
-              err.printf(Locale.ROOT, "%3d:%02d  %s%n", seconds / 60, seconds % 60, step);
-              err.flush();
-            });
-    Map<String, Object> results = new LinkedHashMap<>();
-    results.put("nodes", count);
-    if (output == Output.JSON) {
-      results.putAll(SizeReport.json(verdict));
-    }
-    return new Shown(seed, verdict.violations(), results, SizeReport.lines(count, verdict));
-  }
-
-  private static String hex(long hash) {
-    return String.format(Locale.ROOT, "%016x", hash);
-  }
-
-  private String text(Shown run) {
-    StringBuilder text = new StringBuilder();
-    boolean holds = run.violations().isEmpty();
-    if (runs == 1 || !holds || nodes != null) {
-      run.story().forEach(line -> text.append(line).append('\n'));
-    }
-    text.append("seed ").append(run.seed()).append(": ").append(holds ? "ok" : "VIOLATED");
-    run.results()
-        .forEach((name, value) ->
-            text.append(", ").append(name.replace('_', ' ')).append(' ').append(value));
-    run.violations().forEach(violation -> text.append("\n  ").append(violation));
-    if (!holds) {
-      text.append("\n  replay: " + Launcher.command() + " sim --seed ").append(run.seed());
-      text.append(scenario == Scenario.CHANGING ? "" : " --scenario " + scenario);
-      text.append(nodes == null ? "" : " --nodes " + nodes);
-    }
-    return text.toString();
-  }
-
-  private static Map<String, Object> json(Shown run) {
-    Map<String, Object> json = new LinkedHashMap<>();
-    json.put("seed", run.seed());
-    json.put("ok", run.violations().isEmpty());
-    json.put("violations", run.violations());
-    json.putAll(run.results());
-    return json;
   }
 }

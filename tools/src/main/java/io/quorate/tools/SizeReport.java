@@ -14,9 +14,9 @@ final class SizeReport {
   private SizeReport() {}
 
   /** Returns the costs as lines of text: the idle node, then a table of the other phases. */
-  static List<String> lines(int nodes, SizeSimulation.Verdict verdict) {
+  static List<String> lines(int nodes, SizeSimulation.Measurement measured) {
     List<String> lines = new ArrayList<>();
-    Costs idle = verdict.costs().get(Phase.IDLE);
+    Costs idle = measured.costs().get(Phase.IDLE);
     if (idle != null) {
       lines.add(String.format(Locale.ROOT, "An idle node, one of %,d:", nodes));
       lines.add(
@@ -24,7 +24,7 @@ final class SizeReport {
               Locale.ROOT,
               "  CPU        %.2f %% of a core",
               idle.cpuMillis() / idle.seconds() / 10));
-      lines.add(String.format(Locale.ROOT, "  heap       %.1f MB", verdict.heapBytes() / 1e6));
+      lines.add(String.format(Locale.ROOT, "  heap       %.1f MB", measured.heapBytes() / 1e6));
       lines.add(
           String.format(
               Locale.ROOT,
@@ -42,7 +42,7 @@ final class SizeReport {
     lines.add("The phases, in simulated time, with the average costs of a node:");
     lines.add(
         "  phase             time (s)   CPU (ms)   messages   sent (kB)   messages of the busiest");
-    verdict
+    measured
         .costs()
         .forEach((phase, costs) ->
             lines.add(
@@ -60,10 +60,10 @@ final class SizeReport {
   }
 
   /** Returns the costs as members of a JSON object. */
-  static Map<String, Object> json(SizeSimulation.Verdict verdict) {
+  static Map<String, Object> json(SizeSimulation.Measurement measured) {
     Map<String, Object> json = new LinkedHashMap<>();
-    json.put("heap_bytes", verdict.heapBytes());
-    verdict
+    json.put("heap_bytes", measured.heapBytes());
+    measured
         .costs()
         .forEach((phase, costs) -> {
           Map<String, Object> ofPhase = new LinkedHashMap<>();

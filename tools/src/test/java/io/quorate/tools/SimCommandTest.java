@@ -5,13 +5,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import com.fasterxml.jackson.jr.ob.JSON;
+import io.quorate.node.api.Json;
+import io.quorate.simulation.Scenario;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
-/** If this breaks, nobody can measure a large cluster, or a script cannot read the figures. */
+/**
+ * If this breaks, nobody can search for faults, measure a large cluster, or read the figures in a
+ * script.
+ */
 class SimCommandTest {
   private final StringWriter out = new StringWriter();
   private final StringWriter err = new StringWriter();
@@ -46,5 +52,34 @@ class SimCommandTest {
     assertThat(sim("--nodes 5 --scenario STEADY")).isEqualTo(1);
 
     assertThat(err.toString()).contains("--nodes must be at least 5", "cannot be combined");
+  }
+
+  @Test
+  void aSearchEndsWithItsTable() throws IOException {
+    assertThat(sim("--scenario STEADY --seconds 1 --faults CUTS:1 -o JSON")).isZero();
+
+    SimSearch.Summary summary = Json.read(out.toString(), SimSearch.Summary.class);
+    assertThat(summary.total().seeds()).isPositive();
+    assertThat(summary.table()).contains("seeds a minute", "STEADY");
+  }
+
+  @Test
+  void aSearchGoesOnAfterAFailure() throws InterruptedException {
+    SimSearch search = new SimSearch(List.of(Scenario.values()), 7, 3, Long.MAX_VALUE);
+
+    SimSearch.Summary summary = search.run(2, (scenario, seed) -> seed != 7);
+
+    assertThat(summary.scenarios())
+        .hasSize(10)
+        .allMatch(line -> line.seeds() == 3 && line.failures() == 1);
+  }
+
+  @Test
+  void unknownNamesAndAnEmptySearchAreRefused() {
+    assertThat(sim("--scenario CALM")).isEqualTo(1);
+    assertThat(sim("--faults CUTS,RAIN")).isEqualTo(1);
+    assertThat(sim("--runs 0")).isEqualTo(1);
+
+    assertThat(err.toString()).contains("SWARM, ALL", "'RAIN' is no fault", "at least 1");
   }
 }

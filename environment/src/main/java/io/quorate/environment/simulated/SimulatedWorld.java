@@ -76,7 +76,12 @@ public final class SimulatedWorld {
     return buckets.computeIfAbsent(name, absent -> new SimulatedBucket(random()));
   }
 
-  /** The only source of random numbers in this world. */
+  /** Returns random numbers that depend only on a seed and a name, and not on any event. */
+  public static Randomness stream(long seed, String name) {
+    return new SplittableRandom(new SplittableRandom(seed).nextLong() + name.hashCode())::nextLong;
+  }
+
+  /** The random numbers of all hosts and links in this world. */
   public Randomness random() {
     return random::nextLong;
   }

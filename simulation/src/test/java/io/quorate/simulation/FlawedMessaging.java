@@ -23,18 +23,10 @@ import org.jspecify.annotations.Nullable;
  * Negative controls for the checkers. It alters the messages of a correct node: it changes requests
  * and fabricates answers. {@code Internode} describes their format.
  */
-final class FlawedMessaging implements Messaging {
-  private static final int REQUEST = 1;
-  private static final int RESPONSE = 2;
+final class FlawedMessaging extends MessageTap {
   private static final int ONE_WAY = 3;
   private static final int CLOCK = 21;
-  private static final int MUTATION = 1;
   private static final int READ_RANGE = 4;
-  private static final int HINT = 8;
-  private static final int PAXOS = 9;
-  private static final int SERIAL_STATEMENT = 10;
-  private static final int READ_REGISTERS = 14;
-  private static final int TRANSACTION_STEP = 31;
   private static final int OFFER_FILES = 32;
   private static final int ID_AT = 2;
   private static final int EPOCH_AT = 10;
@@ -56,14 +48,13 @@ final class FlawedMessaging implements Messaging {
     KEEPS_ITS_CLOCK
   }
 
-  private final Messaging real;
   private final SimulatedCluster cluster;
   private final SimulatedHost host;
   private final Flaw flaw;
   private @Nullable Receiver receiver;
 
   FlawedMessaging(Messaging real, SimulatedCluster cluster, SimulatedHost host, Flaw flaw) {
-    this.real = real;
+    super(real, (to, message) -> false);
     this.cluster = cluster;
     this.host = host;
     this.flaw = flaw;
@@ -72,7 +63,7 @@ final class FlawedMessaging implements Messaging {
   @Override
   public void start(Identity identity, Receiver nodes) throws IOException {
     receiver = nodes;
-    real.start(identity, (from, message) -> receive(nodes, from, message));
+    super.start(identity, (from, message) -> receive(nodes, from, message));
   }
 
   private void receive(Receiver nodes, Endpoint from, ByteBuf message) {
@@ -83,32 +74,6 @@ final class FlawedMessaging implements Messaging {
       }
     }
     nodes.receive(from, message);
-  }
-
-  /** Returns whether a message is a write to a replica. */
-  static boolean isMutation(ByteBuf message) {
-    return message.getByte(0) == REQUEST && message.getByte(1) == MUTATION;
-  }
-
-  static boolean isReadOfRegisters(ByteBuf message) {
-    return message.getByte(0) == REQUEST && message.getByte(1) == READ_REGISTERS;
-  }
-
-  static boolean isToAcceptor(ByteBuf message) {
-    return message.getByte(0) != RESPONSE && message.getByte(1) == PAXOS;
-  }
-
-  static boolean isToProposer(ByteBuf message) {
-    int verb = message.getByte(1);
-    return message.getByte(0) != RESPONSE && (verb == SERIAL_STATEMENT || verb == TRANSACTION_STEP);
-  }
-
-  static boolean isStep(ByteBuf message) {
-    return message.getByte(0) == REQUEST && message.getByte(1) == TRANSACTION_STEP;
-  }
-
-  static boolean isHint(ByteBuf message) {
-    return message.getByte(0) == REQUEST && message.getByte(1) == HINT;
   }
 
   private @Nullable ClusterMetadata metadata() {
@@ -142,7 +107,7 @@ final class FlawedMessaging implements Messaging {
         answer(to, message, new byte[0]);
       }
     }
-    real.send(to, message);
+    super.send(to, message);
   }
 
   /** Returns whether the simulated coordinator waits for this replica of a write. */
@@ -197,15 +162,5 @@ final class FlawedMessaging implements Messaging {
                 }
               });
     }
-  }
-
-  @Override
-  public long dropped() {
-    return real.dropped();
-  }
-
-  @Override
-  public void stop() {
-    real.stop();
   }
 }

@@ -1,0 +1,231 @@
+package io.quorate.simulation;
+
+import io.quorate.environment.Answer;
+import io.quorate.environment.Done;
+import io.quorate.environment.ObjectStore;
+import io.quorate.environment.simulated.SimulatedHost;
+import io.quorate.metadata.BackupOrder;
+import io.quorate.metadata.BackupSchedule;
+import io.quorate.metadata.BackupState;
+import io.quorate.metadata.KeptBackup;
+import io.quorate.node.RunningNode;
+import io.quorate.node.backup.BackupControl;
+import io.quorate.node.backup.BackupFolder;
+import io.quorate.node.backup.BackupSweep;
+import io.quorate.protocol.ConsistencyLevel;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+
+/**
+ * Makes, cancels and deletes backups while a client writes. Each kept backup must be readable at
+ * any time, and have the rows that were acknowledged before it began. In the end, the store must
+ * have nothing but the kept backups.
+ */
+final class BackupClients extends SimulatedBackups implements Actor {
+  private final Story story;
+  private final ObjectStore storeWithKeys;
+  private final List<Integer> acknowledged = new ArrayList<>();
+
+  /** The number of acknowledged rows when a backup was first seen, by its time of creation. */
+  private final Map<Long, Integer> rowsBefore = new HashMap<>();
+
+  private final List<BackupState> states = new ArrayList<>();
+  private final Set<Long> completed = new TreeSet<>();
+  private final Set<Long> failed = new TreeSet<>();
+  private int nextKey;
+
+  BackupClients(Simulation run) {
+    super(run.cluster);
+    story = run.story;
+    storeWithKeys = cluster.node(cluster.hosts().getFirst()).parts().backupStore();
+  }
+
+  @Override
+  ObjectStore store() {
+    return storeWithKeys;
+  }
+
+  @Override
+  public void create(Simulation run) {
+    run.schema.create(table.table());
+    run.afterEachStep(this::noteBackups);
+    schedule(new BackupSchedule(4, 0, 2, 0));
+  }
+
+  @Override
+  public void begin(Simulation run) {
+    run.repeat(200, this::write);
+    run.repeat(4_800, () -> atSomeNode(this::act));
+    run.repeat(1_000 * run.crowd(), () -> run.faults.disks.spareStore(() -> checkKept(false)));
+    run.repeat(2_000 * run.crowd(), this::sweepLate);
+  }
+
+  /** Ends the schedule soon, so that the backups from the time of the faults are kept. */
+  @Override
+  public void end() {
+    atSomeNode(host -> {
+      BackupControl control = cluster.node(host).parts().backups();
+      cluster
+          .shard(host, 0)
+          .execute(() -> control.schedule(BackupSchedule.NONE, Answer.ended(() -> {})));
+    });
+  }
+
+  @Override
+  public void check(Simulation run) {
+    schedule(BackupSchedule.NONE);
+    run.runSeconds(15); // until each node knows that the others are up
+    awaitIdle();
+    String failure = backUp(serving().getFirst(), "last");
+    if (!failure.isEmpty()) {
+      story.violate("a backup fails without faults: " + failure);
+    }
+    awaitIdle();
+    run.runSeconds(2);
+    checkKept(true);
+    if (story.violations().isEmpty()) {
+      checkLeftovers();
+      checkRows();
+    }
+  }
+
+  private void schedule(BackupSchedule schedule) {
+    String refusal =
+        command(serving().getFirst(), (control, answer) -> control.schedule(schedule, answer));
+    if (!refusal.isEmpty()) {
+      throw new Simulation.Stuck("a schedule is refused without faults: " + refusal);
+    }
+  }
+
+  /** Gives a random command. The names of backups are used again and again. */
+  private void act(SimulatedHost host) {
+    RunningNode node = cluster.node(host);
+    BackupControl control = node.parts().backups();
+    Answer<Done, String> ignored = Answer.ended(() -> {});
+    List<KeptBackup> kept = state().kept();
+    String name = "manual" + world.random().nextInt(2);
+    String victim = kept.isEmpty() ? name : RandomQuery.any(kept, world.random()).name();
+    cluster
+        .shard(host, 0)
+        .execute(() -> {
+          switch (world.random().nextInt(10)) {
+            case 0, 1 -> control.begin(new BackupOrder(name, "", "", false, false), ignored);
+            case 2 -> control.begin(new BackupOrder(name, KEYSPACE, "t", false, false), ignored);
+            case 3, 4, 5, 6 -> control.delete(victim, true, ignored);
+            case 7 -> control.cancel(ignored);
+            default ->
+                node.engine().maintenance().compact(table.table().id(), Answer.ended(() -> {}));
+          }
+        });
+  }
+
+  private void atSomeNode(Consumer<SimulatedHost> task) {
+    List<SimulatedHost> hosts = serving();
+    if (!hosts.isEmpty()) {
+      task.accept(hosts.get(world.random().nextInt(hosts.size())));
+    }
+  }
+
+  private void write() {
+    int key = nextKey++;
+    atSomeNode(host ->
+        table.write(
+            host,
+            key,
+            1,
+            1,
+            ConsistencyLevel.QUORUM,
+            isWritten -> {
+              if (isWritten) {
+                acknowledged.add(key);
+              }
+            }));
+  }
+
+  private void noteBackups(SimulatedHost host) {
+    if (cluster.serves(host)) {
+      BackupState state = cluster.node(host).coordinator().metadata().backups();
+      if (state.running() != null) {
+        rowsBefore.putIfAbsent(state.running().createdMillis(), acknowledged.size());
+      } else if (state.failure() != null && failed.add(state.failure().createdMillis())) {
+        story.count("failed_backups");
+      }
+    }
+  }
+
+  /**
+   * Sweeps by an old state, as a node does that was paused in the middle of a sweep. The simulator
+   * cannot do that by itself, because it pauses a node only between two tasks.
+   */
+  private void sweepLate() {
+    states.add(state());
+    BackupState old = states.get(Math.max(0, states.size() - 1 - world.random().nextInt(20)));
+    try {
+      new BackupSweep(new BackupFolder(store(), ""), old).run(host -> true);
+    } catch (IOException e) {
+      // The store fails, or a backup of the old state is gone. A sweep may end anywhere.
+    }
+  }
+
+  /** Checks the kept backups, and those that a cluster with nothing but the store would list. */
+  private void checkKept(boolean isSettled) {
+    Set<String> names = new TreeSet<>(sealed());
+    BackupState state = state();
+    for (KeptBackup backup : state.kept()) {
+      if (completed.add(backup.number())) {
+        story.count("complete_backups");
+        story.count("backups_without_a_node", backup.leftOut() > 0 ? 1 : 0);
+      }
+      if (isSettled) { // else the nodes that serve may not know of a deletion yet
+        names.add(backup.name());
+      }
+    }
+    for (String name : names) {
+      try {
+        objectsOf(name);
+      } catch (IOException e) {
+        story.violate("a backup is not complete: " + name + ": " + e.getMessage());
+      }
+    }
+  }
+
+  private void checkLeftovers() {
+    Set<String> rest = new TreeSet<>(bucket.keys());
+    rest.remove("OWNER");
+    try {
+      for (KeptBackup backup : state().kept()) {
+        rest.removeAll(objectsOf(backup.name()));
+      }
+      for (SimulatedHost host : cluster.dataHosts()) {
+        host.disk()
+            .list(Path.of("/data/storage/snapshots"))
+            .forEach(name -> rest.add(host.name() + ": " + name));
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    if (!rest.isEmpty() || bucket.unfinishedUploads() > 0) {
+      story.violate("left over: " + rest + ", and " + bucket.unfinishedUploads() + " uploads");
+    }
+  }
+
+  private void checkRows() {
+    for (KeptBackup backup : state().kept()) {
+      List<Integer> expected =
+          acknowledged.subList(0, rowsBefore.getOrDefault(backup.createdMillis(), 0));
+      List<Integer> missing = missingAfterRestore(backup.name(), expected);
+      story.count("restored_rows", expected.size());
+      if (!missing.isEmpty()) {
+        story.violate("a backup lacks rows: " + backup.name() + ": " + missing);
+      }
+    }
+  }
+}

@@ -1,0 +1,161 @@
+package io.quorate.simulation;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The rules for the ingredients of a run. Every combination that no rule excludes must pass all
+ * checks. A rule names either a limit of Quorate's promises, or a limit of the simulation.
+ */
+final class Combinations {
+  private static final List<Ingredient> DAMAGE =
+      List.of(Fault.DAMAGED_ROWS, Fault.DAMAGED_REGISTERS);
+  private static final List<Ingredient> LOST_NODES = List.of(Fault.LOST_DISKS, Fault.MEMBERS);
+  private static final List<Ingredient> FEW_REPLICAS =
+      List.of(Setting.ONE_REPLICA, Setting.TWO_REPLICAS, Fault.REPLICATION_CHANGES);
+  private static final List<Ingredient> OWNERSHIP =
+      List.of(
+          Fault.OPERATOR,
+          Fault.MEMBERS,
+          Fault.ONE_JOIN,
+          Fault.MOVES,
+          Fault.CHURN,
+          Fault.REPLICATION_CHANGES);
+  private static final List<Ingredient> OUTAGES =
+      List.of(Fault.POWER_LOSSES, Fault.BLACKOUTS, Fault.SHORT_OUTAGES);
+
+  /** No ingredient of the first list meets another ingredient of the second list. */
+  private record Rule(String reason, List<Ingredient> some, List<Ingredient> others) {}
+
+  private static final List<Rule> RULES =
+      List.of(
+          // Limits of the promises
+          new Rule(
+              "a damaged file and a lost disk may have had the only two copies of a write",
+              DAMAGE,
+              LOST_NODES),
+          new Rule(
+              "a damaged file is restored from a quorum of other replicas", DAMAGE, FEW_REPLICAS),
+          new Rule(
+              "two damaged files may have had the only copies of a write that the third replica missed",
+              List.of(Setting.DOUBLE_DAMAGE),
+              both(
+                  OUTAGES,
+                  List.of(
+                      Fault.CUTS,
+                      Fault.MISSED_WRITES,
+                      Fault.LOSSY_LINKS,
+                      Fault.UNRELIABLE_LINKS,
+                      Fault.PAXOS_MESSAGES,
+                      Fault.PAXOS_GAPS,
+                      Fault.LONG_PAUSES,
+                      Fault.OPERATOR,
+                      Setting.NO_HINTS))),
+          new Rule(
+              "a write at ONE is lost with its only copy",
+              List.of(Workload.CAUSAL_READS),
+              both(LOST_NODES, List.of(Fault.DAMAGED_ROWS))),
+          new Rule(
+              "without a commit log, a write survives only the failure of one of its replicas at a time",
+              List.of(Setting.NO_COMMIT_LOG),
+              both(both(OUTAGES, OWNERSHIP), FEW_REPLICAS)),
+          new Rule(
+              "a restore to a point in time needs clocks that differ by less than two seconds",
+              List.of(Setting.LOG_ARCHIVE),
+              List.of(Fault.CLOCK_JUMPS, Fault.CLOCK_STEPS)),
+          new Rule(
+              "an ordinary DELETE wins against a transaction only if its timestamp is greater",
+              List.of(Workload.DELETED_PAIRS),
+              List.of(Fault.CLOCK_JUMPS, Fault.CLOCK_STEPS, Fault.SKEWED_CLOCKS)),
+          new Rule(
+              "requests may fail if there is any fault",
+              List.of(Setting.CONTENTION),
+              List.<Ingredient>of(Fault.values())),
+          new Rule(
+              "with a dead node, these lack a quorum or wait for the node",
+              List.of(Fault.FINAL_DEATH),
+              both(both(FEW_REPLICAS, DAMAGE), both(OWNERSHIP, List.of(Workload.SCHEMA_CHANGES)))),
+
+          // Limits of the simulation
+          new Rule(
+              "the last check needs all replicas",
+              List.of(Fault.FINAL_DEATH),
+              List.of(
+                  Workload.REGISTERS,
+                  Workload.COUNTERS,
+                  Workload.DELETES,
+                  Workload.BACKUPS,
+                  Workload.RESTORES)),
+          new Rule(
+              "the checker of expired values allows for clocks that jump back by one second",
+              List.of(Setting.EXPIRY),
+              List.of(Fault.CLOCK_JUMPS)),
+          new Rule(
+              "the operator and the checker of racks know only one data centre",
+              List.of(Setting.TWO_DATACENTERS),
+              List.of(Fault.OPERATOR, Fault.MEMBERS, Setting.THREE_RACKS)),
+          new Rule(
+              "the operator cancels or waits for changes of nodes that it has not planned",
+              List.of(Fault.OPERATOR, Fault.MEMBERS),
+              List.of(Fault.OPERATOR, Fault.MEMBERS, Fault.ONE_JOIN, Fault.MOVES, Fault.CHURN)),
+          alternatives(Setting.ONE_REPLICA, Setting.TWO_REPLICAS, Setting.FIVE_REPLICAS),
+          alternatives(Setting.SHORT_HINTS, Setting.NO_HINTS),
+          alternatives(Setting.YOUNG_MEMTABLES, Setting.OLD_MEMTABLES),
+          alternatives(Fault.LOSSY_LINKS, Fault.UNRELIABLE_LINKS));
+
+  private Combinations() {}
+
+  /** Returns the ingredients without which an ingredient has no effect, or cannot be checked. */
+  static List<Ingredient> needs(Ingredient ingredient) {
+    return switch (ingredient) {
+      case Workload.DELETES, Fault.DAMAGED_ROWS -> List.of(Setting.ROUNDS);
+      case Fault.DAMAGED_REGISTERS -> List.of(Setting.ROUNDS, Workload.CONDITIONAL_UPDATES);
+      case Workload.DELETED_PAIRS -> List.of(Setting.FAST_ROUNDS);
+      case Workload.RESTORES -> List.of(Workload.BANK);
+      case Fault.LOST_DISKS -> List.of(Fault.OPERATOR);
+      case Fault.STORE_FAILURES -> List.of(Workload.BACKUPS);
+      case Fault.IMPORTS, Setting.NO_COMMIT_LOG, Setting.EXPIRY, Setting.LAZY_NODE ->
+          List.of(Workload.DELETES);
+      case Setting.THREE_RACKS, Setting.TWO_DATACENTERS -> List.of(Setting.NETWORK_TOPOLOGY);
+      case Setting.LOCAL_SERIAL -> List.of(Setting.TWO_DATACENTERS, Workload.LISTS);
+      case Setting.LOG_ARCHIVE -> List.of(Workload.RESTORES);
+      case Setting.DOUBLE_DAMAGE -> List.of(Fault.DAMAGED_ROWS, Workload.DELETES);
+      case Setting.HOT_REGISTERS -> List.of(Workload.REGISTERS);
+      case Setting.CONTENTION, Setting.ERASURES -> List.of(Workload.LISTS);
+      default -> List.of();
+    };
+  }
+
+  /** Returns some ingredients and all that they need, in the order of {@link Ingredient#all}. */
+  static List<Ingredient> complete(List<Ingredient> chosen) {
+    List<Ingredient> needed = new ArrayList<>(chosen);
+    for (int i = 0; i < needed.size(); i++) {
+      needed.addAll(needs(needed.get(i)));
+    }
+    return Ingredient.all().stream().filter(needed::contains).toList();
+  }
+
+  /** Returns the reason why some ingredients cannot be combined; null if they can. */
+  static @Nullable String objection(List<Ingredient> chosen) {
+    for (Rule rule : RULES) {
+      for (Ingredient one : rule.some) {
+        for (Ingredient other : rule.others) {
+          if (!one.equals(other) && chosen.contains(one) && chosen.contains(other)) {
+            return one + " excludes " + other + ": " + rule.reason;
+          }
+        }
+      }
+    }
+    return null;
+  }
+
+  private static Rule alternatives(Ingredient... all) {
+    return new Rule("they are alternatives", List.of(all), List.of(all));
+  }
+
+  static List<Ingredient> both(List<Ingredient> some, List<Ingredient> others) {
+    return Stream.concat(some.stream(), others.stream()).toList();
+  }
+}

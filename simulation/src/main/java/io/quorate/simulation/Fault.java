@@ -1,0 +1,106 @@
+package io.quorate.simulation;
+
+/**
+ * The kinds of faults. A fault without a pause strikes once, when the clients begin. The others
+ * strike again and again, with random pauses. {@link Faults} injects them.
+ */
+public enum Fault implements Ingredient {
+  /** Messages are lost (1 %), doubled (1 %) or late (2 %). */
+  LOSSY_LINKS,
+  /** The same with a loss of 0.2 %, for requests that need many messages. */
+  UNRELIABLE_LINKS,
+  /** Messages take 1 to 12 ms, so that changes of the metadata overtake requests. */
+  SLOW_LINKS,
+  /** Every second write, and one of 50 other messages, is sent again up to 100 s later. */
+  LATE_COPIES,
+  /** A node or a group of nodes is cut off, in one or both directions. */
+  CUTS(1_900),
+  /** One link fails in one direction for up to 12 s. */
+  BROKEN_LINKS(4_500),
+  /** One node at a time misses three of four writes and hints, but answers reads. */
+  MISSED_WRITES(3_000, false),
+  /** Messages to proposers and acceptors are lost, late or doubled. */
+  PAXOS_MESSAGES,
+  /** Some links lose all these messages, for a time too short for the failure detector. */
+  PAXOS_GAPS(170),
+
+  /** A minority loses power for up to 3.5 s, also in the middle of a disk operation. */
+  POWER_LOSSES(3_200),
+  /** All nodes lose power. */
+  BLACKOUTS(9_600),
+  /** A node loses power and restarts at once. */
+  SHORT_OUTAGES(1_000),
+  /** One node at a time is killed or loses power, for up to 4 s. */
+  RESTARTS(4_500),
+  /** The same for 8 to 68 s. */
+  ABSENCES(4_500),
+  /** A node dies for good when the other faults end. It leaves locks and intents behind. */
+  FINAL_DEATH,
+  /** A node pauses, mostly for a fraction of a second. */
+  SHORT_PAUSES(1_000),
+  /** A node pauses for up to 2 s. */
+  PAUSES(4_800),
+  /** A node pauses for 5 to 15 s. */
+  LONG_PAUSES(24_000, false),
+  /** Each clock is wrong by up to 0.5 s. */
+  SKEWED_CLOCKS,
+  /** A clock jumps by up to 0.4 s. */
+  CLOCK_STEPS(4_500),
+  /** A clock jumps by up to 10 s. */
+  CLOCK_JUMPS(9_600),
+
+  /** All disks are slow, so that requests meet flushes and builds of indexes. */
+  SLOW_DISKS,
+  /** A disk is up to 200 times as slow for up to 3 s. */
+  DISK_STALLS(9_600),
+  /** Several nodes flush or compact a table. */
+  FLUSHES(100),
+  /** A node cannot write its hints, or cannot read them for 50 s. */
+  BAD_HINTS(4_500),
+  /** A bit flips in an SSTable of a workload. */
+  DAMAGED_ROWS(4_500),
+  /** A bit flips in an SSTable with the state of Paxos acceptors. */
+  DAMAGED_REGISTERS(4_500),
+  /** A node imports a snapshot of the deleted rows that is up to 80 s old. */
+  IMPORTS(4_500),
+  /** The store of the backups loses requests and answers, or refuses all for up to 20 s. */
+  STORE_FAILURES(6_000, false),
+
+  /** Nodes join, leave and move, several at once. */
+  OPERATOR,
+  /** The operator also destroys nodes with their disks, and removes or replaces them. */
+  LOST_DISKS,
+  /** One plan of that operator at a time, mostly with several repair rounds between two. */
+  MEMBERS(4_500),
+  /** A node joins in the middle of the run. */
+  ONE_JOIN,
+  /** A node gets more or fewer tokens. */
+  MOVES(4_500),
+  /** Small moves follow each other, most of them without a pause. Some last for many rounds. */
+  CHURN(500, false),
+  /** A keyspace gets another number of replicas. */
+  REPLICATION_CHANGES(5_000, false),
+  /** The leader of the metadata ring hands over. */
+  HANDOVERS(24_000, false);
+
+  private final int meanPauseMillis;
+  private final boolean dependsOnCalm;
+
+  Fault() {
+    this(0);
+  }
+
+  Fault(int meanPauseMillis) {
+    this(meanPauseMillis, true);
+  }
+
+  Fault(int meanPauseMillis, boolean dependsOnCalm) {
+    this.meanPauseMillis = meanPauseMillis;
+    this.dependsOnCalm = dependsOnCalm;
+  }
+
+  /** Returns the mean pause between two strikes; 0 if the fault strikes once. */
+  int meanPauseMillis(Recipe recipe) {
+    return meanPauseMillis * (dependsOnCalm ? recipe.calm() : 1);
+  }
+}

@@ -1,0 +1,196 @@
+package io.quorate.simulation;
+
+import io.quorate.coordinator.RingCoordinator;
+import io.quorate.coordinator.internode.ReplicaRefusal;
+import io.quorate.coordinator.lock.HeldIntent;
+import io.quorate.coordinator.lock.Participant;
+import io.quorate.environment.Answer;
+import io.quorate.environment.simulated.SimulatedHost;
+import io.quorate.hintedhandoff.HintStats;
+import io.quorate.metadata.ClusterMetadata;
+import io.quorate.metadata.RepairRounds;
+import io.quorate.metadata.TableMetadata;
+import io.quorate.metadata.Transition;
+import io.quorate.node.RunningNode;
+import io.quorate.node.state.NodeState;
+import io.quorate.raft.RaftRole;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+
+/** Checks that a cluster recovers within fixed times after its faults have ended. */
+final class Liveness {
+  private static final int METADATA_SECONDS = 10;
+  private static final int REPAIR_SECONDS = 120;
+
+  private final Simulation run;
+  private final SimulatedCluster cluster;
+
+  Liveness(Simulation run) {
+    this.run = run;
+    this.cluster = run.cluster;
+  }
+
+  /** Waits until the metadata ring has a leader, all nodes serve and no change is under way. */
+  void awaitSettled() {
+    run.world.runFor(run.faults.nodes.longPauseLeftNanos());
+    long leaderMillis =
+        run.await(METADATA_SECONDS, this::hasLeader, () -> "the metadata ring has no leader");
+    run.story.count("leader_after_ms", leaderMillis);
+    run.story.count("settled_after_ms", leaderMillis + awaitIdle());
+  }
+
+  private long awaitIdle() {
+    return run.await(
+        Simulation.SETTLE_SECONDS,
+        () ->
+            run.faults.operator.isIdle()
+                && cluster.hosts().stream()
+                    .filter(run.faults.nodes::isWanted)
+                    .allMatch(cluster::serves),
+        () -> "the cluster does not settle: " + states());
+  }
+
+  private boolean hasLeader() {
+    for (SimulatedHost host : cluster.hosts()) {
+      RunningNode node = cluster.process(host);
+      if (node != null && node.raft().status().role() == RaftRole.LEADER) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private String states() {
+    StringBuilder states = new StringBuilder();
+    for (SimulatedHost host : cluster.hosts()) {
+      RunningNode node = cluster.process(host);
+      states.append(host.name()).append(' ').append(host.isUp() ? cluster.state(host) : "down");
+      if (cluster.failure(host) != null) {
+        states.append(", failed: ").append(cluster.failure(host));
+      }
+      if (node != null && node.state() == NodeState.NORMAL) {
+        var metadata = node.coordinator().metadata();
+        states.append(" at epoch ").append(metadata.epoch());
+        for (Transition transition : metadata.transitions()) {
+          states.append(", ").append(transition.describe()).append(' ').append(transition.step());
+          states.append(", awaited ").append(transition.awaited());
+          states.append(", receivers ").append(transition.receivers());
+        }
+        states.append(", newcomers ").append(metadata.newcomers().keySet());
+        states.append(", behind ").append(metadata.missed().nodes());
+      }
+      states.append("; ");
+    }
+    return states.toString();
+  }
+
+  void awaitNoLocksOrIntents() {
+    run.await(
+        Simulation.PROGRESS_SECONDS,
+        () -> remainders().isEmpty(),
+        () -> "no progress: locks or intents remain: " + remainders());
+  }
+
+  /** Returns the locks of all nodes, and the intents and commit records of their own rows. */
+  private List<String> remainders() {
+    List<String> found = new ArrayList<>();
+    for (SimulatedHost host : List.copyOf(cluster.hosts())) {
+      if (cluster.serves(host)) {
+        RingCoordinator node = cluster.node(host).coordinator();
+        ask(host, node.serial()::lockedPartitions)
+            .forEach(each -> found.add(host.name() + " has " + each));
+        for (HeldIntent intent : ask(host, node.serial()::intents)) {
+          if (owns(node, intent.partition())) {
+            found.add(host.name() + " has " + intent);
+          }
+        }
+      }
+    }
+    return found;
+  }
+
+  private static boolean owns(RingCoordinator node, Participant partition) {
+    TableMetadata table = node.metadata().table(partition.table());
+    return table != null
+        && node.metadata().replicas(table.keyspace(), partition.token()).stream()
+            .anyMatch(replica -> replica.hostId().equals(node.localHostId()));
+  }
+
+  private <T> List<T> ask(SimulatedHost host, Consumer<Answer<List<T>, ReplicaRefusal>> question) {
+    Consumer<ReplicaRefusal> refused = why -> run.story.tell(host.name() + " refuses: " + why);
+    return run.result(
+        Simulation.PROGRESS_SECONDS,
+        "the listing of locks and intents",
+        then -> cluster.shard(host, 0).execute(() -> question.accept(Answer.of(then, refused))));
+  }
+
+  /** Waits for the hints and the repair rounds on which the last checks of the workloads rely. */
+  void awaitRepairs() {
+    awaitIdle(); // the last requests may have altered a keyspace
+    if (run.has(Workload.REGISTERS)) {
+      run.story.count(
+          "converged_after_ms",
+          run.await(REPAIR_SECONDS, this::hintsAreDelivered, () -> "hints are not delivered"));
+    }
+    if (run.has(Workload.DELETES, Fault.DAMAGED_ROWS, Fault.DAMAGED_REGISTERS)) {
+      run.faults.disks.findDamage();
+      long round = cluster.metadata().repairRounds().compared() + 2;
+      run.story.count(
+          "equal_after_ms",
+          run.await(
+              REPAIR_SECONDS,
+              () -> isRepairedBy(round),
+              () ->
+                  "the replicas are not compared: "
+                      + cluster.metadata().repairRounds()
+                      + waiting()));
+    }
+  }
+
+  /** Returns whether no node has hints for current or former members of the cluster. */
+  private boolean hintsAreDelivered() {
+    return cluster.hosts().stream()
+        .allMatch(host -> {
+          ClusterMetadata metadata = cluster.node(host).coordinator().metadata();
+          return cluster.node(host).parts().hints().stats().targets().stream()
+              .map(HintStats.Target::target)
+              .noneMatch(target -> metadata.member(target) != null || metadata.isRemoved(target));
+        });
+  }
+
+  /** Returns whether a round is complete, and no node lacks data. */
+  private boolean isRepairedBy(long round) {
+    RepairRounds now = cluster.metadata().repairRounds();
+    return !cluster.metadata().isChanging()
+        && now.compared() >= round
+        && now.absences().isEmpty()
+        && now.held().isEmpty()
+        && now.compareSince().isEmpty()
+        && run.faults.disks.areAllWhole();
+  }
+
+  private String waiting() {
+    StringBuilder waiting = new StringBuilder();
+    for (SimulatedHost host : cluster.hosts()) {
+      if (cluster.serves(host)) {
+        String what = cluster.node(host).parts().rounds().waitsFor();
+        waiting.append(what == null ? "" : "; " + host.name() + " waits for " + what);
+      }
+    }
+    return waiting.toString();
+  }
+
+  /** Checks that every node takes part in the metadata ring and has the same metadata. */
+  void checkMembers() {
+    run.await(
+        METADATA_SECONDS,
+        cluster::hasOneEpoch,
+        () -> "not all nodes have the latest metadata: " + states());
+    for (SimulatedHost host : cluster.hosts()) {
+      if (run.faults.nodes.isWanted(host) && cluster.node(host).raft().core() == null) {
+        run.story.violate(host.name() + " has left the metadata ring");
+      }
+    }
+  }
+}

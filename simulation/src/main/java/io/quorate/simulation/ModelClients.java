@@ -1,0 +1,244 @@
+package io.quorate.simulation;
+
+import io.quorate.environment.Randomness;
+import io.quorate.environment.simulated.SimulatedHost;
+import io.quorate.protocol.ConsistencyLevel;
+import io.quorate.protocol.ErrorCode;
+import io.quorate.protocol.QueryParameters;
+import io.quorate.protocol.Response;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Clients that write the table {@code t} of a keyspace, and compare its answers with a model.
+ *
+ * <p>The comparison is exact although writes time out. A partition has one write at a time, which
+ * is repeated with later timestamps until a quorum has acknowledged it. So each quorum has the rows
+ * of the model, except in partitions with an unfinished write. A comparison leaves out the
+ * partitions that had one at any time during the query.
+ */
+abstract class ModelClients implements Actor {
+  /** The number of queries that must be answered after the faults. */
+  static final int LAST_QUERIES = 30;
+
+  private static final int WRITERS = 3;
+  private static final int ATTEMPTS_UNDER_FAULTS = 3;
+  private static final int ATTEMPTS_AT_THE_END = 60;
+
+  /** The errors that faults can cause. */
+  private static final Set<ErrorCode> EXPECTED =
+      EnumSet.of(
+          ErrorCode.UNAVAILABLE,
+          ErrorCode.OVERLOADED,
+          ErrorCode.IS_BOOTSTRAPPING,
+          ErrorCode.READ_TIMEOUT,
+          ErrorCode.READ_FAILURE,
+          ErrorCode.WRITE_TIMEOUT,
+          ErrorCode.WRITE_FAILURE);
+
+  final Simulation run;
+  final Randomness random;
+  final Story story;
+  final String keyspace;
+  final ConsistencyLevel readLevel;
+  private final CqlClient client;
+  private final long[] timestampsMicros;
+
+  /** The partitions with an unfinished write. */
+  private final Set<Integer> writing = new TreeSet<>();
+
+  private final List<PagedRead> reads = new ArrayList<>();
+
+  ModelClients(Simulation run, String keyspace, int partitions) {
+    this.run = run;
+    this.keyspace = keyspace;
+    random = run.world.random();
+    story = run.story;
+    readLevel = run.has(NegativeControl.LEVEL_ONE) ? ConsistencyLevel.ONE : ConsistencyLevel.QUORUM;
+    client = new CqlClient(run.cluster);
+    timestampsMicros = new long[partitions];
+  }
+
+  /** Applies a random write to a partition of the model, and returns its statement. */
+  abstract String changeModel(int key);
+
+  @Override
+  public void begin(Simulation run) {
+    IntStream.range(0, WRITERS).forEach(writer -> write());
+  }
+
+  @Override
+  public boolean isIdle() {
+    return writing.isEmpty();
+  }
+
+  String readRepairOption() {
+    return "read_repair = " + (run.has(Setting.NO_READ_REPAIR) ? "'NONE'" : "'BLOCKING'");
+  }
+
+  void later(int mostMillis, Runnable task) {
+    run.after(1L + random.nextInt(mostMillis), task);
+  }
+
+  private @Nullable SimulatedHost anyHost() {
+    return client.anyWith(keyspace, "t");
+  }
+
+  /** Returns whether a statement has failed. An error that no fault explains is a violation. */
+  private boolean hasFailed(String cql, Response response) {
+    if (response instanceof Response.Failure failure
+        && !EXPECTED.contains(failure.code())
+        && !failure.message().contains("the metadata ring")) {
+      story.violate(
+          "unexpected error: " + cql + " fails with " + failure.code() + ": " + failure.message());
+    }
+    return response instanceof Response.Failure;
+  }
+
+  private void write() {
+    if (!run.isWorking()) {
+      return;
+    }
+    int key = random.nextInt(timestampsMicros.length);
+    if (writing.add(key)) {
+      reads.forEach(read -> read.changing.add(key));
+      write(key, changeModel(key));
+    } else {
+      later(100 * run.crowd(), this::write);
+    }
+  }
+
+  private void write(int key, String cql) {
+    SimulatedHost host = anyHost();
+    long micros =
+        host == null
+            ? QueryParameters.NO_TIMESTAMP
+            : run.cluster.node(host).coordinator().nextTimestampMicros();
+    if (host == null || micros == QueryParameters.NO_TIMESTAMP) {
+      later(100, () -> write(key, cql));
+      return;
+    }
+    timestampsMicros[key] = Math.max(timestampsMicros[key] + 1, micros);
+    client.send(
+        host,
+        cql,
+        QueryParameters.of(ConsistencyLevel.QUORUM).withTimestamp(timestampsMicros[key]),
+        response -> {
+          if (hasFailed(cql, response)) {
+            story.count("failed_writes");
+            later(300, () -> write(key, cql));
+          } else {
+            story.count("writes");
+            writing.remove(key);
+            later(100 * run.crowd(), this::write);
+          }
+        });
+  }
+
+  /** Creates or drops an index or a view. {@code then} receives whether this was acknowledged. */
+  void change(String cql, Consumer<Boolean> then) {
+    SimulatedHost host = anyHost();
+    if (host == null) {
+      then.accept(false);
+      return;
+    }
+    story.tell(cql);
+    client.send(
+        host,
+        cql,
+        QueryParameters.of(ConsistencyLevel.QUORUM),
+        response -> {
+          if (response instanceof Response.SchemaChanged) {
+            story.count(cql.startsWith("CREATE") ? "created_indexes" : "dropped_indexes");
+          }
+          then.accept(!hasFailed(cql, response));
+        });
+  }
+
+  /** Repeats a statement once a second until it succeeds. */
+  void insist(String cql, Consumer<Consumer<Boolean>> attempt) {
+    for (int attempts = 1; !run.result(Simulation.SETTLE_SECONDS, cql, attempt); attempts++) {
+      if (attempts == ATTEMPTS_AT_THE_END) {
+        throw new Simulation.Stuck("no progress: " + cql + " fails although there are no faults");
+      }
+      run.runSeconds(1);
+    }
+  }
+
+  /** A query in progress. Each page comes from a random node. */
+  abstract class PagedRead {
+    /** The partitions that a check leaves out. */
+    final Set<Integer> changing = new TreeSet<>(writing);
+
+    final List<String> answer = new ArrayList<>();
+    byte @Nullable [] pagingState;
+    private Consumer<Boolean> then = isAnswered -> {};
+    private int failures;
+
+    abstract String cql();
+
+    abstract QueryParameters parameters();
+
+    /** Returns whether an error says that the index or view does not exist at the node. */
+    abstract boolean isExplainedByDrop(String error);
+
+    /** Checks a page, which is part of the answer already. Returns whether another page follows. */
+    abstract boolean continuesAfter(Response.Rows page);
+
+    /** Reads and checks all pages. {@code ended} receives whether all have come. */
+    void start(Consumer<Boolean> ended) {
+      then = ended;
+      reads.add(this);
+      nextPage();
+    }
+
+    private void nextPage() {
+      SimulatedHost host = anyHost();
+      if (host == null) {
+        fail("no_node");
+      } else {
+        client.send(host, cql(), parameters(), this::received);
+      }
+    }
+
+    private void received(Response response) {
+      if (response instanceof Response.Failure failure) {
+        boolean lacksIndex =
+            failure.code() == ErrorCode.INVALID && isExplainedByDrop(failure.message());
+        if ((lacksIndex || hasFailed(cql(), failure)) && ++failures < ATTEMPTS_UNDER_FAULTS) {
+          nextPage();
+        } else {
+          fail(lacksIndex ? "no_index" : failure.code().name().toLowerCase(Locale.ROOT));
+        }
+        return;
+      }
+      Response.Rows page = (Response.Rows) response;
+      answer.addAll(CqlClient.lines(page));
+      pagingState = page.pagingState();
+      if (continuesAfter(page)) {
+        nextPage();
+      } else {
+        story.count("checked_" + keyspace);
+        end(true);
+      }
+    }
+
+    private void fail(String reason) {
+      story.count("failed_reads");
+      story.count("failed_reads_" + reason);
+      end(false);
+    }
+
+    private void end(boolean isAnswered) {
+      reads.remove(this);
+      then.accept(isAnswered);
+    }
+  }
+}

@@ -1,0 +1,176 @@
+package io.quorate.simulation;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
+import io.quorate.environment.Endpoint;
+import io.quorate.environment.Messaging;
+import io.quorate.environment.Randomness;
+import io.quorate.environment.simulated.SimulatedHost;
+import io.quorate.node.RunningNode;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+
+/** The faults of links and of single messages. {@link Fault} describes each of them. */
+final class NetworkFaults {
+  final StalledFetches fetches;
+  private final Simulation run;
+  private final SimulatedCluster cluster;
+  private final List<Cut> cuts = new ArrayList<>();
+  private final List<Rule> rules = new ArrayList<>();
+  private Rule missedWrites = sent -> false;
+  private Consumer<Sent> lateCopies = sent -> {};
+
+  private record Cut(List<String> from, List<String> to, boolean isBothWays) {}
+
+  private record Sent(SimulatedHost from, Messaging link, Endpoint to, ByteBuf bytes) {}
+
+  private interface Rule {
+    boolean loses(Sent sent);
+  }
+
+  NetworkFaults(Simulation run) {
+    this.run = run;
+    this.cluster = run.cluster;
+    this.fetches = new StalledFetches(run.world);
+    cluster.filterMessaging((host, real) -> {
+      Messaging link = fetches.filter(real);
+      return new MessageTap(link, (to, bytes) -> loses(new Sent(host, link, to, bytes)));
+    });
+  }
+
+  private boolean loses(Sent sent) {
+    lateCopies.accept(sent);
+    for (Rule rule : rules) {
+      if (rule.loses(sent)) {
+        return true;
+      }
+    }
+    return missedWrites.loses(sent);
+  }
+
+  void heal() {
+    rules.clear();
+    missedWrites = sent -> false;
+    fetches.stall(0);
+    run.world.links().unreliable(0, 0, 0);
+  }
+
+  /** Cuts off a node. One time in five, about half of the other nodes are on its side. */
+  void partition(SimulatedHost victim, Randomness random) {
+    boolean isGroup = random.nextInt(5) == 0;
+    int millis = random.nextInt(4_000 * Math.min(2, run.recipe.calm()));
+    Cut cut = new Cut(new ArrayList<>(), new ArrayList<>(), random.nextInt(2) == 0);
+    for (SimulatedHost host : cluster.hosts()) {
+      (host == victim || (isGroup && random.nextInt(2) == 0) ? cut.from : cut.to).add(host.name());
+    }
+    cut(cut, millis);
+  }
+
+  void breakLink(SimulatedHost from, int mostMillis, Randomness random) {
+    SimulatedHost to = RandomQuery.any(cluster.dataHosts(), random);
+    if (to != from) {
+      cut(new Cut(List.of(from.name()), List.of(to.name()), false), random.nextInt(mostMillis));
+    }
+  }
+
+  private void cut(Cut cut, int millis) {
+    run.story.count("cuts");
+    run.story.tell(
+        "%s is cut from %s for %d ms%s"
+            .formatted(cut.from, cut.to, millis, cut.isBothWays ? "" : ", one way"));
+    cuts.add(cut);
+    apply(cut);
+    run.faults.endAfter(
+        millis,
+        () -> {
+          cuts.remove(cut);
+          run.world.links().heal();
+          cuts.forEach(this::apply);
+        });
+  }
+
+  private void apply(Cut cut) {
+    if (cut.isBothWays) {
+      run.world.links().partition(cut.from, cut.to);
+    } else {
+      cut.from.forEach(from -> cut.to.forEach(to -> run.world.links().cutOneWay(from, to)));
+    }
+  }
+
+  void loseWrites(SimulatedHost victim, Randomness random) {
+    run.story.tell(victim.name() + " misses writes");
+    missedWrites =
+        sent ->
+            (MessageTap.isMutation(sent.bytes) || MessageTap.isHint(sent.bytes))
+                && sent.to.host().equals(victim.name())
+                && random.nextInt(4) > 0;
+  }
+
+  void sendLateCopies(Randomness random) {
+    lateCopies =
+        sent -> {
+          if (random.nextInt(MessageTap.isMutation(sent.bytes) ? 2 : 50) == 0) {
+            sendCopy(sent, random.nextInt(100_000 >> random.nextInt(4)));
+          }
+        };
+  }
+
+  void disturbPaxos(Randomness random) {
+    disturb("proposers", MessageTap::isToProposer, random);
+    disturb("acceptors", MessageTap::isToAcceptor, random);
+  }
+
+  private void disturb(String receivers, Predicate<ByteBuf> isAffected, Randomness random) {
+    int lost = RandomQuery.any(List.of(0, 0, 1, 3), random);
+    int late = RandomQuery.any(List.of(0, 2, 10), random);
+    int doubled = RandomQuery.any(List.of(0, 5, 25), random);
+    int mostMillis = RandomQuery.any(List.of(10, 60, 900), random);
+    run.story.tell(
+        "messages to %s: %d %% lost, %d %% doubled, %d %% up to %d ms late"
+            .formatted(receivers, lost, doubled, late, mostMillis));
+    rules.add(sent -> {
+      int percentile = isAffected.test(sent.bytes) ? random.nextInt(100) : 100;
+      if (percentile >= lost && percentile < lost + late + doubled) {
+        sendCopy(sent, random.nextInt(mostMillis));
+      }
+      return percentile < lost + late;
+    });
+  }
+
+  /** Loses the messages to proposers or to acceptors: from a node, to a node, or on one link. */
+  void openGap(SimulatedHost victim, int millis, Randomness random) {
+    int shape = random.nextInt(3);
+    String from = shape == 0 ? "all" : victim.name();
+    String to = shape == 1 ? "all" : RandomQuery.any(cluster.hosts(), random).name();
+    boolean isToProposers = random.nextInt(2) == 0;
+    run.story.tell(
+        "messages from %s to the %s of %s are lost for %d ms"
+            .formatted(from, isToProposers ? "proposers" : "acceptors", to, millis));
+    Rule gap =
+        sent ->
+            (isToProposers
+                    ? MessageTap.isToProposer(sent.bytes)
+                    : MessageTap.isToAcceptor(sent.bytes))
+                && (shape == 0 || sent.from == victim)
+                && (shape == 1 || sent.to.host().equals(to));
+    rules.addFirst(gap);
+    run.faults.endAfter(millis, () -> rules.remove(gap));
+  }
+
+  private void sendCopy(Sent sent, int afterMillis) {
+    byte[] copy = ByteBufUtil.getBytes(sent.bytes);
+    RunningNode sender = cluster.process(sent.from);
+    run.after(
+        afterMillis,
+        () -> {
+          if (sender != null && cluster.process(sent.from) == sender) {
+            cluster
+                .shard(sent.from, 0)
+                .execute(() -> sent.link.send(sent.to, Unpooled.wrappedBuffer(copy)));
+          }
+        });
+  }
+}

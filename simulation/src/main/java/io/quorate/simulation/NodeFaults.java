@@ -1,0 +1,141 @@
+package io.quorate.simulation;
+
+import io.quorate.environment.Randomness;
+import io.quorate.environment.simulated.SimulatedHost;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/** The faults of processes, power and clocks. {@link Fault} describes each of them. */
+final class NodeFaults {
+  private final Simulation run;
+  private final SimulatedCluster cluster;
+  private final Story story;
+  private int withoutPower;
+  private @Nullable SimulatedHost away;
+  private @Nullable SimulatedHost dead;
+  private long pausedUntilNanos;
+
+  /** The number of compared repair rounds when the last node came back. */
+  private long comparedAtReturn = -2;
+
+  NodeFaults(Simulation run) {
+    this.run = run;
+    this.cluster = run.cluster;
+    this.story = run.story;
+  }
+
+  /** Returns whether the node of a host should run. */
+  boolean isWanted(SimulatedHost host) {
+    return host != dead && host != away && run.faults.operator.isWanted(host);
+  }
+
+  boolean isOneAway() {
+    return away != null;
+  }
+
+  void losePower(SimulatedHost victim, Randomness random) {
+    if (!victim.isUp() || withoutPower >= (cluster.hosts().size() - 1) / 2) {
+      return;
+    }
+    story.count("crashes");
+    withoutPower++;
+    if (random.nextInt(2) == 0) {
+      story.tell(victim.name() + " loses power");
+      victim.crash();
+    } else {
+      int operations = 1 + random.nextInt(20);
+      story.tell(victim.name() + " loses power in " + operations + " disk operations");
+      victim.disk().losePowerAt(operations);
+    }
+    run.faults.endAfter(
+        500 + random.nextInt(3_000),
+        () -> {
+          withoutPower--;
+          restart(victim);
+        });
+  }
+
+  void blackout(Randomness random) {
+    story.count("crashes");
+    story.tell("all nodes lose power");
+    for (SimulatedHost host : cluster.hosts()) {
+      host.crash();
+      run.faults.endAfter(500 + random.nextInt(3_000), () -> restart(host));
+    }
+  }
+
+  void interruptPower(SimulatedHost victim, int millis) {
+    if (cluster.serves(victim)) {
+      story.count("crashes");
+      story.tell(victim.name() + " loses power");
+      victim.crash();
+      run.faults.endAfter(millis, () -> restart(victim));
+    }
+  }
+
+  /**
+   * Stops a node. Without a commit log, the node loses its last writes. Then no other node may fail
+   * before the replicas have been compared.
+   */
+  void goAway(SimulatedHost victim, boolean isLong, Randomness random) {
+    boolean isDurable = !run.has(Setting.NO_COMMIT_LOG);
+    boolean isRestored =
+        isDurable || cluster.metadata().repairRounds().compared() >= comparedAtReturn + 2;
+    if (isOneAway() || !cluster.serves(victim) || !isRestored) {
+      return;
+    }
+    away = victim;
+    int millis = isLong ? 8_000 + random.nextInt(60_000) : random.nextInt(4_000);
+    story.count(isLong ? "absences" : "restarts");
+    story.tell(victim.name() + " is away for " + millis + " ms");
+    if (random.nextInt(2) == 0 && isDurable) {
+      victim.crash();
+    } else {
+      victim.kill();
+    }
+    run.faults.endAfter(
+        millis,
+        () -> {
+          comparedAtReturn = cluster.metadata().repairRounds().compared();
+          away = null;
+          restart(victim);
+        });
+  }
+
+  private void restart(SimulatedHost host) {
+    host.disk().cancelPowerLoss();
+    if (!host.isUp() && isWanted(host)) {
+      story.tell(host.name() + " starts again");
+      cluster.start(host);
+    }
+  }
+
+  void die(SimulatedHost victim) {
+    story.count("runs_with_a_dead_node");
+    story.tell(victim.name() + " dies for good");
+    dead = victim;
+    victim.crash();
+  }
+
+  void pause(SimulatedHost victim, int millis) {
+    story.tell(victim.name() + " is paused for " + millis + " ms");
+    victim.pause(TimeUnit.MILLISECONDS.toNanos(millis));
+  }
+
+  void pauseForLong(SimulatedHost victim, int millis) {
+    pause(victim, millis);
+    pausedUntilNanos =
+        Math.max(pausedUntilNanos, run.world.nowNanos() + TimeUnit.MILLISECONDS.toNanos(millis));
+  }
+
+  /** A pause cannot be ended early. */
+  long longPauseLeftNanos() {
+    return Math.max(0, pausedUntilNanos - run.world.nowNanos());
+  }
+
+  void jumpClock(SimulatedHost victim, int mostMillis, Randomness random) {
+    int millis = random.nextInt(2 * mostMillis) - mostMillis;
+    story.tell("the clock of " + victim.name() + " jumps by " + millis + " ms");
+    victim.jumpClock(TimeUnit.MILLISECONDS.toMicros(millis));
+  }
+}

@@ -1,0 +1,233 @@
+package io.quorate.simulation;
+
+import io.quorate.environment.Randomness;
+import io.quorate.environment.simulated.SimulatedWorld;
+import java.util.ArrayList;
+import java.util.List;
+
+/** A family of runs. A scenario draws the workloads, faults and settings of each seed. */
+public enum Scenario {
+  /** Nodes join, leave and die while clients write and the schema changes. */
+  CHANGING,
+  /** Three nodes that stay, and registers at QUORUM. */
+  STEADY,
+  /** Clients at ONE with causal contexts. */
+  CAUSAL,
+  /** Rows are deleted while nodes are away for long. */
+  DELETES,
+  QUERIES,
+  VIEWS,
+  SEARCHES,
+  /** The last digit of the seed chooses the events that transactions meet. */
+  TRANSACTIONS,
+  BACKUPS,
+  /**
+   * A random subset of all workloads, faults and settings (Groce et al., Swarm Testing, 2012). With
+   * all of them at once, the repair of one fault would often hide that another was overlooked.
+   */
+  SWARM;
+
+  private static final Ingredient[] COMMON_FAULTS = {
+    Fault.CUTS,
+    Fault.POWER_LOSSES,
+    Fault.BLACKOUTS,
+    Fault.PAUSES,
+    Fault.DISK_STALLS,
+    Fault.CLOCK_JUMPS
+  };
+
+  /** Nodes disagree about the proposer of a partition, and locks expire while their owners live. */
+  private static final Ingredient[] SHORT_FAULTS = {
+    Fault.PAXOS_MESSAGES, Fault.PAXOS_GAPS, Fault.SHORT_PAUSES, Fault.SHORT_OUTAGES
+  };
+
+  /** Returns the recipe of a seed. */
+  public Recipe recipe(long seed) {
+    Draw draw = new Draw(seed, SimulatedWorld.stream(seed, name()));
+    return switch (this) {
+      case CHANGING -> changing(draw);
+      case STEADY ->
+          draw.add(COMMON_FAULTS)
+              .add(Setting.HOT_REGISTERS, Fault.LOSSY_LINKS)
+              .recipe(12, 0, 1 + draw.below(2));
+      case CAUSAL ->
+          draw.add(COMMON_FAULTS)
+              .add(Workload.CAUSAL_READS, Fault.LOSSY_LINKS, Fault.ONE_JOIN)
+              .recipe(20, 0, 1 + draw.below(2));
+      case DELETES -> deletes(draw);
+      case QUERIES -> queries(draw.add(Workload.QUERIES));
+      case VIEWS -> queries(draw.add(Workload.VIEWS));
+      case SEARCHES -> queries(draw.add(Workload.SEARCHES));
+      case TRANSACTIONS -> transactions(draw);
+      case BACKUPS ->
+          draw.add(COMMON_FAULTS)
+              .add(Workload.BACKUPS, Setting.IMPATIENT_CHANGES)
+              .add(Fault.STORE_FAILURES, Fault.LONG_PAUSES, Fault.HANDOVERS)
+              .percent(50, Fault.OPERATOR)
+              .recipe(70, 1, 4);
+      case SWARM -> swarm(draw);
+    };
+  }
+
+  private static Recipe changing(Draw draw) {
+    if (draw.below(3) == 0) {
+      draw.add(Setting.SPARSE_RING).either(Setting.ONE_REPLICA, Setting.TWO_REPLICAS);
+    }
+    return draw.add(Workload.REGISTERS, Workload.COUNTERS, Workload.CONDITIONAL_UPDATES)
+        .add(Workload.METADATA, Workload.SCHEMA_CHANGES)
+        .add(COMMON_FAULTS)
+        .add(Fault.LOSSY_LINKS, Fault.OPERATOR)
+        .add(Setting.NODE_NAMES, Setting.BUSY_HEALING)
+        .add(Setting.IMPATIENT_VOTERS, Setting.IMPATIENT_CHANGES)
+        .percent(25, Setting.FIVE_REPLICAS, Setting.WITNESS)
+        .percent(18, Setting.ONE_REPLICA, Setting.TWO_REPLICAS)
+        .percent(33, Setting.THREE_RACKS, Fault.REPLICATION_CHANGES, Fault.SLOW_LINKS)
+        .percent(50, Setting.METADATA_SNAPSHOTS)
+        .percent(75, Fault.LOST_DISKS)
+        .recipe(30, draw.below(4), 1 << draw.below(4));
+  }
+
+  /** Every third seed has only one of the listed faults. */
+  private static Recipe deletes(Draw draw) {
+    draw.add(Workload.DELETES, Fault.LATE_COPIES, Setting.SHORT_HINTS, Setting.IMPATIENT_CHANGES)
+        .either(Setting.YOUNG_MEMTABLES, Setting.OLD_MEMTABLES)
+        .percent(25, Setting.NO_COMMIT_LOG, Setting.EXPIRY);
+    int kinds = draw.seed % 3 == 0 ? 1 : 2 + draw.below(5);
+    draw.some(
+        kinds,
+        Fault.ABSENCES,
+        Fault.RESTARTS,
+        Fault.BAD_HINTS,
+        Fault.BROKEN_LINKS,
+        Fault.CLOCK_STEPS,
+        Fault.DAMAGED_ROWS,
+        Fault.IMPORTS,
+        Fault.MOVES,
+        Fault.MEMBERS,
+        Fault.CHURN);
+    draw.percent(12, Fault.DAMAGED_REGISTERS);
+    if (draw.chosen.contains(Fault.DAMAGED_ROWS)) {
+      draw.add(Setting.DOUBLE_DAMAGE).percent(50, Setting.LAZY_NODE);
+    }
+    return draw.recipe(150, draw.below(2), kinds << draw.below(4));
+  }
+
+  /**
+   * The replicas disagree about the rows that match. Each seed chooses what heals them. Faults are
+   * rare, because most queries need a quorum in every token range.
+   */
+  private static Recipe queries(Draw draw) {
+    return draw.add(COMMON_FAULTS)
+        .add(Fault.UNRELIABLE_LINKS, Fault.MISSED_WRITES, Fault.FLUSHES)
+        .percent(50, Setting.NO_HINTS, Setting.ROUNDS, Setting.NO_READ_REPAIR, Fault.SLOW_DISKS)
+        .percent(67, Fault.LOST_DISKS)
+        .recipe(30, draw.below(3), 4 << draw.below(3));
+  }
+
+  private static Recipe transactions(Draw draw) {
+    int digit = Math.floorMod(draw.seed, 10);
+    draw.add(Workload.LISTS, Setting.NETWORK_TOPOLOGY, Setting.IMPATIENT_CHANGES)
+        .percent(12, Setting.FIVE_REPLICAS);
+    if (digit == 0) {
+      return draw.add(Setting.CONTENTION).recipe(1, draw.below(2), 1);
+    }
+    if (digit == 1 || draw.below(3) > 0) {
+      draw.add(SHORT_FAULTS);
+    }
+    boolean hasCommonFaults = List.of(2, 3, 7, 9).contains(digit);
+    if (hasCommonFaults) {
+      draw.add(COMMON_FAULTS).add(Fault.UNRELIABLE_LINKS);
+    }
+    switch (digit) {
+      case 1 -> draw.add(Fault.SKEWED_CLOCKS);
+      case 3 -> draw.add(Fault.LOST_DISKS).percent(33, Fault.REPLICATION_CHANGES);
+      case 4 -> draw.add(Setting.ERASURES);
+      case 5 -> draw.add(Workload.PAIRS, Workload.QUEUES, Fault.SKEWED_CLOCKS, Setting.FAST_ROUNDS);
+      case 6 -> draw.add(Workload.PAIRS, Workload.DELETED_PAIRS);
+      case 7 ->
+          draw.add(Setting.TWO_DATACENTERS).percent(50, Setting.LOCAL_SERIAL, Fault.SLOW_LINKS);
+      case 8 -> draw.add(Workload.RESTORES, Setting.LOG_ARCHIVE);
+      case 9 ->
+          draw.add(Workload.PAIRS, Workload.RESTORES, Setting.ERASURES)
+              .add(Fault.LOST_DISKS, Fault.SKEWED_CLOCKS)
+              .percent(33, Fault.REPLICATION_CHANGES);
+      default -> {}
+    }
+    int seconds = digit % 3 == 0 ? 15 : hasCommonFaults ? 10 : 6;
+    return draw.add(Workload.BANK)
+        .percent(20, Fault.SLOW_LINKS)
+        .percent(50, Fault.FINAL_DEATH)
+        .recipe(seconds, draw.below(2), 1 << draw.below(hasCommonFaults ? 3 : 4));
+  }
+
+  /** Lost disks get a chance of their own, because many other faults exclude them. */
+  private static Recipe swarm(Draw draw) {
+    return draw.some(2 + draw.below(5), Workload.values())
+        .percent(25, Fault.LOST_DISKS)
+        .some(1 + draw.below(12), Fault.values())
+        .some(draw.below(10), Setting.values())
+        .recipe(8 + draw.below(draw.below(8) == 0 ? 60 : 15), draw.below(3), 1 << draw.below(3));
+  }
+
+  /** The ingredients so far. A random choice skips an ingredient that a rule excludes. */
+  private static final class Draw {
+    final long seed;
+    final Randomness random;
+    List<Ingredient> chosen = List.of();
+
+    Draw(long seed, Randomness random) {
+      this.seed = seed;
+      this.random = random;
+    }
+
+    int below(int bound) {
+      return random.nextInt(bound);
+    }
+
+    Draw add(Ingredient... all) {
+      chosen = plus(all);
+      return this;
+    }
+
+    Draw either(Ingredient one, Ingredient other) {
+      return add(below(2) == 0 ? one : other);
+    }
+
+    /** Adds each of the candidates with a probability. */
+    Draw percent(int percent, Ingredient... candidates) {
+      for (Ingredient each : candidates) {
+        if (below(100) < percent && Combinations.objection(plus(each)) == null) {
+          add(each);
+        }
+      }
+      return this;
+    }
+
+    /** Adds a number of the candidates. A fault or setting brings no further workload with it. */
+    Draw some(int count, Ingredient... candidates) {
+      List<Ingredient> left = new ArrayList<>(List.of(candidates));
+      int added = 0;
+      while (added < count && !left.isEmpty()) {
+        Ingredient next = left.remove(below(left.size()));
+        boolean fits =
+            next instanceof Workload
+                || plus(next).stream()
+                    .filter(Workload.class::isInstance)
+                    .allMatch(chosen::contains);
+        if (fits && Combinations.objection(plus(next)) == null) {
+          add(next);
+          added++;
+        }
+      }
+      return this;
+    }
+
+    private List<Ingredient> plus(Ingredient... more) {
+      return Combinations.complete(Combinations.both(chosen, List.of(more)));
+    }
+
+    Recipe recipe(int seconds, int spareNodes, int calm) {
+      return new Recipe(seed, seconds, spareNodes, calm, chosen, FaultSelection.ALL);
+    }
+  }
+}

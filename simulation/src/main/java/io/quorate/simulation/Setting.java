@@ -1,0 +1,122 @@
+package io.quorate.simulation;
+
+import io.quorate.environment.Randomness;
+import io.quorate.environment.encrypted.KeySource;
+import io.quorate.environment.simulated.SimulatedHost;
+import io.quorate.node.metadata.VoterPolicy;
+import io.quorate.node.ownership.OwnershipPolicy;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.util.Base64;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** A choice of a run that is no fault: about the cluster, its tables or the clients. */
+public enum Setting implements Ingredient {
+  /** Without one of the first three settings, a row has three replicas. */
+  ONE_REPLICA,
+  TWO_REPLICAS,
+  FIVE_REPLICAS,
+  THREE_RACKS,
+  /** Two more nodes in a second data centre have all rows. */
+  TWO_DATACENTERS,
+  /** Keyspaces have NetworkTopologyStrategy, and not SimpleStrategy. */
+  NETWORK_TOPOLOGY,
+  /** One token a node, so that many changes of ownership do not overlap. */
+  SPARSE_RING,
+  /** One more node votes, and has no rows. */
+  WITNESS,
+  /** Nodes have a {@code node_name}, by which new nodes can replace them. */
+  NODE_NAMES,
+  /** The metadata ring takes a snapshot every 10 to 50 changes. */
+  METADATA_SNAPSHOTS,
+  /** A silent voter is replaced after 2 to 62 s. */
+  IMPATIENT_VOTERS,
+  /** Changes of ownership and backups leave out a node that has been down for 1 to 4 s. */
+  IMPATIENT_CHANGES,
+  /** Files and backups are encrypted. */
+  ENCRYPTION,
+  /** Commit logs are archived, and the bank is also restored to points in time. */
+  LOG_ARCHIVE,
+  /** A repair round every 6 s. */
+  ROUNDS,
+  /** A repair round every second. */
+  FAST_ROUNDS,
+  /** Hints are kept for a downtime of 4 s. */
+  SHORT_HINTS,
+  NO_HINTS,
+  /** Memtables are flushed after 2 s. */
+  YOUNG_MEMTABLES,
+  /** Memtables are not flushed because of their age. */
+  OLD_MEMTABLES,
+  /** The tables of queries, views and searches have no read repair. */
+  NO_READ_REPAIR,
+  /** The keyspace of the deleted rows has {@code durable_writes = false}. */
+  NO_COMMIT_LOG,
+  /** Most values in the table of the deleted rows expire. */
+  EXPIRY,
+  /**
+   * The first node never compacts the deleted rows. Rows and tombstones stay in different files.
+   */
+  LAZY_NODE,
+  /** Two nodes may have damaged files at the same time. */
+  DOUBLE_DAMAGE,
+  /** Few registers and short pauses, and all their requests at QUORUM. */
+  HOT_REGISTERS,
+  /** Many clients on few lists. No request may fail. */
+  CONTENTION,
+  /** One table of the lists is truncated and dropped. */
+  ERASURES,
+  /** Transactions use only the first data centre. */
+  LOCAL_SERIAL,
+  /** Clients go on until the cluster has settled. Otherwise no request helps it to recover. */
+  BUSY_HEALING;
+
+  static final String REMOTE = "remote";
+  static final int REMOTE_NODES = 2;
+  private static final Path KEYS = Path.of("/keys");
+
+  /** Configures a cluster whose nodes have not started. */
+  void applyTo(SimulatedCluster cluster, Randomness random) {
+    List<SimulatedHost> hosts = cluster.hosts();
+    switch (this) {
+      case THREE_RACKS ->
+          hosts.forEach(host -> cluster.setRack(host, "rack" + (hosts.indexOf(host) % 3 + 1)));
+      case TWO_DATACENTERS ->
+          Stream.generate(cluster::addHost)
+              .limit(REMOTE_NODES)
+              .forEach(host -> cluster.setDatacenter(host, REMOTE));
+      case SPARSE_RING -> cluster.setTokensPerNode(1);
+      case NODE_NAMES -> hosts.forEach(cluster::giveName);
+      case METADATA_SNAPSHOTS -> cluster.setSnapshotInterval(10 + random.nextInt(40));
+      case IMPATIENT_VOTERS ->
+          cluster.setVoterPolicy(new VoterPolicy(0, 2_000L + random.nextInt(60_000)));
+      case IMPATIENT_CHANGES ->
+          cluster.setOwnershipPolicy(new OwnershipPolicy(1_000L << random.nextInt(3), 0));
+      case ENCRYPTION -> encrypt(cluster, Base64.getEncoder().encode(random.secretBytes(32)));
+      case LOG_ARCHIVE -> cluster.setArchiveInterval(1_000);
+      case ROUNDS -> cluster.setRepairInterval(6_000);
+      case FAST_ROUNDS -> cluster.setRepairInterval(1_000);
+      case SHORT_HINTS -> cluster.setHintWindow(4_000);
+      case NO_HINTS -> cluster.setHintWindow(1);
+      case YOUNG_MEMTABLES -> cluster.setMemtableMaxAge(2_000);
+      case OLD_MEMTABLES -> cluster.setMemtableMaxAge(1_000_000);
+      default -> {} // the run, its workloads and its faults ask for the other settings
+    }
+  }
+
+  private static void encrypt(SimulatedCluster cluster, byte[] key) {
+    cluster.setEncryptionKeys(new KeySource.InFile(KEYS));
+    cluster.beforeStart(host -> {
+      try {
+        if (!host.disk().exists(KEYS)) {
+          host.disk().createDirectories(Path.of("/"));
+          host.disk().replace(KEYS, key);
+        }
+      } catch (IOException e) {
+        throw new UncheckedIOException(e);
+      }
+    });
+  }
+}

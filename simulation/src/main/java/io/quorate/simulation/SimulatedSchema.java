@@ -1,0 +1,92 @@
+package io.quorate.simulation;
+
+import io.quorate.environment.simulated.SimulatedHost;
+import io.quorate.metadata.KeyspaceMetadata;
+import io.quorate.metadata.MetadataChange;
+import io.quorate.metadata.Replication;
+import io.quorate.metadata.TableMetadata;
+import io.quorate.protocol.ConsistencyLevel;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/** Creates the keyspaces and tables of the workloads, so that faults can choose among them. */
+final class SimulatedSchema {
+  private final Simulation run;
+  private final SimulatedCluster cluster;
+  private final List<String> keyspaces = new ArrayList<>();
+
+  SimulatedSchema(Simulation run) {
+    this.run = run;
+    this.cluster = run.cluster;
+  }
+
+  List<String> keyspaces() {
+    return keyspaces;
+  }
+
+  /** Returns the current tables of the workloads; none while no node serves. */
+  List<TableMetadata> tables() {
+    return cluster.metadata().keyspaces().stream()
+        .filter(keyspace -> keyspaces.contains(keyspace.name()))
+        .flatMap(keyspace -> keyspace.tables().values().stream())
+        .toList();
+  }
+
+  Replication replication(int factor) {
+    SortedMap<String, Integer> factors = new TreeMap<>(Map.of("datacenter1", factor));
+    if (run.has(Setting.TWO_DATACENTERS)) {
+      factors.put(Setting.REMOTE, Setting.REMOTE_NODES);
+    }
+    return run.has(Setting.NETWORK_TOPOLOGY)
+        ? new Replication.NetworkTopology(factors)
+        : new Replication.Simple(factor);
+  }
+
+  /** Creates a keyspace unless it exists. */
+  void createKeyspace(String name, boolean isDurable) {
+    if (!keyspaces.contains(name)) {
+      keyspaces.add(name);
+      change(
+          new MetadataChange.CreateKeyspace(
+              new KeyspaceMetadata(name, replication(run.recipe.replicas()), isDurable), false));
+    }
+  }
+
+  /** Creates a table and its keyspace unless they exist. */
+  void create(TableMetadata table) {
+    createKeyspace(table.keyspace(), true);
+    change(new MetadataChange.CreateTable(table, true));
+  }
+
+  /** Creates a keyspace unless it exists, and executes statements. */
+  void create(String keyspace, List<String> statements) {
+    createKeyspace(keyspace, true);
+    for (String statement : statements) {
+      run.clients.execute(statement, ConsistencyLevel.ALL);
+      awaitAgreement();
+    }
+  }
+
+  private void change(MetadataChange change) {
+    new Registers(cluster, new History()).change(change);
+    awaitAgreement();
+  }
+
+  private void awaitAgreement() {
+    run.await(
+        Simulation.PROGRESS_SECONDS, cluster::hasOneEpoch, () -> "the nodes do not get the schema");
+  }
+
+  /** After an earlier power loss, a node would lack the last table until it finds a leader. */
+  void awaitDurable() {
+    for (SimulatedHost host : cluster.hosts()) {
+      run.result(
+          Simulation.PROGRESS_SECONDS,
+          "the sync of the schema",
+          then -> cluster.node(host).parts().ring().whenDurable(() -> then.accept(host)));
+    }
+  }
+}

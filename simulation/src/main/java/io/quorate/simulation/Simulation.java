@@ -1,0 +1,262 @@
+package io.quorate.simulation;
+
+import io.quorate.environment.Randomness;
+import io.quorate.environment.simulated.SimulatedHost;
+import io.quorate.environment.simulated.SimulatedWorld;
+import io.quorate.environment.simulated.SimulatedWorld.SimulationFailure;
+import io.quorate.protocol.ConsistencyLevel;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/**
+ * One run of a {@link Recipe}: start the cluster, disturb it while clients work, heal it, and
+ * check. The {@link MetadataChecker} looks at every step, {@link Liveness} checks that the cluster
+ * recovers, and each {@link Actor} checks the answers of its workload.
+ *
+ * <p>A run uses one thread, and shares nothing with other runs.
+ */
+public final class Simulation {
+  /** A node that leaves has a minute to transfer its hints, and another node may wait for it. */
+  static final int SETTLE_SECONDS = 240;
+
+  static final int PROGRESS_SECONDS = 30;
+
+  final Recipe recipe;
+  final SimulatedWorld world;
+  final SimulatedCluster cluster;
+  final Story story;
+  final TransactionClients clients;
+  final SimulatedSchema schema;
+  final Faults faults;
+  private final MetadataChecker metadataChecker;
+  private final Liveness liveness;
+  private final List<Actor> actors = new ArrayList<>();
+  private Consumer<SimulatedHost> watchers = host -> {};
+  private boolean isWorking = true;
+
+  /** Ends a run that cannot go on. The message is the violation. */
+  static final class Stuck extends IllegalStateException {
+    private static final long serialVersionUID = 1;
+
+    Stuck(String violation) {
+      super(violation);
+    }
+  }
+
+  private Simulation(Recipe recipe) {
+    this.recipe = recipe;
+    world = new SimulatedWorld(recipe.seed());
+    cluster = new SimulatedCluster(world, recipe.nodes());
+    story = cluster.story();
+    boolean isLocal = recipe.has(Setting.LOCAL_SERIAL);
+    clients =
+        new TransactionClients(
+            cluster,
+            isLocal ? ConsistencyLevel.LOCAL_SERIAL : ConsistencyLevel.SERIAL,
+            host -> !isLocal || !cluster.datacenter(host).equals(Setting.REMOTE));
+    metadataChecker = new MetadataChecker(cluster);
+    schema = new SimulatedSchema(this);
+    faults = new Faults(this);
+    liveness = new Liveness(this);
+  }
+
+  /** Runs a recipe. An exception in a node or in a checker is a violation. */
+  public static Verdict run(Recipe recipe) {
+    return run(recipe, cluster -> {});
+  }
+
+  /** Runs a recipe after a test has changed the cluster, whose nodes are not started yet. */
+  static Verdict run(Recipe recipe, Consumer<SimulatedCluster> prepare) {
+    Simulation run = new Simulation(recipe);
+    try {
+      run.start(prepare);
+      run.disturb();
+      run.heal();
+      run.check();
+    } catch (Stuck e) {
+      run.story.violate(String.valueOf(e.getMessage()));
+    } catch (SimulationFailure e) {
+      run.story.violate(Objects.requireNonNull(e.getCause()));
+    } catch (IOException | RuntimeException | AssertionError | VirtualMachineError e) {
+      run.story.violate(e);
+    }
+    return run.verdict();
+  }
+
+  private void start(Consumer<SimulatedCluster> prepare) {
+    recipe.all(Setting.class).forEach(setting -> setting.applyTo(cluster, stream(setting.name())));
+    if (has(Workload.BACKUPS, Workload.RESTORES)) {
+      // The few rows of this workload are uploaded slowly, so that faults hit the uploads.
+      boolean isSlow = recipe.all(Workload.class).equals(List.of(Workload.BACKUPS));
+      cluster.setBackups(SimulatedBackups.config(isSlow ? 4_000 : 0));
+    }
+    prepare.accept(cluster);
+    story.tell(cluster.hosts().size() + " nodes, " + recipe.replicas() + " replicas");
+    story.tell("workloads: " + recipe.all(Workload.class));
+    story.tell("faults: " + recipe.all(Fault.class));
+    story.tell("settings: " + recipe.all(Setting.class));
+    afterEachStep(metadataChecker::look);
+    cluster.startAll();
+    recipe.all(Workload.class).forEach(workload -> actors.add(workload.newActor(this)));
+    actors.forEach(actor -> actor.create(this));
+    schema.awaitDurable();
+    if (has(Setting.WITNESS)) {
+      SimulatedHost witness = cluster.addHost();
+      story.tell(witness.name() + " is a witness");
+      cluster.makeWitness(witness);
+      cluster.start(witness);
+    }
+  }
+
+  private void disturb() {
+    actors.forEach(actor -> actor.begin(this));
+    faults.begin();
+    runSeconds(recipe.seconds());
+    for (Workload workload : recipe.all(Workload.class)) {
+      story.count(workload.unit() + "_under_faults", story.counted(workload.unit()));
+    }
+  }
+
+  private void heal() {
+    story.tell("everything heals");
+    faults.end();
+    if (!has(Setting.BUSY_HEALING)) {
+      endClientsAfterLeastWork();
+    }
+    liveness.awaitSettled();
+    endClientsAfterLeastWork();
+    await(SETTLE_SECONDS, () -> !isWorking, () -> "too little checked work: " + lackingWork());
+    await(PROGRESS_SECONDS, clients::haveEnded, () -> "no progress: a request does not end");
+    liveness.awaitNoLocksOrIntents();
+    await(
+        SETTLE_SECONDS,
+        () -> actors.stream().allMatch(Actor::isIdle),
+        () -> "no progress: a write does not succeed");
+    runSeconds(6); // the last requests end or time out
+    liveness.awaitRepairs();
+  }
+
+  private void endClientsAfterLeastWork() {
+    if (!lackingWork().isEmpty()) {
+      after(100, this::endClientsAfterLeastWork);
+    } else if (isWorking) {
+      isWorking = false;
+      clients.end();
+      actors.forEach(Actor::end);
+    }
+  }
+
+  private List<Workload> lackingWork() {
+    return recipe.all(Workload.class).stream().filter(this::lacksWork).toList();
+  }
+
+  boolean lacksWork(Workload workload) {
+    return story.counted(workload.unit()) < workload.least();
+  }
+
+  private void check() throws IOException {
+    for (Actor actor : actors) {
+      actor.check(this);
+    }
+    liveness.checkMembers();
+  }
+
+  private Verdict verdict() {
+    story.count("rounds", cluster.metadata().repairRounds().compared());
+    return new Verdict(
+        recipe,
+        story.violations(),
+        story.counts(),
+        faults.strikes(),
+        world.traceHash(),
+        story.lines(),
+        () ->
+            actors.reversed().stream()
+                .map(Actor::elleHistory)
+                .filter(Objects::nonNull)
+                .findFirst()
+                .orElse("[]"));
+  }
+
+  // ---- for workloads and faults ----
+
+  /** Returns whether the run has at least one of some ingredients. */
+  boolean has(Ingredient... any) {
+    return recipe.has(any);
+  }
+
+  /** Returns random numbers that no other part of the run shifts. */
+  Randomness stream(String name) {
+    return SimulatedWorld.stream(recipe.seed(), name);
+  }
+
+  /** Returns whether clients may begin requests. */
+  boolean isWorking() {
+    return isWorking;
+  }
+
+  /** The longest pause of a client of transactions. So long and short runs cost about the same. */
+  int pauseMillis() {
+    return 40 * recipe.seconds();
+  }
+
+  /**
+   * Multiplies the pauses of the busiest clients, so that a run with many workloads stays cheap.
+   */
+  int crowd() {
+    return Math.min(4, recipe.all(Workload.class).size());
+  }
+
+  void afterEachStep(Consumer<SimulatedHost> watcher) {
+    watchers = watchers.andThen(watcher);
+    world.afterEachStep(watchers);
+  }
+
+  void after(long millis, Runnable task) {
+    world.after(TimeUnit.MILLISECONDS.toNanos(millis), task);
+  }
+
+  /** Runs a task with random pauses while the clients work. */
+  void repeat(int mostPauseMillis, Runnable task) {
+    after(
+        1L + world.random().nextInt(mostPauseMillis),
+        () -> {
+          if (isWorking) {
+            task.run();
+            repeat(mostPauseMillis, task);
+          }
+        });
+  }
+
+  void runSeconds(int seconds) {
+    world.runFor(TimeUnit.SECONDS.toNanos(seconds));
+  }
+
+  /** Runs until a condition holds, or ends the run. Returns the milliseconds that have passed. */
+  long await(int limitSeconds, BooleanSupplier condition, Supplier<String> violation) {
+    long beginNanos = world.nowNanos();
+    while (!condition.getAsBoolean()) {
+      if (world.nowNanos() - beginNanos >= TimeUnit.SECONDS.toNanos(limitSeconds)) {
+        throw new Stuck(violation.get());
+      }
+      world.runFor(TimeUnit.MILLISECONDS.toNanos(20));
+    }
+    return TimeUnit.NANOSECONDS.toMillis(world.nowNanos() - beginNanos);
+  }
+
+  /** Starts an operation, and runs until it has a result. */
+  <T> T result(int limitSeconds, String name, Consumer<Consumer<T>> operation) {
+    List<T> results = new ArrayList<>();
+    operation.accept(results::add);
+    if (!world.runUntil(() -> !results.isEmpty(), TimeUnit.SECONDS.toNanos(limitSeconds))) {
+      throw new Stuck("no progress: " + name + " does not end");
+    }
+    return results.getFirst();
+  }
+}

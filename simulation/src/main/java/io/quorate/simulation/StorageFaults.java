@@ -1,0 +1,169 @@
+package io.quorate.simulation;
+
+import io.quorate.environment.Answer;
+import io.quorate.environment.FileSystem.Operation;
+import io.quorate.environment.Randomness;
+import io.quorate.environment.simulated.SimulatedBucket;
+import io.quorate.environment.simulated.SimulatedHost;
+import io.quorate.metadata.InternalTable;
+import io.quorate.metadata.TableMetadata;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.stream.Stream;
+
+/** The faults of disks, files and the store of backups. {@link Fault} describes each of them. */
+final class StorageFaults {
+  private final Simulation run;
+  private final SimulatedCluster cluster;
+  private final Story story;
+  private final Map<SimulatedHost, List<Path>> flipped = new HashMap<>();
+  private int usualSlowdown = 1;
+  private int storeRefusals;
+  private int storeLossPercent;
+  private boolean isStoreSpared;
+
+  StorageFaults(Simulation run) {
+    this.run = run;
+    this.cluster = run.cluster;
+    this.story = run.story;
+    cluster.beforeStart(host -> {
+      host.disk().heal(); // a node does not start with hints that it cannot read
+      host.slowDisk(usualSlowdown);
+    });
+  }
+
+  void slowAll() {
+    usualSlowdown = 30;
+    cluster.hosts().forEach(host -> host.slowDisk(usualSlowdown));
+  }
+
+  void stall(SimulatedHost victim, Randomness random) {
+    int factor = 2 + random.nextInt(200);
+    story.tell("the disk of " + victim.name() + " is " + factor + " times as slow");
+    victim.slowDisk(factor);
+    run.faults.endAfter(500 + random.nextInt(2_500), () -> victim.slowDisk(usualSlowdown));
+  }
+
+  /** Often chooses several nodes. Otherwise the rest of a quorum would hide an error of one. */
+  void flushOrCompact(Randomness random) {
+    List<TableMetadata> tables = run.schema.tables();
+    if (tables.isEmpty()) {
+      return;
+    }
+    UUID table = RandomQuery.any(tables, random).id();
+    for (SimulatedHost host : cluster.serving()) {
+      switch (random.nextInt(6)) {
+        case 0 -> cluster.node(host).engine().maintenance().compact(table, Answer.ended(() -> {}));
+        case 1, 2, 3 -> cluster.node(host).engine().flush(table, Answer.ended(() -> {}));
+        default -> {}
+      }
+    }
+  }
+
+  void failHints(SimulatedHost victim, Randomness random) {
+    if (cluster.serves(victim)) {
+      boolean areLost = random.nextInt(2) == 0;
+      story.tell(victim.name() + (areLost ? " loses hints" : " cannot read its hints"));
+      victim.disk().fail(areLost ? Operation.WRITE : Operation.READ, "hints");
+      run.faults.endAfter(areLost ? 3_000 : 50_000, victim.disk()::heal);
+      run.faults.network.breakLink(victim, 6_000, random);
+    }
+  }
+
+  void damageRows(SimulatedHost victim, Randomness random) {
+    List<UUID> tables =
+        run.has(Setting.DOUBLE_DAMAGE)
+            ? List.of(DeletedRows.TABLE_ID)
+            : run.schema.tables().stream().map(TableMetadata::id).toList();
+    damage(run.has(Setting.LAZY_NODE) ? cluster.dataHosts().getFirst() : victim, tables, random);
+  }
+
+  /** Always the same node: registers cannot be restored if most of their replicas are damaged. */
+  void damageRegisters(Randomness random) {
+    damage(cluster.dataHosts().getFirst(), List.of(InternalTable.REGISTERS.id()), random);
+  }
+
+  /** Flips a bit in an SSTable. Does nothing if the victim may have the last copy of a row. */
+  private void damage(SimulatedHost victim, List<UUID> tables, Randomness random) {
+    List<Path> files =
+        victim.disk().files().stream()
+            .filter(file -> file.toString().endsWith(".sst"))
+            .filter(
+                file -> tables.stream().anyMatch(id -> file.toString().contains("/tables/" + id)))
+            .sorted()
+            .toList();
+    long others =
+        cluster.hosts().stream().filter(host -> host != victim && isDamaged(host)).count();
+    if (files.isEmpty()
+        || !areAllWhole()
+        || !cluster.metadata().repairRounds().absences().isEmpty()
+        || others > (run.has(Setting.DOUBLE_DAMAGE) ? 1 : 0)) {
+      return;
+    }
+    Path file = RandomQuery.any(files, random);
+    try {
+      victim.disk().flipBit(file);
+      flipped.computeIfAbsent(victim, host -> new ArrayList<>()).add(file);
+      story.count("damaged_files");
+      story.tell("a bit flips in " + file + " of " + victim.name());
+    } catch (IOException e) {
+      story.tell(file + " is gone");
+    }
+  }
+
+  /** Returns whether a node still uses a file with a flipped bit. It may not know this yet. */
+  private boolean isDamaged(SimulatedHost host) {
+    return flipped.getOrDefault(host, List.of()).stream().anyMatch(host.disk().files()::contains);
+  }
+
+  /** Returns whether all nodes serve, and none knows of damage. */
+  boolean areAllWhole() {
+    return cluster.hosts().stream()
+        .allMatch(host ->
+            cluster.serves(host)
+                && cluster.node(host).engine().repairState().damagedTokens().isEmpty());
+  }
+
+  /** Lets the nodes read their files. A flipped bit is found only when its block is read. */
+  void findDamage() {
+    for (SimulatedHost host : cluster.serving()) {
+      Stream.concat(
+              run.schema.tables().stream().map(TableMetadata::id),
+              Stream.of(InternalTable.REGISTERS.id()))
+          .forEach(
+              id -> cluster.node(host).engine().maintenance().verify(id, Answer.ended(() -> {})));
+    }
+  }
+
+  void failStore(Randomness random) {
+    SimulatedBucket bucket = run.world.bucket(SimulatedBackups.ADDRESS.name());
+    bucket.observe((request, key) -> {
+      bucket.lose(isStoreSpared ? 0 : storeLossPercent / 100.0);
+      if (storeRefusals > 0 && !isStoreSpared) {
+        throw new IOException(key + ": access is denied");
+      }
+    });
+    int millis = random.nextInt(20_000);
+    if (random.nextInt(4) == 0) {
+      story.tell("the store refuses all requests for " + millis + " ms");
+      storeRefusals++;
+      run.faults.endAfter(millis, () -> storeRefusals--);
+    } else {
+      storeLossPercent = random.nextInt(8);
+      story.tell("the store loses " + storeLossPercent + " % of the requests");
+      run.faults.endAfter(millis, () -> storeLossPercent = 0);
+    }
+  }
+
+  /** Runs a check for which the store does not fail. */
+  void spareStore(Runnable check) {
+    isStoreSpared = true;
+    check.run();
+    isStoreSpared = false;
+  }
+}

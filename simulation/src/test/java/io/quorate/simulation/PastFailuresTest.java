@@ -1,0 +1,157 @@
+package io.quorate.simulation;
+
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
+import static java.util.concurrent.TimeUnit.SECONDS;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.coordinator.lock.Step;
+import io.quorate.environment.simulated.SimulatedHost;
+import io.quorate.environment.simulated.SimulatedWorld;
+import io.quorate.metadata.MetadataChange.BeginTransition;
+import io.quorate.metadata.NodeInfo;
+import io.quorate.metadata.Transition;
+import io.quorate.protocol.ConsistencyLevel;
+import io.quorate.protocol.Response;
+import io.quorate.raft.PeerId;
+import io.quorate.raft.RaftNode;
+import java.io.IOException;
+import java.util.List;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/**
+ * If this breaks, a bug or a false alarm is back that a seed has found. Each test tells the story
+ * of its seed, because any change of the server gives a seed another run.
+ */
+class PastFailuresTest {
+  /** A refill had failed six times, and paused for minutes although all replicas were back. */
+  @Test
+  void aRefillContinuesSoonAfterALongAbsence() throws IOException {
+    RoundsCluster nodes = new RoundsCluster(3, 4, 30);
+    SimulatedHost absent = nodes.cluster.hosts().get(1);
+    SimulatedHost damaged = nodes.cluster.hosts().get(2);
+    nodes.compact();
+    absent.kill();
+    nodes.damage(damaged, nodes.table.table().id());
+    nodes.world.runFor(SECONDS.toNanos(400));
+    assertThat(nodes.isDamaged(damaged)).isTrue();
+
+    nodes.restart(absent);
+
+    assertThat(nodes.world.runUntil(() -> !nodes.isDamaged(damaged), SECONDS.toNanos(60))).isTrue();
+  }
+
+  /** With three voters, the ring would not survive two deaths in the next moment. */
+  @Test
+  void aLeavingVoterIsReplacedByANodeThatWasSilentForAMoment() {
+    RoundsCluster nodes = new RoundsCluster(6, 4, 6);
+    SimulatedHost learner = nodes.cluster.hosts().getLast();
+    RaftNode raft = nodes.cluster.node(nodes.first).raft();
+    List<PeerId> before = raft.status().voters();
+    assertThat(before).hasSize(5).doesNotContain(new PeerId(learner.name() + ":7000"));
+    learner.pause(SECONDS.toNanos(5));
+    nodes.world.runFor(SECONDS.toNanos(3));
+
+    nodes.change(
+        BeginTransition.of(
+            Transition.Kind.LEAVE, info(nodes.cluster, nodes.cluster.hosts().get(1)), false));
+    nodes.await(() -> !raft.status().voters().equals(before));
+
+    assertThat(raft.status().voters()).hasSize(5);
+  }
+
+  /** A read at QUORUM waits for an intent at a replica that loses the partition meanwhile. */
+  @Test
+  void aFormerOwnerDoesNotAnswerWithoutTheIntent() {
+    RaceCluster race = new RaceCluster(cluster -> {});
+    race.execute(race.coordinator, "ALTER KEYSPACE ks" + RaceCluster.replication(1));
+    race.run(15_000);
+    race.hold(message -> message.is(Step.Resolve.class) || message.is(Step.Query.class));
+    RaceCluster.lines(
+        race.send(race.coordinator, race.incrementBoth(), ConsistencyLevel.ANY).get());
+    Supplier<Response> read = race.begin(race.a.select());
+
+    NodeInfo taker = info(race.cluster, race.b.replicas().getLast());
+    List<Long> tokens =
+        Stream.concat(taker.tokens().stream(), Stream.of(SmallRows.token(race.a.key())))
+            .sorted()
+            .toList();
+    new Registers(race.cluster, new History())
+        .change(
+            BeginTransition.of(Transition.Kind.MOVE, taker.movedTo(taker.rack(), tokens), false));
+
+    assertThat(read.get()).isInstanceOf(Response.Failure.class);
+    assertThat(race.cluster.metadata().isChanging()).isFalse();
+    assertThat(race.end(race.a, race.b)).isEqualTo("1 1");
+  }
+
+  /** The simulated operator started the refused replacement again for ever. */
+  @Test
+  void aReplacementIsGivenUpWhenTheNodeWasRemoved() {
+    RoundsCluster nodes = new RoundsCluster(4, 4, 6);
+    SimulatedHost victim = nodes.cluster.hosts().get(2);
+    NodeInfo dead = info(nodes.cluster, victim);
+    // With these random numbers, the plan is to replace the third node.
+    Operator operator = new Operator(nodes.cluster, 3, 1, () -> 0xB000_0000_0000_0000L);
+    operator.beginOnRequest();
+    operator.planOnce();
+    nodes.cluster.hosts().getLast().pause(SECONDS.toNanos(30));
+
+    nodes.change(BeginTransition.removal(List.of(dead), false, false));
+    nodes.await(operator::isIdle);
+
+    assertThat(nodes.cluster.story().lines())
+        .anyMatch(line -> line.endsWith("REPLACE of " + victim.name() + " is given up"));
+  }
+
+  @Test
+  void aDeleteMayBeAcknowledgedDuringTheLastCheck() {
+    SimulatedCluster cluster = new SimulatedCluster(new SimulatedWorld(1), 3);
+    TransactionClients clients = start(cluster, PairedRows.SCHEMA);
+    PairedRows pairs = new PairedRows(clients, cluster.world(), true);
+    clients.start(10, pairs::insertAndDelete);
+    cluster.world().runFor(MILLISECONDS.toNanos(700));
+    clients.end();
+    long before = cluster.story().counted("deleted_rows");
+
+    pairs.checkDeleted();
+
+    assertThat(cluster.story().counted("deleted_rows")).isGreaterThan(before);
+    assertThat(cluster.story().violations()).isEmpty();
+  }
+
+  /** So the history lets a DROP last until the schema agreement. */
+  @Test
+  void aNodeThatDoesNotKnowOfADropYetMayTakeAWrite() {
+    SimulatedCluster cluster = new SimulatedCluster(new SimulatedWorld(1), 4);
+    TransactionClients clients = start(cluster, ListAppends.creation(TransactionClients.ERASABLE));
+    ListAppends lists = new ListAppends(clients, () -> 0, true); // each erasure is a DROP
+    cluster.hosts().getLast().pause(SECONDS.toNanos(10));
+
+    lists.erase(() -> {});
+    cluster.world().runFor(SECONDS.toNanos(8));
+    AppendHistory.Request drop = lists.history().erasures().getFirst();
+    assertThat(cluster.story().counted("drops")).isOne();
+    assertThat(drop.ended).isEqualTo(AppendHistory.NEVER);
+
+    cluster.world().runFor(SECONDS.toNanos(8));
+    lists.endKnownDrops();
+    assertThat(drop.ended).isNotEqualTo(AppendHistory.NEVER);
+  }
+
+  private static TransactionClients start(SimulatedCluster cluster, String table) {
+    cluster.startAll();
+    TransactionClients clients =
+        new TransactionClients(
+            cluster, ConsistencyLevel.SERIAL, cluster.hosts().getFirst()::equals);
+    clients.execute("CREATE KEYSPACE lists" + RaceCluster.replication(3), ConsistencyLevel.ONE);
+    clients.execute(table, ConsistencyLevel.ONE);
+    cluster.world().runFor(SECONDS.toNanos(1));
+    return clients;
+  }
+
+  private static NodeInfo info(SimulatedCluster cluster, SimulatedHost host) {
+    return cluster.metadata().node(cluster.node(host).parts().hostId());
+  }
+}

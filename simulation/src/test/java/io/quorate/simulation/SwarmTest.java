@@ -1,0 +1,122 @@
+package io.quorate.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.quorate.environment.Invariant;
+import io.quorate.environment.simulated.Seeds;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/**
+ * If this breaks, the search leaves out some combinations, or cannot report and repeat a failure.
+ */
+class SwarmTest {
+  @Test
+  @Tag("slow")
+  void randomCombinationsKeepThePromises() {
+    ScenarioRuns.pass(Scenario.SWARM, Seeds.of(1));
+  }
+
+  @Test
+  @Tag("slow")
+  void allWorkloadsMeetInOneRunThatRepeatsItsTrace() {
+    Recipe recipe = recipe(Fault.ONE_JOIN, Fault.POWER_LOSSES).with(Workload.values());
+    Verdict verdict = Simulation.run(recipe);
+
+    assertThat(verdict.violations()).isEmpty();
+    for (Workload workload : Workload.values()) {
+      assertThat(verdict.counts().get(workload.unit())).isGreaterThanOrEqualTo(workload.least());
+    }
+    assertThat(Simulation.run(recipe).traceHash()).isEqualTo(verdict.traceHash());
+  }
+
+  @Test
+  void theSwarmDrawsEveryIngredient() {
+    List<Recipe> recipes = LongStream.range(0, 1_000).mapToObj(Scenario.SWARM::recipe).toList();
+
+    // Contention excludes all faults.
+    assertThat(Ingredient.all())
+        .filteredOn(each -> !(each instanceof NegativeControl))
+        .filteredOn(each -> recipes.stream().noneMatch(recipe -> recipe.has(each)))
+        .containsExactly(Setting.CONTENTION);
+    List<Ingredient> together =
+        List.of(Workload.LISTS, Workload.BACKUPS, Workload.VIEWS, Fault.LOST_DISKS);
+    assertThat(recipes).anyMatch(recipe -> recipe.ingredients().containsAll(together));
+  }
+
+  @Test
+  void anExcludedCombinationIsRefusedWithItsReason() {
+    assertThatThrownBy(() -> recipe(Workload.CAUSAL_READS, Fault.LOST_DISKS))
+        .hasMessage("CAUSAL_READS excludes LOST_DISKS: a write at ONE is lost with its only copy");
+  }
+
+  @Test
+  void aBrokenInvariantIsAViolation() {
+    Runnable bug = () -> Invariant.check(false, "a promise fell");
+    Verdict verdict =
+        Simulation.run(
+            recipe(Workload.COUNTERS),
+            cluster ->
+                cluster
+                    .world()
+                    .after(
+                        TimeUnit.SECONDS.toNanos(3),
+                        () -> cluster.shard(cluster.hosts().getFirst(), 0).execute(bug)));
+
+    assertThat(verdict.violations()).containsExactly("Broken thrown, a promise fell");
+  }
+
+  @Test
+  void aWorkloadWhoseRequestsAllFailIsAViolation() {
+    Verdict verdict =
+        Simulation.run(
+            recipe(Workload.CONDITIONAL_UPDATES),
+            cluster ->
+                cluster.filterMessaging((host, real) ->
+                    new MessageTap(real, (to, bytes) -> MessageTap.isToAcceptor(bytes))));
+
+    assertThat(verdict.violations())
+        .containsExactly("too little checked work: [CONDITIONAL_UPDATES]");
+  }
+
+  @Test
+  void leavingOutFaultsDoesNotShiftTheOthers() {
+    Recipe recipe = recipe(Workload.COUNTERS, Fault.SHORT_PAUSES, Fault.CUTS, Fault.LOSSY_LINKS);
+    List<String> all = pauses(recipe);
+
+    assertThat(pauses(recipe.only(FaultSelection.parse("SHORT_PAUSES:2,SHORT_PAUSES:3"))))
+        .isEqualTo(all.subList(1, 3));
+  }
+
+  @Test
+  void aFailureIsReducedToTheFaultsThatItNeeds() {
+    Recipe recipe =
+        recipe(Workload.COUNTERS, NegativeControl.REPEATED_INCREMENTS)
+            .with(Fault.CUTS, Fault.PAXOS_GAPS, Fault.FLUSHES, Fault.SKEWED_CLOCKS);
+    Verdict failed = Simulation.run(recipe);
+    assertThat(failed.strikes()).hasSizeGreaterThan(50);
+
+    Verdict reduced = FaultReduction.reduce(failed, () -> true);
+
+    assertThat(reduced.strikes()).hasSizeBetween(1, 2).allMatch(name -> name.startsWith("CUTS:"));
+    FaultSelection printed = FaultSelection.parse(reduced.recipe().selection().toString());
+    assertThat(Simulation.run(recipe.only(printed)).violations())
+        .isNotEmpty()
+        .isEqualTo(reduced.violations());
+    assertThat(FaultReduction.reduce(failed, () -> false)).isSameAs(failed);
+  }
+
+  private static List<String> pauses(Recipe recipe) {
+    return Simulation.run(recipe).story().stream()
+        .filter(line -> line.contains("is paused"))
+        .toList();
+  }
+
+  private static Recipe recipe(Ingredient... ingredients) {
+    return new Recipe(1, 8, 0, 1, List.of(ingredients), FaultSelection.ALL);
+  }
+}
