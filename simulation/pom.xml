@@ -13,10 +13,11 @@
   <description>Whole clusters in one thread: faults, workloads, histories, checkers</description>
 
   <!-- Simulations run for minutes. They run in parallel in one JVM, which compiles their code once;
-       see junit-platform.properties. -->
+       see junit-platform.properties. With its usual inlining, the JIT compiler would take almost as
+       much CPU time as the tests. -->
   <properties>
     <test.jvms>1</test.jvms>
-    <test.jit>-XX:+TieredCompilation -Xms1g -Xmn700m</test.jit>
+    <test.jit>-XX:FreqInlineSize=50 -XX:InlineSmallCode=500 -XX:MaxInlineLevel=6 -Xms1g -Xmn700m</test.jit>
     <!-- The coverage agent would add at least a quarter to the longest tests of the build. -->
     <jacoco.skip>true</jacoco.skip>
   </properties>

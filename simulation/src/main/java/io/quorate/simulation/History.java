@@ -61,13 +61,14 @@ public final class History {
 
   /** Returns the reads that missed a write which was acknowledged before they started. */
   public List<Operation> staleReads(ConsistencyLevel writeLevel, ConsistencyLevel readLevel) {
+    Map<Integer, TreeMap<Long, Long>> acknowledged = newestAcknowledged(writeLevel);
     List<Operation> stale = new ArrayList<>();
     for (Operation read : operations) {
       if (read.kind() == Kind.READ
           && read.client() >= 0
           && read.outcome() == Outcome.OK
           && read.level() == readLevel
-          && read.value() < acknowledgedBefore(read.register(), writeLevel, read.beginNanos())) {
+          && read.value() < valueBefore(read, acknowledged)) {
         stale.add(read);
       }
     }
@@ -123,18 +124,30 @@ public final class History {
     return anomalies;
   }
 
-  private long acknowledgedBefore(int register, ConsistencyLevel level, long nanos) {
-    long newest = 0;
+  /** Returns for each register the newest value that was acknowledged up to each time. */
+  private Map<Integer, TreeMap<Long, Long>> newestAcknowledged(ConsistencyLevel level) {
+    Map<Integer, TreeMap<Long, Long>> byRegister = new TreeMap<>();
     for (Operation write : operations) {
-      if (write.kind() == Kind.WRITE
-          && write.register() == register
-          && write.level() == level
-          && write.outcome() == Outcome.OK
-          && write.endNanos() < nanos) {
-        newest = Math.max(newest, write.value());
+      if (write.kind() == Kind.WRITE && write.level() == level && write.outcome() == Outcome.OK) {
+        byRegister
+            .computeIfAbsent(write.register(), r -> new TreeMap<>())
+            .merge(write.endNanos(), write.value(), Math::max);
       }
     }
-    return newest;
+    for (TreeMap<Long, Long> values : byRegister.values()) {
+      long newest = 0;
+      for (Map.Entry<Long, Long> entry : values.entrySet()) {
+        newest = Math.max(newest, entry.getValue());
+        entry.setValue(newest);
+      }
+    }
+    return byRegister;
+  }
+
+  private static long valueBefore(Operation read, Map<Integer, TreeMap<Long, Long>> acknowledged) {
+    TreeMap<Long, Long> values = acknowledged.get(read.register());
+    Map.Entry<Long, Long> last = values == null ? null : values.lowerEntry(read.beginNanos());
+    return last == null ? 0 : last.getValue();
   }
 
   /** The newest acknowledged value of each register. */

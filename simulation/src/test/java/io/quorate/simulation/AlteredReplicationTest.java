@@ -2,6 +2,7 @@ package io.quorate.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.environment.simulated.Seeds;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.metadata.KeyspaceMetadata;
 import io.quorate.metadata.MetadataChange;
@@ -22,7 +23,6 @@ import org.junit.jupiter.api.Test;
  * number of replicas. If this breaks, acknowledged writes are lost.
  */
 class AlteredReplicationTest {
-  private static final int SEEDS = 4;
 
   private static OwnershipRun cluster(long seed, int factor, int nodes) {
     return new OwnershipRun(seed, factor, nodes, Flaw.NONE);
@@ -87,7 +87,7 @@ class AlteredReplicationTest {
 
   @Test
   void moreReplicas() {
-    for (long seed = 1; seed <= SEEDS; seed++) {
+    for (long seed : Seeds.of(1)) {
       check(seed, 1, 3, 3);
       check(seed, 2, 3, 4);
       check(seed, 3, 5, 5);
@@ -96,7 +96,7 @@ class AlteredReplicationTest {
 
   @Test
   void fewerReplicas() {
-    for (long seed = 1; seed <= SEEDS; seed++) {
+    for (long seed : Seeds.of(1)) {
       check(seed, 3, 1, 3);
       check(seed, 3, 2, 4);
       check(seed, 5, 3, 5);

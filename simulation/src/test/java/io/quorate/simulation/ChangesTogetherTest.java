@@ -19,6 +19,7 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -126,6 +127,7 @@ class ChangesTogetherTest {
   }
 
   @Test
+  @Tag("slow")
   void bothChangesCompleteAlthoughAParticipantCrashesAtAnyStep() {
     long seed = 21;
     for (Moment moment : Moment.values()) {

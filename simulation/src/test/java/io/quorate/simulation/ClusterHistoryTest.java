@@ -18,6 +18,7 @@ import io.quorate.raft.RaftRole;
 import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -36,6 +37,7 @@ class ClusterHistoryTest {
   }
 
   @Test
+  @Tag("slow")
   void moreNodesThanAreAskedAtOnceAreCombined() throws IOException {
     List<SimulatedHost> hosts = start(70).hosts();
     world.runFor(SECONDS.toNanos(25));

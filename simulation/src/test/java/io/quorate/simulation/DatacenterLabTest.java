@@ -2,9 +2,11 @@ package io.quorate.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** If this breaks, a data centre that is cut off serves no requests, or serves stale rows. */
+@Tag("slow")
 class DatacenterLabTest {
   @Test
   void aDatacenterThatIsCutOffServesTheLocalLevels() {

@@ -2,6 +2,7 @@ package io.quorate.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.environment.simulated.Seeds;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.metadata.MetadataChange;
 import io.quorate.metadata.NodeInfo;
@@ -16,6 +17,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -67,7 +69,7 @@ class DeadNodesTest {
 
   @Test
   void twoDeadNodesAreRemovedTogether() {
-    for (long seed = 1; seed <= 4; seed++) {
+    for (long seed : Seeds.of(1)) {
       OwnershipRun run = sixInThreeRacks(seed);
       run.work(4);
       run.world.runFor(TimeUnit.SECONDS.toNanos(2));
@@ -182,6 +184,7 @@ class DeadNodesTest {
   }
 
   @Test
+  @Tag("slow")
   void nodesThatDieDuringAJoinCanBeRemoved() {
     for (Moment moment : Moment.values()) {
       OwnershipRun run = sixInThreeRacks(22);

@@ -18,6 +18,7 @@ import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -34,6 +35,7 @@ class GrowingClusterTest {
   /** Every second join lasts for several rounds, and the others are shorter than a round. */
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
+  @Tag("slow")
   void tombstonesArePurgedWhileNodesJoinWithoutAPause(boolean isOneDown) {
     SimulatedHost down = nodes.cluster.hosts().getLast();
     keys.forEach(key -> nodes.write(nodes.first, key, 1, ConsistencyLevel.ALL));

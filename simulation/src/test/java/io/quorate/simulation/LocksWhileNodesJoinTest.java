@@ -2,6 +2,7 @@ package io.quorate.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.environment.simulated.Seeds;
 import io.quorate.simulation.FlawedMessaging.Flaw;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
@@ -13,7 +14,7 @@ import org.junit.jupiter.api.Test;
 class LocksWhileNodesJoinTest {
   @Test
   void twoClientsDoNotBothWinWhileARangeMoves() {
-    for (long seed = 1; seed <= 4; seed++) {
+    for (long seed : Seeds.of(1)) {
       OwnershipRun run = new OwnershipRun(seed, 3, 3, Flaw.NONE);
       run.registers.change(ConditionalRegisters.creation());
       ConditionalRegisters registers = new ConditionalRegisters(run.cluster);

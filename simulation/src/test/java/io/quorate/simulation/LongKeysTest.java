@@ -13,12 +13,14 @@ import io.quorate.protocol.QueryParameters;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * A node gets many small rows under a long key. If this breaks, they are one small mutation that
  * fills its heap.
  */
+@Tag("slow")
 class LongKeysTest {
   private static final int ROWS = 3_000;
   private static final String KEY = "k = '" + "x".repeat(40_000) + "'";

@@ -2,6 +2,7 @@ package io.quorate.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.environment.simulated.Seeds;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.environment.simulated.SimulatedWorld;
 import io.quorate.metadata.KeyspaceMetadata;
@@ -167,7 +168,7 @@ class VotersTest {
    */
   @Test
   void theFirstNodeFoundsNoSecondClusterAfterTheLossOfItsDisk() {
-    for (long seed = 1; seed <= 8; seed++) {
+    for (long seed : Seeds.of(2)) {
       SimulatedWorld other = new SimulatedWorld(seed);
       SimulatedCluster grown = new SimulatedCluster(other, 1);
       grown.setVoterPolicy(new VoterPolicy(1, PATIENCE_MILLIS));
@@ -289,7 +290,7 @@ class VotersTest {
   /** A new leader has not heard from the other members yet, and does not change the voters. */
   @Test
   void aVoterThatLeavesDuringAnElectionIsReplacedFirst() {
-    for (long seed = 1; seed <= 8; seed++) {
+    for (long seed : Seeds.of(2)) {
       SimulatedWorld other = new SimulatedWorld(seed);
       SimulatedCluster four = new SimulatedCluster(other, 4);
       four.setVoterPolicy(new VoterPolicy(0, PATIENCE_MILLIS));
@@ -326,7 +327,7 @@ class VotersTest {
   /** Found by the seeds 306696 and 307302: the ring waited forever for the votes of dead nodes. */
   @Test
   void aDeadNodeDoesNotReplaceALeavingVoter() {
-    for (long seed = 1; seed <= 8; seed++) {
+    for (long seed : Seeds.of(2)) {
       SimulatedWorld other = new SimulatedWorld(seed);
       SimulatedCluster seven = new SimulatedCluster(other, 7);
       seven.setVoterPolicy(new VoterPolicy(0, PATIENCE_MILLIS));

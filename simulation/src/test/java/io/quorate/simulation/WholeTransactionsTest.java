@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -143,6 +144,7 @@ class WholeTransactionsTest {
 
   @ParameterizedTest
   @MethodSource("seeds")
+  @Tag("slow")
   void eachBackupHasTheTotalOfTheBank(long seed) throws IOException {
     begin(seed, 4);
     SimulatedHost last = cluster.hosts().getLast();
@@ -171,6 +173,7 @@ class WholeTransactionsTest {
 
   @ParameterizedTest
   @MethodSource("seeds")
+  @Tag("slow")
   void eachRestoredTimeHasTheTotalOfTheBank(long seed) throws IOException {
     begin(seed, 5);
     for (SimulatedHost host : cluster.hosts()) {
@@ -243,6 +246,7 @@ class WholeTransactionsTest {
   }
 
   @Test
+  @Tag("slow")
   void aDropUnderLoadIsQuickAlsoWithANodeDown() {
     begin(3, 3);
     cluster.hosts().getLast().crash();
