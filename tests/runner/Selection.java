@@ -49,6 +49,9 @@ record Selection(
             .replaceAll("^.*\\.test\\.java\\.|\\.java$", "");
     if (name.startsWith("tag:")) {
       String tag = name.substring("tag:".length());
+      if (tag.equals("manual")) {
+        throw new TestCommand.Failure("manual tests may overwrite files; name each one itself");
+      }
       return Files.readString(source).contains("@Tag(\"" + tag + "\")") && type.endsWith("Test")
           ? Optional.of(
               new Selection(module, List.of(type), "", List.of("--include-tag=" + tag), false))
