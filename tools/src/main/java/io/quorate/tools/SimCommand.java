@@ -206,6 +206,7 @@ public final class SimCommand implements Callable<Integer> {
     SimSearch.Summary summary =
         search.run(
             threads,
+            SimSearch.HANG,
             (each, number) -> {
               Verdict verdict = Simulation.run(each.recipe(number).only(selection));
               if (history != null) {

@@ -1,15 +1,18 @@
 package io.quorate.tools;
 
 import io.quorate.simulation.Scenario;
-import java.util.Collections;
+import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -20,6 +23,12 @@ import java.util.stream.Stream;
  * <p>Safe for concurrent use: the lock of the search guards its shares.
  */
 final class SimSearch {
+  /** A seed takes seconds, and its reduction some minutes. */
+  static final Duration HANG = Duration.ofMinutes(20);
+
+  /** The start of each running trial, by the options that repeat it. */
+  private final Map<String, Long> running = new ConcurrentHashMap<>();
+
   private final List<Share> shares;
   private final long firstSeed;
   private final long mostSeeds;
@@ -88,12 +97,17 @@ final class SimSearch {
     return TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - begunNanos) < mostSeconds;
   }
 
-  Summary run(int threads, Trial trial) throws InterruptedException {
+  /**
+   * Runs the search.
+   *
+   * @param hang the time after which a seed that has not ended makes the search fail
+   */
+  Summary run(int threads, Duration hang, Trial trial) throws InterruptedException {
     ExecutorService pool = Executors.newFixedThreadPool(threads);
     try {
       for (Future<?> worker :
-          pool.invokeAll(Collections.nCopies(threads, Executors.callable(() -> work(trial))))) {
-        worker.get();
+          Stream.generate(() -> pool.submit(() -> work(trial))).limit(threads).toList()) {
+        await(worker, hang);
       }
     } catch (ExecutionException e) {
       throw e.getCause() instanceof RuntimeException cause ? cause : new IllegalStateException(e);
@@ -108,6 +122,23 @@ final class SimSearch {
     long failures = lines.stream().mapToLong(Line::failures).sum();
     return new Summary(
         firstSeed, lines, Line.of("ALL", seeds, System.nanoTime() - begunNanos, failures));
+  }
+
+  private void await(Future<?> worker, Duration hang)
+      throws InterruptedException, ExecutionException {
+    while (true) {
+      try {
+        worker.get(1, TimeUnit.SECONDS);
+        return;
+      } catch (TimeoutException e) {
+        running.forEach((options, sinceNanos) -> {
+          if (System.nanoTime() - sinceNanos > hang.toNanos()) {
+            throw new CommandFailed(
+                "a run does not end; repeat: " + Launcher.command() + " sim " + options);
+          }
+        });
+      }
+    }
   }
 
   private void work(Trial trial) {
@@ -125,9 +156,15 @@ final class SimSearch {
         }
         seed = firstSeed + share.seeds++;
       }
-      Thread.currentThread().setName(share.scenario + " seed " + seed); // for a run that hangs
+      String options = "--seed " + seed + " --scenario " + share.scenario;
       long beforeNanos = System.nanoTime();
-      boolean passes = trial.passes(share.scenario, seed);
+      running.put(options, beforeNanos);
+      boolean passes;
+      try {
+        passes = trial.passes(share.scenario, seed);
+      } finally {
+        running.remove(options);
+      }
       synchronized (this) {
         share.nanos += System.nanoTime() - beforeNanos;
         share.failures += passes ? 0 : 1;

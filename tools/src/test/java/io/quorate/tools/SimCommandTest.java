@@ -1,6 +1,7 @@
 package io.quorate.tools;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
@@ -10,7 +11,9 @@ import io.quorate.simulation.Scenario;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
@@ -67,11 +70,21 @@ class SimCommandTest {
   void aSearchGoesOnAfterAFailure() throws InterruptedException {
     SimSearch search = new SimSearch(List.of(Scenario.values()), 7, 3, Long.MAX_VALUE);
 
-    SimSearch.Summary summary = search.run(2, (scenario, seed) -> seed != 7);
+    SimSearch.Summary summary = search.run(2, SimSearch.HANG, (scenario, seed) -> seed != 7);
 
     assertThat(summary.scenarios())
         .hasSize(10)
         .allMatch(line -> line.seeds() == 3 && line.failures() == 1);
+  }
+
+  @Test
+  void aSeedThatHangsIsNamed() {
+    SimSearch search = new SimSearch(List.of(Scenario.STEADY), 7, 1, Long.MAX_VALUE);
+    CompletableFuture<Boolean> end = new CompletableFuture<>();
+
+    assertThatThrownBy(() -> search.run(1, Duration.ZERO, (scenario, seed) -> end.join()))
+        .hasMessageContainingAll("does not end; repeat:", "sim --seed 7 --scenario STEADY");
+    end.complete(true);
   }
 
   @Test
