@@ -40,7 +40,8 @@ jobs:
           name: reports
           path: |
             */target/*-reports
-            node/target/server-logs
+            tests/*/target/*-reports
+            tests/system/target/server-logs
 
   upgrade:
     runs-on: ubuntu-latest
