@@ -35,28 +35,29 @@ import picocli.CommandLine.UnmatchedArgumentException;
     description = "A leaderless, tunable-consistency store beside a Raft metadata ring.",
     mixinStandardHelpOptions = true,
     versionProvider = Quorate.Version.class,
-    subcommands = {
-      UpCommand.class,
-      DownCommand.class,
-      Quorate.NodeUsage.class,
-      Quorate.StartupCacheUsage.class,
-      CertificatesCommand.class,
-      ShellCommand.class,
-      NodeTool.class,
-      MigrateCommand.class,
-      BenchCommand.class,
-      DemoCommand.class,
-      DrillCommand.class,
-      KubernetesCommands.class,
-      LabCommand.class,
-      SimCommand.class
-    },
     footer = {
       "",
       "Start with: quorate up; then: quorate shell, quorate nodetool status, quorate down.",
       "quorate help COMMAND tells more. Exit codes: 0 done, 1 failed, 2 bad usage."
     })
 public final class Quorate implements Callable<Integer> {
+  private static final List<Class<?>> COMMANDS =
+      List.of(
+          UpCommand.class,
+          DownCommand.class,
+          NodeUsage.class,
+          StartupCacheUsage.class,
+          CertificatesCommand.class,
+          ShellCommand.class,
+          NodeTool.class,
+          MigrateCommand.class,
+          BenchCommand.class,
+          DemoCommand.class,
+          DrillCommand.class,
+          KubernetesCommands.class,
+          LabCommand.class,
+          SimCommand.class);
+
   @Spec private CommandSpec spec = CommandSpec.create();
 
   public static void main(String[] arguments) {
@@ -65,12 +66,17 @@ public final class Quorate implements Callable<Integer> {
 
   /** Runs one command line and returns its exit code. */
   static int run(String... arguments) {
-    return commandLine().execute(arguments);
+    return commandLine(arguments).execute(arguments);
   }
 
-  /** Builds the parser for all commands. */
-  public static CommandLine commandLine() {
+  /** Builds the parser for the given arguments. Without any, it has all commands. */
+  public static CommandLine commandLine(String... arguments) {
     CommandLine line = new CommandLine(new Quorate());
+    List<String> rest = Subcommands.add(line, COMMANDS, List.of(arguments));
+    CommandLine nodetool = line.getSubcommands().get("nodetool");
+    if (nodetool != null) {
+      Subcommands.add(nodetool, NodeTool.commands(), rest);
+    }
     line.addSubcommand(new CommandLine.HelpCommand());
     addHelp(line);
     line.setExecutionExceptionHandler(Quorate::failed);

@@ -20,7 +20,7 @@ class CertificatesCommandTest {
 
   private int run(String... arguments) {
     PrintWriter out = new PrintWriter(output, true);
-    return Quorate.commandLine().setOut(out).setErr(out).execute(arguments);
+    return Quorate.commandLine(arguments).setOut(out).setErr(out).execute(arguments);
   }
 
   private int certificates(Path into, String... options) {

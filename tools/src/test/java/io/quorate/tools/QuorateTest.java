@@ -25,7 +25,7 @@ class QuorateTest {
   private final StringWriter err = new StringWriter();
 
   private int run(String... arguments) {
-    CommandLine line = Quorate.commandLine();
+    CommandLine line = Quorate.commandLine(arguments);
     line.setOut(new PrintWriter(out));
     line.setErr(new PrintWriter(err));
     return line.execute(arguments);
@@ -169,5 +169,15 @@ class QuorateTest {
   void anErrorWithManyLinesIsPrintedInOne() {
     assertThat(Quorate.describe(new CommandFailed("first\n  second\n"))).isEqualTo("first; second");
     assertThat(Quorate.describe(new IllegalStateException("x"))).startsWith("internal error: ");
+  }
+
+  @Test
+  void aParserReadsOnlyTheNamedCommand() {
+    CommandLine line = Quorate.commandLine("nodetool", "-h", "info", "flush", "status");
+    assertThat(line.getSubcommands()).containsOnlyKeys("nodetool", "help");
+    assertThat(line.getSubcommands().get("nodetool").getSubcommands()).containsOnlyKeys("flush");
+
+    assertThat(run("nodetool", "--help", "flush")).isZero();
+    assertThat(out.toString()).contains("tablestats");
   }
 }

@@ -39,10 +39,12 @@ import io.quorate.tools.CommandFailed;
 import io.quorate.tools.CredentialOptions;
 import io.quorate.tools.cluster.Contact;
 import java.io.PrintWriter;
+import java.lang.reflect.AnnotatedElement;
 import java.nio.file.Path;
 import java.time.LocalDateTime;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -68,23 +70,7 @@ import picocli.CommandLine.Spec;
     name = "nodetool",
     description = "Shows the state of nodes, and administers them.",
     footer = {"", "A table is named KEYSPACE TABLE or KEYSPACE.TABLE."},
-    subcommands = {
-      NodeTool.Raft.class,
-      BackupCommand.class,
-      RestoreCommand.class,
-      RepairCommand.class,
-      UpgradeCommands.class,
-      TaskCommands.class,
-      SettingsCommands.class,
-      ClusterCommands.class,
-      MetadataCommands.class,
-      EncryptionCommands.class,
-      TopCommand.class,
-      StatementsCommand.class,
-      EventsCommand.class,
-      DebugZipCommand.class,
-      DumpCommand.class
-    })
+    addMethodSubcommands = false)
 public final class NodeTool implements Callable<Integer> {
   /** Label of an argument that names a keyspace, or a table if no further argument does. */
   static final String TABLES = "KEYSPACE[.TABLE]";
@@ -130,6 +116,30 @@ public final class NodeTool implements Callable<Integer> {
 
   /** Null until the first request, so that the password is asked for once. */
   private @Nullable ClientCredentials credentials;
+
+  /** Returns the classes and the methods that are subcommands, in the order of the help. */
+  public static List<AnnotatedElement> commands() {
+    List<AnnotatedElement> commands =
+        new ArrayList<>(
+            List.of(
+                Raft.class,
+                BackupCommand.class,
+                RestoreCommand.class,
+                RepairCommand.class,
+                UpgradeCommands.class,
+                TaskCommands.class,
+                SettingsCommands.class,
+                ClusterCommands.class,
+                MetadataCommands.class,
+                EncryptionCommands.class,
+                TopCommand.class,
+                StatementsCommand.class,
+                EventsCommand.class,
+                DebugZipCommand.class,
+                DumpCommand.class));
+    commands.addAll(CommandLine.getCommandMethods(NodeTool.class, null));
+    return commands;
+  }
 
   @Override
   public Integer call() {
