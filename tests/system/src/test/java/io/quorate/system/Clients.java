@@ -52,7 +52,7 @@ public final class Clients {
   public static String run(int code, String... words) {
     StringWriter printed = new StringWriter();
     PrintWriter out = new PrintWriter(printed);
-    int ended = Quorate.commandLine().setOut(out).setErr(out).execute(words);
+    int ended = Quorate.commandLine(words).setOut(out).setErr(out).execute(words);
     assertThat(ended).as(() -> String.join(" ", words) + ": " + printed).isEqualTo(code);
     return printed.toString();
   }

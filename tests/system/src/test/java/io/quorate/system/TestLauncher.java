@@ -18,6 +18,7 @@ public final class TestLauncher {
           // Many servers start at once on few cores, and run for a short time only.
           "-XX:TieredStopAtLevel=1",
           "-XX:+UseSerialGC",
+          "-XX:MetaspaceSize=128m",
           "--enable-native-access=ALL-UNNAMED",
           "--sun-misc-unsafe-memory-access=allow",
           "-Dio.netty.jfr.enabled=false",
@@ -27,7 +28,8 @@ public final class TestLauncher {
 
   /** Returns the command of a small JVM with this build, followed by further words. */
   public static List<String> java(String... words) {
-    return javaOf(System.getProperty("java.class.path"), words);
+    List<String> java = javaOf(ClassArchive.CLASS_PATH, ClassArchive.option());
+    return Stream.concat(java.stream(), Stream.of(words)).toList();
   }
 
   /** Returns the command of a small JVM with another build, followed by further words. */

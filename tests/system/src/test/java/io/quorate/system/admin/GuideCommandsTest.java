@@ -89,7 +89,8 @@ class GuideCommandsTest {
     List<List<String>> commands = commands();
     assertThat(commands).hasSizeGreaterThan(50);
     for (List<String> command : commands) {
-      assertThatCode(() -> Quorate.commandLine().parseArgs(command.toArray(String[]::new)))
+      String[] words = command.toArray(String[]::new);
+      assertThatCode(() -> Quorate.commandLine(words).parseArgs(words))
           .as(String.join(" ", command))
           .doesNotThrowAnyException();
     }

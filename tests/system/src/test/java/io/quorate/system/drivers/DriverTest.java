@@ -33,6 +33,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
@@ -236,6 +237,7 @@ class DriverTest {
                   Statement write = insert.bind(c, c);
                   session.execute(isIdempotent ? write.idempotent() : write);
                   assertThat(session.execute(select.bind(c)).rows()).hasSize(1);
+                  LockSupport.parkNanos(2_000_000); // leaves CPU time to the nodes that start
                 }
               },
               task -> Thread.ofPlatform().start(task));

@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -51,6 +52,7 @@ class NodesUnderLoadTest {
           int key = 0;
           while (working.get()) {
             key++;
+            LockSupport.parkNanos(2_000_000); // leaves CPU time to the node that starts
             try {
               session.execute(insert.bind(key, key));
               Row row = session.execute(select.bind(key)).one();

@@ -27,7 +27,7 @@ class ShellCommandTest {
   private final StringWriter err = new StringWriter();
 
   private int run(String... options) {
-    CommandLine line = Quorate.commandLine();
+    CommandLine line = Quorate.commandLine("shell");
     line.setOut(new PrintWriter(out));
     line.setErr(new PrintWriter(err));
     String[] words = new String[options.length + 2];
