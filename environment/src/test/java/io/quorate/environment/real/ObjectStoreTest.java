@@ -67,11 +67,11 @@ class ObjectStoreTest {
 
   @BeforeAll
   static void start() throws IOException {
-    server = new SeaweedFs(directory.resolve("server"), "127.0.211.1");
+    server = new SeaweedFs(directory.resolve("server"));
   }
 
   @AfterAll
-  static void stop() {
+  static void stop() throws IOException {
     if (server != null) {
       server.close();
     }

@@ -6,10 +6,14 @@ import static org.junit.jupiter.api.Assumptions.abort;
 import io.quorate.environment.Bucket;
 import java.io.File;
 import java.io.IOException;
+import java.net.BindException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.stream.Stream;
 import software.amazon.awssdk.services.s3.S3Client;
 
@@ -23,16 +27,17 @@ public final class SeaweedFs implements AutoCloseable {
         "credentials": [{"accessKey": "test-key", "secretKey": "test-secret"}]}]}
       """;
 
+  private static final List<String> PARTS = List.of("master", "volume", "filer", "s3");
+
+  /** Reserves the next four ports, one for each of the parts, against all other tests. */
+  private final ServerSocket reservation;
+
   private final Process process;
   private final URI endpoint;
   private final Path credentialsFile;
 
-  /**
-   * Starts the server, or skips the test if SeaweedFS is not installed.
-   *
-   * @param address a loopback address that no other test uses
-   */
-  public SeaweedFs(Path directory, String address) throws IOException {
+  /** Starts the server on free ports, or skips the test if SeaweedFS is not installed. */
+  public SeaweedFs(Path directory) throws IOException {
     Path program =
         Stream.of(System.getenv("PATH").split(File.pathSeparator, -1))
             .map(entry -> Path.of(entry, "weed"))
@@ -40,7 +45,8 @@ public final class SeaweedFs implements AutoCloseable {
             .findFirst()
             .orElseGet(() -> abort("needs SeaweedFS"));
     Files.createDirectories(directory);
-    endpoint = URI.create("http://" + address + ":8333");
+    reservation = reservePorts();
+    endpoint = URI.create("http://127.0.0.1:" + port(reservation, "s3"));
     credentialsFile =
         Files.writeString(
             directory.resolve("credentials"),
@@ -50,7 +56,11 @@ public final class SeaweedFs implements AutoCloseable {
                 program.toString(),
                 "server",
                 "-dir=" + directory,
-                "-ip=" + address,
+                "-ip=127.0.0.1",
+                "-master.port=" + port(reservation, "master"),
+                "-volume.port=" + port(reservation, "volume"),
+                "-filer.port=" + port(reservation, "filer"),
+                "-s3.port=" + port(reservation, "s3"),
                 "-master.peers=none",
                 "-master.volumeSizeLimitMB=256",
                 "-volume.max=100",
@@ -74,6 +84,41 @@ public final class SeaweedFs implements AutoCloseable {
     }
   }
 
+  /** Searches below the ports that the kernel gives to outgoing connections. */
+  private static ServerSocket reservePorts() throws IOException {
+    for (int port = 20_000; port < 22_000; port += 1 + PARTS.size()) {
+      try {
+        ServerSocket reservation = new ServerSocket(port, 1, InetAddress.getLoopbackAddress());
+        if (sockets(reservation).noneMatch(File::exists)) {
+          return reservation;
+        }
+        reservation.close(); // a test that was killed has left its server behind
+      } catch (BindException _) {
+        // Another test has these ports.
+      }
+    }
+    throw new BindException("found no free ports for SeaweedFS");
+  }
+
+  private static int port(ServerSocket reservation, String part) {
+    return reservation.getLocalPort() + 1 + PARTS.indexOf(part);
+  }
+
+  /**
+   * Returns the files through which the parts call each other. Their names depend only on the
+   * ports. So two servers with the same ports would mix their objects, even at different addresses.
+   */
+  private static Stream<File> sockets(ServerSocket reservation) {
+    return PARTS.stream()
+        .map(part ->
+            new File(
+                "/tmp/seaweedfs-"
+                    + part
+                    + "-grpc-"
+                    + (port(reservation, part) + 10_000)
+                    + ".sock"));
+  }
+
   private static boolean createBucket(S3Client s3) {
     if (s3.listBuckets().buckets().isEmpty()) {
       s3.createBucket(it -> it.bucket(BUCKET));
@@ -87,7 +132,9 @@ public final class SeaweedFs implements AutoCloseable {
   }
 
   @Override
-  public void close() {
+  public void close() throws IOException {
     process.destroyForcibly().onExit().join();
+    sockets(reservation).forEach(File::delete);
+    reservation.close();
   }
 }

@@ -65,7 +65,7 @@ class DisasterRecoveryTest {
 
   @Test
   void twoNodesAreRestoredToTheSecondBeforeADrop() throws Exception {
-    try (SeaweedFs server = new SeaweedFs(directory.resolve("s3"), OLD.address(9))) {
+    try (SeaweedFs server = new SeaweedFs(directory.resolve("s3"))) {
       Bucket bucket = server.bucket("shop");
       Instant time;
       Contents expected;

@@ -42,7 +42,7 @@ class S3BackupTest {
     Path keys = Files.writeString(directory.resolve("keys"), newKey(1));
     Files.setPosixFilePermissions(keys, PosixFilePermissions.fromString("rw-------"));
     TestLauncher.install(directory);
-    try (SeaweedFs s3 = new SeaweedFs(directory.resolve("s3"), Subnet.reserve().address(1))) {
+    try (SeaweedFs s3 = new SeaweedFs(directory.resolve("s3"))) {
       Bucket bucket = s3.bucket("shop");
       Path credentials = Objects.requireNonNull(bucket.credentialsFile());
       String settings =
