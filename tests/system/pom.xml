@@ -16,6 +16,8 @@
   <properties>
     <!-- Most of these tests wait for timers of their nodes. -->
     <test.jvms>4</test.jvms>
+    <!-- The tests load many classes. Each growth of a small metaspace costs a full collection. -->
+    <test.jit>-XX:TieredStopAtLevel=1 -XX:MetaspaceSize=256m</test.jit>
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
   </properties>

@@ -135,6 +135,7 @@ class VectorRecallTest {
       }
     }
     System.out.printf("recall %s: %d of %d%n", state, found, wanted);
+    assertThat(wanted).as("rows to find " + state).isGreaterThanOrEqualTo(QUERIES);
     assertThat(found).as("recall " + state).isGreaterThanOrEqualTo(wanted * 95 / 100);
   }
 

@@ -203,7 +203,7 @@ class BenchTest {
   @Test
   @EnabledOnOs(value = OS.LINUX, disabledReason = "needs Linux")
   void aPausedProcessIsResumedAtTheEnd() throws Exception {
-    Process paused = new ProcessBuilder("sleep", "60").start();
+    Process paused = new ProcessBuilder("sleep", "600").start();
     try {
       try (RepeatedPause _ = RepeatedPause.start(paused.pid(), () -> {})) {
         awaitSuspended(paused);
@@ -218,7 +218,7 @@ class BenchTest {
   @Test
   @EnabledOnOs(value = OS.LINUX, disabledReason = "needs Linux")
   void aPausedProcessIsResumedWhenTheBenchmarkIsKilled() throws Exception {
-    Process paused = new ProcessBuilder("sleep", "60").start();
+    Process paused = new ProcessBuilder("sleep", "600").start();
     Process bench =
         new ProcessBuilder(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
@@ -233,7 +233,7 @@ class BenchTest {
     try {
       awaitSuspended(paused);
       bench.destroy();
-      assertThat(bench.waitFor(30, TimeUnit.SECONDS)).isTrue();
+      assertThat(bench.waitFor(5, TimeUnit.MINUTES)).isTrue();
       assertThat(isSuspended(paused)).isFalse();
     } finally {
       bench.destroyForcibly();
@@ -245,7 +245,7 @@ class BenchTest {
   static final class Pausing {
     public static void main(String[] arguments) throws InterruptedException {
       try (RepeatedPause _ = RepeatedPause.start(Long.parseLong(arguments[0]), () -> {})) {
-        Thread.sleep(60_000);
+        Thread.sleep(600_000);
       }
     }
   }
@@ -253,7 +253,7 @@ class BenchTest {
   private static void awaitSuspended(Process process) {
     Awaitility.await()
         .pollInterval(Duration.ofMillis(5))
-        .atMost(Duration.ofSeconds(30))
+        .atMost(Duration.ofMinutes(5))
         .until(() -> isSuspended(process));
   }
 

@@ -2,6 +2,7 @@ package io.quorate.system.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.datastax.oss.driver.api.core.ConsistencyLevel;
 import com.datastax.oss.driver.api.core.CqlSession;
 import com.datastax.oss.driver.api.core.cql.Row;
 import com.datastax.oss.driver.api.core.cql.SimpleStatement;
@@ -24,6 +25,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -74,9 +77,14 @@ class ClusterBackupTest {
         "CREATE KEYSPACE safe WITH replication = {'class': 'SimpleStrategy',"
             + " 'replication_factor': 3}");
     session.execute("CREATE TABLE safe.t (k int PRIMARY KEY, v text)");
-    for (int k = 0; k < ROWS; k++) {
-      session.execute("INSERT INTO app.t (k, v) VALUES (?, ?)", k, "v" + k);
-      session.execute("INSERT INTO safe.t (k, v) VALUES (?, ?)", k, "v" + k);
+    for (String table : List.of("app.t", "safe.t")) {
+      String insert = "INSERT INTO " + table + " (k, v) VALUES (%d, 'v%1$d');";
+      String batch =
+          IntStream.range(0, ROWS)
+              .mapToObj(insert::formatted)
+              .collect(Collectors.joining("", "BEGIN UNLOGGED BATCH ", "APPLY BATCH"));
+      // The tests read at ONE, and expect all rows in the export of each replica.
+      session.execute(SimpleStatement.newInstance(batch).setConsistencyLevel(ConsistencyLevel.ALL));
     }
   }
 

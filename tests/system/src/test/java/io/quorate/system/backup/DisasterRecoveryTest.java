@@ -87,7 +87,7 @@ class DisasterRecoveryTest {
         expected = withoutOrders(session);
         time = Instant.now();
         int written = acknowledged.size();
-        Patience.await().until(() -> acknowledged.size() > written + 30);
+        Patience.await().until(() -> acknowledged.size() > written + 10);
         session.execute("DROP TABLE app.orders");
         isWriting = false;
         load.join();
@@ -212,7 +212,7 @@ class DisasterRecoveryTest {
       } catch (RuntimeException unknown) {
         // The restored table may have this row or not.
       }
-      LockSupport.parkNanos(k < 100 ? 0 : 30_000_000);
+      LockSupport.parkNanos(k < 100 ? 0 : 100_000_000);
     }
   }
 

@@ -39,7 +39,7 @@ class BenchCommandTest {
   @Test
   void intervalsAddUpToTheRun() throws Exception {
     Path json = directory.resolve("bench.json");
-    Process paused = new ProcessBuilder("sleep", "60").start();
+    Process paused = new ProcessBuilder("sleep", "600").start();
     String printed;
     try {
       printed =

@@ -57,6 +57,7 @@ class ConsoleHistoryTest extends ConsoleFixture {
     cluster.start(3);
     browser.await(() -> assertThat(steps()).as("samples, a gap, samples").matches(".*10+1+"));
     choose("node", "");
+    browser.awaitText("Lacks a node"); // the page of one node does not have this key
     browser.await(() -> assertThat(firstChart()).matches("Requests/s \\d.*"));
     theKeyboardFindsTheFailure();
     choose("period", "1d");

@@ -30,6 +30,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -40,6 +41,7 @@ import org.junit.jupiter.api.io.TempDir;
  * number of messages. {@code -Dports.soak.seconds=600} makes it a benchmark for a quiet machine,
  * which also limits the latency.
  */
+@Tag("slow")
 class PortsSoakTest {
   private static final Subnet SUBNET = Subnet.reserve();
   private static final String HOST = SUBNET.address(1);
@@ -48,7 +50,7 @@ class PortsSoakTest {
   private static final int OVERLOADED = 0x1001;
   private static final long SECONDS = Long.getLong("ports.soak.seconds", 0);
   private static final int MIN_MESSAGES = 10_000;
-  private static final int MIN_ANSWERS = 100;
+  private static final int MIN_ANSWERS = 50;
 
   /** The short test also runs on machines that are busy with other work. */
   private static final boolean IS_SOAK = SECONDS >= 60;

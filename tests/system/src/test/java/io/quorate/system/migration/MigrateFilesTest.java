@@ -31,6 +31,7 @@ import java.util.zip.ZipInputStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -41,6 +42,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * takes damaged files. The expected rows come from a second node, which runs the statements that
  * Cassandra ran; see the README beside the files.
  */
+@Tag("slow")
 class MigrateFilesTest {
   private static final String EXPECTED = Subnet.reserve().address(1);
   private static final String TO = Subnet.reserve().address(1);

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -76,6 +77,7 @@ class LauncherIT {
   }
 
   @Test
+  @Tag("slow")
   void serversAndCommandsUseTheStartupCache() throws Exception {
     quorate("", "startup-cache");
     assertThat(home.resolve("quorate.aot")).isRegularFile();

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
 import io.quorate.client.Statement;
+import io.quorate.node.Patience;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.system.JsonValue;
 import io.quorate.system.Subnet;
@@ -68,6 +69,12 @@ class DrillTest {
         .as("%s%s", out, err)
         .isNotEmpty()
         .allMatch(promise -> promise.bool("kept") || promise.bool("time_limit"));
+    long writes =
+        drill.at("loads").elements().stream()
+            .mapToLong(load -> load.number("acknowledged_writes"))
+            .sum();
+    System.out.println(name + ": " + writes + " acknowledged writes");
+    assertThat(writes).as("%s", drill).isGreaterThan(20);
     return drill;
   }
 
@@ -129,6 +136,7 @@ class DrillTest {
             report)) {
       DrillWorkload load = stage.load();
       stage.warmUp();
+      Patience.await().until(() -> !load.acknowledged().isEmpty());
       load.close();
       long key = load.acknowledged().getFirst();
       stage
