@@ -77,8 +77,10 @@ public final class Simulation {
     try {
       run.start(prepare);
       run.disturb();
-      run.heal();
-      run.check();
+      if (run.story.violations().isEmpty()) {
+        run.heal();
+        run.check();
+      }
     } catch (Stuck e) {
       run.story.violate(String.valueOf(e.getMessage()));
     } catch (SimulationFailure e) {
@@ -117,7 +119,9 @@ public final class Simulation {
   private void disturb() {
     actors.forEach(actor -> actor.begin(this));
     faults.begin();
-    runSeconds(recipe.seconds());
+    for (int second = 0; second < recipe.seconds() && story.violations().isEmpty(); second++) {
+      runSeconds(1);
+    }
     for (Workload workload : recipe.all(Workload.class)) {
       story.count(workload.unit() + "_under_faults", story.counted(workload.unit()));
     }

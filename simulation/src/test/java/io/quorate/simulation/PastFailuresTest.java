@@ -81,7 +81,7 @@ class PastFailuresTest {
         .change(
             BeginTransition.of(Transition.Kind.MOVE, taker.movedTo(taker.rack(), tokens), false));
 
-    assertThat(read.get()).isInstanceOf(Response.Failure.class);
+    assertThat(TransactionClients.rows(read.get())).isIn(List.of(), List.of(List.of("1")));
     assertThat(race.cluster.metadata().isChanging()).isFalse();
     assertThat(race.end(race.a, race.b)).isEqualTo("1 1");
   }

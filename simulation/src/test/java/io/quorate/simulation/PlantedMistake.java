@@ -36,7 +36,7 @@ record PlantedMistake(String name, Trial trial, List<Edit> edits) {
         long firstSeed, int step, int count, LongFunction<Recipe> recipes, String symptom) {
       return new Trial(
           LongStream.iterate(firstSeed, seed -> seed + step).limit(count).boxed().toList(),
-          seed -> Simulation.run(recipes.apply(seed)).violations(),
+          seed -> RunWithMistake.violations(recipes.apply(seed)),
           symptom,
           List.of());
     }

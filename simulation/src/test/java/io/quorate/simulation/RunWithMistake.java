@@ -1,12 +1,16 @@
 package io.quorate.simulation;
 
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
 
 /**
  * Runs trials inside a {@link Mutant} that has many planted mistakes. At most one of them is
  * switched on, so the server is compiled and warmed up once.
  */
 public final class RunWithMistake {
+  private static final Map<Recipe, List<String>> CONTROLS = new HashMap<>();
   private static String mistake = "";
 
   private RunWithMistake() {}
@@ -23,6 +27,12 @@ public final class RunWithMistake {
         .filter(each -> each.name().equals(name))
         .findFirst()
         .map(each -> each.trial().violations().apply(seed))
-        .orElseGet(() -> Simulation.run(Scenario.valueOf(name).recipe(seed)).violations());
+        .orElseGet(() -> violations(Scenario.valueOf(name).recipe(seed)));
+  }
+
+  /** Runs a recipe. Many mistakes have the same control, which runs only once. */
+  static List<String> violations(Recipe recipe) {
+    Function<Recipe, List<String>> run = each -> Simulation.run(each).violations();
+    return mistake.isEmpty() ? CONTROLS.computeIfAbsent(recipe, run) : run.apply(recipe);
   }
 }

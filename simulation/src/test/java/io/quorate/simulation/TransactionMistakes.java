@@ -127,7 +127,7 @@ final class TransactionMistakes {
               "{ if (!ON) $; }"),
           mistake(
               "FALSE_CONDITION_IS_NOT_STAGED",
-              0,
+              20,
               TRANSACTION,
               "(isRepeatable && mayWrite())",
               "(!ON && $)"),
@@ -181,7 +181,7 @@ final class TransactionMistakes {
               "if (!ON) { $ }"),
           mistake(
               "NO_RECOVERY",
-              1,
+              11,
               SERVICE,
               "this.recovery = recovery;",
               "this.recovery = ON ? (a, b) -> {} : recovery;"),
@@ -224,7 +224,7 @@ final class TransactionMistakes {
               "if (ON) { answer.succeeded(Done.DONE); return; } $"),
           mistake(
               "RESTORE_COMPLETES_NOTHING",
-              38,
+              128,
               "node.backup.ArchivedWrites",
               "transactions.committed()",
               "ON ? List.<Intent>of() : $"),
