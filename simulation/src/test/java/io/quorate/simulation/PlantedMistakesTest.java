@@ -42,10 +42,11 @@ class PlantedMistakesTest {
   }
 
   @Test
-  void theMistakesOfAServerFitTogether() throws IOException {
+@Tag("slow")
+void theMistakesCompileTogether() throws Exception {
     assertThat(names()).doesNotHaveDuplicates();
     for (List<PlantedMistake> group : byServer(select(""))) {
-      assertThat(Mutant.sources(edits(group))).isNotEmpty();
+      new Mutant(Files.createTempDirectory(directory, ""), edits(group)).close();
     }
   }
 

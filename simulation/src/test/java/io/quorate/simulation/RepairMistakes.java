@@ -117,7 +117,7 @@ final class RepairMistakes {
               new Edit(
                   "metadata.RoundRules",
                   "purgeableBeforeSeconds(keyspace, token, holders)",
-                  "purgeableBeforeSeconds(keyspace, token, List.of())")));
+                  "purgeableBeforeSeconds(keyspace, token, ON ? List.of() : holders)")));
 
   private RepairMistakes() {}
 
