@@ -29,6 +29,11 @@ jobs:
           java-version: 25
           cache: maven
       - uses: mamba-org/setup-micromamba@v2 # installs SeaweedFS and Helm
+      - uses: actions/cache@v4 # the fuzzer continues with the corpus of the last night
+        with:
+          path: target/fuzz/*/corpus
+          key: corpus-${{ github.run_id }}
+          restore-keys: corpus-
       - run: .ci/soak 120
       - if: ${{ !cancelled() }}
         uses: actions/upload-artifact@v4
