@@ -80,12 +80,10 @@ final class FuzzCommand {
   }
 
   private static boolean fuzzAll(Collection<FuzzTarget> targets, long seconds) throws Exception {
-    long endMillis = System.currentTimeMillis() + 1_000 * seconds;
-    int sharesLeft = targets.stream().mapToInt(FuzzCommand::shares).sum();
+    int allShares = targets.stream().mapToInt(FuzzCommand::shares).sum();
     boolean hasPassed = true;
     for (FuzzTarget target : targets) {
-      long millis = (endMillis - System.currentTimeMillis()) * shares(target) / sharesLeft;
-      sharesLeft -= shares(target);
+      long millis = 1_000 * seconds * shares(target) / allShares;
       hasPassed &= fuzz(target, millis, Path.of("target/fuzz", target.toString()));
     }
     return hasPassed;
@@ -142,6 +140,7 @@ final class FuzzCommand {
             "--sun-misc-unsafe-memory-access=allow",
             "-Dfuzz.target=" + target.name(),
             "-Dfuzz.deadlineMillis=" + (System.currentTimeMillis() + millis),
+            "-Dfuzz.leastSearchMillis=" + millis / 3,
             "-Dfuzz.corpusSize=" + list(directory.resolve("corpus")).size(),
             "--class-path=" + classPath(),
             "com.code_intelligence.jazzer.Jazzer",

@@ -22,10 +22,10 @@ public final class JazzerProcess {
 
   private final FuzzTarget target;
   private final Path findings;
-  private final long deadlineMillis;
-  private final long leastExecutions;
+  private final long corpusSize;
   private final List<byte[]> inputs = new ArrayList<>();
   private Trial trial;
+  private long deadlineMillis;
   private long executions;
   private long accepted;
 
@@ -33,7 +33,7 @@ public final class JazzerProcess {
     target = FuzzTarget.valueOf(System.getProperty("fuzz.target"));
     findings = Path.of("findings");
     deadlineMillis = Long.getLong("fuzz.deadlineMillis");
-    leastExecutions = Long.getLong("fuzz.corpusSize") + LEAST_NEW_INPUTS;
+    corpusSize = Long.getLong("fuzz.corpusSize");
     trial = new Trial(target);
   }
 
@@ -58,9 +58,15 @@ public final class JazzerProcess {
       hasFailed = true;
       save(finding);
     }
+    if (++executions == corpusSize) {
+      // On a busy machine, the start and the corpus may have used all the time.
+      deadlineMillis =
+          Math.max(
+              deadlineMillis, System.currentTimeMillis() + Long.getLong("fuzz.leastSearchMillis"));
+    }
     boolean isOver =
         System.currentTimeMillis() >= deadlineMillis || (hasFailed && target == FuzzTarget.PLANTED);
-    if (++executions >= leastExecutions && isOver) {
+    if (executions >= corpusSize + LEAST_NEW_INPUTS && isOver) {
       IO.println("executions: " + executions + " accepted: " + accepted);
       Runtime.getRuntime().halt(0);
     }
