@@ -42,8 +42,8 @@ class PlantedMistakesTest {
   }
 
   @Test
-@Tag("slow")
-void theMistakesCompileTogether() throws Exception {
+  @Tag("slow")
+  void theMistakesCompileTogether() throws Exception {
     assertThat(names()).doesNotHaveDuplicates();
     for (List<PlantedMistake> group : byServer(select(""))) {
       new Mutant(Files.createTempDirectory(directory, ""), edits(group)).close();
