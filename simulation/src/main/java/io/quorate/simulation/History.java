@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -61,7 +62,7 @@ public final class History {
 
   /** Returns the reads that missed a write which was acknowledged before they started. */
   public List<Operation> staleReads(ConsistencyLevel writeLevel, ConsistencyLevel readLevel) {
-    Map<Integer, TreeMap<Long, Long>> acknowledged = newestAcknowledged(writeLevel);
+    Map<Integer, NavigableMap<Long, Long>> acknowledged = newestAcknowledged(writeLevel);
     List<Operation> stale = new ArrayList<>();
     for (Operation read : operations) {
       if (read.kind() == Kind.READ
@@ -125,8 +126,8 @@ public final class History {
   }
 
   /** Returns for each register the newest value that was acknowledged up to each time. */
-  private Map<Integer, TreeMap<Long, Long>> newestAcknowledged(ConsistencyLevel level) {
-    Map<Integer, TreeMap<Long, Long>> byRegister = new TreeMap<>();
+  private Map<Integer, NavigableMap<Long, Long>> newestAcknowledged(ConsistencyLevel level) {
+    Map<Integer, NavigableMap<Long, Long>> byRegister = new TreeMap<>();
     for (Operation write : operations) {
       if (write.kind() == Kind.WRITE && write.level() == level && write.outcome() == Outcome.OK) {
         byRegister
@@ -134,7 +135,7 @@ public final class History {
             .merge(write.endNanos(), write.value(), Math::max);
       }
     }
-    for (TreeMap<Long, Long> values : byRegister.values()) {
+    for (NavigableMap<Long, Long> values : byRegister.values()) {
       long newest = 0;
       for (Map.Entry<Long, Long> entry : values.entrySet()) {
         newest = Math.max(newest, entry.getValue());
@@ -144,8 +145,9 @@ public final class History {
     return byRegister;
   }
 
-  private static long valueBefore(Operation read, Map<Integer, TreeMap<Long, Long>> acknowledged) {
-    TreeMap<Long, Long> values = acknowledged.get(read.register());
+  private static long valueBefore(
+      Operation read, Map<Integer, NavigableMap<Long, Long>> acknowledged) {
+    NavigableMap<Long, Long> values = acknowledged.get(read.register());
     Map.Entry<Long, Long> last = values == null ? null : values.lowerEntry(read.beginNanos());
     return last == null ? 0 : last.getValue();
   }
