@@ -92,7 +92,7 @@ final class BackupClients extends SimulatedBackups implements Actor {
     run.runSeconds(2);
     checkKept(true);
     if (story.violations().isEmpty()) {
-      checkLeftovers();
+      checkLeftovers(run.has(Setting.LOG_ARCHIVE));
       checkRows();
     }
   }
@@ -197,9 +197,11 @@ final class BackupClients extends SimulatedBackups implements Actor {
     }
   }
 
-  private void checkLeftovers() {
+  private void checkLeftovers(boolean hasLogs) {
     Set<String> rest = new TreeSet<>(bucket.keys());
     rest.remove("OWNER");
+    // Archived logs belong to no single backup. PointInTimeTest checks when they are deleted.
+    rest.removeIf(key -> hasLogs && key.contains("/log/"));
     try {
       for (KeptBackup backup : state().kept()) {
         rest.removeAll(objectsOf(backup.name()));

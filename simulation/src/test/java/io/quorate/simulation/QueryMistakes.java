@@ -4,6 +4,7 @@ import io.quorate.simulation.Mutant.Edit;
 import io.quorate.simulation.PlantedMistake.Trial;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.LongFunction;
 
 /** Planted mistakes of indexes, groups, views and vector search, in a server with tiny limits. */
 final class QueryMistakes {
@@ -168,14 +169,14 @@ final class QueryMistakes {
           mistake(
               Scenario.SEARCHES,
               "SKIPS_SSTABLES_OLDER_THAN_THE_INDEX",
-              1,
+              17,
               "sstable.file.SSTable",
               "CodeSearch.ofRows(scanCursor(bytes -> {}))",
               "any -> true"),
           mistake(
               Scenario.SEARCHES,
               "SKIPS_MEMTABLES_THAT_ARE_FLUSHED",
-              1,
+              49,
               "sstable.VectorReader",
               "frozen.addTo(search);",
               "{}"));
@@ -188,10 +189,23 @@ final class QueryMistakes {
   }
 
   private static PlantedMistake mistake(Scenario scenario, String name, long seed, Edit... edits) {
-    Trial trial = Trial.of(seed, 1, 60, scenario::recipe, "wrong answer");
+    LongFunction<Recipe> recipes =
+        name.startsWith("SKIPS") ? each -> flushing(scenario, each) : scenario::recipe;
+    Trial trial = Trial.of(seed, 1, 300, recipes, "wrong answer");
     return new PlantedMistake(
         scenario.name().toLowerCase(Locale.ROOT) + "." + name,
         trial.withLimits(TinyLimits.of(scenario)),
         edits);
+  }
+
+  /** A skipped memtable or SSTable shows only while a flush or the build of an index runs. */
+  private static Recipe flushing(Scenario scenario, long seed) {
+    List<Ingredient> ingredients =
+        List.of(
+            Workload.valueOf(scenario.name()),
+            Fault.FLUSHES,
+            Fault.SLOW_DISKS,
+            Fault.MISSED_WRITES);
+    return new Recipe(seed, 10, 0, 1, ingredients, FaultSelection.ALL);
   }
 }

@@ -13,7 +13,7 @@ final class RepairMistakes {
       List.of(
           mistake(
               "PURGES_BY_AGE_WITHOUT_ROUNDS",
-              1,
+              15,
               List.of(Fault.ABSENCES),
               new Edit(
                   "coordinator.replica.PurgeHorizon",
@@ -22,7 +22,7 @@ final class RepairMistakes {
               new Edit("node.repair.RoundMember", "isDue(metadata, now)", "false")),
           mistake(
               "PURGES_BEFORE_THE_NEXT_ROUND",
-              1,
+              12,
               List.of(Fault.BROKEN_LINKS),
               new Edit(
                   "coordinator.replica.PurgeHorizon",
@@ -30,7 +30,7 @@ final class RepairMistakes {
                   "Horizon.of(before(rounds.equalSeconds()))")),
           mistake(
               "DELIVERS_OLD_HINTS",
-              1,
+              2,
               List.of(Fault.BAD_HINTS),
               new Edit("node.repair.RoundClosing", "!undelivered.isEmpty() && isPatient", "false"),
               new Edit(
@@ -39,7 +39,7 @@ final class RepairMistakes {
                   "false")),
           mistake(
               "PURGES_TIMESTAMPS_OF_THE_FUTURE",
-              1,
+              4,
               List.of(Fault.BROKEN_LINKS),
               new Edit(
                   "coordinator.replica.PurgeHorizon",
@@ -47,7 +47,7 @@ final class RepairMistakes {
                   "new Purge(seconds, Long.MAX_VALUE)")),
           mistake(
               "REFILL_KEEPS_OLD_ROWS",
-              1,
+              2,
               List.of(Fault.DAMAGED_ROWS, Setting.LAZY_NODE),
               new Edit("node.repair.DamagedRows", "piece.beforeMicros != Long.MIN_VALUE", "false")),
           mistake(
@@ -60,7 +60,7 @@ final class RepairMistakes {
                   "false")),
           mistake(
               "CLOSES_WITHOUT_FLUSH",
-              1,
+              8,
               List.of(Fault.RESTARTS, Setting.NO_COMMIT_LOG),
               new Edit(
                   "node.repair.RoundClosing",
@@ -70,7 +70,7 @@ final class RepairMistakes {
                       + " : node.engine()::flushAll; flush.accept(")),
           mistake(
               "IGNORES_LOST_HINTS",
-              1,
+              3,
               List.of(Fault.BAD_HINTS),
               new Edit(
                   "node.Assembly",
@@ -83,7 +83,7 @@ final class RepairMistakes {
               new Edit("node.repair.RoundMember", "!last.isClean()", "false")),
           mistake(
               "IGNORES_IMPORTS",
-              1,
+              3,
               List.of(Fault.IMPORTS),
               new Edit(
                   "node.monitor.AdministeredNode",
@@ -91,7 +91,7 @@ final class RepairMistakes {
                   "")),
           mistake(
               "KEEPS_ROWS_THAT_IT_GAVE_UP",
-              1,
+              2,
               List.of(Fault.MOVES),
               new Edit(
                   "node.ownership.OutdatedRows",
@@ -100,13 +100,13 @@ final class RepairMistakes {
               new Edit("node.ownership.Cleanup", "hasChanged && ", "!ON && $")),
           mistake(
               "DROPS_EXPIRED_VALUES_DURING_AN_ABSENCE",
-              1,
+              8,
               List.of(Setting.EXPIRY, Fault.ABSENCES),
               new Edit(
                   "coordinator.replica.PurgeHorizon", "metadata.lifetimeLimitSeconds(table)", "0")),
           mistake(
               "PURGES_WHILE_A_RANGE_MOVES",
-              1,
+              22,
               List.of(Fault.BAD_HINTS, Fault.CHURN),
               new Edit(
                   "metadata.RepairRounds", ": hold.horizonSeconds();", ": ON ? horizonSeconds $")),

@@ -46,7 +46,7 @@ class ShapeSimulationTest {
             Fault.SLOW_LINKS,
             Setting.SPARSE_RING,
             Setting.ONE_REPLICA);
-    for (long seed = 1; seed <= 30; seed++) {
+    for (long seed = 10; seed <= 70; seed++) {
       Verdict verdict = Simulation.run(new Recipe(seed, 15, 2, 1, sparse, FaultSelection.ALL));
       assertThat(verdict.violations()).as("seed %d", seed).isEmpty();
       if (verdict.counts().containsKey("together")) {

@@ -24,7 +24,8 @@ class SwarmTest {
   @Test
   @Tag("slow")
   void allWorkloadsMeetInOneRunThatRepeatsItsTrace() {
-    Recipe recipe = recipe(Fault.ONE_JOIN, Fault.POWER_LOSSES).with(Workload.values());
+    Recipe recipe =
+        recipe(Fault.ONE_JOIN, Fault.POWER_LOSSES, Setting.LOG_ARCHIVE).with(Workload.values());
     Verdict verdict = Simulation.run(recipe);
 
     assertThat(verdict.violations()).isEmpty();
