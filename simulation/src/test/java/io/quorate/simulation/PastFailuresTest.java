@@ -81,7 +81,10 @@ class PastFailuresTest {
         .change(
             BeginTransition.of(Transition.Kind.MOVE, taker.movedTo(taker.rack(), tokens), false));
 
-    assertThat(TransactionClients.rows(read.get())).isIn(List.of(), List.of(List.of("1")));
+    assertThat(read.get())
+        .satisfiesAnyOf(
+            refusal -> assertThat(refusal).isInstanceOf(Response.Failure.class),
+            answer -> assertThat(TransactionClients.rows(answer)).containsExactly(List.of("1")));
     assertThat(race.cluster.metadata().isChanging()).isFalse();
     assertThat(race.end(race.a, race.b)).isEqualTo("1 1");
   }

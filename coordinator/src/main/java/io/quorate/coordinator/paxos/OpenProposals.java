@@ -113,6 +113,7 @@ final class OpenProposals {
     final Runnable read;
     final long sinceNanos;
     final List<Open> awaited = new ArrayList<>();
+    boolean isAbandoned;
 
     WaitingRead(
         AwaitedRange range, Answer<?, ReplicaRefusal> answer, Runnable read, long sinceNanos) {
@@ -174,14 +175,17 @@ final class OpenProposals {
    * refused when they continue.
    */
   void abandon(Partition partition) {
-    if (open.containsKey(partition)) {
+    Open its = open.get(partition);
+    if (its != null) {
       skipped.add(partition);
+      // A read of all replicas ignores skips. But all replicas with the outcome may abandon it.
+      its.reads.keySet().forEach(read -> read.isAbandoned = true);
     }
   }
 
   /** Like {@link #abandon}, for several partitions. */
   void abandonAll(Predicate<Partition> isLost) {
-    open.keySet().stream().filter(isLost).forEach(skipped::add);
+    open.keySet().stream().filter(isLost).forEach(this::abandon);
   }
 
   /**
@@ -249,7 +253,11 @@ final class OpenProposals {
     read.awaited.remove(closed);
     if (read.awaited.isEmpty()) {
       reads.remove(read);
-      run(read.range, read.answer, read.read);
+      if (read.isAbandoned) {
+        read.answer.failed(SKIPPED);
+      } else {
+        run(read.range, read.answer, read.read);
+      }
     }
   }
 
