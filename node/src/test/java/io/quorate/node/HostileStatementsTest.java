@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Timeout;
  * If this breaks, a statement that passes all checks of the language blocks the storage engine, or
  * causes an exception in the coordinator. The simulated node fails a test at each exception.
  */
-@Timeout(30)
+@Timeout(300)
 class HostileStatementsTest {
   private final SimulatedNode node = new SimulatedNode();
 

@@ -90,10 +90,11 @@ class QuorateTest {
     assertThat(run("nodetool", "statsu")).isEqualTo(2);
     assertThat(err.toString()).isEqualTo("there is no command 'statsu'\nDid you mean: status?\n");
     err.getBuffer().setLength(0);
+    CommandLine line = Quorate.commandLine().setErr(new PrintWriter(err));
     for (String dangerous : List.of("decommission", "drain", "removenode", "clearsnapshot")) {
       for (int i = 0; i < dangerous.length(); i++) {
         String wrong = dangerous.substring(0, i) + dangerous.substring(i + 1);
-        assertThat(run("nodetool", wrong)).isEqualTo(2);
+        assertThat(line.execute("nodetool", wrong)).isEqualTo(2);
       }
     }
     assertThat(run("nodetool", "removenode", "127.0.0.3", "--fource")).isEqualTo(2);

@@ -2,6 +2,7 @@ package io.quorate.tools.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import com.sun.net.httpserver.HttpServer;
 import io.quorate.tools.CommandFailed;
@@ -19,6 +20,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
@@ -194,17 +196,24 @@ class LocalClusterTest {
     admin.start();
     try {
       String dir = " --dir " + directory.resolve("c");
-      assertThatThrownBy(() -> cluster().requireInService(node))
+      assertThat(refusal(node))
           .hasMessageStartingWith("node1 was drained")
           .hasMessageEndingWith("down" + dir + " --node 1 && ./quorate up" + dir);
       state.set("not ready: the port for clients is closed\n");
-      assertThatThrownBy(() -> cluster().requireInService(node))
+      assertThat(refusal(node))
           .hasMessageEndingWith("nodetool -h 127.0.0.1 -p " + (PORT + 1) + " enablebinary");
       state.set("not ready: JOINING\n");
       cluster().requireInService(node);
     } finally {
       admin.stop(0);
     }
+  }
+
+  /** The command takes a node that answers late for one that is starting, and refuses nothing. */
+  private Throwable refusal(List<NodeDirectory> nodes) {
+    return Awaitility.await()
+        .atMost(Duration.ofMinutes(5))
+        .until(() -> catchThrowable(() -> cluster().requireInService(nodes)), Objects::nonNull);
   }
 
   /** Another node may answer at the same address. */

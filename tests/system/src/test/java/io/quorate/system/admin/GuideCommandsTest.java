@@ -62,7 +62,8 @@ class GuideCommandsTest {
               .filter(path -> path.toString().endsWith(".md"))
               .toList()) {
         for (MatchResult command : COMMAND.matcher(Files.readString(page)).results().toList()) {
-          String line = command.group(1);
+          // Without a UTF-8 locale, a path cannot contain the sign for an omission.
+          String line = command.group(1).replace("…", "...");
           // A command over several lines is only shown here.
           if (!line.endsWith("\\") && line.chars().filter(c -> c == '"').count() % 2 == 0) {
             commands.add(words(line.replaceFirst(" [|>].*", "")));

@@ -16,12 +16,14 @@ import java.util.SplittableRandom;
 import javax.xml.parsers.DocumentBuilderFactory;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** If this breaks, {@code quorate bench suite} cannot run a shape, or measures wrong answers. */
 @ExtendWith(SharedNode.class)
+@Tag("slow")
 class SuiteCommandTest {
   private static final String ADDRESS = SharedNode.ADDRESS;
   private static Session session;

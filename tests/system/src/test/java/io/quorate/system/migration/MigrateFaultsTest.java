@@ -21,6 +21,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -28,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
  * If this breaks, {@code quorate migrate} says "equal" about clusters that differ, or never says
  * it, when clients write, cells expire, rows are extreme or requests fail.
  */
+@Tag("slow")
 class MigrateFaultsTest {
   private static final String FROM = Subnet.reserve().address(1);
   private static final String TO = Subnet.reserve().address(1);

@@ -28,6 +28,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
 import javax.net.SocketFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocket;
@@ -176,6 +177,7 @@ class TlsTest {
             session.execute(atQuorum("INSERT INTO k.t (id) VALUES (" + id + ")"));
             assertThat(session.execute(atQuorum("SELECT * FROM k.t WHERE id = " + id))).hasSize(1);
             written.incrementAndGet();
+            LockSupport.parkNanos(2_000_000); // leaves CPU time to the node that starts
           }
         });
     cluster.with(settings);
