@@ -41,7 +41,8 @@ class CassandraAnswersTest {
 
   private static int compared;
 
-  private final SimulatedNode node = new SimulatedNode();
+  /** The segments are small, because each of many hundred starts fills a new one. */
+  private final SimulatedNode node = new SimulatedNode("commitlog_segment_bytes: 1048576");
 
   @AfterAll
   static void printWork() {

@@ -65,7 +65,9 @@ class HostileStatementsTest {
             Response.Rows.class, rows -> assertThat(rows.pagingState()).isNotNull());
   }
 
+  /** Comparing all pairs would take billions of steps, which only this time-out notices. */
   @Test
+  @Timeout(30)
   void slicesAreNotComparedWithEachDeletedRange() {
     run("CREATE TABLE t (k int, c int, PRIMARY KEY (k, c))");
     run("DELETE FROM t WHERE k = 1 AND c NOT IN ?", evenNumbers(60_000));

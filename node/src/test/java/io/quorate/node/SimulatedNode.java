@@ -52,9 +52,19 @@ final class SimulatedNode {
 
   private final SimulatedWorld world = new SimulatedWorld(1);
   private final SimulatedHost host = world.addHost("10.0.0.1", 2);
+  private final String settings;
   private @Nullable Environment environment;
   private @Nullable Node node;
   private CqlServer.@Nullable Session session;
+
+  SimulatedNode() {
+    this("");
+  }
+
+  /** Creates a node with further lines in its configuration. */
+  SimulatedNode(String settings) {
+    this.settings = settings;
+  }
 
   /** Starts the node, and creates and uses the keyspace {@code answers}. */
   void begin() {
@@ -76,7 +86,8 @@ final class SimulatedNode {
         allow_anonymous: true
         """;
     NodeConfig config =
-        ConfigFile.parse("a.yaml", yaml, Path.of("/"), new Machine(256L << 20, 4L << 30, 2));
+        ConfigFile.parse(
+            "a.yaml", yaml + settings, Path.of("/"), new Machine(256L << 20, 4L << 30, 2));
     session = null;
     environment = booted;
     Node started =

@@ -17,6 +17,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -180,6 +181,7 @@ class ViewsTest {
 
   /** A shard begins to read several rows from the disk before it knows the size of any. */
   @Test
+  @Tag("slow")
   void aReplicaSendsFewLargeRowsAtOnce() {
     createView();
     String large = "x".repeat(4_000_000);

@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -43,6 +44,7 @@ class DocumentationTest {
       Pattern.compile(
           "^- \\*\\*`([a-z0-9_]+)`\\*\\* \\(.+, default ([^,]+)\\)\\\\$", Pattern.MULTILINE);
   private static final Pattern CLASS = Pattern.compile("`([A-Z]\\w*[a-z][A-Z]\\w*)[`.#]");
+  private static final Pattern CAPITALIZED = Pattern.compile("[A-Z]\\w+");
   private static final Pattern MESSAGE = Pattern.compile("^\\| `([^`]+)` \\|", Pattern.MULTILINE);
 
   /** The variable parts of a message, such as addresses, and punctuation. */
@@ -106,6 +108,13 @@ class DocumentationTest {
   void namedClassesAndAlertsExist() throws IOException {
     List<String> code = sources("src");
     code.add(Files.readString(ROOT.resolve("docs/monitoring/alerts.yml")));
+    // Searching these few words is much faster than searching all the code for each name.
+    String words =
+        code.stream()
+            .flatMap(source -> CAPITALIZED.matcher(source).results())
+            .map(MatchResult::group)
+            .distinct()
+            .collect(Collectors.joining(" "));
     int names = 0;
     for (Path page : pages()) {
       List<String> named =
@@ -116,7 +125,7 @@ class DocumentationTest {
               .toList();
       assertThat(named)
           .as("classes and alerts named in %s", ROOT.relativize(page))
-          .allMatch(name -> code.stream().anyMatch(source -> source.contains(name)));
+          .allMatch(words::contains);
       names += named.size();
     }
     assertChecked(300, names, "names");
