@@ -25,7 +25,7 @@ final class BackupMistakes {
               new Edit("node.backup.BackupSweep", "store.delete(entry.key());", "")),
           mistake(
               "DOES_NOT_FLUSH",
-              1,
+              2,
               "lacks rows",
               new Edit(
                   "sstable.maintenance.Snapshots",

@@ -2,7 +2,6 @@ package io.quorate.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.environment.simulated.Seeds;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
@@ -13,8 +12,7 @@ import org.junit.jupiter.api.Test;
 class BackupSimulationTest {
   @Test
   void eachListedBackupIsCompleteAndNothingIsLeftOver() {
-    Map<String, Long> counts =
-        ScenarioRuns.pass(Scenario.BACKUPS, Seeds.of(2), "backups_without_a_node");
+    Map<String, Long> counts = ScenarioRuns.pass(Scenario.BACKUPS, 2, "backups_without_a_node");
 
     assertThat(counts.get("complete_backups")).isGreaterThan(8);
     assertThat(counts.get("restored_rows")).isGreaterThan(100 * counts.get("seeds"));

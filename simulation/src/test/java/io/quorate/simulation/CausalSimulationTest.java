@@ -2,7 +2,6 @@ package io.quorate.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.environment.simulated.Seeds;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
@@ -12,7 +11,7 @@ import org.junit.jupiter.api.Test;
 class CausalSimulationTest {
   @Test
   void withAContextNoClientSeesLessThanBefore() {
-    Map<String, Long> counts = ScenarioRuns.pass(Scenario.CAUSAL, Seeds.of(3));
+    Map<String, Long> counts = ScenarioRuns.pass(Scenario.CAUSAL, 3);
 
     assertThat(counts.get("causal_operations")).isGreaterThan(500L * counts.get("seeds"));
     assertThat(counts.get("crashes")).isGreaterThan(counts.get("seeds"));

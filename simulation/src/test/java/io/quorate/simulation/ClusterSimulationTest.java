@@ -2,7 +2,6 @@ package io.quorate.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.environment.simulated.Seeds;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
@@ -10,7 +9,7 @@ import org.junit.jupiter.api.Test;
 class ClusterSimulationTest {
   @Test
   void atQuorumNoWriteIsLostAndNoReadIsStale() {
-    Map<String, Long> counts = ScenarioRuns.pass(Scenario.STEADY, Seeds.of(3));
+    Map<String, Long> counts = ScenarioRuns.pass(Scenario.STEADY, 3);
 
     assertThat(counts.get("acknowledged_writes")).isGreaterThan(100L * counts.get("seeds"));
     assertThat(counts.get("crashes")).isGreaterThan(counts.get("seeds") / 2);

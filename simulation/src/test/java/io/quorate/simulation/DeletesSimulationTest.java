@@ -3,7 +3,6 @@ package io.quorate.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.coordinator.request.Coordinator;
-import io.quorate.environment.simulated.Seeds;
 import io.quorate.environment.simulated.SimulatedWorld;
 import io.quorate.simulation.FlawedMessaging.Flaw;
 import java.util.Map;
@@ -14,7 +13,7 @@ import org.junit.jupiter.api.Test;
 class DeletesSimulationTest {
   @Test
   void noAcknowledgedDeleteIsUndone() {
-    Map<String, Long> counts = ScenarioRuns.pass(Scenario.DELETES, Seeds.of(2), "absences");
+    Map<String, Long> counts = ScenarioRuns.pass(Scenario.DELETES, 2, "absences");
 
     assertThat(counts.get("rounds")).isGreaterThan(5 * counts.get("seeds"));
   }

@@ -2,7 +2,6 @@ package io.quorate.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.environment.simulated.Seeds;
 import java.nio.file.Path;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
@@ -13,7 +12,7 @@ import org.junit.jupiter.api.io.TempDir;
 class QueriesSimulationTest {
   @Test
   void eachAnswerEqualsAFullScan() {
-    Map<String, Long> counts = ScenarioRuns.pass(Scenario.QUERIES, Seeds.of(1));
+    Map<String, Long> counts = ScenarioRuns.pass(Scenario.QUERIES, 1);
 
     assertThat(counts.get("reads_by_index")).isGreaterThan(10L * counts.get("seeds"));
     assertThat(counts.get("group_reads")).isGreaterThan(10L * counts.get("seeds"));
@@ -27,7 +26,7 @@ class QueriesSimulationTest {
   }
 
   @Test
-  @Tag("slow")
+  @Tag("soak")
   @Tag("seeded")
   void tinyLimitsDoNotChangeAnswers(@TempDir Path directory) throws Exception {
     TinyLimits.pass(Scenario.QUERIES, directory);

@@ -106,13 +106,13 @@ final class RepairMistakes {
                   "coordinator.replica.PurgeHorizon", "metadata.lifetimeLimitSeconds(table)", "0")),
           mistake(
               "PURGES_WHILE_A_RANGE_MOVES",
-              22,
+              24,
               List.of(Fault.BAD_HINTS, Fault.CHURN),
               new Edit(
                   "metadata.RepairRounds", ": hold.horizonSeconds();", ": ON ? horizonSeconds $")),
           mistake(
               "MOVES_FORGET_ABSENT_HOLDERS",
-              1,
+              38,
               List.of(Fault.ABSENCES, Fault.CHURN),
               new Edit(
                   "metadata.RoundRules",

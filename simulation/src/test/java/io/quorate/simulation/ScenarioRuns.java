@@ -14,18 +14,18 @@ final class ScenarioRuns {
   private ScenarioRuns() {}
 
   /**
-   * Demands that some seeds pass. Prints and returns the sums of their counts.
+   * Demands that the seeds from 1 on pass. Prints and returns the sums of their counts.
    *
    * @param events counts that must be positive. Up to 30 further seeds run until they are, so that
    *     a change of the server does not fail a test by chance
    */
-  static Map<String, Long> pass(Scenario scenario, List<Long> seeds, String... events) {
+  static Map<String, Long> pass(Scenario scenario, int seeds, String... events) {
     Map<String, Long> counts = new TreeMap<>();
-    long seed = seeds.getFirst() - 1;
-    while (seed < seeds.getLast() || !counts.keySet().containsAll(List.of(events))) {
+    long seed = 0;
+    while (seed < seeds || !counts.keySet().containsAll(List.of(events))) {
       assertThat(seed)
           .as("the seeds until %s has %s", counts, List.of(events))
-          .isLessThan(seeds.getLast() + 30);
+          .isLessThan(seeds + 30L);
       Verdict verdict = Simulation.run(scenario.recipe(++seed));
       assertThat(verdict.violations())
           .as("./quorate sim --seed %d --scenario %s", seed, scenario)

@@ -2,7 +2,6 @@ package io.quorate.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.environment.simulated.Seeds;
 import java.nio.file.Path;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
@@ -16,7 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 class SearchSimulationTest {
   @Test
   void rowsExistMatchAndAreInOrder() {
-    Map<String, Long> counts = ScenarioRuns.pass(Scenario.SEARCHES, Seeds.of(1));
+    Map<String, Long> counts = ScenarioRuns.pass(Scenario.SEARCHES, 1);
 
     assertThat(counts.get("checked_searches_under_faults"))
         .isGreaterThan(30L * counts.get("seeds"));
@@ -24,7 +23,7 @@ class SearchSimulationTest {
   }
 
   @Test
-  @Tag("slow")
+  @Tag("soak")
   @Tag("seeded")
   void tinyLimitsBreakNoGuarantee(@TempDir Path directory) throws Exception {
     TinyLimits.pass(Scenario.SEARCHES, directory);

@@ -2,7 +2,6 @@ package io.quorate.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.environment.simulated.Seeds;
 import io.quorate.simulation.FlawedMessaging.Flaw;
 import java.util.List;
 import java.util.Map;
@@ -19,7 +18,7 @@ class ShapeSimulationTest {
     Map<String, Long> counts =
         ScenarioRuns.pass(
             Scenario.CHANGING,
-            Seeds.of(4),
+            4,
             "join",
             "leave",
             "move",

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.environment.Invariant;
-import io.quorate.environment.simulated.Seeds;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
@@ -18,7 +17,7 @@ class SwarmTest {
   @Test
   @Tag("slow")
   void randomCombinationsKeepThePromises() {
-    ScenarioRuns.pass(Scenario.SWARM, Seeds.of(1));
+    ScenarioRuns.pass(Scenario.SWARM, 1);
   }
 
   @Test

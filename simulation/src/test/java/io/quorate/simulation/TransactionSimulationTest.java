@@ -2,7 +2,6 @@ package io.quorate.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.environment.simulated.Seeds;
 import java.io.IOException;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -19,7 +18,7 @@ class TransactionSimulationTest {
     Map<String, Long> counts =
         ScenarioRuns.pass(
             Scenario.TRANSACTIONS,
-            Seeds.of(10),
+            10,
             "repeated_answers",
             "audits",
             "quorum_reads",

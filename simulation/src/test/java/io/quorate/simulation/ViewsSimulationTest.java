@@ -2,7 +2,6 @@ package io.quorate.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.environment.simulated.Seeds;
 import java.nio.file.Path;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
@@ -13,7 +12,7 @@ import org.junit.jupiter.api.io.TempDir;
 class ViewsSimulationTest {
   @Test
   void eachReadOfAViewEqualsAScanOfItsTable() {
-    Map<String, Long> counts = ScenarioRuns.pass(Scenario.VIEWS, Seeds.of(1));
+    Map<String, Long> counts = ScenarioRuns.pass(Scenario.VIEWS, 1);
 
     assertThat(counts.get("reads_of_views")).isGreaterThan(10L * counts.get("seeds"));
     assertThat(counts.get("reversed_reads_of_views")).isGreaterThan(10L * counts.get("seeds"));
@@ -22,7 +21,7 @@ class ViewsSimulationTest {
   }
 
   @Test
-  @Tag("slow")
+  @Tag("soak")
   @Tag("seeded")
   void tinyLimitsDoNotChangeAnswers(@TempDir Path directory) throws Exception {
     TinyLimits.pass(Scenario.VIEWS, directory);
