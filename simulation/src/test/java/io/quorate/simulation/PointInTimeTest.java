@@ -454,6 +454,8 @@ class PointInTimeTest {
   }
 
   private void change(MetadataChange change) {
+    // A node that has just restarted serves rows before the first heartbeat of the leader.
+    await(() -> node().raft().status().leader() != null);
     this.<ChangeOutcome, RequestFailure>run(
         answer -> node().parts().ring().change(change, world.nowNanos() + 10 * SECOND, answer));
   }
