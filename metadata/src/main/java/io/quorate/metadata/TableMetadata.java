@@ -17,7 +17,9 @@ import org.jspecify.annotations.Nullable;
  * equal if all stored properties are equal.
  */
 public final class TableMetadata {
-  /** Arrays have an element for each column ID, so a malformed schema must not name any number. */
+  /**
+   * Arrays have an element for each column ID. Without a limit, a bad schema could fill the heap.
+   */
   private static final int MAX_COLUMN_IDS = 1 << 20;
 
   private final UUID id;

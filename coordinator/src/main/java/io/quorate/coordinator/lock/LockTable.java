@@ -266,9 +266,10 @@ public final class LockTable {
   }
 
   /**
-   * Asserts that nothing is in the way of a request that gets its lock or its outcome now.
+   * Asserts that a request may get its lock or its outcome now: no lock, undecided intent or
+   * earlier request conflicts with it.
    *
-   * @param intents the list after the requests before it
+   * @param intents the intents of the partition, including those of the earlier requests
    */
   public void checkMayRun(Claimant request, List<Intent> intents) {
     Claim claim = request.claim();

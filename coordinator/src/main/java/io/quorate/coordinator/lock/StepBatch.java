@@ -197,7 +197,7 @@ public final class StepBatch {
     if (step instanceof Step.Query || step instanceof Step.Resolve) {
       Invariant.check(
           table.lockOf(step.attemptId()) == null,
-          "an attempt that may be aborted has no lock left to stage with");
+          "a query or a resolution releases the lock, so that no late intent is staged");
     }
   }
 
@@ -246,8 +246,9 @@ public final class StepBatch {
     }
     Entry held = table.lockOf(stage.attemptId());
     if (held != null && !held.claim().equals(stage.intent().claim())) {
+      // The step is malformed: its intent claims other rows than its lock does.
       table.unlock(stage.attemptId());
-      return State.ABSENT; // a malformed step: other attempts may have locked these rows
+      return State.ABSENT;
     }
     if (!redeem(stage, input)
         || stage.attempt().isPaused(input.metadata())

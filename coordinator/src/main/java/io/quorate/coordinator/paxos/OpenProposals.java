@@ -178,7 +178,8 @@ final class OpenProposals {
     Open its = open.get(partition);
     if (its != null) {
       skipped.add(partition);
-      // A read of all replicas ignores skips. But all replicas with the outcome may abandon it.
+      // A read of all replicas ignores skipped proposals, because one replica has the outcome.
+      // That does not hold after the loss of a partition, so such a read is refused too.
       its.reads.keySet().forEach(read -> read.isAbandoned = true);
     }
   }

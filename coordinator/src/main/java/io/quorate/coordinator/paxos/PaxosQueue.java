@@ -519,7 +519,7 @@ final class PaxosQueue {
       if (reply instanceof PaxosReply.Promised its && its.committed() != null) {
         Invariant.check(
             predecessor().compareTo(its.committed().number()) >= 0,
-            "a ballot continues after all proposals that its majority has applied");
+            "the next proposal follows each proposal that a promising acceptor has applied");
       }
     }
   }
