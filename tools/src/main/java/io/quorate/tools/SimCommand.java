@@ -213,7 +213,10 @@ public final class SimCommand implements Callable<Integer> {
                 write(history, verdict.elleHistory().get());
               }
               if (!verdict.isOk() || seconds == null) {
-                show(each, verdict, search);
+                show(each, verdict);
+              }
+              if (!verdict.isOk() && faults == null) {
+                reduce(each, verdict, search);
               }
               return verdict.isOk();
             });
@@ -229,27 +232,38 @@ public final class SimCommand implements Callable<Integer> {
     }
   }
 
-  private void show(Scenario of, Verdict verdict, SimSearch search) {
+  private void show(Scenario of, Verdict verdict) {
     Map<String, Object> results = new LinkedHashMap<>(Map.of("scenario", of.name()));
     results.putAll(verdict.counts());
     results.put("trace", String.format(Locale.ROOT, "%016x", verdict.traceHash()));
-    FaultSelection needed = verdict.recipe().selection();
-    if (!verdict.isOk() && faults == null) {
-      silenceNodes();
-      AtomicInteger left = new AtomicInteger(reductionRuns);
-      needed =
-          FaultReduction.reduce(verdict, () -> left.getAndDecrement() > 0 && search.hasTime())
-              .recipe()
-              .selection();
-    }
-    String options =
-        "--scenario " + of + (needed.equals(FaultSelection.ALL) ? "" : " --faults " + needed);
     show(
         verdict.recipe().seed(),
         verdict.violations(),
         results,
         isAlone() ? verdict.story() : List.of(),
-        options);
+        options(of, verdict.recipe().selection()));
+  }
+
+  /** The failure is printed before, because its reduction takes minutes and may hang. */
+  private void reduce(Scenario of, Verdict failed, SimSearch search) {
+    silenceNodes();
+    AtomicInteger left = new AtomicInteger(reductionRuns);
+    Verdict reduced =
+        FaultReduction.reduce(failed, () -> left.getAndDecrement() > 0 && search.hasTime());
+    if (!reduced.recipe().equals(failed.recipe())) {
+      show(
+          reduced.recipe().seed(),
+          reduced.violations(),
+          Map.of("reduced_to_faults", reduced.strikes().size()),
+          List.of(),
+          options(of, reduced.recipe().selection()));
+    }
+  }
+
+  private static String options(Scenario of, FaultSelection selection) {
+    return "--scenario "
+        + of
+        + (selection.equals(FaultSelection.ALL) ? "" : " --faults " + selection);
   }
 
   private void show(

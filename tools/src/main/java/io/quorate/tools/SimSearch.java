@@ -162,6 +162,12 @@ final class SimSearch {
       boolean passes;
       try {
         passes = trial.passes(share.scenario, seed);
+      } catch (OutOfMemoryError e) {
+        throw new CommandFailed(
+            running.keySet().stream()
+                .map(each -> "\n  repeat: " + Launcher.command() + " sim " + each)
+                .collect(Collectors.joining("", "one of these runs has filled the heap:", "")),
+            e);
       } finally {
         running.remove(options);
       }

@@ -88,6 +88,18 @@ class SimCommandTest {
   }
 
   @Test
+  void aSeedThatFillsTheHeapIsNamed() {
+    SimSearch search = new SimSearch(List.of(Scenario.STEADY), 7, 1, Long.MAX_VALUE);
+    SimSearch.Trial fills =
+        (scenario, seed) -> {
+          throw new OutOfMemoryError();
+        };
+
+    assertThatThrownBy(() -> search.run(1, SimSearch.HANG, fills))
+        .hasMessageContainingAll("filled the heap", "sim --seed 7 --scenario STEADY");
+  }
+
+  @Test
   void unknownNamesAndAnEmptySearchAreRefused() {
     assertThat(sim("--scenario CALM")).isEqualTo(1);
     assertThat(sim("--faults CUTS,RAIN")).isEqualTo(1);
