@@ -62,7 +62,6 @@ final class BankClients implements Actor {
           if (!(response instanceof Response.Failure)) {
             check("a read-only transaction", TransactionClients.rows(response).getFirst());
             clients.count("audits");
-            clients.count("bank_answers");
           }
           then.run();
         });
@@ -71,6 +70,7 @@ final class BankClients implements Actor {
   private void transfer(Runnable then) {
     int payer = random.nextInt(CUSTOMERS);
     int payee = (payer + 1 + random.nextInt(CUSTOMERS - 1)) % CUSTOMERS;
+    int amount = 1 + random.nextInt(2 * FIRST_BALANCE);
     String cql =
         """
         BEGIN TRANSACTION
@@ -86,14 +86,16 @@ final class BankClients implements Actor {
             .formatted(
                 payer,
                 payee,
-                1 + random.nextInt(2 * FIRST_BALANCE),
+                amount,
                 RandomQuery.any(TABLES, random),
                 RandomQuery.any(TABLES, random));
     clients.count("transfers");
     Consumer<Response> ended =
         response -> {
-          if (!(response instanceof Response.Failure)) {
-            clients.count("bank_answers");
+          for (List<String> balances : TransactionClients.rows(response)) {
+            if (balances.stream().mapToInt(BankClients::balance).sum() >= amount) {
+              clients.count("applied_transfers");
+            }
           }
           then.run();
         };
@@ -102,6 +104,10 @@ final class BankClients implements Actor {
     } else {
       clients.send(cql, clients.quorum(), ended);
     }
+  }
+
+  private static int balance(String value) {
+    return value.equals("null") ? 0 : Integer.parseInt(value);
   }
 
   private static String audit(String keyspace) {
@@ -132,7 +138,7 @@ final class BankClients implements Actor {
     int[] owned = new int[CUSTOMERS];
     int total = 0;
     for (int i = 0; i < balances.size(); i++) {
-      int balance = balances.get(i).equals("null") ? 0 : Integer.parseInt(balances.get(i));
+      int balance = balance(balances.get(i));
       owned[i / TABLES.size()] += balance;
       total += balance;
     }

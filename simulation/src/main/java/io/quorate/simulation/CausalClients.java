@@ -12,6 +12,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -42,7 +43,7 @@ final class CausalClients implements Actor {
   private final List<Client> clients = new ArrayList<>();
   private final List<Operation> operations = new ArrayList<>();
   private final List<String> violations = new ArrayList<>();
-  private Runnable onCheckedRead = () -> {};
+  private Consumer<String> counter = name -> {};
   private int mostPauseMillis = 20;
   private boolean working = true;
 
@@ -55,7 +56,7 @@ final class CausalClients implements Actor {
         5,
         !run.has(NegativeControl.NO_CONTEXTS),
         client -> RandomQuery.any(run.cluster.dataHosts(), run.world.random()));
-    onCheckedRead = () -> run.story.count("causal_reads");
+    counter = run.story::count;
     mostPauseMillis *= run.crowd();
   }
 
@@ -171,6 +172,7 @@ final class CausalClients implements Actor {
           session(response),
           operation -> {
             if (operation.outcome() == Outcome.OK) {
+              counter.accept("causal_writes");
               expected[register] = Math.max(expected[register], value);
               context = context.and(response.get());
             }
@@ -189,7 +191,7 @@ final class CausalClients implements Actor {
           session(response),
           operation -> {
             if (operation.outcome() == Outcome.OK) {
-              onCheckedRead.run();
+              counter.accept("causal_reads");
               if (operation.value() < least) {
                 violations.add("client expected " + least + " or more: " + operation);
               }

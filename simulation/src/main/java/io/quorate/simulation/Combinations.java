@@ -15,7 +15,7 @@ final class Combinations {
   private static final List<Ingredient> LOST_NODES = List.of(Fault.LOST_DISKS, Fault.MEMBERS);
   private static final List<Ingredient> FEW_REPLICAS =
       List.of(Setting.ONE_REPLICA, Setting.TWO_REPLICAS, Fault.REPLICATION_CHANGES);
-  private static final List<Ingredient> OWNERSHIP =
+  static final List<Ingredient> OWNERSHIP =
       List.of(
           Fault.OPERATOR,
           Fault.MEMBERS,
@@ -60,7 +60,7 @@ final class Combinations {
           new Rule(
               "without a commit log, a write survives only the failure of one of its replicas at a time",
               List.of(Setting.NO_COMMIT_LOG),
-              both(both(OUTAGES, OWNERSHIP), FEW_REPLICAS)),
+              both(both(OUTAGES, List.of(Fault.OPERATOR, Fault.MEMBERS)), FEW_REPLICAS)),
           new Rule(
               "a restore to a point in time needs clocks that differ by less than two seconds",
               List.of(Setting.LOG_ARCHIVE),
@@ -74,7 +74,7 @@ final class Combinations {
               List.of(Setting.CONTENTION),
               List.<Ingredient>of(Fault.values())),
           new Rule(
-              "with a dead node, these lack a quorum or wait for the node",
+              "while a node is dead, requests lack a quorum and changes wait for the node",
               List.of(Fault.FINAL_DEATH),
               both(both(FEW_REPLICAS, DAMAGE), both(OWNERSHIP, List.of(Workload.SCHEMA_CHANGES)))),
 

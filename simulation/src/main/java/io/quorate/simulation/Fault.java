@@ -70,7 +70,7 @@ public enum Fault implements Ingredient {
   OPERATOR,
   /** The operator also destroys nodes with their disks, and removes or replaces them. */
   LOST_DISKS,
-  /** One plan of that operator at a time, mostly with several repair rounds between two. */
+  /** One node at a time joins, leaves or is replaced. Mostly, several repair rounds follow. */
   MEMBERS(4_500),
   /** A node joins in the middle of the run. */
   ONE_JOIN,

@@ -332,6 +332,9 @@ final class ListAppends implements Actor {
       Request request, Map<ListKey, List<Integer>> seen, boolean isApplied, Runnable then) {
     request.end(seen, isApplied);
     clients.count("list_requests");
+    if (isApplied && !request.appends.isEmpty()) {
+      clients.count("applied_appends");
+    }
     lastSeen.putAll(seen);
     for (ListKey key : request.appends) {
       lastSeen.put(key, Stream.concat(seen(key).stream(), Stream.of(request.number)).toList());
@@ -403,7 +406,7 @@ final class ListAppends implements Actor {
   @Override
   public void check(Simulation run) {
     if (run.has(Setting.CONTENTION) && run.story.counted("failures") > 0) {
-      clients.violate("no progress: requests fail without faults, " + run.story.counts());
+      clients.violate("requests fail without faults: " + run.story.counts());
     }
     Map<ListKey, List<Integer>> lists = new LinkedHashMap<>();
     for (Partition partition : partitions) {

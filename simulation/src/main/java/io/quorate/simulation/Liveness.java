@@ -21,6 +21,7 @@ import java.util.function.Consumer;
 /** Checks that a cluster recovers within fixed times after its faults have ended. */
 final class Liveness {
   private static final int METADATA_SECONDS = 10;
+  private static final int RESTART_SECONDS = 60;
   private static final int REPAIR_SECONDS = 120;
 
   private final Simulation run;
@@ -42,7 +43,9 @@ final class Liveness {
 
   private long awaitIdle() {
     return run.await(
-        Simulation.SETTLE_SECONDS,
+        run.has(Combinations.OWNERSHIP.toArray(Ingredient[]::new))
+            ? Simulation.SETTLE_SECONDS
+            : RESTART_SECONDS,
         () ->
             run.faults.operator.isIdle()
                 && cluster.hosts().stream()
@@ -89,7 +92,7 @@ final class Liveness {
     run.await(
         Simulation.PROGRESS_SECONDS,
         () -> remainders().isEmpty(),
-        () -> "no progress: locks or intents remain: " + remainders());
+        () -> "locks or intents remain: " + remainders());
   }
 
   /** Returns the locks of all nodes, and the intents and commit records of their own rows. */

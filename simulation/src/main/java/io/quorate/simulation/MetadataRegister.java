@@ -149,11 +149,11 @@ final class MetadataRegister implements Actor {
                     new MetadataChange.AlterTable(before, after),
                     world.nowNanos() + PATIENCE_NANOS,
                     Answer.of(
-                        outcome ->
-                            attempt.end(
-                                outcome instanceof ChangeOutcome.Applied
-                                    ? swap
-                                    : new Action.Miss(expected)),
+                        outcome -> {
+                          boolean isApplied = outcome instanceof ChangeOutcome.Applied;
+                          cluster.story().count("metadata_swaps", isApplied ? 1 : 0);
+                          attempt.end(isApplied ? swap : new Action.Miss(expected));
+                        },
                         failure -> {
                           if (failure.hasNoEffect()) {
                             attempt.end(null); // nothing was changed

@@ -166,7 +166,7 @@ abstract class ModelClients implements Actor {
   void insist(String cql, Consumer<Consumer<Boolean>> attempt) {
     for (int attempts = 1; !run.result(Simulation.SETTLE_SECONDS, cql, attempt); attempts++) {
       if (attempts == ATTEMPTS_AT_THE_END) {
-        throw new Simulation.Stuck("no progress: " + cql + " fails although there are no faults");
+        throw new Simulation.Stuck("a statement fails without faults: " + cql);
       }
       run.runSeconds(1);
     }

@@ -84,6 +84,9 @@ final class PairedRows implements Actor {
         cql,
         clients.quorum(),
         response -> {
+          if (response instanceof Response.VoidResult) {
+            clients.count("changes_of_pairs");
+          }
           for (List<String> values : TransactionClients.rows(response)) {
             clients.count("reads_of_pairs");
             clients.count(values.contains("null") ? "absent_pairs" : "live_pairs");

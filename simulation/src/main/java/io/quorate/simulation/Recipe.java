@@ -71,7 +71,10 @@ public record Recipe(
         : has(Setting.TWO_REPLICAS) ? 2 : has(Setting.FIVE_REPLICAS) ? 5 : 3;
   }
 
-  /** The size at the start. A move needs a spare node, and with two it spares most ranges. */
+  /**
+   * The number of nodes at the start. A move needs one node more than there are replicas. With two
+   * more, most ranges keep their replicas during a move.
+   */
   int nodes() {
     int usual = (has(Setting.SPARSE_RING) ? 5 : Math.max(3, replicas())) + spareNodes;
     return Math.max(usual, has(Fault.CHURN) ? 5 : has(Fault.MOVES) ? 4 : 3);

@@ -45,7 +45,7 @@ final class SchemaClient implements Actor {
     run.repeat(
         1_400,
         () -> {
-          if (!run.faults.areOver() || run.lacksWork(Workload.SCHEMA_CHANGES)) {
+          if (!run.faults.areOver() || !run.lackingWork(Workload.SCHEMA_CHANGES).isEmpty()) {
             work();
           }
         });

@@ -100,13 +100,13 @@ public final class SimulatedCluster {
 
   /** Creates hosts for a new cluster. The first three or five nodes vote in its metadata ring. */
   public SimulatedCluster(SimulatedWorld world, int nodeCount) {
-    // With odd seeds, a row of a few cells is stored in pieces and read in parts.
-    this.rowSizes = world.seed() % 2 == 0 ? RowSizes.DEFAULT : new RowSizes(48, 24, 64, 1 << 20);
+    // The last digit of a seed may choose the faults, so it must not fix these sizes too.
+    long variant = world.seed() + world.seed() / 10;
+    // With half of the seeds, a row of a few cells is stored in pieces and read in parts.
+    this.rowSizes = variant % 2 == 0 ? RowSizes.DEFAULT : new RowSizes(48, 24, 64, 1 << 20);
     // With most seeds, even a few rows are streamed as files, in several parts and chunks.
     this.transferSizes =
-        world.seed() % 5 == 0
-            ? TransferSizes.DEFAULT
-            : new TransferSizes(0, 64 << 10, 100, 2 << 10);
+        variant % 5 == 0 ? TransferSizes.DEFAULT : new TransferSizes(0, 64 << 10, 100, 2 << 10);
     this.world = world;
     this.story = new Story(world);
     int voterCount = nodeCount >= 5 ? 5 : Math.min(3, nodeCount);

@@ -8,6 +8,7 @@ import io.quorate.protocol.ConsistencyLevel;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
@@ -66,7 +67,11 @@ public final class Simulation {
     liveness = new Liveness(this);
   }
 
-  /** Runs a recipe. An exception in a node or in a checker is a violation. */
+  /**
+   * Runs a recipe. An exception in a node or in a checker is a violation.
+   *
+   * @throws OutOfMemoryError if this run, or a run in another thread, has filled the heap
+   */
   public static Verdict run(Recipe recipe) {
     return run(recipe, cluster -> {});
   }
@@ -84,8 +89,11 @@ public final class Simulation {
     } catch (Stuck e) {
       run.story.violate(String.valueOf(e.getMessage()));
     } catch (SimulationFailure e) {
+      if (e.getCause() instanceof OutOfMemoryError full) {
+        throw full;
+      }
       run.story.violate(Objects.requireNonNull(e.getCause()));
-    } catch (IOException | RuntimeException | AssertionError | VirtualMachineError e) {
+    } catch (IOException | RuntimeException | AssertionError | StackOverflowError e) {
       run.story.violate(e);
     }
     return run.verdict();
@@ -123,7 +131,9 @@ public final class Simulation {
       runSeconds(1);
     }
     for (Workload workload : recipe.all(Workload.class)) {
-      story.count(workload.unit() + "_under_faults", story.counted(workload.unit()));
+      for (String name : workload.leastCounts().keySet()) {
+        story.count(name + "_under_faults", story.counted(name));
+      }
     }
   }
 
@@ -136,12 +146,12 @@ public final class Simulation {
     liveness.awaitSettled();
     endClientsAfterLeastWork();
     await(SETTLE_SECONDS, () -> !isWorking, () -> "too little checked work: " + lackingWork());
-    await(PROGRESS_SECONDS, clients::haveEnded, () -> "no progress: a request does not end");
+    await(PROGRESS_SECONDS, clients::haveEnded, () -> "a request does not end");
     liveness.awaitNoLocksOrIntents();
     await(
         SETTLE_SECONDS,
         () -> actors.stream().allMatch(Actor::isIdle),
-        () -> "no progress: a write does not succeed");
+        () -> "a write does not succeed");
     runSeconds(6); // the last requests end or time out
     liveness.awaitRepairs();
   }
@@ -156,12 +166,16 @@ public final class Simulation {
     }
   }
 
-  private List<Workload> lackingWork() {
-    return recipe.all(Workload.class).stream().filter(this::lacksWork).toList();
+  private List<String> lackingWork() {
+    return recipe.all(Workload.class).stream().flatMap(each -> lackingWork(each).stream()).toList();
   }
 
-  boolean lacksWork(Workload workload) {
-    return story.counted(workload.unit()) < workload.least();
+  /** Returns the names of the counts that are below the demand of a workload. */
+  List<String> lackingWork(Workload workload) {
+    return workload.leastCounts().entrySet().stream()
+        .filter(least -> story.counted(least.getKey()) < least.getValue())
+        .map(Map.Entry::getKey)
+        .toList();
   }
 
   private void check() throws IOException {
@@ -205,7 +219,10 @@ public final class Simulation {
     return isWorking;
   }
 
-  /** The longest pause of a client of transactions. So long and short runs cost about the same. */
+  /**
+   * The longest pause of a client of transactions. A longer run has longer pauses, and so about the
+   * same cost.
+   */
   int pauseMillis() {
     return 40 * recipe.seconds();
   }
@@ -259,7 +276,7 @@ public final class Simulation {
     List<T> results = new ArrayList<>();
     operation.accept(results::add);
     if (!world.runUntil(() -> !results.isEmpty(), TimeUnit.SECONDS.toNanos(limitSeconds))) {
-      throw new Stuck("no progress: " + name + " does not end");
+      throw new Stuck("an operation does not end: " + name);
     }
     return results.getFirst();
   }

@@ -110,7 +110,7 @@ final class TableModel {
 
   String creation() {
     return format(
-        "CREATE table $ (k int, c int, d int, s int STATIC, v int, w text, tags set<int>,"
+        "CREATE TABLE $ (k int, c int, d int, s int STATIC, v int, w text, tags set<int>,"
             + " m map<int, int>, bulk set<int>, PRIMARY KEY (k, c, d))"
             + " WITH CLUSTERING ORDER BY (c %1$s, d %1$s)",
         isDescending ? "DESC" : "ASC");

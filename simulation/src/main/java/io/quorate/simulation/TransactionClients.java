@@ -241,7 +241,7 @@ final class TransactionClients {
         return rows(responses.getFirst());
       }
       if (world.nowNanos() > limitNanos) {
-        throw new Simulation.Stuck("no progress: " + cql + " fails with " + failure);
+        throw new Simulation.Stuck("a statement fails without faults: " + cql + ", " + failure);
       }
     }
   }

@@ -1,6 +1,7 @@
 package io.quorate.simulation;
 
 import io.quorate.environment.Randomness;
+import io.quorate.protocol.Response;
 import java.util.List;
 
 /**
@@ -55,6 +56,9 @@ final class TwinQueues implements Actor {
         cql,
         clients.quorum(),
         response -> {
+          if (response instanceof Response.VoidResult) {
+            clients.count("changes_of_queues");
+          }
           for (List<String> ends : TransactionClients.rows(response)) {
             clients.count("ends_of_queues");
             if (!ends.getFirst().equals(ends.getLast().replace("-", ""))) {

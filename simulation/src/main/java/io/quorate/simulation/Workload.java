@@ -1,59 +1,59 @@
 package io.quorate.simulation;
 
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
 
 /**
  * The kinds of clients in a run. Each checks its answers, and demands a least amount of checked
- * work. If the faults have prevented that work, the clients go on after the faults.
+ * work. That includes successful writes, because reads of an unchanged table pass every check. If
+ * the faults have prevented that work, the clients go on after the faults.
  */
+@SuppressWarnings("ImmutableEnumChecker") // the map is unmodifiable
 public enum Workload implements Ingredient {
   /** Registers with one writer each, at ONE, QUORUM and ALL. */
-  REGISTERS("reads", 100),
+  REGISTERS(Map.of("reads", 100, "acknowledged_writes", 20)),
   /** Registers at ONE with causal contexts. */
-  CAUSAL_READS("causal_reads", 100),
-  COUNTERS("increments", 20),
+  CAUSAL_READS(Map.of("causal_reads", 100, "causal_writes", 20)),
+  COUNTERS(Map.of("increments", 20)),
   /** A register in the metadata ring. */
-  METADATA("metadata_reads", 5),
-  CONDITIONAL_UPDATES("swaps", 10),
+  METADATA(Map.of("metadata_reads", 5, "metadata_swaps", 2)),
+  CONDITIONAL_UPDATES(Map.of("swaps", 10)),
   /** Keyspaces and tables are created, altered, truncated and dropped. */
-  SCHEMA_CHANGES("schema_changes", 3),
+  SCHEMA_CHANGES(Map.of("schema_changes", 3)),
   /** Rows are written and deleted, and their tombstones are purged early. */
-  DELETES("acknowledged_deletes", 20),
+  DELETES(Map.of("acknowledged_deletes", 20)),
   /** Queries by indexes, with filters, in groups and as JSON. */
-  QUERIES("checked_queries", 50),
-  VIEWS("checked_views", 50),
+  QUERIES(Map.of("checked_queries", 50)),
+  VIEWS(Map.of("checked_views", 50)),
   /** Vector searches. */
-  SEARCHES("checked_searches", 50),
+  SEARCHES(Map.of("checked_searches", 50)),
   /** Transactions that append to lists. */
-  LISTS("list_requests", 30),
+  LISTS(Map.of("list_requests", 30, "applied_appends", 5)),
   /** Transactions that move money. */
-  BANK("bank_answers", 2),
+  BANK(Map.of("audits", 1, "applied_transfers", 1)),
   /** Transactions on a pair of rows that expire. */
-  PAIRS("reads_of_pairs", 3),
+  PAIRS(Map.of("reads_of_pairs", 3, "changes_of_pairs", 1)),
   /** Tombstones are purged while the intents of their rows wait. */
-  DELETED_PAIRS("deleted_rows", 2),
+  DELETED_PAIRS(Map.of("deleted_rows", 2)),
   /** Transactions on the ends of two queues. */
-  QUEUES("ends_of_queues", 3),
+  QUEUES(Map.of("ends_of_queues", 3, "changes_of_queues", 1)),
   /** Backups are made, cancelled and deleted. */
-  BACKUPS("complete_backups", 1),
+  BACKUPS(Map.of("complete_backups", 1)),
   /** The bank is backed up, and restored at the end. */
-  RESTORES("backups_of_the_bank", 1);
+  RESTORES(Map.of("backups_of_the_bank", 1));
 
-  private final String unit;
-  private final int least;
+  private final SortedMap<String, Integer> leastCounts;
 
-  Workload(String unit, int least) {
-    this.unit = unit;
-    this.least = least;
+  Workload(Map<String, Integer> leastCounts) {
+    this.leastCounts = Collections.unmodifiableSortedMap(new TreeMap<>(leastCounts));
   }
 
-  /** The name of the count that measures the checked work. */
-  String unit() {
-    return unit;
-  }
-
-  int least() {
-    return least;
+  /** Returns the least work, by the names of the counts in the {@link Story}. */
+  SortedMap<String, Integer> leastCounts() {
+    return leastCounts;
   }
 
   Actor newActor(Simulation run) {

@@ -10,6 +10,7 @@ import io.quorate.node.canary.CanaryReport.Result;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -56,6 +57,7 @@ class CanaryTest {
   }
 
   @Test
+  @Tag("seeded")
   void thereIsNoFalseAlarmWhenNodesFailAndJoin() {
     for (long seed : Seeds.of(5)) {
       SimulatedCluster cluster = start(seed, 3);

@@ -21,6 +21,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Objects;
 import java.util.UUID;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -31,6 +32,7 @@ class EncryptedClusterTest {
   static final Path KEYS = Path.of("/keys");
 
   @Test
+  @Tag("seeded")
   void noWriteIsLostWhileKeysAreRotatedUnderFaults() throws IOException {
     int completed = 0;
     int interrupted = 0;
@@ -57,6 +59,7 @@ class EncryptedClusterTest {
 
   /** The nodes start without encryption, and get it at their next start, which may fail too. */
   @Test
+  @Tag("seeded")
   void noWriteIsLostWhileEncryptionIsSwitchedOn() throws IOException {
     int switchedOn = 0;
     for (long seed : Seeds.of(4)) {

@@ -46,6 +46,7 @@ import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -108,6 +109,7 @@ class PointInTimeTest {
 
   @ParameterizedTest
   @MethodSource("seeds")
+  @Tag("seeded")
   void aRestoreHasTheWritesUpToItsTime(long seed) throws IOException {
     begin(seed);
     long first = nowMicros();

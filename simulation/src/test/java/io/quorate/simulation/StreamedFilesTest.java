@@ -43,6 +43,7 @@ import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -67,6 +68,7 @@ class StreamedFilesTest {
   }
 
   @Test
+  @Tag("seeded")
   void aNewNodeGetsExactlyItsRowsUnderFaultsAndTheOldOwnersFreeTheSpace() {
     Set<Fault> injected = EnumSet.noneOf(Fault.class);
     for (long seed : Seeds.of(8)) {

@@ -29,7 +29,10 @@ class SwarmTest {
 
     assertThat(verdict.violations()).isEmpty();
     for (Workload workload : Workload.values()) {
-      assertThat(verdict.counts().get(workload.unit())).isGreaterThanOrEqualTo(workload.least());
+      workload
+          .leastCounts()
+          .forEach((name, least) ->
+              assertThat(verdict.counts().get(name)).as(name).isGreaterThanOrEqualTo(least));
     }
     assertThat(Simulation.run(recipe).traceHash()).isEqualTo(verdict.traceHash());
   }
@@ -79,8 +82,20 @@ class SwarmTest {
                 cluster.filterMessaging((host, real) ->
                     new MessageTap(real, (to, bytes) -> MessageTap.isToAcceptor(bytes))));
 
+    assertThat(verdict.violations()).containsExactly("too little checked work: [swaps]");
+  }
+
+  @Test
+  void aWorkloadThatOnlyReadsIsAViolation() {
+    Verdict verdict =
+        Simulation.run(
+            recipe(Setting.HOT_REGISTERS, Setting.NO_HINTS),
+            cluster ->
+                cluster.filterMessaging((host, real) ->
+                    new MessageTap(real, (to, bytes) -> MessageTap.isMutation(bytes))));
+
     assertThat(verdict.violations())
-        .containsExactly("too little checked work: [CONDITIONAL_UPDATES]");
+        .containsExactly("too little checked work: [acknowledged_writes]");
   }
 
   @Test

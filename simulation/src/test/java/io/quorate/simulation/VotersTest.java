@@ -24,6 +24,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -167,6 +168,7 @@ class VotersTest {
    * itself. A second cluster would accept writes that the first one never sees.
    */
   @Test
+  @Tag("seeded")
   void theFirstNodeFoundsNoSecondClusterAfterTheLossOfItsDisk() {
     for (long seed : Seeds.of(2)) {
       SimulatedWorld other = new SimulatedWorld(seed);
@@ -289,6 +291,7 @@ class VotersTest {
 
   /** A new leader has not heard from the other members yet, and does not change the voters. */
   @Test
+  @Tag("seeded")
   void aVoterThatLeavesDuringAnElectionIsReplacedFirst() {
     for (long seed : Seeds.of(2)) {
       SimulatedWorld other = new SimulatedWorld(seed);
@@ -326,6 +329,7 @@ class VotersTest {
 
   /** Found by the seeds 306696 and 307302: the ring waited forever for the votes of dead nodes. */
   @Test
+  @Tag("seeded")
   void aDeadNodeDoesNotReplaceALeavingVoter() {
     for (long seed : Seeds.of(2)) {
       SimulatedWorld other = new SimulatedWorld(seed);
