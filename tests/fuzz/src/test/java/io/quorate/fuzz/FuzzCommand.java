@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -99,8 +100,10 @@ final class FuzzCommand {
     Path corpus = Files.createDirectories(directory.resolve("corpus"));
     List<byte[]> seeds = new ArrayList<>(target.seeds());
     for (Path old : list(findings)) {
-      seeds.add(Trial.load(old).getLast());
-      Files.delete(old);
+      if (isFixed(old)) {
+        seeds.add(Trial.load(old).getLast());
+        Files.delete(old);
+      }
     }
     for (byte[] seed : seeds) {
       Files.write(corpus.resolve(UUID.nameUUIDFromBytes(seed).toString()), seed);
@@ -122,6 +125,26 @@ final class FuzzCommand {
     }
     Files.deleteIfExists(fatal);
     return report(target, output, log, list(findings));
+  }
+
+  /** Repeats a finding in another process, because it may hang or fill the heap. */
+  private static boolean isFixed(Path finding) throws Exception {
+    Process repetition =
+        new ProcessBuilder(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-Xmx512m",
+                "--class-path=" + System.getProperty("java.class.path"),
+                FuzzCommand.class.getName(),
+                "--repeat",
+                finding.toString())
+            .redirectErrorStream(true)
+            .redirectOutput(ProcessBuilder.Redirect.DISCARD)
+            .start();
+    try {
+      return repetition.waitFor(HANG_SECONDS, TimeUnit.SECONDS) && repetition.exitValue() == 0;
+    } finally {
+      repetition.destroyForcibly();
+    }
   }
 
   private static ProcessBuilder jazzer(FuzzTarget target, long millis, Path directory)

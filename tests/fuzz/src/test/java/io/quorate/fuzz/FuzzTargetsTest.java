@@ -48,5 +48,8 @@ class FuzzTargetsTest {
     assertThat(findings).hasSize(1);
     assertThatThrownBy(() -> FuzzCommand.repeat(findings.getFirst()))
         .isInstanceOf(BufferUnderflowException.class);
+
+    assertThat(FuzzCommand.fuzz(FuzzTarget.PLANTED, 1, directory)).isFalse();
+    assertThat(findings.getFirst()).as("the next run keeps a finding that is not fixed").exists();
   }
 }
