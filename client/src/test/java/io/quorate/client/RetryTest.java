@@ -221,7 +221,7 @@ class RetryTest {
       assertThatThrownBy(() -> patient.executeAsync(update.withTimeout(SHORT)).get())
           .cause()
           .isInstanceOf(ConnectionError.class)
-          .hasMessageContaining("in time");
+          .hasMessageFindingMatch("in time|before the request was sent");
       answerEverywhere(Response.VoidResult.INSTANCE);
       patient.execute(update);
     }

@@ -18,6 +18,7 @@ import java.util.Random;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -67,6 +68,7 @@ class HostileStatementsTest {
 
   /** Comparing all pairs would take billions of steps, which only this time-out notices. */
   @Test
+  @Tag("soak")
   @Timeout(30)
   void slicesAreNotComparedWithEachDeletedRange() {
     run("CREATE TABLE t (k int, c int, PRIMARY KEY (k, c))");

@@ -2,6 +2,7 @@ package io.quorate.system.startup;
 
 import static java.lang.ProcessBuilder.Redirect.DISCARD;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.quorate.node.Patience;
 import io.quorate.system.Subnet;
@@ -61,6 +62,8 @@ class LauncherIT {
   /** In a source tree, each build is copied to a directory that is named after a process. */
   @Test
   void theCopyOfALauncherThatIsStartingIsKept() throws Exception {
+    assumeTrue(
+        new ProcessBuilder("/bin/sh", "-c", "command -v ps").start().waitFor() == 0, "needs ps");
     Path built = Files.createDirectories(home.resolve("tools/target"));
     Files.move(home.resolve("quorate.jar"), built.resolve("quorate.jar"));
     Files.move(home.resolve("lib"), built.resolve("lib"));
