@@ -99,6 +99,8 @@
     <test.jvms>2</test.jvms>
     <!-- In this order most of the long test classes come first. So no JVM runs one alone at the end. -->
     <test.order>reversealphabetical</test.order>
+    <!-- Maven and ./test run the methods of a class in one order, so that ./test repeats a failure. -->
+    <test.junit>junit.jupiter.testmethod.order.default=org.junit.jupiter.api.MethodOrderer$MethodName</test.junit>
     <!-- Test classes are short, so compiling them with C2 costs more than it gives. -->
     <test.jit>-XX:TieredStopAtLevel=1</test.jit>
     <test.jvm.arguments>-Xmx1g -XX:+UseSerialGC -ea --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</test.jvm.arguments>
@@ -223,6 +225,7 @@
             <excludedGroups>${test.excluded}</excludedGroups>
             <forkCount>${test.jvms}</forkCount>
             <runOrder>${test.order}</runOrder>
+            <properties><configurationParameters>${test.junit}</configurationParameters></properties>
             <trimStackTrace>false</trimStackTrace>
           </configuration>
         </plugin>

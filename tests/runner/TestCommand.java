@@ -12,8 +12,9 @@ final class TestCommand {
         ./test sstable raft           two modules
         ./test tag:soak               all tests with a tag
 
-      A package or a module runs the same tests as "mvn verify". A class runs its
-      slow tests too. A test that you name itself runs whatever its tag is.
+      A package or a module runs the tests of "mvn verify", but not the classes whose
+      names end with IT. A class runs its slow tests too. A test that you name itself
+      runs whatever its tag is.
 
         --slow                also the slow tests of a package or a module
         -Dname=value, -X...   options for the JVM of the tests
@@ -131,6 +132,7 @@ final class TestCommand {
     if (System.console() == null) {
       command.add("--disable-ansi-colors");
     }
+    command.add("--config=" + module.property("test.junit"));
     command.add("--reports-dir=" + report(module).getParent());
     command.add("--include-methodname=.*#" + Pattern.quote(selection.methodPrefix()) + ".*");
     selection.classes().forEach(type -> command.add("--select-class=" + type));

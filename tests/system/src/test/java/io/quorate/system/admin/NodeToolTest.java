@@ -306,25 +306,26 @@ class NodeToolTest {
   @Test
   void histogramsAreShownInTheColumnsOfCassandra() throws Exception {
     try (CqlSession session = node.connect()) {
-      session.execute("CREATE TABLE shop.visits (k int, c int, v text, PRIMARY KEY (k, c))");
+      session.execute(
+          "CREATE KEYSPACE web WITH replication = {'class': 'SimpleStrategy', 'replication_factor': 1}");
+      session.execute("CREATE TABLE web.visits (k int, c int, v text, PRIMARY KEY (k, c))");
       for (int c = 0; c < 100; c++) {
-        session.execute(
-            "INSERT INTO shop.visits (k, c, v) VALUES (" + c % 10 + ", " + c + ", 'v')");
+        session.execute("INSERT INTO web.visits (k, c, v) VALUES (" + c % 10 + ", " + c + ", 'v')");
       }
-      assertThat(tool("tablehistograms shop.visits")).startsWith("No SSTables exist");
-      tool("flush shop visits");
-      session.execute("SELECT * FROM shop.visits WHERE k = 1");
-      session.execute("SELECT * FROM shop.visits");
+      assertThat(tool("tablehistograms web.visits")).startsWith("No SSTables exist");
+      tool("flush web visits");
+      session.execute("SELECT * FROM web.visits WHERE k = 1");
+      session.execute("SELECT * FROM web.visits");
     }
-    String table = tool("tablehistograms shop visits");
+    String table = tool("tablehistograms web visits");
     assertThat(table)
         .startsWith(
-            "shop/visits histograms\nPercentile      Read Latency     Write Latency"
+            "web/visits histograms\nPercentile      Read Latency     Write Latency"
                 + "          SSTables    Partition Size        Cell Count\n")
         .contains("(bytes)")
         .containsPattern("\n99% +[0-9.]+ +[0-9.]+ +1\\.00 +[0-9]+ +[0-9]+\n")
         .endsWith("\n\n");
-    JsonValue histograms = json("tablehistograms shop.visits").elements().getFirst();
+    JsonValue histograms = json("tablehistograms web.visits").elements().getFirst();
     assertThat(histograms.at("write_micros").number("count")).isEqualTo(100);
     assertThat(histograms.at("write_micros").real("p99")).isPositive();
     assertThat(histograms.at("partition_cells").number("count")).isEqualTo(10);

@@ -190,6 +190,7 @@ class DriverTest {
         assertThat(own.execute(before.bind()).rows().getFirst().getInt("v")).isEqualTo(1);
       }
     }
+    session.execute("DELETE FROM safe.t WHERE k = 77"); // another test counts all rows
   }
 
   @Test
