@@ -207,8 +207,8 @@ final class BackupClients extends SimulatedBackups implements Actor {
         rest.removeAll(objectsOf(backup.name()));
       }
       for (SimulatedHost host : cluster.dataHosts()) {
-        host.disk()
-            .list(Path.of("/data/storage/snapshots"))
+        host.disk().list(Path.of("/data/storage/snapshots")).stream()
+            .filter(name -> !name.startsWith(SnapshotImports.PREFIX))
             .forEach(name -> rest.add(host.name() + ": " + name));
       }
     } catch (IOException e) {

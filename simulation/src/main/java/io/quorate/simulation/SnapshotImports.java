@@ -27,6 +27,8 @@ import java.util.concurrent.TimeUnit;
 
 /** Imports snapshots into the table of {@link DeletedRows}, each at a single node. */
 final class SnapshotImports {
+  /** The beginning of the names of its snapshots. */
+  static final String PREFIX = "to-import-";
 
   private static final Path DIRECTORY = Path.of("/backups");
   private static final UUID OTHER_TABLE = new UUID(0x64656C65746564L, 2);
@@ -90,7 +92,7 @@ final class SnapshotImports {
     RunningNode node = cluster.node(host);
     UUID hostId = node.coordinator().localHostId();
     ClusterMetadata metadata = node.coordinator().metadata();
-    String name = "snapshot" + snapshots++;
+    String name = PREFIX + snapshots++;
     Snapshots.Request request =
         new Snapshots.Request(
             name,
