@@ -104,6 +104,7 @@ class DockerfileTest {
     assertThat(launcher.toFile().setExecutable(true)).isTrue();
     String script =
         Files.readString(Path.of("../docker/entrypoint.sh"))
+            .replace("hostname -i", "echo 10.9.8.7")
             .replace("data=/var/lib/quorate", "data='" + directory + "'");
     ProcessBuilder shell = new ProcessBuilder("bash", "-c", script);
     Map<String, String> environment = shell.environment();

@@ -254,7 +254,8 @@ public final class NodeDirectory {
   }
 
   private static String detacher() {
-    return Files.isExecutable(Path.of("/usr/bin/setsid")) ? "setsid" : "nohup";
+    Path setsid = Path.of("/usr/bin/setsid");
+    return Files.isExecutable(setsid) ? setsid.toString() : "nohup";
   }
 
   long logLength() {
