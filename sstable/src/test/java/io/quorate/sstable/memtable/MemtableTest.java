@@ -247,7 +247,8 @@ class MemtableTest {
   private static long usedHeapBytes() {
     MemoryMXBean memory = ManagementFactory.getMemoryMXBean();
     long least = Long.MAX_VALUE;
-    for (int i = 0; i < 3; i++) {
+    // The serial collector may leave garbage in place, except in every fourth full collection.
+    for (int i = 0; i < 4; i++) {
       memory.gc();
       least = Math.min(least, memory.getHeapMemoryUsage().getUsed());
     }
