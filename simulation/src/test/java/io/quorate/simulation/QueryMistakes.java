@@ -48,14 +48,14 @@ final class QueryMistakes {
           mistake(
               Scenario.QUERIES,
               "SKIPS_SSTABLES_OLDER_THAN_THE_INDEX",
-              1,
+              2,
               "sstable.file.SSTable",
               "search.scan(rows, RowKeys.LOWEST, null, effort);",
               "{}"),
           mistake(
               Scenario.QUERIES,
               "SKIPS_MEMTABLES_THAT_ARE_FLUSHED",
-              1,
+              18,
               "sstable.IndexReader",
               "frozen.search(search, effort);",
               "{}"),

@@ -112,7 +112,7 @@ final class RepairMistakes {
                   "metadata.RepairRounds", ": hold.horizonSeconds();", ": ON ? horizonSeconds $")),
           mistake(
               "MOVES_FORGET_ABSENT_HOLDERS",
-              38,
+              41,
               List.of(Fault.ABSENCES, Fault.CHURN),
               new Edit(
                   "metadata.RoundRules",
