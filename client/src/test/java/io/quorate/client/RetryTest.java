@@ -21,6 +21,7 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Set;
@@ -41,9 +42,6 @@ import org.junit.jupiter.api.Timeout;
 class RetryTest {
   private static final List<ColumnSpec> COLUMNS = List.of(column("v", Scalar.INT));
   private static final Duration SHORT = Duration.ofMillis(200);
-
-  /** The connection to a node that does not answer heartbeats is closed later than this. */
-  private static final Duration BEFORE_HEARTBEATS = Duration.ofSeconds(4);
 
   private final ScriptedCluster cluster = new ScriptedCluster(3);
   private final Session session = cluster.connect();
@@ -93,8 +91,16 @@ class RetryTest {
   void aReadThatWaitsForASilentNodeIsAnsweredByAnother() {
     cluster.node(1).pause();
     for (int i = 0; i < 30; i++) {
-      session.execute(Statement.of("SELECT v FROM t").withTimeout(BEFORE_HEARTBEATS));
+      session.execute("SELECT v FROM t");
     }
+    assertAnsweredByCopies();
+  }
+
+  /** Without a copy, the driver would repeat the statement only after its connection has failed. */
+  private void assertAnsweredByCopies() {
+    Collection<NodeMetrics> nodes = session.metrics().values();
+    assertThat(nodes).anyMatch(node -> node.speculativeRequests() > 0);
+    assertThat(nodes).noneMatch(node -> node.errors().containsKey("CONNECTION"));
   }
 
   @Test
@@ -102,7 +108,7 @@ class RetryTest {
     cluster.node(1).pause();
     executeOnEachNode(Statement.of("SELECT v FROM t")).forEach(CompletableFuture::join);
     for (int i = 0; i < 30; i++) {
-      session.execute(Statement.of("UPDATE t SET v = v + 1").withTimeout(BEFORE_HEARTBEATS));
+      session.execute("UPDATE t SET v = v + 1");
     }
     assertThat(cluster.node(1).asked()).isZero();
     cluster.node(1).resume();
@@ -131,6 +137,7 @@ class RetryTest {
     cluster.node(1).pause();
     executeOnEachNode(Statement.of("UPDATE t SET v = 1").idempotent())
         .forEach(CompletableFuture::join);
+    assertAnsweredByCopies();
     cluster.node(1).resume();
     assertThat(elsewhere).hasSize(3).contains(late.orTimeout(20, TimeUnit.SECONDS).join());
   }
@@ -191,9 +198,7 @@ class RetryTest {
   }
 
   private List<CompletableFuture<ResultPage>> executeOnEachNode(Statement statement) {
-    return Stream.generate(() -> session.executeAsync(statement.withTimeout(BEFORE_HEARTBEATS)))
-        .limit(3)
-        .toList();
+    return Stream.generate(() -> session.executeAsync(statement)).limit(3).toList();
   }
 
   @Test
@@ -304,8 +309,9 @@ class RetryTest {
     PreparedStatement select = session.prepare("SELECT v FROM t WHERE v = ?");
     cluster.node(1).pause();
     for (int i = 0; i < 30; i++) {
-      session.execute(select.bind(i).withTimeout(BEFORE_HEARTBEATS));
+      session.execute(select.bind(i));
     }
+    assertAnsweredByCopies();
   }
 
   /** A node that applies the schema change later still answers with the columns from before. */
