@@ -91,9 +91,17 @@ final class TestCommand {
       }
     }
     for (String test : failed) {
-      IO.println(("FAILED; repeat: ./test " + test + " " + String.join(" ", jvmOptions)).strip());
+      IO.println("FAILED; repeat: ./test " + test + quoted(jvmOptions));
     }
     return failed.isEmpty();
+  }
+
+  /** Returns the words for a shell, each after a space. */
+  private static String quoted(List<String> words) {
+    return words.stream()
+        .map(word -> word.matches("[\\w.=:,/+-]+") ? word : "'" + word.replace("'", "'\\''") + "'")
+        .map(word -> " " + word)
+        .collect(Collectors.joining());
   }
 
   private static Path report(MavenModule module) {
