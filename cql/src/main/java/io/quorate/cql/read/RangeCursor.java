@@ -75,7 +75,9 @@ final class RangeCursor extends SelectCursor implements Answer<RangeRows, Reques
       long lastToken,
       @Nullable PagingState last) {
     long first = lower == null ? Long.MIN_VALUE : lower.token(context);
-    if (lower != null && !lower.inclusive()) {
+    // A scan of the whole ring begins after the smallest token. It includes the key '' of a view,
+    // which is the only key with that token.
+    if (lower != null && !lower.inclusive() && first != Long.MIN_VALUE) {
       if (first == Long.MAX_VALUE) {
         return null;
       }
