@@ -95,7 +95,7 @@ public record IndexChoice(List<ColumnIndex> indexes) {
     return !hasOneIndex || (filters.size() > 1 && !first.operator().isRange());
   }
 
-  private static boolean hasSai(Filter filter) {
+  static boolean hasSai(Filter filter) {
     return filter.index() != null && isSai(filter.index());
   }
 }

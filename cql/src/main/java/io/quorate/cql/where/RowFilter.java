@@ -23,6 +23,7 @@ import io.quorate.sstable.row.ByteReader;
 import io.quorate.sstable.row.ByteWriter;
 import io.quorate.sstable.row.MalformedException;
 import io.quorate.sstable.row.RowReader;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -77,6 +78,8 @@ public final class RowFilter {
    *     for all rows and elements
    * @param index finds the rows that may meet the condition; null if there is no such index
    * @param pattern replaces the comparison of values for text in an index
+   * @param boundsAddresses whether an address must also meet the bound in the order of {@link
+   *     #asIpv6}
    */
   private record Condition(
       int slot,
@@ -87,7 +90,8 @@ public final class RowFilter {
       List<byte[]> values,
       SortedSet<byte[]> sortKeys,
       @Nullable ColumnIndex index,
-      @Nullable TextPattern pattern) {}
+      @Nullable TextPattern pattern,
+      boolean boundsAddresses) {}
 
   @SuppressWarnings("ArrayRecordComponent") // never compared
   private record Key(byte[] bytes, byte[] sortKey) {
@@ -107,6 +111,7 @@ public final class RowFilter {
       return NONE;
     }
     List<Condition> conditions = new ArrayList<>(filters.size());
+    boolean usesSai = filters.stream().anyMatch(IndexChoice::hasSai);
     for (int i = 0; i < filters.size(); i++) {
       Restrictions.Filter filter = filters.get(i);
       String column = filter.column().name();
@@ -129,7 +134,10 @@ public final class RowFilter {
               values,
               sortKeys(filter.comparedType(), values, context.work()),
               filter.index(),
-              pattern(filter, values)));
+              pattern(filter, values),
+              usesSai
+                  && filter.operator().isRange()
+                  && filter.comparedType() == CqlType.Scalar.INET));
     }
     return new RowFilter(conditions);
   }
@@ -165,6 +173,7 @@ public final class RowFilter {
     Key key = condition.key();
     long bytes = condition.values().stream().mapToLong(value -> 1 + value.length).sum();
     return condition.pattern() == null
+        && !condition.boundsAddresses()
         && SENT_OPERATORS.contains(condition.operator())
         && bytes + (key == null ? 0 : key.bytes().length) <= MAX_SENT_BYTES
         && condition
@@ -221,7 +230,8 @@ public final class RowFilter {
               values,
               sortKeys(type, values, work),
               null,
-              null));
+              null,
+              false));
     }
     return new RowFilter(conditions);
   }
@@ -400,14 +410,33 @@ public final class RowFilter {
       case NOT_EQUAL -> compare(condition, value) != 0;
       case IN -> condition.sortKeys().contains(sortKey(condition, value));
       case EQUAL, LIKE -> matches(condition, value);
-      case LESS -> compare(condition, value) < 0;
-      case LESS_OR_EQUAL -> compare(condition, value) <= 0;
-      case GREATER -> compare(condition, value) > 0;
-      case GREATER_OR_EQUAL -> compare(condition, value) >= 0;
+      case LESS, LESS_OR_EQUAL, GREATER, GREATER_OR_EQUAL -> isWithin(condition, value);
       case IS_NOT_NULL ->
           throw new IllegalStateException(
               "this operator was refused when the statement was prepared");
     };
+  }
+
+  private static boolean isWithin(Condition bound, byte[] value) {
+    return isWithin(bound.operator(), compare(bound, value))
+        && (!bound.boundsAddresses()
+            || isWithin(
+                bound.operator(),
+                Arrays.compareUnsigned(asIpv6(value), asIpv6(bound.values().getFirst()))));
+  }
+
+  private static boolean isWithin(Operator bound, int order) {
+    return order == 0 ? bound.isInclusive() : (order > 0) == bound.isLowerBound();
+  }
+
+  /**
+   * Maps an IPv4 address into {@code ::ffff:0:0/96}, as the storage-attached indexes of Cassandra
+   * do. So a range between two IPv4 addresses has no IPv6 address, although their bytes mix.
+   */
+  private static byte[] asIpv6(byte[] address) {
+    return address.length == Integer.BYTES
+        ? ByteBuffer.allocate(16).putLong(0).putInt(0xFFFF).put(address).array()
+        : address;
   }
 
   private static boolean matches(Condition condition, byte[] value) {
