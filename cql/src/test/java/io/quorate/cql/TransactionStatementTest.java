@@ -462,6 +462,26 @@ class TransactionStatementTest {
     assertThat(cql.error(withRows("SELECT a.w, a.w, a.w, a.w, a.w;"))).contains("returned rows");
   }
 
+  /** An addition would drop the amount, so the payer must not be charged. */
+  @Test
+  void anEmptyNumberCountsAsNullInConditionsAndIsNotAddedTo() {
+    cql.run("UPDATE accounts SET balance = blobAsBigint(0x) WHERE id = 'ben'");
+    String transfer =
+        """
+        LET payee = (SELECT balance FROM accounts WHERE id = 'ben');
+        IF %s THEN
+          UPDATE accounts SET balance -= 30 WHERE id = 'anna';
+          UPDATE accounts SET balance += 30 WHERE id = 'ben';
+        END IF
+        """;
+    for (String test : List.of("IS NOT NULL", "< 1000", "!= 1", "NOT IN (1)")) {
+      cql.run(block(transfer.formatted("payee.balance " + test)));
+    }
+    assertThat(cql.error(block(transfer.formatted("payee IS NOT NULL"))))
+        .contains("the empty value in column balance");
+    assertThat(balances().getFirst()).isEqualTo("100");
+  }
+
   @Test
   void conditionsMayBeLongButNotDeep() {
     String delete = "IF %s THEN DELETE FROM t WHERE k = 2; END IF";

@@ -60,13 +60,22 @@ final class BranchConditions {
       case ParsedCondition.IsNull isNull -> {
         Term term = isNull.value();
         Expression value = build(term, term, planner.requiredType(term, builder(term)));
-        yield context -> value.bytes(context) == null;
+        yield context -> operand(value, context) == null;
       }
       case ParsedCondition.Compared compared when compared.operator().takesList() ->
           in(compared.left(), compared.right(), compared.operator() == Relation.Operator.IN);
       case ParsedCondition.Compared compared ->
           comparison(compared.left(), compared.operator(), compared.right());
     };
+  }
+
+  /** An empty number, such as {@code blobAsInt(0x)}, counts as null, as in drivers and in sums. */
+  private static byte @Nullable [] operand(Expression value, ExecutionContext context) {
+    byte[] bytes = value.bytes(context);
+    boolean isEmpty = bytes != null && bytes.length == 0;
+    return isEmpty && value.type() instanceof Scalar type && !type.isEmptyMeaningful()
+        ? null
+        : bytes;
   }
 
   private ExpressionBuilder builder(Term term) {
@@ -109,8 +118,8 @@ final class BranchConditions {
     Expression one = build(widened(left, type), subject, type);
     Expression other = build(widened(right, type), subject, type);
     return context -> {
-      byte[] first = one.bytes(context);
-      byte[] second = other.bytes(context);
+      byte[] first = operand(one, context);
+      byte[] second = operand(other, context);
       return first != null
           && second != null
           && holds(operator, ByteComparable.compare(one.type(), first, second));
@@ -180,7 +189,7 @@ final class BranchConditions {
     }
     Expression value = build(widened(left, type), left, type);
     return context -> {
-      byte[] wanted = value.bytes(context);
+      byte[] wanted = operand(value, context);
       return wanted != null
           && contains(value.type(), alternatives.apply(context), wanted, context) == wantsMatch;
     };

@@ -159,8 +159,9 @@ sealed interface ColumnOperation {
   }
 
   /**
-   * {@code c = c + operand} and the like in a transaction, for a column with one cell. As in
-   * Cassandra, a column without a value stays without one.
+   * {@code c = c + operand} and the like in a transaction or a conditional update, for a column
+   * with one cell. As in Cassandra, a column without a value stays without one, and an empty number
+   * is refused.
    *
    * @param isOperandFirst whether the form is {@code c = operand + c}
    */
@@ -179,7 +180,13 @@ sealed interface ColumnOperation {
             "Invalid null value for an addition to, or subtraction from, column " + column.name());
       }
       Expression given = Expression.Constant.of(operand.type(), slot.copy());
-      Expression stored = Expression.Constant.of(column.type(), changes.replacedValue());
+      byte[] old = changes.replacedValue();
+      if (old != null && old.length == 0 && !((Scalar) column.type()).isText()) {
+        throw RequestException.invalid(
+            "Cannot add to, or subtract from, the empty value in column %s. Set the column first"
+                .formatted(column.name()));
+      }
+      Expression stored = Expression.Constant.of(column.type(), old);
       List<Expression> arguments = isOperandFirst ? List.of(given, stored) : List.of(stored, given);
       new Expression.Applied(column.type(), operator, arguments).evaluate(context, slot);
       if (!slot.isNull()) {

@@ -244,7 +244,9 @@ public final class ModificationPlanner {
           && !fields.add(List.of(assignment.column(), String.valueOf(assignment.key())))) {
         throw new SyntaxException("Multiple incompatible setting of column " + assignment.column());
       }
-      add(operations.of(assignment));
+      add(
+          operations.of(
+              assignment, update.conditions().kind() != ParsedStatement.Conditions.Kind.NONE));
     }
     boolean onlyStatic = isOnlyStatic(update);
     Restrictions restrictions =

@@ -40,7 +40,10 @@ final class OperationBuilder {
     this.expressions = expressions;
   }
 
-  ColumnOperation of(Assignment assignment) {
+  /**
+   * @param isConditional whether the statement has an IF clause, and so reads its row
+   */
+  ColumnOperation of(Assignment assignment, boolean isConditional) {
     ColumnMetadata column = Schema.column(table, assignment.column());
     if (column.isPrimaryKey()) {
       throw RequestException.invalid("PRIMARY KEY part " + column.name() + " found in SET part");
@@ -51,7 +54,7 @@ final class OperationBuilder {
     }
     return switch (assignment.operation()) {
       case SET -> set(column, assignment.value());
-      case APPEND -> add(column, assignment);
+      case APPEND -> add(column, assignment, isConditional);
       case REMOVE -> subtract(column, assignment);
       case PREPEND -> prepend(column, assignment);
       case SET_ELEMENT -> setElement(column, assignment);
@@ -169,11 +172,20 @@ final class OperationBuilder {
     return ColumnOperation.Assign.of(table, column, value);
   }
 
-  private ColumnOperation add(ColumnMetadata column, Assignment assignment) {
+  private ColumnOperation add(ColumnMetadata column, Assignment assignment, boolean isConditional) {
     Term term = assignment.value();
     CqlType type = column.type();
     if (type == Scalar.COUNTER) {
       return new ColumnOperation.Increment(column, value(term, column), false);
+    }
+    if (isConditional && type instanceof Scalar scalar) {
+      if (!scalar.isNumeric() && !scalar.isText()) {
+        throw RequestException.invalid(
+            "Invalid operation (%1$s = %1$s + %2$s) for non-numeric and non-text type %1$s"
+                .formatted(assignment.column(), term));
+      }
+      ScalarFunction plus = Objects.requireNonNull(Functions.operator("+", scalar, scalar));
+      return new ColumnOperation.Compute(column, plus, value(term, column), false);
     }
     requireCollection(column, assignment, TermTypes.hasFields(type) ? "tuple" : "non counter");
     if (type instanceof MapType && expressions.types().match(term, type) == Match.NONE) {
