@@ -284,20 +284,20 @@ ALTER TABLE t ADD g int, h int
 
 // Quorate refuses these features by name. The recorded Cassandra has some of them switched off.
 CREATE TABLE compact (k int PRIMARY KEY, v int) WITH COMPACT STORAGE
-=> INVALID COMPACT STORAGE is not supported yet
+=> INVALID COMPACT STORAGE is not supported, and not planned. Leave it out to get an ordinary table
 ALTER TABLE t DROP COMPACT STORAGE
 -> INVALID DROP COMPACT STORAGE is disabled. Enable in cassandra.yaml to use.
-=> INVALID DROP COMPACT STORAGE is not supported yet
+=> INVALID DROP COMPACT STORAGE is not supported, and not planned. All tables are ordinary tables, so leave this statement out
 DROP MATERIALIZED VIEW view1
 -> INVALID Materialized view 'answers.view1' doesn't exist
 CREATE OR REPLACE FUNCTION f (x int) CALLED ON NULL INPUT RETURNS int LANGUAGE java AS $$ return x; $$
 -> INVALID User-defined functions are disabled in cassandra.yaml - set user_defined_functions_enabled=true to enable
-=> INVALID CREATE OR REPLACE FUNCTION is not supported yet
+=> INVALID CREATE OR REPLACE FUNCTION is not supported, and not planned. Use the built-in functions, or compute in the application
 DROP FUNCTION f
 -> INVALID Function 'answers.f' doesn't exist
 CREATE AGGREGATE a (int) SFUNC f STYPE int
 -> INVALID State function answers.f(int, int) doesn't exist
-=> INVALID CREATE AGGREGATE is not supported yet
+=> INVALID CREATE AGGREGATE is not supported, and not planned. Use the built-in functions, or compute in the application
 DROP AGGREGATE a
 -> INVALID Aggregate 'answers.a' doesn't exist
 DROP TRIGGER g ON r

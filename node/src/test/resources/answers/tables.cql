@@ -43,4 +43,4 @@ CREATE KEYSPACE kkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkk WITH replicati
 CREATE KEYSPACE "a-b" WITH replication = {'class': 'SimpleStrategy', 'replication_factor': 1}
 -> INVALID Keyspace name must not be empty and must contain alphanumeric or underscore characters only (got "a-b")
 CREATE TABLE compact (k int PRIMARY KEY, v int) WITH COMPACT STORAGE
-=> INVALID COMPACT STORAGE is not supported yet
+=> INVALID COMPACT STORAGE is not supported, and not planned. Leave it out to get an ordinary table

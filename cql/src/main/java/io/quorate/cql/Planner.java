@@ -118,7 +118,7 @@ final class Planner {
               new TransactionPlanner(schema, table -> expressions(table, schema, markers, size))
                   .plan(block));
       case ParsedStatement.Unsupported unsupported ->
-          throw RequestException.notYet(unsupported.what());
+          throw RequestException.notPlanned(unsupported.what(), unsupported.instead());
       case ParsedStatement.Truncate _,
           ParsedStatement.Use _,
           ParsedStatement.Describe _,

@@ -142,7 +142,7 @@ class ErrorWordingTest {
             + " provide custom timestamp for counter BATCH",
         "BEGIN UNLOGGED BATCH USING TIMESTAMP 1 DELETE FROM c WHERE k = 1; APPLY BATCH | Cannot"
             + " provide custom timestamp for a BATCH containing counters",
-        "CREATE TRIGGER a ON t USING 'c' | CREATE TRIGGER is not supported yet",
+        "CREATE TRIGGER a ON t USING 'c' | CREATE TRIGGER is not supported, and not planned. Write the further rows in the same batch or transaction",
         "CREATE KEYSPACE x WITH durable_writes = true | Missing mandatory option 'replication'",
         "DROP TABLE nope | Table 'ks.nope' doesn't exist",
         "USE nope | Keyspace 'nope' does not exist",

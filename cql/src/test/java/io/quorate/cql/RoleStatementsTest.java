@@ -143,7 +143,7 @@ class RoleStatementsTest {
           ALTER ROLE anna WITH ACCESS FROM CIDRS {'cafe/8'}          | is not a network such as
           ALTER ROLE anna WITH PASSWORD = ''                         | 1 to 72 bytes
           GRANT SELECT ON ALL MBEANS TO anna                         | ON ALL NODES
-          GRANT EXECUTE ON ALL FUNCTIONS TO anna                     | not supported yet
+          GRANT EXECUTE ON ALL FUNCTIONS TO anna                     | need no permission
           ALTER TABLE t ADD v text MASKED WITH mask_replace(?)       | cannot have bind markers
           ALTER TABLE t ADD v uuid MASKED WITH mask_replace(uuid())  | must be literals
           """)

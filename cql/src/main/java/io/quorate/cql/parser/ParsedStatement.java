@@ -445,6 +445,10 @@ public sealed interface ParsedStatement {
       boolean isRecursive)
       implements RoleListing {}
 
-  /** A known statement that is not supported yet. */
-  record Unsupported(String what) implements ParsedStatement {}
+  /**
+   * A statement of Cassandra that is not planned.
+   *
+   * @param instead a sentence that says what to do
+   */
+  record Unsupported(String what, String instead) implements ParsedStatement {}
 }

@@ -159,7 +159,8 @@ final class RoleStatementBuilder {
 
   private static Resource resource(CqlParser.ResourceContext tree) {
     if (tree.FUNCTION() != null || tree.FUNCTIONS() != null) {
-      throw new SyntaxException("Permissions on functions are not supported yet");
+      throw new SyntaxException(
+          "User-defined functions are not planned, and built-in functions need no permission");
     }
     if (tree.MBEAN() != null || tree.MBEANS() != null) {
       throw new SyntaxException(

@@ -697,7 +697,8 @@ final class StatementBuilder {
   /** Returns the words that name the statement, such as {@code CREATE TRIGGER}. */
   private static ParsedStatement unsupported(CqlParser.UnsupportedStatementContext tree) {
     if (tree.STORAGE() != null) {
-      return new ParsedStatement.Unsupported("DROP COMPACT STORAGE");
+      return new ParsedStatement.Unsupported(
+          "DROP COMPACT STORAGE", "All tables are ordinary tables, so leave this statement out");
     }
     StringBuilder words = new StringBuilder();
     for (int i = 0; i < tree.getChildCount(); i++) {
@@ -707,6 +708,10 @@ final class StatementBuilder {
       String word = tree.getChild(i).getText().toUpperCase(Locale.ROOT);
       words.append(words.isEmpty() ? "" : " ").append(word);
     }
-    return new ParsedStatement.Unsupported(words.toString());
+    return new ParsedStatement.Unsupported(
+        words.toString(),
+        tree.TRIGGER() != null
+            ? "Write the further rows in the same batch or transaction"
+            : "Use the built-in functions, or compute in the application");
   }
 }

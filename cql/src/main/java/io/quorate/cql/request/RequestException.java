@@ -44,6 +44,15 @@ public final class RequestException extends RuntimeException {
         new ErrorDetails.None());
   }
 
+  /**
+   * Refuses a feature of Cassandra that Quorate will not get.
+   *
+   * @param instead a sentence that says what to do
+   */
+  public static RequestException notPlanned(String what, String instead) {
+    return invalid(what + " is not supported, and not planned. " + instead);
+  }
+
   public static RequestException notYet(String what) {
     return invalid(what + " is not supported yet");
   }

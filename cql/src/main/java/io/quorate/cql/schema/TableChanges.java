@@ -43,7 +43,7 @@ final class TableChanges {
       return null;
     }
     if (create.compactStorage()) {
-      throw RequestException.notYet("COMPACT STORAGE");
+      throw RequestException.notPlanned("COMPACT STORAGE", "Leave it out to get an ordinary table");
     }
     TableOptions options = TableProperties.ofNewTable(create.properties(), warnings);
     List<ColumnMetadata> columns = TableColumns.of(create, keyspace, schema.userTypes(keyspace));

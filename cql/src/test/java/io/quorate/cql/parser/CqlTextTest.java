@@ -96,7 +96,10 @@ class CqlTextTest {
         "CREATE OR REPLACE AGGREGATE replace (int) | CREATE OR REPLACE AGGREGATE",
       })
   void unsupportedFeaturesAreNamed(String text, String what) {
-    assertThat(CqlText.parse(text).statement()).isEqualTo(new ParsedStatement.Unsupported(what));
+    assertThat(CqlText.parse(text).statement())
+        .isInstanceOfSatisfying(
+            ParsedStatement.Unsupported.class,
+            refused -> assertThat(refused.what()).isEqualTo(what));
   }
 
   @Test
