@@ -23,7 +23,6 @@ import picocli.CommandLine.Spec;
 /** {@code quorate certificates}. */
 @Command(
     name = "certificates",
-    mixinStandardHelpOptions = true,
     sortOptions = false,
     description = {
       "Makes a certificate authority, and certificates for nodes and clients.",

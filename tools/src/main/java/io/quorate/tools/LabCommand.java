@@ -32,7 +32,6 @@ import picocli.CommandLine.Spec;
 /** {@code quorate lab}. */
 @Command(
     name = "lab",
-    mixinStandardHelpOptions = true,
     sortOptions = false,
     description = {
       "Shows what each consistency level guarantees during a network partition.",

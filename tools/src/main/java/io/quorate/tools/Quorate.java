@@ -33,7 +33,6 @@ import picocli.CommandLine.UnmatchedArgumentException;
 @Command(
     name = "quorate",
     description = "A leaderless, tunable-consistency store beside a Raft metadata ring.",
-    mixinStandardHelpOptions = true,
     versionProvider = Quorate.Version.class,
     footer = {
       "",
@@ -78,6 +77,12 @@ public final class Quorate implements Callable<Integer> {
       Subcommands.add(nodetool, NodeTool.commands(), rest);
     }
     line.addSubcommand(new CommandLine.HelpCommand());
+    line.getCommandSpec()
+        .addOption(
+            OptionSpec.builder("-V", "--version")
+                .versionHelp(true)
+                .description("Print version information and exit.")
+                .build());
     addHelp(line);
     line.setExecutionExceptionHandler(Quorate::failed);
     line.setParameterExceptionHandler(Quorate::misused);
@@ -88,16 +93,14 @@ public final class Quorate implements Callable<Integer> {
   }
 
   /**
-   * Adds {@code --help} to subcommands that lack it. Usage errors refer to it. In {@code nodetool},
-   * {@code -h} names the host.
+   * Adds {@code --help} to all commands. Usage errors refer to it. {@code -h} names a host, as in
+   * Cassandra's nodetool. If it meant help anywhere, a script would pass without doing its work.
    */
   private static void addHelp(CommandLine line) {
     CommandSpec spec = line.getCommandSpec();
     if (!spec.optionsMap().containsKey("--help")) {
-      boolean isShortNameFree = !spec.optionsMap().containsKey("-h");
       spec.addOption(
-          OptionSpec.builder(
-                  isShortNameFree ? new String[] {"-h", "--help"} : new String[] {"--help"})
+          OptionSpec.builder("--help")
               .usageHelp(true)
               .description("Show this help message and exit.")
               .build());
@@ -174,7 +177,6 @@ public final class Quorate implements Callable<Integer> {
    */
   @Command(
       name = "node",
-      mixinStandardHelpOptions = true,
       description = "Runs one server in the foreground until SIGTERM.",
       customSynopsis = "quorate node --config FILE")
   static final class NodeUsage implements Callable<Integer> {
@@ -199,7 +201,6 @@ public final class Quorate implements Callable<Integer> {
    */
   @Command(
       name = "startup-cache",
-      mixinStandardHelpOptions = true,
       description = {
         "Makes the AOT cache beside the jars, which halves the start time of servers.",
         "A build and the Debian package do this, too. It takes 15 seconds and runs three nodes on free ports of the"

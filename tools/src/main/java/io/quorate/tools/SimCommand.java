@@ -34,7 +34,6 @@ import picocli.CommandLine.Spec;
 /** {@code quorate sim}. */
 @Command(
     name = "sim",
-    mixinStandardHelpOptions = true,
     sortOptions = false,
     description = {
       "Simulates a cluster under random faults that are drawn from a seed.",

@@ -53,6 +53,26 @@ class QuorateTest {
     assertThat(run("nodetool", "help", "clusters")).isEqualTo(2);
   }
 
+  /** Otherwise a scheduled {@code drill restore -h HOST} prints its help, and passes. */
+  @Test
+  void aHostIsNeverTakenForARequestForHelp() {
+    assertThat(run("drill", "restore", "-h", "127.255.255.254")).isEqualTo(1);
+    assertThat(err.toString()).contains("127.255.255.254");
+    assertThat(run("drill", "restore", "-h", "10.0.0.1", "10.0.0.2")).isEqualTo(2);
+    assertThat(run("migrate", "verify", "-h", "10.0.0.1")).isEqualTo(2);
+    assertThat(run("-h", "10.0.0.1", "nodetool", "status")).isEqualTo(2);
+    assertThat(out.toString()).isEmpty();
+    assertShortHost(Quorate.commandLine());
+  }
+
+  private static void assertShortHost(CommandLine line) {
+    var options = line.getCommandSpec().optionsMap();
+    assertThat(options.get("-h")).as(line.getCommandName()).isSameAs(options.get("--host"));
+    line.getSubcommands().values().stream()
+        .filter(below -> !below.getCommandSpec().helpCommand())
+        .forEach(QuorateTest::assertShortHost);
+  }
+
   @Test
   void everyCommandHasHelp() {
     assertHelp(Quorate.commandLine(), List.of());

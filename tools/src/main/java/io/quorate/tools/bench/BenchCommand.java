@@ -41,7 +41,6 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "bench",
     subcommands = {SuiteCommand.class, VectorsCommand.class, SchemaBenchCommand.class},
-    mixinStandardHelpOptions = true,
     sortOptions = false,
     description = {
       "Puts a load on a cluster and measures it. Works with any CQL server: Quorate, Cassandra.",
@@ -63,7 +62,7 @@ public final class BenchCommand implements Callable<Integer> {
   private BenchWorkload.Kind kind = BenchWorkload.Kind.WRITE;
 
   @Option(
-      names = "--host",
+      names = {"-h", "--host"},
       split = ",",
       paramLabel = "HOST[:PORT]",
       description = "contact points (default: " + Contact.DEFAULT + ")")

@@ -19,7 +19,7 @@ final class ComparedServers implements AutoCloseable {
   private static final String DRIVER_CLASS = "com/datastax/oss/driver/api/core/CqlSession.class";
 
   @Option(
-      names = "--host",
+      names = {"-h", "--host"},
       split = ",",
       paramLabel = "HOST[:PORT]",
       description = "contact points (default: " + Contact.DEFAULT + ")")

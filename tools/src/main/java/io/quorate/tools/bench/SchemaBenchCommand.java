@@ -34,7 +34,6 @@ import picocli.CommandLine.Spec;
 /** {@code quorate bench schema}. */
 @Command(
     name = "schema",
-    mixinStandardHelpOptions = true,
     sortOptions = false,
     description = {
       "Creates tables one by one. Measures how long each statement takes,",
@@ -44,7 +43,7 @@ final class SchemaBenchCommand implements Callable<Integer> {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
   @Option(
-      names = "--host",
+      names = {"-h", "--host"},
       split = ",",
       paramLabel = "HOST[:PORT]",
       description = "the nodes; the first creates the tables (default: " + Contact.DEFAULT + ")")

@@ -27,7 +27,6 @@ import picocli.CommandLine.Spec;
 /** {@code quorate bench suite}. */
 @Command(
     name = "suite",
-    mixinStandardHelpOptions = true,
     sortOptions = false,
     description = {
       "Measures many shapes of statements and the YCSB mixes with Apache's Java driver, on one CQL"

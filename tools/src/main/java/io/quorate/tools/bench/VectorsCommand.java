@@ -30,7 +30,6 @@ import picocli.CommandLine.ParentCommand;
  */
 @Command(
     name = "vectors",
-    mixinStandardHelpOptions = true,
     sortOptions = false,
     description = {
       "Measures the recall and the CPU time of vector searches with Apache's Java driver, on one"

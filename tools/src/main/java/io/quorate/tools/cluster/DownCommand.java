@@ -14,7 +14,6 @@ import picocli.CommandLine.Spec;
 /** {@code quorate down}. */
 @Command(
     name = "down",
-    mixinStandardHelpOptions = true,
     description = "Stops the cluster that 'up' has started. Keeps the data: 'up' starts it again.")
 public final class DownCommand implements Callable<Integer> {
   @Option(

@@ -30,7 +30,6 @@ import picocli.CommandLine.Spec;
 /** {@code quorate up}. */
 @Command(
     name = "up",
-    mixinStandardHelpOptions = true,
     sortOptions = false,
     description = {
       "Starts a cluster on this machine and waits until all nodes are healthy.",

@@ -20,7 +20,6 @@ import picocli.CommandLine.Spec;
 /** {@code quorate demo}. */
 @Command(
     name = "demo",
-    mixinStandardHelpOptions = true,
     sortOptions = false,
     description = {
       "Runs a guided tour on a new cluster of three nodes.",

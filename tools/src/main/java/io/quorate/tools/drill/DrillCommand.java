@@ -28,7 +28,6 @@ import picocli.CommandLine.Spec;
 /** {@code quorate drill}. */
 @Command(
     name = "drill",
-    mixinStandardHelpOptions = true,
     sortOptions = false,
     subcommands = RestoreDrillCommand.class,
     description = {

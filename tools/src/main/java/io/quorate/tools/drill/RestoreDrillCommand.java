@@ -50,13 +50,13 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 /** {@code quorate drill restore}. */
 @Command(
     name = "restore",
-    mixinStandardHelpOptions = true,
     sortOptions = false,
     description = {
       "Restores the newest backup into a new node on this machine, and compares its rows with"
@@ -86,6 +86,12 @@ final class RestoreDrillCommand implements Callable<Integer> {
       paramLabel = "HOST",
       description = "a node of the running cluster (default: " + Contact.DEFAULT + ")")
   private @Nullable String host;
+
+  @Option(
+      names = {"-h", "--host"},
+      paramLabel = "HOST",
+      description = "the same, as in nodetool")
+  private @Nullable String hostOption;
 
   @Option(names = "--backup", paramLabel = "NAME", description = "(default: the newest)")
   private @Nullable String wanted;
@@ -147,6 +153,10 @@ final class RestoreDrillCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
+    if (host != null && hostOption != null) {
+      throw new ParameterException(spec.commandLine(), "name the host only once");
+    }
+    host = host == null ? hostOption : host;
     Runtime.getRuntime().addShutdownHook(new Thread(this::deleteScratch, "end the drill"));
     if (everySeconds == null) {
       return drill();

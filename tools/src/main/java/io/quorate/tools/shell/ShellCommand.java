@@ -43,7 +43,6 @@ import picocli.CommandLine.Spec;
 /** {@code quorate shell}. */
 @Command(
     name = "shell",
-    mixinStandardHelpOptions = true,
     sortOptions = false,
     description = {
       "Runs CQL statements: typed, or from a file, a pipe or an option.",
