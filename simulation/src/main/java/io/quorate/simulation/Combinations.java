@@ -26,8 +26,17 @@ final class Combinations {
   private static final List<Ingredient> OUTAGES =
       List.of(Fault.POWER_LOSSES, Fault.BLACKOUTS, Fault.SHORT_OUTAGES);
 
-  /** No ingredient of the first list meets another ingredient of the second list. */
-  private record Rule(String reason, List<Ingredient> some, List<Ingredient> others) {}
+  /**
+   * No ingredient of the first list meets another ingredient of the second list.
+   *
+   * @param given the rule holds only in runs that have all of these
+   */
+  private record Rule(
+      String reason, List<Ingredient> some, List<Ingredient> others, List<Ingredient> given) {
+    Rule(String reason, List<Ingredient> some, List<Ingredient> others) {
+      this(reason, some, others, List.of());
+    }
+  }
 
   private static final List<Rule> RULES =
       List.of(
@@ -61,6 +70,11 @@ final class Combinations {
               "without a commit log, a write survives only the failure of one of its replicas at a time",
               List.of(Setting.NO_COMMIT_LOG),
               both(both(OUTAGES, List.of(Fault.OPERATOR, Fault.MEMBERS)), FEW_REPLICAS)),
+          new Rule(
+              "without a commit log, a restart and a move may each drop a copy of a write",
+              List.of(Fault.RESTARTS, Fault.ABSENCES),
+              OWNERSHIP,
+              List.of(Setting.NO_COMMIT_LOG)),
           new Rule(
               "a restore to a point in time needs clocks that differ by less than two seconds",
               List.of(Setting.LOG_ARCHIVE),
@@ -140,6 +154,9 @@ final class Combinations {
   /** Returns the reason why some ingredients cannot be combined; null if they can. */
   static @Nullable String objection(List<Ingredient> chosen) {
     for (Rule rule : RULES) {
+      if (!chosen.containsAll(rule.given)) {
+        continue;
+      }
       for (Ingredient one : rule.some) {
         for (Ingredient other : rule.others) {
           if (!one.equals(other) && chosen.contains(one) && chosen.contains(other)) {

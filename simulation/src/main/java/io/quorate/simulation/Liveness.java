@@ -44,6 +44,7 @@ final class Liveness {
   private long awaitIdle() {
     return run.await(
         run.has(Combinations.OWNERSHIP.toArray(Ingredient[]::new))
+                || run.has(Workload.SCHEMA_CHANGES)
             ? Simulation.SETTLE_SECONDS
             : RESTART_SECONDS,
         () ->

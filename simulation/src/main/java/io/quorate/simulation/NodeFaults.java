@@ -75,14 +75,12 @@ final class NodeFaults {
 
   /**
    * Stops a node. Without a commit log, the node loses its last writes. Then no other node may fail
-   * before the replicas have been compared, and no range may move, because a move drops a copy too.
+   * before the replicas have been compared.
    */
   void goAway(SimulatedHost victim, boolean isLong, Randomness random) {
     boolean isDurable = !run.has(Setting.NO_COMMIT_LOG);
     boolean isRestored =
-        isDurable
-            || (!run.has(Fault.ONE_JOIN, Fault.MOVES, Fault.CHURN)
-                && cluster.metadata().repairRounds().compared() >= comparedAtReturn + 2);
+        isDurable || cluster.metadata().repairRounds().compared() >= comparedAtReturn + 2;
     if (isOneAway() || !cluster.serves(victim) || !isRestored) {
       return;
     }
