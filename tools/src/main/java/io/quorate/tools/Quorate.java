@@ -84,6 +84,10 @@ public final class Quorate implements Callable<Integer> {
                 .description("Print version information and exit.")
                 .build());
     addHelp(line);
+    line.setExecutionStrategy(parsed -> {
+      refuseMisplacedOptions(parsed);
+      return new CommandLine.RunLast().execute(parsed);
+    });
     line.setExecutionExceptionHandler(Quorate::failed);
     line.setParameterExceptionHandler(Quorate::misused);
     line.setCaseInsensitiveEnumValuesAllowed(true);
@@ -106,6 +110,20 @@ public final class Quorate implements Callable<Integer> {
               .build());
     }
     line.getSubcommands().values().forEach(Quorate::addHelp);
+  }
+
+  /** In {@code bench --host HOST suite}, the suite would run against its own default host. */
+  private static void refuseMisplacedOptions(ParseResult parsed) {
+    for (ParseResult above = parsed; above.hasSubcommand(); above = above.subcommand()) {
+      CommandSpec below = above.subcommand().commandSpec();
+      for (OptionSpec given : above.matchedOptions()) {
+        OptionSpec own = below.findOption(given.longestName());
+        if (own != null && !own.inherited() && !own.usageHelp()) {
+          throw new ParameterException(
+              below.commandLine(), "put " + given.longestName() + " after '" + below.name() + "'");
+        }
+      }
+    }
   }
 
   @Override

@@ -61,6 +61,8 @@ class QuorateTest {
     assertThat(run("drill", "restore", "-h", "10.0.0.1", "10.0.0.2")).isEqualTo(2);
     assertThat(run("migrate", "verify", "-h", "10.0.0.1")).isEqualTo(2);
     assertThat(run("-h", "10.0.0.1", "nodetool", "status")).isEqualTo(2);
+    assertThat(run("bench", "-h", "10.0.0.1", "suite")).isEqualTo(2);
+    assertThat(err.toString()).contains("put --host after 'suite'");
     assertThat(out.toString()).isEmpty();
     assertShortHost(Quorate.commandLine());
   }
