@@ -373,9 +373,9 @@ public final class Statement {
    * always have timestamps of the servers, which can be some seconds ahead of this machine. A write
    * that follows one can then be acknowledged and have no effect.
    *
-   * <p>Do not use this for statements that add to a counter or to a list, nor for those that
-   * contain {@code now()} or {@code uuid()}. A repeated {@code TRUNCATE} or conditional update can
-   * undo a later write.
+   * <p>Do not use this for statements that add to a counter, a list or, with {@code IF}, a value,
+   * nor for those that contain {@code now()} or {@code uuid()}. A repeated {@code TRUNCATE} or
+   * conditional update can undo a later write.
    */
   public Statement idempotent() {
     Statement copy = copy();

@@ -16,6 +16,7 @@ import io.quorate.cql.transaction.TransactionPlanner;
 import io.quorate.cql.write.ModificationPlan;
 import io.quorate.cql.write.ModificationPlanner;
 import io.quorate.metadata.ColumnMetadata;
+import io.quorate.metadata.Feature;
 import io.quorate.metadata.TableMetadata;
 import io.quorate.protocol.ColumnSpec;
 import io.quorate.protocol.ResultMetadata;
@@ -151,8 +152,15 @@ final class Planner {
     if (table.isView()) {
       throw RequestException.invalid("Cannot directly modify a materialized view");
     }
-    return new ModificationPlanner(table, expressions(table, schema, markers, size))
-        .plan(modification);
+    ModificationPlan plan =
+        new ModificationPlanner(table, expressions(table, schema, markers, size))
+            .plan(modification);
+    // The proposer plans the statement again, and a node of release 0.1.0 would refuse it.
+    if (plan.addsToStoredValue() && !schema.metadata().features().contains(Feature.TRANSACTIONS)) {
+      throw RequestException.invalid(
+          "A conditional update can add to a value when the upgrade is finalized: run 'nodetool upgrade finalize'");
+    }
+    return plan;
   }
 
   private static Plan batch(

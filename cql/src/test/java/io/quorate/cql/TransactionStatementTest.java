@@ -482,6 +482,30 @@ class TransactionStatementTest {
     assertThat(balances().getFirst()).isEqualTo("100");
   }
 
+  /** Both additions would see 100, and the greater sum would win. */
+  @Test
+  void aBatchOnSeveralPartitionsDoesNotAddTwiceToOneValue() {
+    String transfer =
+        """
+        BEGIN BATCH
+          UPDATE accounts SET balance = balance + -30 WHERE id = 'anna' IF balance >= 30;
+          UPDATE accounts SET balance = balance + 30 WHERE id = '%s' IF balance != null;
+          INSERT INTO t (k, c) VALUES (3, 1);
+        APPLY BATCH
+        """;
+    assertThat(cql.error(transfer.formatted("anna"))).contains("balance");
+    assertThat(cql.rows(transfer.formatted("ben"))).containsExactly("true");
+    assertThat(balances()).containsExactly("70", "35");
+  }
+
+  @Test
+  void aConditionalAdditionWaitsForTheEndOfAnUpgrade() {
+    Cql upgrading = new Cql();
+    upgrading.run("CREATE TABLE seats (k int PRIMARY KEY, n int)");
+    assertThat(upgrading.error("UPDATE seats SET n = n + 1 WHERE k = 1 IF n < 9"))
+        .contains("upgrade finalize");
+  }
+
   @Test
   void conditionsMayBeLongButNotDeep() {
     String delete = "IF %s THEN DELETE FROM t WHERE k = 2; END IF";

@@ -153,6 +153,16 @@ class LargeRowsTest {
     assertThat(run("INSERT INTO k.t (k, c) VALUES (1, 2) IF NOT EXISTS")).containsExactly("true");
   }
 
+  @Test
+  void anAdditionDoesNotReadTheMapThatItsStatementChanges() {
+    fill("m", ROW);
+    run("UPDATE k.t USING TIMESTAMP 4000000000000000 SET v = 1, m[800] = 'from the future'" + ROW);
+
+    assertThat(run("UPDATE k.t SET v = v + 1, m[800] = 'new'" + ROW + " IF v < 9"))
+        .containsExactly("true");
+    assertThat(run("SELECT m[800], v FROM k.t" + ROW)).containsExactly("'new' 2");
+  }
+
   /** The first cells of the row are tombstones, and the tombstones alone are too many. */
   @Test
   void aRowExistsAsLongAsItsLastElement() {

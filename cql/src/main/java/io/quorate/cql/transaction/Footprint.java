@@ -252,7 +252,7 @@ final class Footprint {
     StoredCells stored = null;
     if (changesLists || changes.stream().anyMatch(each -> each.plan.dependsOnRead())) {
       stored =
-          isBatch
+          isBatch && changes.stream().noneMatch(each -> each.plan.addsToStoredValue())
               ? new StoredCells(partition.table, first.nowSeconds())
               : StoredCells.ofTransaction(partition.table, first.nowSeconds());
       stored.add(partition.key, fragment);

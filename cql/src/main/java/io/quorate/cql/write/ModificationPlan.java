@@ -23,6 +23,7 @@ import io.quorate.sstable.row.Lifetime;
 import io.quorate.sstable.row.Mutation;
 import io.quorate.sstable.row.Slice;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -163,6 +164,11 @@ public record ModificationPlan(
         .toList();
   }
 
+  /** Returns whether the statement has an assignment such as {@code n = n + 1}, but no counter. */
+  public boolean addsToStoredValue() {
+    return readsRows() && readColumns().stream().anyMatch(column -> !column.isMultiCell());
+  }
+
   private static boolean readsRows(List<ColumnOperation> operations) {
     for (int i = 0; i < operations.size(); i++) {
       if (operations.get(i).readsRow()) {
@@ -193,23 +199,42 @@ public record ModificationPlan(
 
   /** Adds the cells that the statement reads or changes. Of sets and maps, only the elements. */
   public void addCellsTo(WantedCells cells, byte[] key, ExecutionContext context) {
-    boolean changesElements = false;
-    boolean isKnown = !dependsOnRead();
-    for (ColumnOperation operation :
-        Stream.concat(staticOperations.stream(), rowOperations.stream()).toList()) {
+    List<ColumnOperation> ofStaticRow = addWholeColumns(staticOperations, cells);
+    List<ColumnOperation> ofRows = addWholeColumns(rowOperations, cells);
+    if (ofStaticRow.isEmpty() && ofRows.isEmpty()) {
+      return;
+    }
+    byte[] change =
+        new ModificationPlan(
+                table,
+                restrictions,
+                ofStaticRow,
+                ofRows,
+                marksRow,
+                target,
+                timestamp,
+                timeToLive,
+                conditions)
+            .change(key, null, context, new FragmentWriter());
+    if (change.length > 0) {
+      cells.addChanged(Mutation.of(change));
+    }
+  }
+
+  /** Adds the columns that are needed whole. Returns the operations on known elements. */
+  private static List<ColumnOperation> addWholeColumns(
+      List<ColumnOperation> operations, WantedCells cells) {
+    List<ColumnOperation> onElements = new ArrayList<>();
+    for (ColumnOperation operation : operations) {
       // A new element of a list must be newer than all stored ones, because that gives its place.
       boolean needsList = operation.isPartial() && operation.column().type() instanceof ListType;
-      if (operation.column().isMultiCell() && !needsList && isKnown) {
-        changesElements = true;
+      if (operation.column().isMultiCell() && !needsList && !operation.dependsOnRead()) {
+        onElements.add(operation);
       } else {
         cells.addColumn(operation.column());
       }
     }
-    byte[] change =
-        changesElements ? change(key, null, context, new FragmentWriter()) : new byte[0];
-    if (change.length > 0) {
-      cells.addChanged(Mutation.of(change));
-    }
+    return onElements;
   }
 
   /** Returns the rows that the statement writes, or whose conditions it checks. */
