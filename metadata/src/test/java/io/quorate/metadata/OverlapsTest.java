@@ -281,7 +281,7 @@ class OverlapsTest {
     private @Nullable String broken;
 
     Walk(long seed, boolean obeysTheRule) {
-      this.random = new Random(seed);
+      this.random = Seeds.random(seed);
       this.obeysTheRule = obeysTheRule;
       List<NodeInfo> nodes = new ArrayList<>();
       int datacenters = 1 + random.nextInt(3);

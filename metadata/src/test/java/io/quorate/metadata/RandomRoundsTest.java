@@ -65,7 +65,7 @@ class RandomRoundsTest {
   @MethodSource("seeds")
   @Tag("seeded")
   void noHorizonPassesItsProofAndAllHoldsEnd(long seed) {
-    random = new Random(seed);
+    random = Seeds.random(seed);
     LongStream.range(0, 25).forEach(i -> proofs.put(i * TOKENS / 25, new Proof()));
     while (metadata.nodes().size() < 7) {
       attempt(new RegisterNode(newNode()));

@@ -3,6 +3,7 @@ package io.quorate.sstable;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.environment.FileSystem;
+import io.quorate.environment.simulated.Seeds;
 import io.quorate.environment.simulated.SimulatedWorld;
 import io.quorate.sstable.maintenance.Exports;
 import io.quorate.sstable.maintenance.Maintenance;
@@ -102,7 +103,7 @@ final class EngineModel {
   }
 
   EngineModel(long seed, Setting setting) throws IOException {
-    this.random = new Random(seed);
+    this.random = Seeds.random(seed);
     this.name = "seed " + seed;
     this.exact = setting.exact;
     this.damaging = setting.damaging;

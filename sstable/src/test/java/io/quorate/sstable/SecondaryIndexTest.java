@@ -69,7 +69,7 @@ class SecondaryIndexTest {
   @MethodSource("seeds")
   @Tag("seeded")
   void aSearchFindsAllRowsWhateverHappensToTheFiles(long seed) throws IOException {
-    Random random = new Random(seed);
+    Random random = Seeds.random(seed);
     RandomOptions options = new RandomOptions(random, false);
     fixture = new EngineFixture(options.engine(true), 1 + random.nextInt(3));
     fixture.createTable(TABLE, options.table());
@@ -272,7 +272,7 @@ class SecondaryIndexTest {
     flush();
     fixture.succeed(done -> fixture.engine.maintenance().compact(TABLE, done));
 
-    long[] bounds = new Random(seed).longs(4).sorted().toArray();
+    long[] bounds = Seeds.random(seed).longs(4).sorted().toArray();
     long last = seed == 0 ? bounds[0] + (1L << 58) : bounds[1]; // too few rows for blocks
     List<TokenRange> owned =
         List.of(

@@ -13,7 +13,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Base64;
 import java.util.List;
-import java.util.Random;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -103,7 +102,7 @@ class StorageEngineModelTest {
   }
 
   private static UnaryOperator<FileSystem> encrypted(long seed) throws IOException {
-    Randomness random = new Random(seed)::nextLong;
+    Randomness random = Seeds.random(seed)::nextLong;
     MasterKeys keys =
         MasterKeys.parse("test", Base64.getEncoder().encodeToString(random.secretBytes(32)));
     return files -> new EncryptedFiles(files, random, keys);

@@ -163,7 +163,7 @@ class CounterTest {
    */
   private static Count simulate(long seed, boolean repeats) throws IOException {
     SimulatedReplicas nodes = new SimulatedReplicas(seed, 3, new Replication.Simple(3));
-    Random random = new Random(seed);
+    Random random = Seeds.random(seed);
     nodes.world.links().unreliable(0.05, 0.1, 0.05);
     List<RecordedAnswer<Done, RequestFailure>> answers = new ArrayList<>();
     long acknowledged = 0;

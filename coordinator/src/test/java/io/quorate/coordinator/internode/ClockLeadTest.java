@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.coordinator.internode.ClockLead.Clocks;
 import io.quorate.environment.Endpoint;
+import io.quorate.environment.simulated.Seeds;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -44,7 +45,7 @@ class ClockLeadTest {
     int lost;
 
     Run(long seed, long greatestError, boolean exchanges) {
-      this.random = new Random(seed);
+      this.random = Seeds.random(seed);
       this.exchanges = exchanges;
       for (int i = 0; i < NODES; i++) {
         error[i] = random.nextLong(greatestError);

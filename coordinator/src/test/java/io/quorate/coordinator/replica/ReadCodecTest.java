@@ -250,7 +250,7 @@ class ReadCodecTest {
   @Tag("seeded")
   void whatIsWrittenIsRead(Kind kind) {
     for (long seed : SEEDS) {
-      byte[] message = message(kind, new Random(seed));
+      byte[] message = message(kind, Seeds.random(seed));
       assertThat(copy(kind, message)).as("seed %s", seed).isEqualTo(message);
     }
   }
@@ -260,7 +260,7 @@ class ReadCodecTest {
   @Tag("seeded")
   void aTruncatedMessageIsRefusedOrShorter(Kind kind) {
     for (long seed : SEEDS) {
-      byte[] message = message(kind, new Random(seed));
+      byte[] message = message(kind, Seeds.random(seed));
       for (int length = 0; length < message.length; length++) {
         byte[] truncated = Arrays.copyOf(message, length);
         byte[] copy = copy(kind, truncated);
@@ -278,7 +278,7 @@ class ReadCodecTest {
   void aFlippedBitDoesNoHarm(Kind kind) {
     int refused = 0;
     for (long seed : SEEDS) {
-      byte[] message = message(kind, new Random(seed));
+      byte[] message = message(kind, Seeds.random(seed));
       for (int bit = 0; bit < 8 * message.length; bit++) {
         message[bit / 8] ^= (byte) (1 << bit % 8);
         refused += copy(kind, message) == null ? 1 : 0;

@@ -1,6 +1,8 @@
 package io.quorate.environment.simulated;
 
 import java.util.List;
+import java.util.Random;
+import java.util.SplittableRandom;
 import java.util.stream.LongStream;
 
 /**
@@ -26,5 +28,13 @@ public final class Seeds {
       throw new IllegalArgumentException("seeds.factor is " + factor + ", so no seed would run");
     }
     return seeds;
+  }
+
+  /**
+   * Returns the random numbers of a seed. Do not use {@code new Random(seed)}: its first number is
+   * nearly the same for all small seeds, so the first choice of a test would never vary.
+   */
+  public static Random random(long seed) {
+    return new Random(new SplittableRandom(seed).nextLong());
   }
 }

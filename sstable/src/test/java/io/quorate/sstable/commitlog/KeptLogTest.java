@@ -5,6 +5,7 @@ import static io.quorate.sstable.EngineFixture.TABLE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.environment.FileSystem.Operation;
+import io.quorate.environment.simulated.Seeds;
 import io.quorate.sstable.EngineFixture;
 import io.quorate.sstable.EngineOptions;
 import io.quorate.sstable.row.ApplyOutcome;
@@ -175,7 +176,7 @@ class KeptLogTest {
   @Test
   void repeatedCrashesLoseNothingAndReportNoDamage() throws IOException {
     for (int seed = 0; seed < 20; seed++) {
-      Random random = new Random(seed);
+      Random random = Seeds.random(seed);
       EngineFixture fragile = new EngineFixture(SMALL, 2);
       fragile.createTable(TABLE, TableSettings.DEFAULT);
       Map<String, String> acknowledged = new HashMap<>();

@@ -3,10 +3,13 @@ package io.quorate.sstable.compaction;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.environment.simulated.Seeds;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -65,10 +68,12 @@ class CompactionStrategyTest {
 
   @Test
   void everyStrategyTerminates() {
+    Set<Class<?>> tried = new HashSet<>();
     for (int seed = 0; seed < 300; seed++) {
-      Random random = new Random(seed);
+      Random random = Seeds.random(seed);
       SimulatedCompaction table =
           new SimulatedCompaction(randomStrategy(random), (64L << random.nextInt(8)) * MIB);
+      tried.add(table.strategy.getClass());
       for (int step = 0; step < 200; step++) {
         switch (random.nextInt(4)) {
           case 0 -> flushSomewhere(table, random);
@@ -89,6 +94,7 @@ class CompactionStrategyTest {
       checkLevels(table, seed);
       assertThat(table.strategy.due(table.tables)).isEmpty();
     }
+    assertThat(tried).containsExactlyInAnyOrder(CompactionStrategy.class.getPermittedSubclasses());
   }
 
   private static void flushSomewhere(SimulatedCompaction table, Random random) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.environment.CorruptFileException;
+import io.quorate.environment.simulated.Seeds;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -67,7 +68,7 @@ class BlockIndexTest {
   @Test
   void aSearchStartsAfterAllDividersUpToTheKey() throws IOException {
     for (long seed = 0; seed < 300; seed++) {
-      Random random = new Random(seed);
+      Random random = Seeds.random(seed);
       TreeSet<byte[]> dividers = new TreeSet<>(Arrays::compareUnsigned);
       // Long starts give pages with few entries, and so trees of many levels.
       byte[][] starts = new byte[1 << random.nextInt(7)][];

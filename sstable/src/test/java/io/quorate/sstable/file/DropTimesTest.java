@@ -2,6 +2,7 @@ package io.quorate.sstable.file;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.environment.simulated.Seeds;
 import io.quorate.sstable.row.ByteReader;
 import io.quorate.sstable.row.ByteWriter;
 import java.util.ArrayList;
@@ -18,7 +19,7 @@ class DropTimesTest {
   @Test
   void theEstimateIsNeverTooHigh() {
     for (int seed = 0; seed < 200; seed++) {
-      Random random = new Random(seed);
+      Random random = Seeds.random(seed);
       DropTimesCollector collector = new DropTimesCollector();
       List<Long> times = new ArrayList<>();
       long span = 1L << (1 + random.nextInt(34));

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.environment.CorruptFileException;
+import io.quorate.environment.simulated.Seeds;
 import io.quorate.sstable.BenchmarkRows;
 import io.quorate.sstable.row.ByteWriter;
 import io.quorate.sstable.row.Partitioner;
@@ -74,7 +75,7 @@ class PackedBlockTest {
   @Test
   void blocksSurviveARoundTrip() throws IOException {
     for (long seed = 0; seed < 500; seed++) {
-      Random random = new Random(seed);
+      Random random = Seeds.random(seed);
       NavigableMap<byte[], byte[]> entries = entries(random, 1 + (int) (seed % 70));
       KeyStep step = new KeyStep();
       // A key is also compared with the last key of the previous block.

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.withinPercentage;
 
 import io.quorate.environment.CorruptFileException;
+import io.quorate.environment.simulated.Seeds;
 import io.quorate.environment.simulated.SimulatedFileSystem;
 import io.quorate.environment.simulated.SimulatedWorld;
 import io.quorate.sstable.index.CodeSearch;
@@ -113,7 +114,7 @@ class SSTableSliceTest {
   @Test
   void aSliceHasExactlyTheEntriesOfItsTokensAlsoIfItIsSlicedAgain() throws IOException {
     for (long seed = 0; seed < 60; seed++) {
-      Random random = new Random(seed);
+      Random random = Seeds.random(seed);
       RandomFragments fragments = new RandomFragments(seed, 200);
       entries.clear();
       // With few tokens, a partition has many blocks. With close tokens, dividers are long.

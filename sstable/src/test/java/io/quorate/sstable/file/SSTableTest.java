@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.environment.CorruptFileException;
 import io.quorate.environment.FileSystem;
+import io.quorate.environment.simulated.Seeds;
 import io.quorate.environment.simulated.SimulatedFileSystem;
 import io.quorate.environment.simulated.SimulatedWorld;
 import io.quorate.sstable.ForwardingFileSystem;
@@ -99,7 +100,7 @@ class SSTableTest {
   @Test
   void everyEntryIsFoundInBothDirections() throws IOException {
     for (long seed = 0; seed < 30; seed++) {
-      Random random = new Random(seed);
+      Random random = Seeds.random(seed);
       NavigableMap<byte[], byte[]> entries =
           write(random, seed < 3 ? 5_000 : 1 + random.nextInt(300), settings(random));
       // Without a cache, all blocks are read in their packed form.

@@ -2,6 +2,7 @@ package io.quorate.sstable.memtable;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.environment.simulated.Seeds;
 import io.quorate.sstable.row.Deletion;
 import io.quorate.sstable.row.EntryCursorChecks;
 import io.quorate.sstable.row.FragmentAssembler;
@@ -38,7 +39,7 @@ class MemtableTest {
   @Test
   void theTreeEqualsASortedMap() throws IOException {
     for (long seed = 0; seed < 40; seed++) {
-      Random random = new Random(seed);
+      Random random = Seeds.random(seed);
       Entries entries = new Entries();
       EntryTree tree = new EntryTree(entries);
       TreeMap<byte[], byte[]> expected = new TreeMap<>(Arrays::compareUnsigned);

@@ -2,6 +2,7 @@ package io.quorate.sstable.row;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.environment.simulated.Seeds;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -18,7 +19,7 @@ class FragmentOverlapTest {
 
   /** Returns a random fragment. Each kind of data has the chance 1 in {@code rarity}. */
   private static byte[] fragment(long seed, int rarity, LongSupplier micros, byte value) {
-    Random random = new Random(seed);
+    Random random = Seeds.random(seed);
     FragmentWriter out = new FragmentWriter().begin();
     if (random.nextInt(8 * rarity) == 0) {
       out.partitionDeletion(micros.getAsLong() - 1, 1);
@@ -82,7 +83,7 @@ class FragmentOverlapTest {
   @Test
   void aChangeNeedsTheResultToTakeEffectAndNothingGreater() {
     for (long seed = 1; seed <= 5_000; seed++) {
-      Random times = new Random(seed);
+      Random times = Seeds.random(seed);
       byte[] written = fragment(seed, 2, () -> 10L * (10 + times.nextInt(50)), (byte) 0);
       byte[] stored = new FragmentMerger().begin().add(written).merge();
       long newest = FragmentOverlap.newestMicros(stored, change(seed, 5), column -> false);

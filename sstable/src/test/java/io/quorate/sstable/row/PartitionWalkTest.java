@@ -2,6 +2,7 @@ package io.quorate.sstable.row;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.environment.simulated.Seeds;
 import io.quorate.sstable.memtable.Memtable;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -77,7 +78,7 @@ class PartitionWalkTest {
   @Test
   void partitionsOfManySourcesAreVisitedInOrder() throws IOException {
     for (long seed = 0; seed < 300; seed++) {
-      Random random = new Random(seed);
+      Random random = Seeds.random(seed);
       Memtable[] sources = new Memtable[random.nextInt(12)];
       NavigableMap<String, Integer> holders = new TreeMap<>();
       for (int i = 0; i < sources.length; i++) {

@@ -1,5 +1,6 @@
 package io.quorate.sstable.row;
 
+import io.quorate.environment.simulated.Seeds;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -22,7 +23,7 @@ public final class RandomFragments {
   private boolean isLarge;
 
   public RandomFragments(long seed, int keyCount) {
-    this.random = new Random(seed);
+    this.random = Seeds.random(seed);
     this.keyCount = keyCount;
   }
 

@@ -457,7 +457,10 @@ class QueryEditorTest {
     try (Browser browser = openEditor(new Browser(profile, rebinding))) {
       assertThat(browser.resources()).contains("console.css");
       browser.open(console + "#query?statement=TRUNCATE+shop.orders");
-      assertThat(browser.texts(".CodeMirror-line")).noneMatch(line -> line.contains("TRUNCATE"));
+      browser.await(() ->
+          assertThat(browser.texts(".CodeMirror-line"))
+              .isNotEmpty()
+              .noneMatch(line -> line.contains("TRUNCATE")));
 
       browser.open("http://evil.test:7080/");
       awaitValue(browser, "document.body?.innerText.includes('not in admin_host_names')", true);

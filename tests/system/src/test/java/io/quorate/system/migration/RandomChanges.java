@@ -2,6 +2,7 @@ package io.quorate.system.migration;
 
 import io.quorate.client.Session;
 import io.quorate.client.Statement;
+import io.quorate.environment.simulated.Seeds;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.system.features.EveryFeature;
 import java.time.Instant;
@@ -64,7 +65,7 @@ final class RandomChanges {
   RandomChanges(String keyspace, int partitions, long seed) {
     this.keyspace = keyspace;
     this.partitions = partitions;
-    this.random = new Random(seed);
+    this.random = Seeds.random(seed);
   }
 
   /** Returns the statements that create the tables in the keyspace. */
