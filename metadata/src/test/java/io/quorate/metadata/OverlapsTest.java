@@ -311,7 +311,7 @@ class OverlapsTest {
     }
 
     void go() {
-      for (int step = 0; step < 40 && broken == null; step++) {
+      for (int step = 0; step < 40 && broken == null && !now.nodes().isEmpty(); step++) {
         List<Transition> underWay = now.transitions();
         most = Math.max(most, underWay.size());
         if (underWay.isEmpty() || random.nextInt(3) == 0) {

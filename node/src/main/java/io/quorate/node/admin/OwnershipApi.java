@@ -223,9 +223,25 @@ final class OwnershipApi {
               "this node is " + node.life().state() + "; only a node in state NORMAL can leave"));
       return;
     }
+    if (!self.isWitness() && !anotherNodeStays(metadata, self)) {
+      reply.accept(
+          Reply.error(
+              409,
+              "no other node would be left to take the rows: add a node first, or just stop this one"));
+      return;
+    }
     begin(
         MetadataChange.BeginTransition.of(Transition.Kind.LEAVE, self, request.isTrue("force")),
         reply);
+  }
+
+  /** The rules of the metadata count only the replicas of keyspaces, and none with "force". */
+  private static boolean anotherNodeStays(ClusterMetadata metadata, NodeInfo self) {
+    return metadata.nodes().stream()
+        .filter(other -> !other.isWitness() && !other.hostId().equals(self.hostId()))
+        .anyMatch(other ->
+            metadata.transitions().stream()
+                .noneMatch(each -> each.leaving().contains(other.hostId())));
   }
 
   private void rebuild(Request request, Consumer<Reply> reply) {

@@ -434,6 +434,12 @@ class NodeToolTest {
     }
   }
 
+  /** Otherwise no node owns the rows, and the change neither ends nor can be cancelled. */
+  @Test
+  void theLastNodeCannotLeaveEvenByForce() {
+    assertThat(fails(1, "decommission --force")).contains("no other node would be left");
+  }
+
   @Test
   void hintsCanBeDeleted() {
     assertThat(tool("truncatehints")).isEqualTo("deleted 0 hints\n");
