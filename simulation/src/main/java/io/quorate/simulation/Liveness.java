@@ -102,9 +102,10 @@ final class Liveness {
     for (SimulatedHost host : List.copyOf(cluster.hosts())) {
       if (cluster.serves(host)) {
         RingCoordinator node = cluster.node(host).coordinator();
-        ask(host, node.serial()::lockedPartitions)
+        Consumer<ReplicaRefusal> refused = why -> found.add(host.name() + " refuses: " + why);
+        ask(host, node.serial()::lockedPartitions, refused)
             .forEach(each -> found.add(host.name() + " has " + each));
-        for (HeldIntent intent : ask(host, node.serial()::intents)) {
+        for (HeldIntent intent : ask(host, node.serial()::intents, refused)) {
           if (owns(node, intent.partition())) {
             found.add(host.name() + " has " + intent);
           }
@@ -121,12 +122,20 @@ final class Liveness {
             .anyMatch(replica -> replica.hostId().equals(node.localHostId()));
   }
 
-  private <T> List<T> ask(SimulatedHost host, Consumer<Answer<List<T>, ReplicaRefusal>> question) {
-    Consumer<ReplicaRefusal> refused = why -> run.story.tell(host.name() + " refuses: " + why);
+  /** Returns an empty list after a refusal. A node refuses while it restores damaged registers. */
+  private <T> List<T> ask(
+      SimulatedHost host,
+      Consumer<Answer<List<T>, ReplicaRefusal>> question,
+      Consumer<ReplicaRefusal> refused) {
     return run.result(
         Simulation.PROGRESS_SECONDS,
         "the listing of locks and intents",
-        then -> cluster.shard(host, 0).execute(() -> question.accept(Answer.of(then, refused))));
+        then ->
+            cluster
+                .shard(host, 0)
+                .execute(() ->
+                    question.accept(
+                        Answer.of(then, refused.andThen(why -> then.accept(List.of()))))));
   }
 
   /** Waits for the hints and the repair rounds on which the last checks of the workloads rely. */

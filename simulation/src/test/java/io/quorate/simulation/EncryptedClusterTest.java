@@ -125,6 +125,7 @@ class EncryptedClusterTest {
     List<Path> found = new ArrayList<>();
     for (Path file : host.disk().files()) {
       if (file.toString().matches("/data/(storage|hints|metadata|history)/.*")
+          && host.disk().readAll(file).length > 0 // such as the record of an attempt
           && !new String(host.disk().readAll(file), ISO_8859_1).startsWith("QRTCRYPT")) {
         found.add(file);
       }

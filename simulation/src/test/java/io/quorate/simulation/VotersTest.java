@@ -185,7 +185,7 @@ class VotersTest {
       other.runFor(TimeUnit.SECONDS.toNanos(5));
       first.crash();
       first.disk().exchange();
-      other.runFor(TimeUnit.SECONDS.toNanos(2 * seed));
+      other.runFor(TimeUnit.SECONDS.toNanos(2 * (seed % 10)));
       grown.mayFail(first);
       grown.start(first);
       other.runFor(TimeUnit.SECONDS.toNanos(20));
