@@ -34,7 +34,21 @@ final class OwnershipFaults {
   void join() {
     SimulatedHost host = cluster.addHost();
     run.story.tell(host.name() + " joins");
+    cluster.mayFail(host);
     cluster.start(host);
+    restartIfCancelled(host);
+  }
+
+  /** The cluster cancels the join of a node that seems down, and that node stops. */
+  private void restartIfCancelled(SimulatedHost host) {
+    String failure = cluster.failure(host);
+    if (failure != null && !failure.startsWith("joining was cancelled")) {
+      run.story.violate(host.name() + " failed: " + failure);
+    } else if (failure != null && !host.isUp()) {
+      run.story.tell(host.name() + " joins again");
+      cluster.start(host);
+    }
+    run.after(100, () -> restartIfCancelled(host));
   }
 
   /** Mostly, tombstones of the moved rows are purged before the next change. */

@@ -381,6 +381,8 @@ public final class SimulatedCluster {
               @Override
               public void failed(String why) {
                 if (!mayFail.contains(host.name())) {
+                  story.violate(
+                      host.name() + " failed: " + why); // the node may catch the exception
                   throw new IllegalStateException(host.name() + " failed: " + why);
                 }
                 failures.put(host.name(), why);
