@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
+import io.quorate.node.Patience;
 import io.quorate.node.RawClient;
 import io.quorate.node.RawClient.Answer;
 import io.quorate.protocol.Compression;
@@ -47,10 +48,12 @@ class PortsSoakTest {
   private static final String HOST = SUBNET.address(1);
   private static final int CQL = 9042;
   private static final int ADMIN = 7080;
+  private static final int UNAVAILABLE = 0x1000;
   private static final int OVERLOADED = 0x1001;
   private static final long SECONDS = Long.getLong("ports.soak.seconds", 0);
   private static final int MIN_MESSAGES = 10_000;
   private static final int MIN_ANSWERS = 50;
+  private static final int MAX_REFUSALS = 3_000;
 
   /** The short test also runs on machines that are busy with other work. */
   private static final boolean IS_SOAK = SECONDS >= 60;
@@ -61,6 +64,8 @@ class PortsSoakTest {
 
   /** The heap, the same size for direct buffers, and the memory of the JVM itself. */
   private static final long MAX_RESIDENT_KIB = 900 << 10;
+
+  private static final String SELECT_KEPT = "SELECT v FROM app.kept WHERE k = ?";
 
   private static final List<String> STATEMENTS =
       List.of(
@@ -120,6 +125,19 @@ class PortsSoakTest {
         new ForkedNode(
                 directory, HOST, TestCluster.settings(SUBNET, 3), TestLauncher.javaThatFindsLeaks())
             .awaitReady();
+    // On a busy machine, the node may be ready before it has heard of the others.
+    Patience.await().untilAsserted(PortsSoakTest::assertReadsAtQuorum);
+  }
+
+  private static void assertReadsAtQuorum() throws IOException {
+    try (RawClient client = new RawClient(HOST, CQL).startUp()) {
+      Answer answer = readKept(client, client.prepare(SELECT_KEPT));
+      assertThat(answer.opcode()).as(answer::errorMessage).isEqualTo(RawClient.RESULT);
+    }
+  }
+
+  private static Answer readKept(RawClient client, byte[] select) throws IOException {
+    return client.ask(RawClient.EXECUTE, RawClient.executeBody(select, new byte[] {0, 0, 0, 1}));
   }
 
   private static void ask(RawClient client, String cql) {
@@ -150,16 +168,17 @@ class PortsSoakTest {
     long maxResidentKib = 0;
     long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(SECONDS);
     try (RawClient client = new RawClient(HOST, CQL).startUp()) {
-      byte[] select = client.prepare("SELECT v FROM app.kept WHERE k = ?");
+      byte[] select = client.prepare(SELECT_KEPT);
       while (System.nanoTime() < end
           || messages.get() < MIN_MESSAGES
           || latencyMicros.size() - refused < MIN_ANSWERS) {
         assertThat(attackers).allMatch(Thread::isAlive);
+        assertThat(refused).isLessThan(MAX_REFUSALS);
         long begin = System.nanoTime();
-        Answer answer =
-            client.ask(RawClient.EXECUTE, RawClient.executeBody(select, new byte[] {0, 0, 0, 1}));
+        Answer answer = readKept(client, select);
         latencyMicros.add((System.nanoTime() - begin) / 1_000);
-        if (answer.errorCode() == OVERLOADED) {
+        // Forged gossip may say that both other nodes are down, until they refute it.
+        if (answer.errorCode() == OVERLOADED || answer.errorCode() == UNAVAILABLE) {
           refused++;
         } else {
           assertThat(answer.opcode()).as(answer::errorMessage).isEqualTo(RawClient.RESULT);
@@ -173,6 +192,7 @@ class PortsSoakTest {
     for (Thread attacker : attackers) {
       attacker.join();
     }
+    Patience.await().untilAsserted(PortsSoakTest::assertReadsAtQuorum);
     latencyMicros.sort(null);
     long p99Micros = latencyMicros.get(latencyMicros.size() * 99 / 100);
     System.out.printf(
