@@ -130,12 +130,26 @@ public class RaftCore {
     this.vote = hardState.vote();
     this.outbox = new Outbox(hardState, config.heartbeatTicks());
     this.log = new RaftLog(snapshot, tail, hardState.commit());
+    if (hasLedAlone()) {
+      log.commitTo(log.last());
+    }
     this.role = waitingRole();
     Invariant.check(
         log.lastTerm() <= term, "no entry is later than the term", log.lastTerm(), term);
     drawElectionTimeout();
     // A learner asks for the log on its first tick.
     this.electionElapsedTicks = role == RaftRole.LEARNER ? config.electionTicks() - 1 : 0;
+  }
+
+  /**
+   * Returns whether this member is the only voter, and has been elected. Then each entry on its
+   * disk is committed, whatever commit index it has written. It need not win another election to
+   * learn that, which a full disk would prevent.
+   */
+  private boolean hasLedAlone() {
+    return self.equals(vote)
+        && log.configurationIndex() <= log.commit()
+        && log.configuration().members().equals(List.of(self));
   }
 
   // ---------------------------------------------------------------------------------------------

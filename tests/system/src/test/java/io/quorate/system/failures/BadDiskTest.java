@@ -196,8 +196,6 @@ class BadDiskTest {
               + " 'replication_factor': 1}");
       session.execute("CREATE TABLE app.t (k int PRIMARY KEY, v blob)");
       session.execute("INSERT INTO app.t (k, v) VALUES (1, ?)", value(1));
-      // On a full disk the last change of the schema may be missing; see docs/failures.md.
-      session.execute("CREATE TABLE app.last (k int PRIMARY KEY)");
     }
     for (int start = 0; start < 2; start++) {
       server.kill();
