@@ -246,6 +246,11 @@ public final class ClusterClock {
     return offsetMicros / 1e6;
   }
 
+  /** The same in microseconds. */
+  public long offsetMicros() {
+    return offsetMicros;
+  }
+
   /** Describes the problem for operators when this node's clock is wrong; otherwise null. */
   public @Nullable String problem() {
     long offset = offsetMicros;

@@ -1,12 +1,8 @@
 package io.quorate.coordinator.lock;
 
 import io.quorate.coordinator.request.RequestFailure;
-import io.quorate.metadata.ColumnMetadata;
-import io.quorate.metadata.TableMetadata;
-import io.quorate.protocol.types.CqlType;
 import io.quorate.sstable.row.CellSelection;
 import io.quorate.sstable.row.FragmentMerger;
-import io.quorate.sstable.row.FragmentOverlap;
 import io.quorate.sstable.row.FragmentReader;
 import io.quorate.sstable.row.Mutation;
 import io.quorate.sstable.row.ReadLimits;
@@ -17,9 +13,7 @@ import io.quorate.sstable.row.Slice;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Set;
 import java.util.UUID;
-import java.util.stream.Collectors;
 
 /** The rules about rows that conditional updates and transactions share. */
 public final class SerialRows {
@@ -28,10 +22,6 @@ public final class SerialRows {
 
   /** The number of slices that a message can contain. */
   public static final int MAX_SLICES_OF_MESSAGE = 65_535;
-
-  public static final RequestFailure NOT_REPLACEABLE =
-      RequestFailure.invalid(
-          "A value has the greatest possible timestamp, so no update can replace it");
 
   public static final RequestFailure TOO_LARGE_FOR_TRANSACTION =
       RequestFailure.invalid(
@@ -83,28 +73,6 @@ public final class SerialRows {
       }
     }
     return false;
-  }
-
-  /**
-   * Returns the timestamp that a change has to exceed, because it replaces data with that
-   * timestamp. Other values may have wrong timestamps far in the future, which the change must not
-   * take over.
-   *
-   * @param mutation the encoded change; may be empty
-   * @param clockMicros the result is exact only if it is not below this
-   */
-  public static long replacedMicros(
-      TableMetadata table, byte[] found, byte[] mutation, long clockMicros) {
-    if (mutation.length == 0
-        || Mutation.of(table.id(), 0, new byte[1], found).newestMicros() < clockMicros) {
-      return RowReader.NO_TIMESTAMP;
-    }
-    Set<Integer> lists =
-        table.columns().stream()
-            .filter(column -> column.type() instanceof CqlType.ListType)
-            .map(ColumnMetadata::id)
-            .collect(Collectors.toSet());
-    return FragmentOverlap.newestMicros(found, fragment(mutation), lists::contains);
   }
 
   /**

@@ -10,7 +10,8 @@
  *       encodes them, and intents.
  *   <li>{@code LockTable}: the locks of a partition, and the requests that wait for them.
  *   <li>{@code StepBatch}: evaluates the steps that are decided together.
- *   <li>{@code SerialRows}: the rules about rows that steps share with conditional updates.
+ *   <li>{@code SerialRows}: the rules about rows that steps share with conditional updates. {@code
+ *       ChangeTimestamp}: the timestamp of their changes.
  *   <li>{@code TransactionMetrics}, {@code HeldIntent}, {@code LockedPartition}: for monitoring.
  * </ul>
  *

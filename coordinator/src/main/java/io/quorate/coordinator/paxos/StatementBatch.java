@@ -1,6 +1,7 @@
 package io.quorate.coordinator.paxos;
 
 import io.quorate.coordinator.internode.HybridClock;
+import io.quorate.coordinator.lock.ChangeTimestamp;
 import io.quorate.coordinator.lock.SerialRows;
 import io.quorate.coordinator.paxos.PaxosRequest.Partition;
 import io.quorate.coordinator.replica.Reconciliation;
@@ -244,12 +245,12 @@ final class StatementBatch {
   private SerialStatement.Evaluation evaluate(
       SerialStatement statement, byte[] found, long clockMicros) {
     SerialStatement.Evaluation first = evaluateAt(statement, found, clockMicros);
-    long replaced =
-        SerialRows.replacedMicros(statement.table(), found, mutationOf(first), clockMicros);
-    if (replaced == Long.MAX_VALUE) {
-      return new SerialStatement.Refused(SerialRows.NOT_REPLACEABLE);
+    var change = new ChangeTimestamp.Change(statement.table(), found, mutationOf(first));
+    ChangeTimestamp needed = ChangeTimestamp.of(List.of(change), clockMicros);
+    if (needed.refusal() != null) {
+      return new SerialStatement.Refused(needed.refusal());
     }
-    return replaced < clockMicros ? first : evaluateAt(statement, found, replaced + 1);
+    return needed.micros() == clockMicros ? first : evaluateAt(statement, found, needed.micros());
   }
 
   private static byte[] mutationOf(SerialStatement.Evaluation evaluation) {

@@ -3,6 +3,7 @@ package io.quorate.coordinator.transaction;
 import io.quorate.coordinator.internode.HybridClock;
 import io.quorate.coordinator.internode.TimeoutWheel;
 import io.quorate.coordinator.lock.Attempt;
+import io.quorate.coordinator.lock.ChangeTimestamp;
 import io.quorate.coordinator.lock.Claim;
 import io.quorate.coordinator.lock.Intent;
 import io.quorate.coordinator.lock.Participant;
@@ -409,7 +410,7 @@ final class TransactionCoordination extends TimeoutWheel.Entry {
       if (!(first instanceof Evaluated result)) {
         return first;
       }
-      long replaced = Long.MIN_VALUE;
+      List<ChangeTimestamp.Change> changes = new ArrayList<>(members.size());
       long bytes = 0;
       for (Member each : members) {
         byte[] mutation = result.mutations().get(each.index());
@@ -422,15 +423,15 @@ final class TransactionCoordination extends TimeoutWheel.Entry {
                       .formatted(Transaction.MAX_BYTES, limit)));
         }
         byte[] rows = fragments.get(each.index());
-        long its = SerialRows.replacedMicros(each.part().table(), rows, mutation, timestampMicros);
-        replaced = Math.max(replaced, its);
+        changes.add(new ChangeTimestamp.Change(each.part().table(), rows, mutation));
       }
-      if (replaced == Long.MAX_VALUE) {
-        return new Transaction.Refused(SerialRows.NOT_REPLACEABLE);
-      } else if (replaced < timestampMicros) {
+      ChangeTimestamp needed = ChangeTimestamp.of(changes, timestampMicros);
+      if (needed.refusal() != null) {
+        return new Transaction.Refused(needed.refusal());
+      } else if (needed.micros() == timestampMicros) {
         return first;
       }
-      timestampMicros = replaced + 1;
+      timestampMicros = needed.micros();
       return transaction.evaluate(fragments, timestampMicros, nowSeconds);
     }
 

@@ -86,6 +86,64 @@ public final class FragmentOverlap {
     return new FragmentOverlap(change, isOrdered).newestOf(stored);
   }
 
+  /**
+   * Returns whether all that a change writes or deletes has at least a given timestamp already, or
+   * is covered by a deletion with such a timestamp. Then the change can get that timestamp without
+   * passing it on.
+   *
+   * @param isOrdered tells the columns that count as one value
+   */
+  public static boolean touchesOnlyDataSince(
+      long micros, byte[] stored, byte[] change, IntPredicate isOrdered) {
+    return new FragmentOverlap(change, isOrdered).touchesOnlyDataSince(micros, stored);
+  }
+
+  private boolean touchesOnlyDataSince(long micros, byte[] stored) {
+    FragmentReader entries = new FragmentReader().reset(stored);
+    if (entries.partitionDeletion().timestampMicros() >= micros) {
+      return true;
+    }
+    List<RangeTombstone> ranges = new ArrayList<>();
+    for (var entry = entries.next(); entry != FragmentReader.Entry.END; entry = entries.next()) {
+      if (entry == FragmentReader.Entry.ROW) {
+        RowReader row = entries.row(new RowReader());
+        rows.computeIfPresent(
+            key(entries), (_, change) -> touchesOnlyDataSince(micros, row, change) ? null : change);
+      } else {
+        ranges.add(entries.rangeTombstone());
+      }
+    }
+    List<RangeTombstone> storedRanges = RangeTombstone.canonical(ranges);
+    return !deletesPartition
+        && deletedRanges.isEmpty()
+        && rows.keySet().stream()
+            .allMatch(key -> covering(storedRanges, key).timestampMicros() >= micros);
+  }
+
+  private boolean touchesOnlyDataSince(long micros, RowReader stored, ChangedRow change) {
+    if (stored.deletionTimestampMicros() >= micros) {
+      return true;
+    }
+    if (change.isDeleted || (change.hasLiveness && stored.livenessTimestampMicros() < micros)) {
+      return false;
+    }
+    Set<Cell> cells = new HashSet<>(change.written);
+    cells.addAll(change.deleted);
+    Set<Integer> wholeColumns = new HashSet<>();
+    while (stored.nextCell()) {
+      if (stored.timestampMicros() < micros) {
+        continue;
+      }
+      if (stored.isComplexDeletion() || isOrdered.test(stored.columnId())) {
+        wholeColumns.add(stored.columnId());
+      } else {
+        cells.remove(Cell.of(stored));
+      }
+    }
+    return wholeColumns.containsAll(change.deletedColumns)
+        && cells.stream().allMatch(cell -> wholeColumns.contains(cell.column()));
+  }
+
   private long newestOf(byte[] stored) {
     FragmentReader entries = new FragmentReader().reset(stored);
     List<RangeTombstone> ranges = new ArrayList<>();

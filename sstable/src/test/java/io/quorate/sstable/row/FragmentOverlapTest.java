@@ -59,7 +59,10 @@ class FragmentOverlapTest {
 
   /** Returns the values that a client sees after a change, and whether the change wrote them. */
   private static List<String> after(byte[] stored, long seed, long micros) {
-    byte[] merged = new FragmentMerger().begin().add(stored).add(change(seed, micros)).merge();
+    return values(new FragmentMerger().begin().add(stored).add(change(seed, micros)).merge());
+  }
+
+  private static List<String> values(byte[] merged) {
     List<String> values = new ArrayList<>();
     FragmentReader entries = new FragmentReader().reset(merged);
     for (var entry = entries.next(); entry != FragmentReader.Entry.END; entry = entries.next()) {
@@ -93,6 +96,42 @@ class FragmentOverlapTest {
         assertThat(after(stored, seed, newest - 2)).as("%d", seed).isNotEqualTo(expected);
       }
     }
+  }
+
+  /**
+   * A later ordinary write of any value must have the same effect, whether or not the change with
+   * the wrong timestamp was applied before.
+   */
+  @Test
+  void aChangeThatTouchesOnlyNewerDataHidesNoFurtherWrite() {
+    int allowed = 0;
+    for (long seed = 1; seed <= 20_000; seed++) {
+      Random times = Seeds.random(seed);
+      byte[] written = fragment(seed, 1, () -> times.nextInt(4) > 0 ? FAR_MICROS : 100, (byte) 0);
+      byte[] stored = new FragmentMerger().begin().add(written).merge();
+      byte[] change = change(seed, 2 * FAR_MICROS);
+      if (FragmentOverlap.touchesOnlyDataSince(FAR_MICROS / 2, stored, change, column -> false)) {
+        allowed++;
+        byte[] changed = new FragmentMerger().begin().add(stored).add(change).merge();
+        assertThat(writable(changed)).as("%d", seed).isEqualTo(writable(stored));
+      }
+    }
+    assertThat(allowed).isBetween(1_000, 19_000);
+  }
+
+  /** Returns the values on which an ordinary write has an effect. */
+  private static List<String> writable(byte[] stored) {
+    FragmentWriter out = new FragmentWriter().begin();
+    for (byte row = 1; row <= 4; row++) {
+      out.beginRow(new byte[] {0x40, row}).rowLiveness(1_000, 99, 100);
+      for (int cell = 0; cell < 5; cell++) {
+        byte[] path = cell >= COLLECTION ? new byte[] {(byte) cell} : null;
+        out.cell(Math.min(cell, COLLECTION), path, 1_000, new byte[] {99});
+      }
+      out.endRow();
+    }
+    byte[] merged = new FragmentMerger().begin().add(stored).add(out.finish()).merge();
+    return values(merged).stream().filter(value -> value.endsWith(" 99")).toList();
   }
 
   private static byte[] element(int path, long micros) {
