@@ -2,22 +2,29 @@ package io.quorate.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.environment.simulated.Seeds;
 import io.quorate.node.SimulatedNode.Between;
 import io.quorate.protocol.BoundValues;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.QueryParameters;
 import io.quorate.protocol.Request;
 import io.quorate.protocol.Response;
+import io.quorate.sstable.index.VectorMeasure;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Random;
+import java.util.function.BiFunction;
 import java.util.function.IntPredicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** If this breaks, a vector search misses near rows, or returns too few rows. */
 class VectorRecallTest {
@@ -60,6 +67,107 @@ class VectorRecallTest {
     assertRecall("90 % deleted", "", k -> true);
     node.disturb(Between.COMPACTION);
     assertRecall("90 % deleted and compacted", "", k -> true);
+  }
+
+  /** Data that does not suit the codes. Each shape makes the vector of a row from its number. */
+  enum Shape {
+    TOWNS_ONE_BY_ONE((k, random) -> place(k * 8L / ROWS, random)),
+    TOWNS_MIXED((k, random) -> place(random.nextInt(8), random)),
+    TWO_TOWNS((k, random) -> place(k * 2L / ROWS, random)),
+    SORTED_ALONG_A_LINE((k, random) -> new float[] {k / 100f, 5 + random.nextFloat() / 100, 1}),
+    OF_ALL_SIZES((k, random) -> gaussian(8, Math.exp(2 * random.nextGaussian()), random)),
+    FEW_VALUES((k, random) -> gaussian(32, 1, Seeds.random(random.nextInt(20)))),
+    TIGHT_CLUSTERS_ONE_BY_ONE((k, random) -> {
+      float[] vector = gaussian(64, 10, Seeds.random(k * 10L / ROWS));
+      for (int i = 0; i < vector.length; i++) {
+        vector[i] += (float) random.nextGaussian() / 10;
+      }
+      return vector;
+    });
+
+    @SuppressWarnings("ImmutableEnumChecker") // has no state
+    final BiFunction<Integer, Random, float[]> vector;
+
+    Shape(BiFunction<Integer, Random, float[]> vector) {
+      this.vector = vector;
+    }
+
+    private static float[] place(long town, Random random) {
+      Random ofTown = Seeds.random(town);
+      return new float[] {
+        (float) (ofTown.nextDouble(-60, 60) + random.nextGaussian() / 20),
+        (float) (ofTown.nextDouble(-180, 180) + random.nextGaussian() / 20)
+      };
+    }
+
+    private static float[] gaussian(int dimension, double scale, Random random) {
+      float[] vector = new float[dimension];
+      for (int i = 0; i < dimension; i++) {
+        vector[i] = (float) (scale * random.nextGaussian());
+      }
+      return vector;
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "TOWNS_ONE_BY_ONE, EUCLIDEAN",
+    "TOWNS_MIXED, EUCLIDEAN",
+    "TWO_TOWNS, EUCLIDEAN",
+    "SORTED_ALONG_A_LINE, EUCLIDEAN",
+    "OF_ALL_SIZES, EUCLIDEAN",
+    "OF_ALL_SIZES, DOT_PRODUCT",
+    "FEW_VALUES, COSINE",
+    "TIGHT_CLUSTERS_ONE_BY_ONE, COSINE",
+    "TIGHT_CLUSTERS_ONE_BY_ONE, DOT_PRODUCT"
+  })
+  @Tag("slow")
+  void recallIsHighForDataOfEachShape(Shape shape, VectorMeasure measure) {
+    IntStream.range(0, ROWS).forEach(k -> vectors.add(shape.vector.apply(k, random)));
+    node.begin();
+    run(
+        "CREATE TABLE t (p int, k int, v vector<float, %d>, PRIMARY KEY (p, k))"
+            .formatted(vectors.getFirst().length));
+    run(
+        "CREATE INDEX ON t (v) USING 'sai' WITH OPTIONS = {'similarity_function': '%s'}"
+            .formatted(measure));
+    insert(0, ROWS);
+    assertRecall(shape, measure, "in memtables");
+    node.disturb(Between.FLUSH);
+    assertRecall(shape, measure, "after a flush");
+    Collections.reverse(vectors.subList(0, ROWS / 4));
+    insert(0, ROWS / 4);
+    assertRecall(shape, measure, "partly overwritten");
+    node.disturb(Between.COMPACTION);
+    assertRecall(shape, measure, "after a compaction");
+  }
+
+  private void insert(int first, int end) {
+    String insert = "INSERT INTO t (p, k, v) VALUES (?, ?, ?); ";
+    for (int p = first / BATCH_ROWS; p < end / BATCH_ROWS; p++) {
+      List<byte[]> values = new ArrayList<>();
+      for (int k = p * BATCH_ROWS; k < (p + 1) * BATCH_ROWS; k++) {
+        values.addAll(List.of(bytes(p), bytes(k), bytes(vectors.get(k))));
+      }
+      run(
+          "BEGIN BATCH " + insert.repeat(BATCH_ROWS) + "APPLY BATCH",
+          values.toArray(byte[][]::new));
+    }
+  }
+
+  /** Searches for stored vectors. A row counts if it is as near as the tenth of all rows. */
+  private void assertRecall(Shape shape, VectorMeasure measure, String state) {
+    int found = 0;
+    for (int i = 0; i < 2 * QUERIES; i++) {
+      float[] query = vectors.get(random.nextInt(ROWS));
+      double[] scores = vectors.stream().mapToDouble(each -> measure.rank(each, query)).toArray();
+      double tenth = Arrays.stream(scores).sorted().toArray()[ROWS - 10];
+      List<Integer> keys = keys("SELECT k FROM t ORDER BY v ANN OF ? LIMIT 10", query);
+      found += (int) keys.stream().filter(k -> scores[k] >= tenth).count();
+    }
+    System.out.printf(
+        "recall of %s by %s %s: %d of %d%n", shape, measure, state, found, 20 * QUERIES);
+    assertThat(found).as(state).isGreaterThanOrEqualTo(19 * QUERIES);
   }
 
   @Test

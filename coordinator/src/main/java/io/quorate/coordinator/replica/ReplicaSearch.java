@@ -37,7 +37,8 @@ import java.util.TreeSet;
  * </pre>
  *
  * <p>So codes of overwritten and deleted rows never fill the answer. If the rows of the index run
- * out before that, the index is asked for four times as many. Owned by the calling shard.
+ * out before that, the index is asked for four times as many. If even that does not end, the search
+ * is abandoned, and the coordinator reads all rows. Owned by the calling shard.
  */
 final class ReplicaSearch {
   /** The index is first asked for this number of rows for each wanted one, and some more. */
@@ -63,7 +64,6 @@ final class ReplicaSearch {
   private final CellSelection cells;
   private final Set<RangePosition> read = new TreeSet<>();
   private final NavigableSet<Neighbour> best = new TreeSet<>();
-  private final int firstRows;
   private int askedRows;
   private CodeSearch.Result named = new CodeSearch.Result(List.of(), false, false);
   private int next;
@@ -86,8 +86,7 @@ final class ReplicaSearch {
     this.deadlineNanos = deadlineNanos;
     this.answer = answer;
     this.cells = CellSelection.of(List.of(CellSelection.column(command.space().columnId())));
-    this.firstRows = Math.min(EXTRA_ROWS + ROWS_PER_WANTED * command.count(), MAX_ROWS / GROWTH);
-    this.askedRows = firstRows;
+    this.askedRows = Math.min(EXTRA_ROWS + ROWS_PER_WANTED * command.count(), MAX_ROWS / GROWTH);
   }
 
   /** Begins once the rows have the conditional updates that this node has accepted. */
@@ -134,7 +133,7 @@ final class ReplicaSearch {
     List<RangePosition> rows = nextRows();
     if (!rows.isEmpty()) {
       readAll(rows);
-    } else if (next < named.rows().size() || named.areAll() || hasTriedEnough()) {
+    } else if (next < named.rows().size() || named.areAll()) {
       boolean areAll = named.areAll() && next == named.rows().size() && liveRows == best.size();
       float floor = areAll ? Neighbours.NO_FLOOR : best.last().score();
       answer.succeeded(new Neighbours(List.copyOf(best), floor, false));
@@ -146,18 +145,13 @@ final class ReplicaSearch {
     }
   }
 
-  /** Returns whether the best rows count although the bounds of others are higher. */
-  private boolean hasTriedEnough() {
-    return best.size() == command.count() && (liveRows >= 2 * firstRows || askedRows == MAX_ROWS);
-  }
-
   /** Returns the next rows whose bounds are above the scores that are good enough so far. */
   private List<RangePosition> nextRows() {
     int most = Math.clamp(Math.max(2L * command.count(), read.size()), 1, MAX_READS);
     List<RangePosition> rows = new ArrayList<>();
     for (; next < named.rows().size() && rows.size() < most; next++) {
       CodeSearch.Bounded candidate = named.rows().get(next);
-      if (best.size() == command.count() && candidate.bound() <= best.last().score()) {
+      if (best.size() == command.count() && !mayBeat(candidate.bound(), best.last().score())) {
         break;
       }
       RangePosition row = candidate.row();
@@ -167,6 +161,11 @@ final class ReplicaSearch {
       }
     }
     return rows;
+  }
+
+  /** A bound and a score are rounded in different ways. Equal vectors must not all be read. */
+  private static boolean mayBeat(float bound, float score) {
+    return !(bound <= score + 2 * Math.ulp(score));
   }
 
   private void readAll(List<RangePosition> rows) {

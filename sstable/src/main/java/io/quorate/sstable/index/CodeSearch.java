@@ -18,7 +18,8 @@ import java.util.PriorityQueue;
  * <p>The lists of all segments are scanned in the order of their centres, nearest first. There is
  * no fixed number of lists. The search ends when the last three quarters of the scanned codes have
  * hardly added to the best ones. So it ends early if the vectors form clusters, and it scans all
- * codes if they do not.
+ * codes if they do not. The order comes from estimates too. So the search never ends while the next
+ * list may have a nearer centre than all that it has scanned.
  *
  * <p>Works in short steps. Used by one thread at a time.
  */
@@ -127,6 +128,9 @@ public final class CodeSearch {
   /** The number of scanned codes at which {@link #hasSettled} looks again. */
   private long nextLook;
 
+  /** The greatest closeness of the centre of a scanned list of an SSTable. */
+  private float nearestCentre = Float.NEGATIVE_INFINITY;
+
   private long work;
   private int keyBytes;
   private int scoredRows;
@@ -198,14 +202,18 @@ public final class CodeSearch {
     }
     float[] estimates = estimator.estimate(directory, ERRORS);
     for (int number = 0; number < count; number++, unread++) {
-      int bits = Float.floatToIntBits(estimates[number]);
-      order[unread] = ((long) (bits ^ ((bits >> 31) >>> 1)) << Integer.SIZE) | unread;
+      order[unread] = ((long) sortable(estimates[number]) << Integer.SIZE) | unread;
       places[unread] = ((long) directories.size() << Integer.SIZE) | number;
     }
     int start = directory.keyOffset(0);
     byte[] addresses = Arrays.copyOfRange(directory.keys(), start, directory.keyOffset(count));
     directories.add(new Directory(lists, addresses, addresses.length / count));
     work += READ_CODES + count;
+  }
+
+  private static int sortable(float closeness) {
+    int bits = Float.floatToIntBits(closeness);
+    return bits ^ ((bits >> 31) >>> 1);
   }
 
   /** Returns a source that scans a list of a memtable. */
@@ -293,6 +301,7 @@ public final class CodeSearch {
             directory.lists.read(directory.addresses, (int) place * directory.addressBytes);
         scan(list);
         scannedCodes += list.count();
+        nearestCentre = Math.max(nearestCentre, estimator.exact(list.centre));
       }
     }
     return isAbandoned;
@@ -300,7 +309,8 @@ public final class CodeSearch {
 
   private boolean hasSettled() {
     if (scannedCodes < Math.max(nextLook, (long) MIN_CODES_PER_KEPT * keptCount)
-        || best.size() <= keptCount / KEPT_PER_BEST) {
+        || best.size() <= keptCount / KEPT_PER_BEST
+        || order[unread - 1] >> Integer.SIZE > sortable(nearestCentre)) {
       return false;
     }
     nextLook = scannedCodes + scannedCodes / 8;

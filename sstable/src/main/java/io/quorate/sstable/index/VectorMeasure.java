@@ -62,7 +62,7 @@ public enum VectorMeasure {
   /** Converts the closeness of two points ({@link CodeList}) to the score of their vectors. */
   float scoreOf(float closeness) {
     return switch (this) {
-      case COSINE -> 1 + closeness / 2;
+      case COSINE -> 1 + Math.min(0, closeness) / 2;
       case DOT_PRODUCT -> (1 + closeness) / 2;
       case EUCLIDEAN -> 1 / (1 + Math.max(0, -2 * closeness));
     };

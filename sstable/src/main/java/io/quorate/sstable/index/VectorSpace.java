@@ -167,6 +167,19 @@ public final class VectorSpace {
     return a + b + (c + d);
   }
 
+  /** Returns the square of the distance of two points. */
+  public static float squaredDistance(float[] left, float[] right) {
+    float even = 0;
+    float odd = 0;
+    for (int i = 0; i < left.length; i += 2) {
+      float first = left[i] - right[i];
+      float second = left[i + 1] - right[i + 1];
+      even += first * first;
+      odd += second * second;
+    }
+    return even + odd;
+  }
+
   static void subtract(float[] left, float[] right, float[] difference) {
     for (int i = 0; i < difference.length; i++) {
       difference[i] = left[i] - right[i];

@@ -6,22 +6,42 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The codes of one vector index of a memtable, in the order of their writes. A code is never
- * changed or removed, so a search can scan them on another thread. The centre of each list is the
- * mean of the points in the list before. Owned by the memtable.
+ * The codes of one vector index of a memtable. A code is never changed or removed, so a search can
+ * scan them on another thread. Owned by the memtable.
+ *
+ * <p>A code is the more exact the nearer its point is to the centre of its list. But the centres
+ * must be chosen before the points are known. So some lists are open, and each point goes to the
+ * nearest one. A full list is followed by one around the mean of its points. Now and then a point
+ * becomes a centre itself, and always if it is far from all centres: a new cluster has begun.
  */
 final class Codes {
   private static final int FIRST_LIST_CODES = 16;
   private static final int MAX_LIST_CODES = 2_048;
+  private static final int MAX_OPEN_LISTS = 16;
+  private static final int POINTS_PER_CENTRE = 256;
+
+  /** A point is far if its squared distance is this multiple of the recent ones. */
+  private static final int FAR = 16;
+
+  /** The number of points that count as recent, roughly. Far points are centres this seldom. */
+  private static final int RECENT_POINTS = 16;
 
   private final VectorSpace space;
   private final List<CodeList.Builder> lists = new ArrayList<>();
 
-  /** The sum of the points in the last list. */
-  private float[] sum = {};
+  /** The list that was used last comes last. */
+  private final List<OpenList> open = new ArrayList<>();
 
-  private int listCodes = FIRST_LIST_CODES;
+  private int pointsSinceCentre;
+  private float recentSquares;
   private long memoryBytes;
+
+  /**
+   * @param sum of its points
+   * @param capacity the number of its points when it is full
+   */
+  @SuppressWarnings("ArrayRecordComponent") // never compared
+  private record OpenList(CodeList.Builder codes, float[] sum, int capacity) {}
 
   Codes(VectorSpace space) {
     this.space = space;
@@ -37,28 +57,51 @@ final class Codes {
     if (point == null) {
       return;
     }
-    if (lists.isEmpty()) {
-      beginList(point);
-    } else if (lists.getLast().count() == listCodes) {
-      for (int i = 0; i < sum.length; i++) {
-        sum[i] /= listCodes;
-      }
-      beginList(sum);
-      listCodes = Math.min(4 * listCodes, MAX_LIST_CODES);
+    OpenList list = takeListFor(point);
+    memoryBytes -= list.codes.memoryBytes();
+    list.codes.add(point, key, 0, keyLength);
+    memoryBytes += list.codes.memoryBytes();
+    for (int i = 0; i < point.length; i++) {
+      list.sum[i] += point[i];
     }
-    CodeList.Builder list = lists.getLast();
-    memoryBytes -= list.memoryBytes();
-    list.add(point, key, 0, keyLength);
-    memoryBytes += list.memoryBytes();
-    for (int i = 0; i < sum.length; i++) {
-      sum[i] += point[i];
-    }
+    open.add(list);
   }
 
-  private void beginList(float[] centre) {
+  /** Returns a list with room, which is not among the open ones. */
+  private OpenList takeListFor(float[] point) {
+    int nearest = -1;
+    float least = Float.POSITIVE_INFINITY;
+    for (int i = 0; i < open.size(); i++) {
+      float squares = VectorSpace.squaredDistance(point, open.get(i).codes.centre());
+      if (nearest < 0 || squares < least) {
+        nearest = i;
+        least = squares;
+      }
+    }
+    pointsSinceCentre++;
+    boolean isFar = least > FAR * recentSquares && pointsSinceCentre >= RECENT_POINTS;
+    if (nearest < 0 || isFar || pointsSinceCentre == POINTS_PER_CENTRE) {
+      pointsSinceCentre = 0;
+      if (open.size() == MAX_OPEN_LISTS) {
+        open.removeFirst();
+      }
+      return begin(point, FIRST_LIST_CODES);
+    }
+    recentSquares += (least - recentSquares) / RECENT_POINTS;
+    OpenList list = open.remove(nearest);
+    if (list.codes.count() < list.capacity) {
+      return list;
+    }
+    for (int i = 0; i < point.length; i++) {
+      list.sum[i] /= list.capacity;
+    }
+    return begin(list.sum, Math.min(4 * list.capacity, MAX_LIST_CODES));
+  }
+
+  private OpenList begin(float[] centre, int capacity) {
     lists.add(new CodeList.Builder(centre));
     memoryBytes += lists.getLast().memoryBytes();
-    sum = new float[centre.length];
+    return new OpenList(lists.getLast(), new float[centre.length], capacity);
   }
 
   /** Returns the present codes. */
@@ -67,6 +110,6 @@ final class Codes {
   }
 
   long memoryBytes() {
-    return memoryBytes + (long) sum.length * Float.BYTES;
+    return memoryBytes + (long) open.size() * space.width() * Float.BYTES;
   }
 }

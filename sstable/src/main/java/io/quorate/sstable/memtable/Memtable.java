@@ -74,6 +74,7 @@ public final class Memtable {
   private long firstSegmentId = Long.MAX_VALUE;
   private boolean hasHeads;
   private long minTimestampMicros = Long.MAX_VALUE;
+  private long maxTimestampMicros = Long.MIN_VALUE;
   private boolean frozen;
   private final List<Mutation> rejected = new ArrayList<>();
   private long rejectedBytes;
@@ -256,21 +257,26 @@ public final class Memtable {
   private void noteTimestamps(byte[] body, int offset, int length) {
     RowReader row = new RowReader().reset(body, offset, length);
     if (row.hasLiveness()) {
-      minTimestampMicros = Math.min(minTimestampMicros, row.livenessTimestampMicros());
+      noteTimestamp(row.livenessTimestampMicros());
     }
     if (row.hasDeletion()) {
-      minTimestampMicros = Math.min(minTimestampMicros, row.deletionTimestampMicros());
+      noteTimestamp(row.deletionTimestampMicros());
     }
     if (row.hasOriginalKey()) {
-      minTimestampMicros = Math.min(minTimestampMicros, row.originalKeyMicros());
+      noteTimestamp(row.originalKeyMicros());
     }
     while (row.nextCell()) {
-      minTimestampMicros = Math.min(minTimestampMicros, row.timestampMicros());
+      noteTimestamp(row.timestampMicros());
     }
   }
 
+  private void noteTimestamp(long micros) {
+    minTimestampMicros = Math.min(minTimestampMicros, micros);
+    maxTimestampMicros = Math.max(maxTimestampMicros, micros);
+  }
+
   private void putDeletion(Deletion deletion) {
-    minTimestampMicros = Math.min(minTimestampMicros, deletion.timestampMicros());
+    noteTimestamp(deletion.timestampMicros());
     int entry = findOrAddHead();
     PartitionHead head = head(entry);
     writeHead(entry, new PartitionHead(head.deletion().or(deletion), head.hasRanges()));
@@ -278,7 +284,7 @@ public final class Memtable {
 
   private void putRanges(List<RangeTombstone> deleted) {
     for (RangeTombstone range : deleted) {
-      minTimestampMicros = Math.min(minTimestampMicros, range.deletion().timestampMicros());
+      noteTimestamp(range.deletion().timestampMicros());
     }
     int entry = findOrAddHead();
     RangeTombstoneMap ofPartition = ranges.get(entry);
@@ -449,6 +455,11 @@ public final class Memtable {
   /** The least timestamp of all updates; {@link Long#MAX_VALUE} when empty. */
   public long minTimestampMicros() {
     return minTimestampMicros;
+  }
+
+  /** The greatest timestamp of all updates; {@link Long#MIN_VALUE} when empty. */
+  public long maxTimestampMicros() {
+    return maxTimestampMicros;
   }
 
   // ---- updates that are set aside ----
