@@ -94,7 +94,7 @@ final class CopyFrom {
 
   private void run(InputStream bytes, Charset charset, CsvFormat format) throws IOException {
     List<CopyColumn> all = CopyColumn.of(command.table(), session);
-    CsvReader in = new CsvReader(bytes, charset, format);
+    CsvReader in = new CsvReader(bytes, charset, format, !command.guessesFormat());
     CsvRecord header = command.hasHeader() ? in.read() : null;
     List<CopyColumn> columns = columns(all, header);
     String file = errorFile();

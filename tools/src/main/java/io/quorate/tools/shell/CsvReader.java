@@ -40,6 +40,7 @@ final class CsvReader implements AutoCloseable {
   private final Reader in;
   private final Charset charset;
   private final CsvFormat format;
+  private final boolean isLenient;
   private final char[] buffer = new char[1 << 16];
   private int position;
   private int limit;
@@ -53,6 +54,15 @@ final class CsvReader implements AutoCloseable {
   private boolean isTypical;
 
   CsvReader(InputStream in, Charset charset, CsvFormat format) {
+    this(in, charset, format, false);
+  }
+
+  /**
+   * @param isFormatNamed whether the user has chosen the dialect. Those of cqlsh then take each row
+   *     that cqlsh takes. Otherwise an odd row is more likely a sign of another dialect
+   */
+  CsvReader(InputStream in, Charset charset, CsvFormat format, boolean isFormatNamed) {
+    this.isLenient = isFormatNamed && format.dialect().isOfCqlsh();
     this.in = new LosslessReader(in, charset);
     this.charset = charset;
     this.format = format;
@@ -123,7 +133,7 @@ final class CsvReader implements AutoCloseable {
       if (wasQuoted && !isQuoted) {
         notValid("text follows a closing quote");
       }
-      if (c == format.quote() && isQuoted && peek() == c) {
+      if (c == format.quote() && isQuoted && peek() == c && !isLenient) {
         isTypical &= format.escape() == c;
         value.append((char) next());
       } else if (c == format.quote() && isQuoted) {
@@ -164,7 +174,8 @@ final class CsvReader implements AutoCloseable {
 
   /** Reads the character after an escape. */
   private void readEscape(StringBuilder value, boolean isQuoted) throws IOException {
-    if (peek() == format.quote()) {
+    boolean escapesAny = isLenient && (!isQuoted || format.dialect() == Dialect.CQLSH);
+    if (peek() == format.quote() || (escapesAny && peek() >= 0 && peek() != format.escape())) {
       value.append((char) next());
       return;
     }
@@ -223,7 +234,7 @@ final class CsvReader implements AutoCloseable {
   }
 
   private void notValid(String what) {
-    if (problem == null) {
+    if (problem == null && !isLenient) {
       problem =
           "%s in line %d: correct it, or name another FORMAT than '%s'"
               .formatted(what, line, format.dialect().text());

@@ -15,6 +15,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** If this breaks, {@code COPY} changes values, or misreads the files of other programs. */
@@ -102,6 +103,29 @@ class CsvTest {
         .isEqualTo("a,\"say \\\"hi\\\"\",,\"\",\"1,5\"");
     assertThat(DOUBLED.line(Arrays.asList("say \"hi\"", null, "NULL", "")))
         .isEqualTo("\"say \"\"hi\"\"\";NULL;\"NULL\";");
+  }
+
+  /** The values are those of Python's module csv, with the settings of cqlsh. */
+  @ParameterizedTest
+  @CsvSource(
+      delimiterString = " -> ",
+      quoteCharacter = '`',
+      value = {
+        "1,\"pipe of 3\"\",\"steel\" -> 1|pipe of 3\"|steel",
+        "2,nuts\\,bolts,brass -> 2|nuts,bolts|brass",
+        "3,\"a\"\"b\",c -> 3|a\"b\"|c",
+        "4,\"a\"b\"c,d\",e -> 4|ab\"c|d\"|e",
+        "5,a\\zb,\"c\\d\" -> 5|azb|cd",
+        "6,\"a\"\\,b,c -> 6|a,b|c",
+        "7,C:\\\\dir -> 7|C:\\dir"
+      })
+  void theFormatOfCqlshTakesEachLineThatCqlshLoads(String line, String values) throws IOException {
+    try (CsvReader reader =
+        new CsvReader(bytes(line), StandardCharsets.UTF_8, DEFAULT.as(Dialect.CQLSH), true)) {
+      CsvRecord record = reader.read();
+      assertThat(record.problem()).isNull();
+      assertThat(String.join("|", record.values())).isEqualTo(values);
+    }
   }
 
   /** Spreadsheets double quotes, and write a byte order mark. */
