@@ -94,6 +94,17 @@ groups:
             Run 'nodetool largest' to see the keys. Add a column to the partition key, such as the
             day, and store the elements of a large collection as rows.
 
+      - alert: QuorateFutureTimestamps
+        expr: quorate_problems{problem="QuorateFutureTimestamps"} > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: >-
+            A table on {{ $labels.instance }} has timestamps that are more than an hour in the future
+          description: >-
+            Correct the client that sends these timestamps. Then write the rows into a new table, or
+            restore the table to a time before the mistake; docs/clocks.md has the steps.
+
   - name: quorate-nodes
     rules:
       - alert: QuorateNodeNotReady

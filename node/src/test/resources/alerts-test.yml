@@ -33,6 +33,7 @@ tests:
       - {series: 'quorate_problems{instance="a", problem="QuorateTransactionBlocked"}', values: '0x10 1x120'}
       - {series: 'quorate_problems{instance="a", problem="QuorateTombstones"}', values: '0x10 1x120'}
       - {series: 'quorate_problems{instance="a", problem="QuorateLargeData"}', values: '0x10 1x120'}
+      - {series: 'quorate_problems{instance="a", problem="QuorateFutureTimestamps"}', values: '0x10 1x120'}
       - {series: 'quorate_problems{instance="a", problem="QuorateWorkSetAside"}', values: '0x10 1x120'}
       - {series: 'quorate_problems{instance="a", problem="QuorateSchemaDisagreement"}', values: '0x10 1x120'}
       - {series: 'quorate_problems{instance="a", problem="QuorateCertificateExpires"}', values: '0x10 1x120'}
@@ -94,6 +95,7 @@ tests:
           - {labels: '{alertname="QuorateSnapshotOld"}', value: 1}
           - {labels: '{alertname="QuorateTombstones"}', value: 1}
           - {labels: '{alertname="QuorateLargeData"}', value: 1}
+          - {labels: '{alertname="QuorateFutureTimestamps"}', value: 1}
           - {labels: '{alertname="QuorateWorkSetAside"}', value: 1}
           - {labels: '{alertname="QuorateTransactionBlocked"}', value: 1}
           - {labels: '{alertname="QuorateWritesRefused"}', value: 1}

@@ -9,6 +9,7 @@ import io.quorate.cql.parser.ParsedStatement;
 import io.quorate.cql.parser.ParserMemory;
 import io.quorate.cql.read.Explanation;
 import io.quorate.cql.read.Reads;
+import io.quorate.cql.request.BackdatedWrites;
 import io.quorate.cql.request.ClientState;
 import io.quorate.cql.request.Errors;
 import io.quorate.cql.request.ExecutionContext;
@@ -117,11 +118,21 @@ public final class QueryProcessor {
     this.writes = new Writes(timeouts);
     this.services =
         new ExecutionContext.NodeServices(
-            coordinator, clock, random, new TimeUuids(clock, random), guardrails, largeData);
+            coordinator,
+            clock,
+            random,
+            new TimeUuids(clock, random),
+            guardrails,
+            largeData,
+            new BackdatedWrites(clock));
     this.schemaChanges = new SchemaChanges(coordinator, clock, random);
     this.roleChanges = new RoleChanges(coordinator, passwords, clock, random);
     this.prepared = new PreparedStatements(coordinator, system);
     this.conditionalUpdates = new ConditionalUpdates(services);
+  }
+
+  public BackdatedWrites backdatedWrites() {
+    return services.backdatedWrites();
   }
 
   /** Prepares for the first request; see {@link Rehearsal}. */

@@ -1,6 +1,8 @@
 package io.quorate.cql;
 
 import io.quorate.cql.system.NodeActivity;
+import io.quorate.sstable.maintenance.CompactionHistory;
+import io.quorate.sstable.maintenance.SnapshotManifest;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -26,5 +28,25 @@ final class FixedActivity implements NodeActivity {
   @Override
   public List<TaskRow> tasks() {
     return tasks;
+  }
+
+  @Override
+  public List<CompactionHistory.Entry> compactions() {
+    return List.of();
+  }
+
+  @Override
+  public void snapshots(Consumer<List<SnapshotManifest>> answer) {
+    answer.accept(List.of());
+  }
+
+  @Override
+  public List<HintsRow> hints() {
+    return List.of();
+  }
+
+  @Override
+  public boolean hasBuilt(UUID host, UUID view) {
+    return false;
   }
 }

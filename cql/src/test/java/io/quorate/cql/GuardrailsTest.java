@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Test;
 class GuardrailsTest {
   private static Cql cql(Reaction reaction) {
     Threshold small = new Threshold(2, 4);
+    Threshold hourAndDay = new Threshold(3_600_000, 86_400_000);
     Cql cql =
         new Cql(
             new Guardrails(
@@ -26,6 +27,7 @@ class GuardrailsTest {
                 small,
                 reaction,
                 reaction,
+                new Guardrails.Timestamps(hourAndDay, hourAndDay),
                 LargeData.Thresholds.DEFAULT));
     cql.run("CREATE TABLE t (k int, c int, v text, PRIMARY KEY (k, c))");
     return cql;
@@ -62,6 +64,29 @@ class GuardrailsTest {
     assertThat(warnings(batch("UNLOGGED", 6, 3, 1))).singleElement().asString().contains(" 3 ");
     assertThat(cql.error(batch("UNLOGGED", 6, 5, 1))).contains("unlogged_batch_fail_partitions");
     assertThat(warnings(batch("", 6, 5, 1))).isEmpty();
+  }
+
+  @Test
+  void aTimestampFarFromTheClockGetsAWarningOrAnError() {
+    cql.run("INSERT INTO t (k, c, v) VALUES (0, 0, 'now')");
+    long now =
+        1_000 * Long.parseLong(cql.rows("SELECT to_unix_timestamp(now()) FROM t").getFirst());
+    long hour = 3_600_000_000L;
+    String update = "UPDATE t USING TIMESTAMP %d SET v = 'x' WHERE k = 1 AND c = 1";
+    assertThat(cql.error(update.formatted(now * 1_000))).contains("maximum_timestamp", "ks.t");
+    assertThat(cql.error(update.formatted(now / 1_000))).contains("minimum_timestamp");
+    assertThat(cql.error(update.formatted(Long.MAX_VALUE))).contains("maximum_timestamp");
+    assertThat(cql.error(update.formatted(-Long.MAX_VALUE))).contains("minimum_timestamp");
+    assertThat(cql.error("DELETE FROM t USING TIMESTAMP " + now * 1_000 + " WHERE k = 0"))
+        .contains("maximum_timestamp");
+    assertThat(cql.error("BEGIN BATCH USING TIMESTAMP 5 DELETE FROM t WHERE k = 0; APPLY BATCH"))
+        .contains("minimum_timestamp");
+    assertThat(cql.rows("SELECT k FROM t")).containsExactly("0");
+
+    assertThat(warnings(update.formatted(now + hour / 2))).isEmpty();
+    assertThat(warnings(update.formatted(now - hour / 2))).isEmpty();
+    assertThat(warnings(update.formatted(now + 2 * hour)).getFirst()).contains("in the future");
+    assertThat(warnings(update.formatted(now - 2 * hour)).getFirst()).contains("in the past");
   }
 
   @Test

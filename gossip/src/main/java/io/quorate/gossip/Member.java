@@ -1,9 +1,14 @@
 package io.quorate.gossip;
 
 import io.quorate.environment.Endpoint;
+import java.util.Collection;
+import java.util.HexFormat;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,6 +22,7 @@ import org.jspecify.annotations.Nullable;
  * @param metadataEpoch the latest metadata epoch that it has applied
  * @param schemaVersion the version of its schema; null if it has none yet, or if its release does
  *     not report it
+ * @param builtViews the hash codes of the IDs of the materialized views that it has built
  */
 public record Member(
     UUID hostId,
@@ -28,7 +34,13 @@ public record Member(
     long loadBytes,
     long metadataEpoch,
     @Nullable UUID schemaVersion,
+    Set<Integer> builtViews,
     Status status) {
+
+  /** More views would not fit into an attribute. */
+  private static final int MAX_BUILT_VIEWS = 8_000;
+
+  private static final int HASH_DIGITS = 2 * Integer.BYTES;
 
   /** The state that a node reports about itself. */
   public enum Status {
@@ -47,6 +59,7 @@ public record Member(
   private static final String LOAD_BYTES = "LOAD";
   private static final String METADATA_EPOCH = "EPOCH";
   private static final String SCHEMA_VERSION = "SCHEMA";
+  private static final String BUILT_VIEWS = "VIEWS";
   static final String STATUS = "STATUS";
 
   /** Returns a copy with another load. */
@@ -61,6 +74,7 @@ public record Member(
         bytes,
         metadataEpoch,
         schemaVersion,
+        builtViews,
         status);
   }
 
@@ -76,6 +90,7 @@ public record Member(
         loadBytes,
         epoch,
         schemaVersion,
+        builtViews,
         status);
   }
 
@@ -91,7 +106,28 @@ public record Member(
         loadBytes,
         metadataEpoch,
         version,
+        builtViews,
         status);
+  }
+
+  /** Returns a copy with other built views. */
+  public Member withBuiltViews(Collection<UUID> views) {
+    return new Member(
+        hostId,
+        endpoint,
+        cqlAddress,
+        datacenter,
+        rack,
+        releaseVersion,
+        loadBytes,
+        metadataEpoch,
+        schemaVersion,
+        views.stream().limit(MAX_BUILT_VIEWS).map(UUID::hashCode).collect(Collectors.toSet()),
+        status);
+  }
+
+  public boolean hasBuilt(UUID view) {
+    return builtViews.contains(view.hashCode());
   }
 
   /** Returns a copy with another status. */
@@ -106,6 +142,7 @@ public record Member(
         loadBytes,
         metadataEpoch,
         schemaVersion,
+        builtViews,
         newStatus);
   }
 
@@ -121,6 +158,14 @@ public record Member(
     attributes.put(METADATA_EPOCH, Long.toString(metadataEpoch));
     if (schemaVersion != null) {
       attributes.put(SCHEMA_VERSION, schemaVersion.toString());
+    }
+    if (!builtViews.isEmpty()) {
+      attributes.put(
+          BUILT_VIEWS,
+          builtViews.stream()
+              .sorted()
+              .map(HexFormat.of()::toHexDigits)
+              .collect(Collectors.joining()));
     }
     attributes.put(STATUS, status.name());
     return attributes;
@@ -143,7 +188,14 @@ public record Member(
         Long.parseLong(required(attributes, LOAD_BYTES)),
         Long.parseLong(required(attributes, METADATA_EPOCH)),
         schemaVersion == null ? null : UUID.fromString(schemaVersion),
+        hashes(attributes.getOrDefault(BUILT_VIEWS, "")),
         Status.valueOf(required(attributes, STATUS)));
+  }
+
+  private static Set<Integer> hashes(String digits) {
+    return IntStream.range(0, digits.length() / HASH_DIGITS)
+        .mapToObj(i -> HexFormat.fromHexDigits(digits, i * HASH_DIGITS, (i + 1) * HASH_DIGITS))
+        .collect(Collectors.toSet());
   }
 
   private static String required(Map<String, String> attributes, String name) {

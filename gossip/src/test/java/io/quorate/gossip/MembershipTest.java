@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
@@ -57,6 +58,7 @@ class MembershipTest {
                   0,
                   0,
                   null,
+                  Set.of(),
                   Member.Status.RUNNING),
               ++generation,
               (to, bytes) -> messaging.send(to, Unpooled.wrappedBuffer(bytes)));
@@ -296,6 +298,7 @@ class MembershipTest {
             0,
             0,
             null,
+            Set.of(),
             Member.Status.RUNNING);
     return new GossipCore(GossipConfig.DEFAULT, world.random(), self, 100, 0);
   }

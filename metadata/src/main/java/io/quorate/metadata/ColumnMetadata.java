@@ -2,6 +2,7 @@ package io.quorate.metadata;
 
 import io.quorate.protocol.types.CqlType;
 import io.quorate.protocol.types.CqlType.Scalar;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -63,6 +64,18 @@ public record ColumnMetadata(
 
   public ColumnMetadata withType(CqlType newType) {
     return new ColumnMetadata(name, newType, kind, position, descending, id, mask);
+  }
+
+  /**
+   * Returns this column with the mask of another one, if that has a mask. A mask may not fit
+   * another type, and then becomes {@code mask_default}.
+   */
+  public ColumnMetadata withMaskOf(ColumnMetadata other) {
+    if (other.mask == null) {
+      return this;
+    }
+    boolean fits = type.toString().equals(other.type.toString());
+    return withMask(fits ? other.mask : new ColumnMask("mask_default", List.of()));
   }
 
   public ColumnMetadata withMask(@Nullable ColumnMask newMask) {

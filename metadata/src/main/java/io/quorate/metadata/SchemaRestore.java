@@ -63,6 +63,25 @@ public final class SchemaRestore {
     saved.forEach(this::planKeyspace);
   }
 
+  /**
+   * Returns a table of a backup with the masks that its columns have got since, also those that
+   * were dropped. A copy under another name must not show more than the original.
+   *
+   * @param original the same table today, or a new one with its name
+   */
+  public static TableMetadata withMasksOf(TableMetadata original, TableMetadata saved) {
+    List<ColumnMetadata> columns = new ArrayList<>();
+    for (ColumnMetadata column : saved.columns()) {
+      boolean mayBeRenamed = column.isPrimaryKey() && saved.id().equals(original.id());
+      ColumnMetadata now =
+          mayBeRenamed ? counterpart(column, original) : original.column(column.name());
+      DroppedColumn drop = original.dropped(column.name());
+      ColumnMetadata masked = drop == null ? column : column.withMaskOf(drop.column());
+      columns.add(now == null ? masked : masked.withMaskOf(now));
+    }
+    return saved.withColumns(columns);
+  }
+
   /** Returns the changes, in the order in which they must be made. */
   public List<Step> steps() {
     return steps;
@@ -218,8 +237,10 @@ public final class SchemaRestore {
     List<String> notes = new ArrayList<>();
     for (ColumnMetadata column : restored.dropped()) {
       table = undrop(saved, column, table);
+      String mask = counterpart(column, table).mask() == null ? "" : ", with its mask";
       notes.add(
-          "brought back the dropped column %s of %s".formatted(RestoredTable.name(column), table));
+          "brought back the dropped column %s of %s%s"
+              .formatted(RestoredTable.name(column), table, mask));
     }
     table = withViews(saved, withIndexes(saved, table, notes), notes);
     if (!table.equals(restored.present())) {
@@ -252,8 +273,8 @@ public final class SchemaRestore {
     ColumnMetadata now = table.column(column.name());
     DroppedColumn drop = table.dropped(column.name());
     ColumnMetadata back = now != null ? now : addedAgain(current(saved, column), drop, table);
-    if (back.mask() == null && back.type().equals(current(column.type()))) {
-      back = back.withMask(column.mask());
+    if (back.mask() == null) {
+      back = back.withMaskOf(column).withMaskOf(drop == null ? column : drop.column());
     }
     List<ColumnMetadata> columns = new ArrayList<>(table.columns());
     columns.remove(now);

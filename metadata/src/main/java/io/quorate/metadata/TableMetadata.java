@@ -324,7 +324,7 @@ public final class TableMetadata {
    * after the drop.
    */
   public TableMetadata withColumnAgain(DroppedColumn column, CqlType type) {
-    return withColumn(column.column().withType(type));
+    return withColumn(column.column().withType(type).withMask(null));
   }
 
   private TableMetadata withColumn(ColumnMetadata column) {
@@ -337,7 +337,7 @@ public final class TableMetadata {
 
   /**
    * Returns this table without a column. Hides its cells up to the given time, or up to an earlier
-   * drop if that is later.
+   * drop if that is later. The dropped column keeps its mask, for a restore of its values.
    */
   public TableMetadata withoutColumn(ColumnMetadata column, long droppedAtMicros) {
     List<ColumnMetadata> kept = new ArrayList<>(columns);
@@ -345,7 +345,11 @@ public final class TableMetadata {
     List<DroppedColumn> gone = new ArrayList<>(dropped);
     gone.removeIf(earlier -> earlier.column().name().equals(column.name()));
     long hiddenUpToMicros = Math.max(droppedAtMicros, hiddenUpToMicros(column.id()));
-    gone.add(new DroppedColumn(column.withMask(null), hiddenUpToMicros));
+    DroppedColumn before = dropped(column.name());
+    boolean keepsEarlierMask = column.mask() == null && before != null;
+    gone.add(
+        new DroppedColumn(
+            keepsEarlierMask ? column.withMaskOf(before.column()) : column, hiddenUpToMicros));
     return new TableMetadata(
         id, keyspace, name, kept, gone, nextColumnId, options, indexes, definitions, null);
   }

@@ -296,7 +296,7 @@ final class Assembly {
             self.hostId(), identity.generation(), environment.clock(), environment.random());
     LargeData largeData = new LargeData(() -> guardrails().storedData(), engine.status()::outliers);
     LocalActivity activity =
-        new LocalActivity(environment.shards(), engine.status(), opened.tasks());
+        new LocalActivity(environment.shards(), engine, opened.tasks(), membership, hints);
     QueryProcessor processor =
         queryProcessor(
             coordinator, new TraceLookup(replicas, tracing), passwords, largeData, activity);
@@ -352,7 +352,8 @@ final class Assembly {
     BackupServices backupServices = backupServices(backupStore, pauses);
     Throttle backupThrottle = new Throttle(environment.clock(), config.backups().bytesPerSecond());
     BackupMember backupMember = new BackupMember(backupServices, backupThrottle);
-    LogArchiver archiver = new LogArchiver(backupServices, engine.archive(), settings);
+    LogArchiver archiver =
+        new LogArchiver(backupServices, engine.archive(), settings, clock::offsetMicros);
     ring.onChange(engine.archive()::noteChange);
     BackupSweeper backupSweeper = new BackupSweeper(backupServices);
     List<NodeService> metadataServices =
@@ -428,6 +429,7 @@ final class Assembly {
             archiver,
             canaries.report(),
             largeData,
+            processor.backdatedWrites(),
             clients,
             opened.tlsKeys(),
             opened.encryption(),
@@ -688,6 +690,7 @@ final class Assembly {
             0,
             0,
             null,
+            Set.of(),
             Member.Status.RUNNING);
     Membership gossip =
         new Membership(

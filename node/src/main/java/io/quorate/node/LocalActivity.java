@@ -1,12 +1,19 @@
 package io.quorate.node;
 
 import io.quorate.cql.system.NodeActivity;
+import io.quorate.environment.Answer;
+import io.quorate.environment.FileFailure;
 import io.quorate.environment.Shard;
 import io.quorate.environment.Shards;
+import io.quorate.gossip.Membership;
 import io.quorate.node.clients.Clients;
 import io.quorate.node.clients.ConnectedClient;
 import io.quorate.node.monitor.Tasks;
-import io.quorate.sstable.EngineStatus;
+import io.quorate.node.repair.HintedHandoff;
+import io.quorate.sstable.StorageEngine;
+import io.quorate.sstable.maintenance.CompactionHistory;
+import io.quorate.sstable.maintenance.SnapshotManifest;
+import io.quorate.sstable.maintenance.Snapshots;
 import io.quorate.sstable.table.StorageTask;
 import io.quorate.sstable.table.TableUse;
 import java.net.InetAddress;
@@ -20,17 +27,30 @@ import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Collects the rows of {@code system_views} from the parts of a node. Safe for concurrent use. */
 final class LocalActivity implements NodeActivity {
+  private static final Logger log = LoggerFactory.getLogger(LocalActivity.class);
+
   private final Shards shards;
-  private final EngineStatus engine;
+  private final StorageEngine engine;
   private final Tasks tasks;
+  private final Membership membership;
+  private final HintedHandoff hints;
 
   /** Set last, because the server for clients needs the tables first. */
   private volatile @Nullable Clients clients;
 
-  LocalActivity(Shards shards, EngineStatus engine, Tasks tasks) {
+  LocalActivity(
+      Shards shards,
+      StorageEngine engine,
+      Tasks tasks,
+      Membership membership,
+      HintedHandoff hints) {
+    this.membership = membership;
+    this.hints = hints;
     this.shards = shards;
     this.engine = engine;
     this.tasks = tasks;
@@ -69,8 +89,54 @@ final class LocalActivity implements NodeActivity {
 
   @Override
   public Map<UUID, Long> diskBytes() {
-    return engine.tableUse().stream()
+    return engine.status().tableUse().stream()
         .collect(Collectors.toMap(TableUse::tableId, TableUse::diskBytes, Long::max));
+  }
+
+  @Override
+  public List<CompactionHistory.Entry> compactions() {
+    return engine.maintenance().history().entries();
+  }
+
+  @Override
+  public void snapshots(Consumer<List<SnapshotManifest>> answer) {
+    Shard here = shards.currentOrFirst();
+    Consumer<List<Snapshots.Listed>> give =
+        listed ->
+            here.execute(() ->
+                answer.accept(
+                    listed.stream()
+                        .map(Snapshots.Listed::manifest)
+                        .filter(Objects::nonNull)
+                        .toList()));
+    engine
+        .snapshots()
+        .list(
+            Answer.of(
+                give,
+                failure -> {
+                  log.warn("cannot list the snapshots: {}", FileFailure.describe(failure));
+                  give.accept(List.of());
+                }));
+  }
+
+  @Override
+  public List<HintsRow> hints() {
+    return hints.stats().targets().stream()
+        .filter(each -> each.hints() > 0)
+        .map(each ->
+            new HintsRow(
+                each.target(),
+                membership.isAlive(each.target()),
+                each.files(),
+                each.oldestMillis()))
+        .toList();
+  }
+
+  @Override
+  public boolean hasBuilt(UUID host, UUID view) {
+    return membership.members().stream()
+        .anyMatch(member -> member.hostId().equals(host) && member.hasBuilt(view));
   }
 
   @Override

@@ -2,7 +2,9 @@ package io.quorate.node;
 
 import com.sun.management.UnixOperatingSystemMXBean;
 import io.quorate.environment.FileFailure;
+import io.quorate.environment.FileSystem;
 import io.quorate.environment.Invariant;
+import io.quorate.environment.real.PrivateFiles;
 import io.quorate.environment.real.RealEnvironment;
 import io.quorate.node.config.ConfigFile;
 import io.quorate.node.config.ConfigFile.ConfigException;
@@ -32,6 +34,7 @@ import org.slf4j.LoggerFactory;
 public final class NodeProcess {
   private static final Logger log = LoggerFactory.getLogger(NodeProcess.class);
   private static final long STOP_SECONDS = 30;
+  private static final String PASSWORD_FILE = "superuser-password";
   private static final String NAME_CACHE_SECONDS = "1";
 
   private NodeProcess() {}
@@ -92,6 +95,15 @@ public final class NodeProcess {
     if (ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean unix) {
       check.openFiles(unix.getMaxFileDescriptorCount()).ifPresent(log::warn);
     }
+    for (Path path : check.confidentialPaths()) {
+      try {
+        if (PrivateFiles.isReadableByAll(path)) {
+          log.warn("every user of this machine can read {}; run: chmod o-rwx {}", path, path);
+        }
+      } catch (IOException e) {
+        log.warn("cannot check who can read {}: {}", path, FileFailure.describe(e));
+      }
+    }
     // Before the first start, only a directory above the data directory exists.
     Path existing = config.dataDirectory().toAbsolutePath();
     while (!Files.exists(existing)) {
@@ -123,8 +135,7 @@ public final class NodeProcess {
 
               @Override
               public void passwordGenerated(String role, String password) {
-                System.out.println("the superuser is " + role + ", with the password " + password);
-                System.out.println("keep this password: it is not shown again");
+                storePassword(world.environment().files(), config, role, password);
               }
 
               @Override
@@ -136,6 +147,22 @@ public final class NodeProcess {
     Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(node, world), "stop"));
     node.start();
     waitForever();
+  }
+
+  /** The output of a node ends up in logs, which many people can read. */
+  private static void storePassword(
+      FileSystem files, NodeConfig config, String role, String password) {
+    Path file = config.dataDirectory().resolve(PASSWORD_FILE);
+    try {
+      files.replace(file, (password + "\n").getBytes(StandardCharsets.UTF_8));
+      System.out.println("the superuser is " + role + ", with the password in " + file);
+      System.out.println("store this password elsewhere, and delete the file");
+    } catch (IOException e) {
+      log.error(
+          "cannot store the password of {}: {}; see 'Replace a lost password' in the guide",
+          role,
+          FileFailure.describe(e));
+    }
   }
 
   /** Keeps the process alive: all other threads are daemon threads. */

@@ -1,6 +1,7 @@
 package io.quorate.node;
 
 import io.quorate.coordinator.RingCoordinator;
+import io.quorate.coordinator.index.ViewIndex;
 import io.quorate.environment.Answer;
 import io.quorate.environment.Endpoint;
 import io.quorate.environment.Environment;
@@ -9,6 +10,7 @@ import io.quorate.environment.Messaging;
 import io.quorate.environment.Shard;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.NodeInfo;
+import io.quorate.metadata.TableMetadata;
 import io.quorate.node.admin.AdminPort;
 import io.quorate.node.clients.Queries;
 import io.quorate.node.config.AccessConfig;
@@ -72,6 +74,9 @@ public final class RunningNode {
   /** Host IDs that were removed from gossip. */
   private final Set<UUID> forgotten = new TreeSet<>();
 
+  /** The views that gossip reports as built. */
+  private List<UUID> builtViews = List.of();
+
   RunningNode(Environment environment, Assembly assembly, NodeHistory history) {
     this.environment = environment;
     this.shard = environment.shards().get(0);
@@ -112,6 +117,7 @@ public final class RunningNode {
     node.ring()
         .onMetadata(metadata ->
             node.membership().updateSelf(self -> self.withSchemaVersion(metadata.schemaVersion())));
+    node.ring().onMetadata(_ -> publishBuiltViews());
     node.votingRight().follow();
 
     node.raft().start();
@@ -153,8 +159,22 @@ public final class RunningNode {
               node.membership()
                   .updateSelf(self -> self.withLoadBytes(load).withMetadataEpoch(epoch));
             });
+    publishBuiltViews();
     problemWatch.look();
     shard.schedule(LOAD_EVERY_NANOS, this::publishLoad);
+  }
+
+  private void publishBuiltViews() {
+    List<UUID> built =
+        node.metadata().keyspaces().stream()
+            .flatMap(keyspace -> keyspace.views().stream())
+            .filter(view -> node.coordinator().isBuilt(view.stored(), new ViewIndex(view.keys())))
+            .map(TableMetadata::id)
+            .toList();
+    if (!built.equals(builtViews)) {
+      builtViews = built;
+      node.membership().updateSelf(self -> self.withBuiltViews(built));
+    }
   }
 
   /** Starts the parts that follow the metadata, whose log has been read, and joins the cluster. */

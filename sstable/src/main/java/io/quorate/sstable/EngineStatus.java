@@ -20,10 +20,12 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+import java.util.function.ObjLongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** The counters, sizes and failures of a {@link StorageEngine}. Safe for concurrent use. */
@@ -145,6 +147,34 @@ public final class EngineStatus {
   public void memtableBytes(Consumer<Map<UUID, Long>> done) {
     Map<UUID, Long> bytes = new HashMap<>();
     shards.onEach(shard -> shard.addMemtableBytes(bytes), () -> done.accept(bytes));
+  }
+
+  /**
+   * Gives the tables that have a timestamp above a limit, each with its greatest one. Values count
+   * until compaction has removed them.
+   *
+   * @param done called on a background thread
+   */
+  public void timestampsAbove(long limitMicros, Consumer<Map<UUID, Long>> done) {
+    Map<UUID, Long> found = new TreeMap<>();
+    ObjLongConsumer<Table> note =
+        (table, micros) -> {
+          if (micros > limitMicros) {
+            found.merge(table.id(), micros, Math::max);
+          }
+        };
+    Runnable ofFiles =
+        () -> {
+          for (Table table : files.tables().values()) {
+            for (SSTable sstable : table.version().tables()) {
+              note.accept(table, sstable.statistics().maxTimestampMicros());
+            }
+          }
+          done.accept(found);
+        };
+    shards.onEach(
+        shard -> shard.tables().forEach(each -> note.accept(each.table, each.maxTimestampMicros())),
+        () -> files.execute(ofFiles));
   }
 
   /** Gives the metrics of a table, or null when the table does not exist. */

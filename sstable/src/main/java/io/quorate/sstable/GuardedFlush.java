@@ -62,6 +62,28 @@ final class GuardedFlush {
 
   private @Nullable MemtableCopy copy;
 
+  /** The files of a complete flush, which the table does not list yet. */
+  record Written(
+      TableFiles files,
+      Table table,
+      int generation,
+      List<SSTable> flushed,
+      List<TableManifest.Listed> setAside) {
+
+    void publish() throws IOException {
+      if (!table.addFlushed(generation, flushed, setAside)) {
+        files.discard(flushed);
+      }
+    }
+
+    void discard() throws IOException {
+      files.discard(flushed);
+      for (TableManifest.Listed listed : setAside) {
+        files.quarantined().deleteWrites(table, listed.number());
+      }
+    }
+  }
+
   GuardedFlush(TableFiles files, Table table, int generation, Memtable memtable) {
     this.files = files;
     this.table = table;
@@ -76,12 +98,21 @@ final class GuardedFlush {
    * @return whether the flush is complete, and the table has its result
    */
   boolean step(BooleanSupplier pause) throws IOException {
+    Written written = write(pause);
+    if (written != null) {
+      written.publish();
+    }
+    return written != null;
+  }
+
+  /** As {@link #step}, but leaves the table as it is. Returns null until the flush is complete. */
+  @Nullable Written write(BooleanSupplier pause) throws IOException {
     List<SSTable> flushed = List.of();
     if (!leavesOutAll) {
       MemtableCopy begun = copy == null ? begin() : copy;
       try {
         if (!begun.step(pause)) {
-          return false;
+          return null;
         }
         flushed = begun.finish();
       } catch (IOException e) {
@@ -90,12 +121,11 @@ final class GuardedFlush {
       } catch (RuntimeException bug) {
         abandon();
         failed(bug);
-        return false;
+        return null;
       }
     }
     endAttempt();
-    publish(flushed);
-    return true;
+    return withWritesSetAside(flushed);
   }
 
   private MemtableCopy begin() {
@@ -134,8 +164,9 @@ final class GuardedFlush {
         .report(new SetAsideWork(table.id(), null, "a flush has failed, and was repeated"), bug);
   }
 
-  private void publish(List<SSTable> flushed) throws IOException {
+  private Written withWritesSetAside(List<SSTable> flushed) throws IOException {
     List<TableManifest.Listed> setAside = new ArrayList<>();
+    Written written = new Written(files, table, generation, flushed, setAside);
     try {
       for (TokenRange tokens : tokensToSetAside()) {
         long number = files.numbers().next();
@@ -146,15 +177,10 @@ final class GuardedFlush {
         }
       }
     } catch (IOException e) {
-      files.discard(flushed);
-      for (TableManifest.Listed listed : setAside) {
-        files.quarantined().deleteWrites(table, listed.number());
-      }
+      written.discard();
       throw e;
     }
-    if (!table.addFlushed(generation, flushed, setAside)) {
-      files.discard(flushed);
-    }
+    return written;
   }
 
   private List<TokenRange> tokensToSetAside() {

@@ -9,7 +9,6 @@ import io.quorate.sstable.commitlog.CommitLogArchive;
 import io.quorate.sstable.commitlog.CommitLogReplay;
 import io.quorate.sstable.commitlog.EarlierSegments;
 import io.quorate.sstable.file.SSTable;
-import io.quorate.sstable.memtable.Memtable;
 import io.quorate.sstable.table.Attempts;
 import io.quorate.sstable.table.Quarantine;
 import io.quorate.sstable.table.StorageEvents;
@@ -32,7 +31,7 @@ import java.util.Set;
  * <p>Replayed writes stay in memtables and in the commit log, and are flushed later. So a start
  * does not wait for flushes. If a part of the log was damaged, all writes are flushed at once and
  * the old log is deleted. Otherwise the next start would report the same damage again. Without
- * damage, a start needs no space on the disk.
+ * damage, a start needs no space on the disk, unless the log is larger than the memory.
  */
 final class Recovery {
   private final Environment environment;
@@ -161,13 +160,21 @@ final class Recovery {
             environment.shards().count(),
             options.memtableBytes(),
             () -> files.usableBytes(tablesDirectory),
-            tables,
-            this::flush);
+            tables);
     replay.begin();
-    writes.replay(replay);
-    EarlierSegments earlier = kept(replay, writes);
+    EarlierSegments earlier;
+    try {
+      writes.replay(replay, archive);
+      earlier = kept(replay, writes);
+      if (earlier.isEmpty()) {
+        writes.flush();
+      }
+      writes.publish();
+    } catch (IOException e) {
+      writes.discard();
+      throw e instanceof DiskFullException ? lackOfSpace(writes, e) : e;
+    }
     if (earlier.isEmpty()) {
-      writes.flush();
       replay.delete(archive);
     }
     forgetOldAttempts(writes);
@@ -175,6 +182,15 @@ final class Recovery {
         new Replayed(replay.recordCount(), writes.skippedRecords(), replay.setAsideCount()),
         writes,
         new CommitLog.Beginning(logDirectory, archive, nextSegmentId, earlier));
+  }
+
+  private DiskFullException lackOfSpace(ReplayedWrites writes, IOException cause) {
+    long neededMib = Math.ceilDiv(writes.neededDiskBytes(), 1 << 20);
+    return new DiskFullException(
+        ("the disk of %s is full, and the commit log must be flushed. Make room for %d MiB, for"
+                + " example by deleting snapshots, and start again. No write is lost")
+            .formatted(tablesDirectory, neededMib),
+        cause);
   }
 
   /** Forgets the attempts on tables, files and writes that do not exist any more. */
@@ -199,15 +215,6 @@ final class Recovery {
     } catch (DiskFullException e) {
       // A flush may need less space, and then the whole log can be deleted.
       return writes.fitOnDisk() ? EarlierSegments.NONE : replay.keepInPlace();
-    }
-  }
-
-  /** Flushes a memtable that the replay has filled. Blocks until the SSTables are durable. */
-  private void flush(Table table, Memtable memtable) throws IOException {
-    tables.arrivals().add(table.id(), memtable.minTimestampMicros());
-    GuardedFlush flush = new GuardedFlush(tables, table, table.generation(), memtable);
-    while (!flush.step(() -> false)) {
-      // It begins again after a bug.
     }
   }
 }

@@ -1,7 +1,9 @@
 package io.quorate.sstable;
 
 import io.quorate.environment.Background;
+import io.quorate.environment.DiskFullException;
 import io.quorate.environment.Shards;
+import io.quorate.sstable.commitlog.CommitLogArchive;
 import io.quorate.sstable.commitlog.CommitLogReplay;
 import io.quorate.sstable.memtable.Memtable;
 import io.quorate.sstable.row.Mutation;
@@ -14,9 +16,11 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Queue;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
 
 /**
  * Brings the writes of commit logs into memtables, and these to the shards or to SSTables. The
@@ -32,14 +36,12 @@ import java.util.concurrent.ConcurrentHashMap;
  *                 shard 1's memtables -> shard 1, or SSTables
  * </pre>
  *
+ * <p>The tables get the SSTables only when segments of the log can be deleted, and at the end.
+ * Otherwise each start that fails, or is killed, would leave another copy of the same writes.
+ *
  * <p>The log may have been written with another number of shards. Used at start, by one thread.
  */
 final class ReplayedWrites {
-
-  /** Flushes a frozen memtable and adds the SSTables to its table. */
-  interface Flush {
-    void run(Table table, Memtable memtable) throws IOException;
-  }
 
   /** Returns the free space for SSTables. */
   interface Disk {
@@ -52,14 +54,19 @@ final class ReplayedWrites {
   /** Shorter writes cannot exhaust the memory, so their replay is not recorded as an attempt. */
   private static final int LARGE_WRITE_BYTES = 1 << 20;
 
+  /** With less free space, a manifest may be written while the next one is refused. */
+  private static final long MANIFEST_ROOM_BYTES = 64 << 10;
+
   private final Background background;
   private final long memoryBytes;
   private final Disk disk;
   private final TableFiles files;
-
-  private final Flush flush;
+  private final Queue<GuardedFlush.Written> unpublished = new ConcurrentLinkedQueue<>();
   private final Set<String> suspects = ConcurrentHashMap.newKeySet();
   private final List<OfShard> shards = new ArrayList<>();
+
+  /** The memory that the writes of the unpublished flushes had. */
+  private long unpublishedBytes;
 
   /**
    * @param memoryBytes memory for all memtables. When those of a shard take three quarters of its
@@ -67,19 +74,11 @@ final class ReplayedWrites {
    *     On a full disk they may take twice as much as their share
    */
   ReplayedWrites(
-      Background background,
-      int shardCount,
-      long memoryBytes,
-      Disk disk,
-      TableFiles files,
-      Flush flush) {
+      Background background, int shardCount, long memoryBytes, Disk disk, TableFiles files) {
     this.background = background;
     this.memoryBytes = memoryBytes;
     this.disk = disk;
     this.files = files;
-
-    this.flush = flush;
-
     for (int i = 0; i < shardCount; i++) {
       shards.add(new OfShard(i));
     }
@@ -96,7 +95,7 @@ final class ReplayedWrites {
   }
 
   /** Replays a log to its end. Its replay must have begun. */
-  void replay(CommitLogReplay log) throws IOException {
+  void replay(CommitLogReplay log, CommitLogArchive archive) throws IOException {
     while (log.next()) {
       List<Background.Part> parts = new ArrayList<>();
       for (OfShard shard : shards) {
@@ -110,14 +109,26 @@ final class ReplayedWrites {
       long bytes = most * shards.size();
       if (bytes > memoryBytes / 4 * 3 && (bytes / 2 > memoryBytes || fitOnDisk())) {
         flush();
+        if (log.mayDeleteEarlierSegments() && !hasInterruptedTruncation()) {
+          publish();
+          log.deleteEarlierSegments(archive);
+        }
       }
     }
   }
 
   /** Returns whether the disk has space for a flush of all memtables. */
   boolean fitOnDisk() throws IOException {
-    return disk.usableBytes()
-        > shards.stream().mapToLong(OfShard::usedBytes).sum() + FLUSH_OVERHEAD_BYTES;
+    return disk.usableBytes() > usedBytes() + FLUSH_OVERHEAD_BYTES;
+  }
+
+  /** Returns the space that is enough for the flushes that were begun, and are not published. */
+  long neededDiskBytes() {
+    return unpublishedBytes + FLUSH_OVERHEAD_BYTES;
+  }
+
+  private long usedBytes() {
+    return shards.stream().mapToLong(OfShard::usedBytes).sum();
   }
 
   /** Returns whether no replayed write is in memory. */
@@ -139,8 +150,9 @@ final class ReplayedWrites {
     shards.get(shard.shard().index()).handOver(shard);
   }
 
-  /** Flushes all memtables. */
+  /** Writes all memtables to SSTables, which wait for {@link #publish}. */
   void flush() throws IOException {
+    unpublishedBytes += usedBytes();
     List<Background.Part> parts = new ArrayList<>();
     for (OfShard shard : shards) {
       shard.memtables.forEach(
@@ -148,6 +160,24 @@ final class ReplayedWrites {
       parts.add(shard::flush);
     }
     background.inParallel(parts);
+  }
+
+  /** Adds the flushed SSTables to their tables, durably. */
+  void publish() throws IOException {
+    if (!unpublished.isEmpty() && disk.usableBytes() < MANIFEST_ROOM_BYTES) {
+      throw new DiskFullException("no room for the manifests", null);
+    }
+    while (!unpublished.isEmpty()) {
+      unpublished.remove().publish();
+    }
+    unpublishedBytes = 0;
+  }
+
+  /** Deletes the flushed SSTables that no table has. After a crash, the next start does so. */
+  void discard() throws IOException {
+    while (!unpublished.isEmpty()) {
+      unpublished.remove().discard();
+    }
   }
 
   /** The replayed writes of one shard's tokens. */
@@ -218,7 +248,13 @@ final class ReplayedWrites {
             Objects.requireNonNull(files.tables().get(entry.getKey()), "a table that is known");
         Memtable memtable = entry.getValue();
         memtable.freeze();
-        flush.run(table, memtable);
+        files.arrivals().add(table.id(), memtable.minTimestampMicros());
+        GuardedFlush flush = new GuardedFlush(files, table, table.generation(), memtable);
+        GuardedFlush.Written written = null;
+        while (written == null) {
+          written = flush.write(() -> false); // begins again after a bug
+        }
+        unpublished.add(written);
         flushed.merge(entry.getKey(), memtable.minTimestampMicros(), Math::min);
       }
       lastFlushedSegmentId = segmentId;

@@ -163,4 +163,13 @@ final class TableShard {
     }
     return least;
   }
+
+  /** The greatest timestamp in the memtables. */
+  long maxTimestampMicros() {
+    long greatest = active.maxTimestampMicros();
+    for (Memtable memtable : frozen) {
+      greatest = Math.max(greatest, memtable.maxTimestampMicros());
+    }
+    return greatest;
+  }
 }

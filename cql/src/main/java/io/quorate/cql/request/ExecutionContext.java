@@ -8,6 +8,7 @@ import io.quorate.cql.functions.TimeUuids;
 import io.quorate.environment.Clock;
 import io.quorate.environment.MemoryBudget;
 import io.quorate.environment.Randomness;
+import io.quorate.metadata.TableMetadata;
 import io.quorate.metadata.roles.Access;
 import io.quorate.protocol.BoundValues;
 import io.quorate.protocol.CausalContext;
@@ -61,7 +62,8 @@ public final class ExecutionContext implements ScalarFunction.Context {
       Randomness random,
       TimeUuids timeUuids,
       Supplier<Guardrails> guardrails,
-      LargeData largeData) {}
+      LargeData largeData,
+      BackdatedWrites backdatedWrites) {}
 
   /**
    * Creates the context of a request.
@@ -249,6 +251,14 @@ public final class ExecutionContext implements ScalarFunction.Context {
       throw RequestException.wrongClock(node.coordinator());
     }
     return micros;
+  }
+
+  /** Checks and records a timestamp that the client has given to a write. */
+  public void useClientTimestamp(long micros, TableMetadata table) {
+    guardrails().checkTimestamp(micros, table, this);
+    if (micros < nowSeconds * 1_000_000) { // spares most writes a reading of the clock
+      node.backdatedWrites().add(table.id(), micros);
+    }
   }
 
   private long stamp() {

@@ -12,9 +12,9 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * The limits for statements that are valid but expensive. Beyond the first limit the client gets a
- * warning, and beyond the second one an error. The words are those of Cassandra where it has the
- * same limit. Immutable.
+ * The limits for statements that are valid but expensive or suspect. Beyond the first limit the
+ * client gets a warning, and beyond the second one an error. The words are those of Cassandra where
+ * it has the same limit. Immutable.
  *
  * @param batchBytes the size of the changes of a batch with several partitions
  * @param unloggedBatchPartitions the partition keys of an unlogged or counter batch
@@ -22,6 +22,7 @@ import java.util.Set;
  * @param pageSize the rows of a page that a client asks for
  * @param unindexedScans the reaction to a filter over a whole table
  * @param wideAggregations the reaction to an aggregation without a partition key, or with several
+ * @param timestamps the timestamps that clients give to writes
  * @param storedData the sizes of stored partitions, rows and collections
  */
 public record Guardrails(
@@ -31,11 +32,13 @@ public record Guardrails(
     Threshold pageSize,
     Reaction unindexedScans,
     Reaction wideAggregations,
+    Timestamps timestamps,
     LargeData.Thresholds storedData) {
 
   /**
    * Cassandra's defaults, except that no read fails because of tombstones. A page ends early here
-   * when it has passed many of them.
+   * when it has passed many of them. Timestamps get a warning an hour ahead, and 30 years behind,
+   * where seconds and milliseconds land if they are taken for microseconds.
    */
   public static final Guardrails DEFAULT =
       new Guardrails(
@@ -45,6 +48,7 @@ public record Guardrails(
           new Threshold(0, 0),
           Reaction.ALLOW,
           Reaction.WARN,
+          new Timestamps(new Threshold(3_600_000, 0), new Threshold(10_950 * 86_400_000L, 0)),
           LargeData.Thresholds.DEFAULT);
 
   /** The treatment of a statement. */
@@ -62,6 +66,35 @@ public record Guardrails(
       }
       return warn > 0 && value > warn ? Reaction.WARN : Reaction.ALLOW;
     }
+  }
+
+  /** The distances of a timestamp from the clock of the node, in milliseconds. */
+  public record Timestamps(Threshold ahead, Threshold behind) {}
+
+  /** Checks a timestamp of a client: that of {@code USING TIMESTAMP}, or that of the driver. */
+  void checkTimestamp(long micros, TableMetadata table, ExecutionContext context) {
+    long leadMillis = micros / 1_000 - context.nowSeconds() * 1_000;
+    Reaction reaction =
+        leadMillis > 0
+            ? timestamps.ahead.reaction(leadMillis)
+            : timestamps.behind.reaction(-leadMillis);
+    if (reaction == Reaction.ALLOW) {
+      return;
+    }
+    String problem =
+        leadMillis > 0
+            ? "maximum_timestamp violated: The modification to table %s has the timestamp %d, which"
+                + " is in the future. Later writes of these values have no effect until then."
+            : "minimum_timestamp violated: The modification to table %s has the timestamp %d, which"
+                + " is far in the past. It loses against all values that were written since.";
+    String message =
+        "Guardrail "
+            + problem.formatted(table, micros)
+            + " A timestamp counts microseconds since 1970.";
+    if (reaction == Reaction.FAIL) {
+      throw RequestException.invalid(message);
+    }
+    context.warn(message);
   }
 
   /** Checks the page size of a SELECT. */

@@ -12,7 +12,7 @@
  *       {@code RequestKind} and the {@code ExecutedStatement}.
  *   <li>{@code RequestException}: a refusal. {@code Errors} converts exceptions to responses.
  *   <li>{@code Guardrails} and {@code Timeouts}: the configured limits. {@code LargeData} has the
- *       guardrails for stored data.
+ *       guardrails for stored data. {@code BackdatedWrites} records old timestamps of clients.
  *   <li>{@code ValueSlot}: a value that is not copied. {@code PartitionKeyFormat}: the encoding of
  *       partition keys.
  * </ul>

@@ -1,23 +1,30 @@
 package io.quorate.cql.system;
 
+import io.quorate.coordinator.index.ViewIndex;
 import io.quorate.coordinator.request.ClusterView;
 import io.quorate.cql.functions.TimeUuids;
 import io.quorate.metadata.KeyspaceMetadata;
+import io.quorate.metadata.NodeInfo;
 import io.quorate.metadata.TableMetadata;
+import io.quorate.sstable.maintenance.CompactionHistory;
+import io.quorate.sstable.maintenance.SnapshotManifest;
 import java.net.InetAddress;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
+import java.util.stream.Stream;
 
 /**
- * The tables clients, disk_usage and sstable_tasks of system_views. They have the columns of
- * Cassandra 5.0. A column that has no meaning here is null.
+ * The tables about the work of a node: its clients, disk, tasks, snapshots, hints and builds of
+ * views. They have the columns of Cassandra 5.0. A column that has no meaning here is null.
  */
 public final class ActivityTables {
   private static final String VIEWS = "system_views";
   private static final Set<String> NAMES =
-      Set.of("clients", "disk_usage", "settings", "sstable_tasks");
+      Set.of("clients", "disk_usage", "pending_hints", "settings", "snapshots", "sstable_tasks");
+  private static final String COMPACTIONS = "compaction_history";
   private static final long MEBIBYTE = 1 << 20;
 
   private final ClusterView cluster;
@@ -33,7 +40,9 @@ public final class ActivityTables {
    * SettingsTable}, which shows paths and the roles that are audited.
    */
   public static boolean needsPermission(TableMetadata table) {
-    return table.keyspace().equals(VIEWS) && NAMES.contains(table.name());
+    return table.keyspace().equals(VIEWS)
+        ? NAMES.contains(table.name())
+        : table.keyspace().equals("system") && table.name().equals(COMPACTIONS);
   }
 
   List<VirtualTable> all() {
@@ -61,7 +70,119 @@ public final class ActivityTables {
             "keyspace_name text PK, table_name text CK, task_id timeuuid CK, completion_ratio double,"
                 + " kind text, progress bigint, sstables int, target_directory text, total bigint,"
                 + " total_compressed bigint, unit text",
-            rows -> activity.tasks().forEach(task -> task(task, rows))));
+            rows -> activity.tasks().forEach(task -> task(task, rows))),
+        VirtualTable.gathered(
+            VIEWS,
+            "snapshots",
+            "name text PK, keyspace_name text CK, table_name text CK, created_at timestamp,"
+                + " ephemeral boolean, expires_at timestamp, size_on_disk bigint, true_size bigint",
+            (rows, done) ->
+                activity.snapshots(snapshots -> {
+                  snapshots.forEach(snapshot -> snapshot(snapshot, rows));
+                  done.run();
+                })),
+        VirtualTable.of(
+            VIEWS,
+            "pending_hints",
+            "host_id uuid PK, address inet, dc text, files int, newest timestamp, oldest timestamp,"
+                + " port int, rack text, status text",
+            rows -> activity.hints().forEach(hints -> hints(hints, rows))),
+        VirtualTable.of(
+            "system",
+            COMPACTIONS,
+            "id timeuuid PK, bytes_in bigint, bytes_out bigint, columnfamily_name text,"
+                + " compacted_at timestamp, compaction_properties frozen<map<text, text>>,"
+                + " keyspace_name text, rows_merged map<int, bigint>",
+            rows -> activity.compactions().forEach(entry -> compaction(entry, rows))),
+        VirtualTable.of(
+            "system",
+            "view_builds_in_progress",
+            "keyspace_name text PK, view_name text CK, start_token text CK, end_token text CK,"
+                + " keys_built bigint, last_token text",
+            rows -> views().filter(view -> !isBuiltHere(view)).forEach(view -> build(view, rows))),
+        VirtualTable.of(
+            "system_distributed",
+            "view_build_status",
+            "keyspace_name text PK, view_name text PK, host_id uuid CK, status text",
+            rows -> views().filter(rows::wants).forEach(view -> buildStatus(view, rows))));
+  }
+
+  private Stream<TableMetadata> views() {
+    return cluster.metadata().keyspaces().stream().flatMap(keyspace -> keyspace.views().stream());
+  }
+
+  private boolean isBuiltHere(TableMetadata view) {
+    return cluster.isBuilt(view.stored(), new ViewIndex(view.keys()));
+  }
+
+  /** A view is built file by file, so its build always concerns all tokens. */
+  private static void build(TableMetadata view, VirtualTable.Rows rows) {
+    rows.begin()
+        .set("keyspace_name", view.keyspace())
+        .set("view_name", view.name())
+        .set("start_token", Long.toString(Long.MIN_VALUE))
+        .set("end_token", Long.toString(Long.MAX_VALUE));
+  }
+
+  private void buildStatus(TableMetadata view, VirtualTable.Rows rows) {
+    for (NodeInfo node : cluster.metadata().nodes()) {
+      UUID host = node.hostId();
+      boolean isBuilt =
+          host.equals(cluster.localHostId())
+              ? isBuiltHere(view)
+              : activity.hasBuilt(host, view.id());
+      rows.begin()
+          .set("keyspace_name", view.keyspace())
+          .set("view_name", view.name())
+          .set("host_id", host)
+          .set("status", isBuilt ? "SUCCESS" : "STARTED");
+    }
+  }
+
+  private static void snapshot(SnapshotManifest snapshot, VirtualTable.Rows rows) {
+    long expires = snapshot.expiresMillis();
+    for (SnapshotManifest.SavedTable table : snapshot.tables()) {
+      int dot = table.name().indexOf('.');
+      if (dot > 0) { // otherwise it is an internal table
+        rows.begin()
+            .set("name", snapshot.name())
+            .set("keyspace_name", table.name().substring(0, dot))
+            .set("table_name", table.name().substring(dot + 1))
+            .set("created_at", Instant.ofEpochMilli(snapshot.createdMillis()))
+            .set("ephemeral", false)
+            .set("expires_at", expires == 0 ? null : Instant.ofEpochMilli(expires))
+            .set("size_on_disk", table.files().stream().mapToLong(file -> file.bytes()).sum());
+      }
+    }
+  }
+
+  private void hints(NodeActivity.HintsRow hints, VirtualTable.Rows rows) {
+    VirtualTable.Row row =
+        rows.begin()
+            .set("host_id", hints.host())
+            .set("files", hints.files())
+            .set("oldest", Instant.ofEpochMilli(hints.oldestMillis()))
+            .set("status", hints.isAlive() ? "UP" : "DOWN");
+    NodeInfo node = cluster.metadata().member(hints.host());
+    if (node != null) {
+      row.set("address", NodeTables.internodeAddress(node))
+          .set("port", node.internode().port())
+          .set("dc", node.datacenter())
+          .set("rack", node.rack());
+    }
+  }
+
+  private void compaction(CompactionHistory.Entry entry, VirtualTable.Rows rows) {
+    TableMetadata table = cluster.metadata().table(entry.tableId());
+    if (table != null) {
+      rows.begin()
+          .set("id", TimeUuids.at(entry.endedMicros(), table.id().hashCode() & Integer.MAX_VALUE))
+          .set("bytes_in", entry.inputBytes())
+          .set("bytes_out", entry.writtenBytes())
+          .set("columnfamily_name", table.name())
+          .set("compacted_at", Instant.ofEpochMilli(entry.endedMicros() / 1_000))
+          .set("keyspace_name", table.keyspace());
+    }
   }
 
   private static void client(NodeActivity.ClientRow client, VirtualTable.Rows rows) {

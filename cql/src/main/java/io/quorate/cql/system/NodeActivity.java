@@ -1,5 +1,7 @@
 package io.quorate.cql.system;
 
+import io.quorate.sstable.maintenance.CompactionHistory;
+import io.quorate.sstable.maintenance.SnapshotManifest;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Map;
@@ -17,6 +19,21 @@ public interface NodeActivity {
 
   /** Returns the running tasks that work on a table. */
   List<TaskRow> tasks();
+
+  /** Returns the last completed compactions. */
+  List<CompactionHistory.Entry> compactions();
+
+  /** Gives the snapshots, on the calling shard. There are none if the disk cannot be read. */
+  void snapshots(Consumer<List<SnapshotManifest>> answer);
+
+  /** Returns the nodes for which this node has hints. */
+  List<HintsRow> hints();
+
+  /** Returns whether another node has reported that it has built a view. */
+  boolean hasBuilt(UUID host, UUID view);
+
+  /** The pending hints of one node. */
+  record HintsRow(UUID host, boolean isAlive, int files, long oldestMillis) {}
 
   /**
    * A connection of a client. A text is null if the client has not given it.

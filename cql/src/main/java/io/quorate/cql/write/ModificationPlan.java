@@ -457,12 +457,12 @@ public record ModificationPlan(
       return context.serverTimestampMicros();
     }
     if (timestamp == null) {
-      return context.timestampMicros();
+      return defaultTimestampMicros(context);
     }
     ValueSlot slot = new ValueSlot();
     timestamp.evaluate(context, slot);
     if (slot.isUnset()) {
-      return context.timestampMicros();
+      return defaultTimestampMicros(context);
     }
     if (slot.isNull() || slot.length != Long.BYTES) {
       throw RequestException.invalid("Invalid null value of timestamp");
@@ -471,6 +471,15 @@ public record ModificationPlan(
     if (micros == Long.MIN_VALUE) {
       throw RequestException.invalid(
           "Out of bound timestamp, must be in [" + -Long.MAX_VALUE + ", " + Long.MAX_VALUE + "]");
+    }
+    context.useClientTimestamp(micros, table);
+    return micros;
+  }
+
+  private long defaultTimestampMicros(ExecutionContext context) {
+    long micros = context.timestampMicros();
+    if (micros == context.parameters().timestampMicros()) {
+      context.useClientTimestamp(micros, table);
     }
     return micros;
   }

@@ -16,6 +16,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -38,9 +39,11 @@ final class NioFileSystem implements FileSystem {
           case CREATE ->
               FileChannel.open(
                   path,
-                  StandardOpenOption.READ,
-                  StandardOpenOption.WRITE,
-                  StandardOpenOption.CREATE_NEW);
+                  Set.of(
+                      StandardOpenOption.READ,
+                      StandardOpenOption.WRITE,
+                      StandardOpenOption.CREATE_NEW),
+                  PrivateFiles.attributes(path, false));
           case DIRECT -> openDirect(path);
         },
         mode == Mode.READ ? CachedReads.open(path) : null);
@@ -106,7 +109,7 @@ final class NioFileSystem implements FileSystem {
     if (parent != null) {
       createDirectories(parent);
     }
-    Files.createDirectories(absolute);
+    PrivateFiles.createDirectories(absolute);
     if (parent != null) {
       syncDirectory(parent);
     }

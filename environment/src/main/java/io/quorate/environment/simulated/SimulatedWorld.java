@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SimulatedWorld {
   /** The wall time at the start of every simulation: 2026-01-01T00:00:00Z, in microseconds. */
-  static final long EPOCH_MICROS = 1_767_225_600_000_000L;
+  public static final long EPOCH_MICROS = 1_767_225_600_000_000L;
 
   /** The monotonic clock does not begin at 0, as on real machines. */
   private static final long START_NANOS = TimeUnit.DAYS.toNanos(3);

@@ -5,8 +5,10 @@ import io.quorate.environment.Bucket;
 import io.quorate.environment.Done;
 import io.quorate.metadata.BackupOrder;
 import io.quorate.metadata.BackupSchedule;
+import io.quorate.metadata.TableMetadata;
 import io.quorate.node.admin.AdminServer.Reply;
 import io.quorate.node.admin.AdminServer.Request;
+import io.quorate.node.api.RestoreAnswers.Backdated;
 import io.quorate.node.api.SnapshotAnswers.Backups;
 import io.quorate.node.api.TaskAnswers.StartedTasks;
 import io.quorate.node.backup.BackupControl;
@@ -17,6 +19,7 @@ import io.quorate.node.monitor.Tasks;
 import java.util.List;
 import java.util.Objects;
 import java.util.UUID;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
@@ -36,6 +39,7 @@ import java.util.function.Function;
  *   POST /v1/backup/end-lease?reader=
  *   POST /v1/backup/take-over
  *   POST /v1/backup/drilled                            records that a backup could be restored
+ *   GET  /v1/backup/backdated?keyspace=&amp;table=&amp;since_millis=     for a restore drill
  * </pre>
  */
 final class BackupControlApi {
@@ -67,6 +71,20 @@ final class BackupControlApi {
         (request, reply) -> backups.endLease(reader(request), withStatus(reply)));
     server.post("/v1/backup/take-over", (request, reply) -> backups.takeOver(withStatus(reply)));
     server.post("/v1/backup/drilled", (request, reply) -> backups.drilled(withStatus(reply)));
+    server.get("/v1/backup/backdated", this::backdated);
+  }
+
+  private void backdated(Request request, Consumer<Reply> reply) {
+    TableMetadata table =
+        node.metadata().table(request.required("keyspace"), request.required("table"));
+    long sinceMicros =
+        TimeUnit.MILLISECONDS.toMicros(Long.parseLong(request.required("since_millis")));
+    reply.accept(
+        Reply.json(
+            new Backdated(
+                table == null
+                    ? Long.MIN_VALUE
+                    : node.backdatedWrites().leastSince(table.id(), sinceMicros))));
   }
 
   private static <T> Answer<T, String> answering(Consumer<Reply> reply, Function<T, Object> body) {

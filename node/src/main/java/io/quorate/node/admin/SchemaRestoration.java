@@ -107,7 +107,11 @@ final class SchemaRestoration implements Answer<ChangeOutcome, RequestFailure> {
 
   private void planSchema(Stage stage, Randomness random) {
     SchemaRestore plan =
-        new SchemaRestore(source.keyspaces(), cluster, () -> source.newTableId(random));
+        new SchemaRestore(
+            source.keyspacesWithMasksOf(cluster), cluster, () -> source.newTableId(random));
+    if (stage == Stage.CREATE && !role.isEmpty()) {
+      notes.addAll(source.exposures(cluster));
+    }
     left.addAll(plan.steps());
     left.removeIf(
         step -> stage == Stage.CREATE && step.change() instanceof MetadataChange.AlterTable);

@@ -30,6 +30,14 @@ public interface RestoreAnswers {
   record RestorableTimes(List<RestorableSpan> spans) {}
 
   /**
+   * The writes of a table through one node since a time, whose timestamps were older than their
+   * arrival.
+   *
+   * @param leastMicros none of them had a lower timestamp
+   */
+  record Backdated(long leastMicros) {}
+
+  /**
    * @param last null if no time after this backup can be restored
    * @param end the reason why later times cannot be restored; empty if the next backup has them
    */

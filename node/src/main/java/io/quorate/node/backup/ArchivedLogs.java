@@ -4,6 +4,7 @@ import io.quorate.environment.CorruptFileException;
 import io.quorate.environment.ObjectStore;
 import io.quorate.sstable.commitlog.ArchivePart;
 import io.quorate.sstable.commitlog.ArchivePart.Content;
+import io.quorate.sstable.commitlog.CommitLogArchive.Doubt;
 import io.quorate.sstable.maintenance.Exports;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
@@ -35,14 +36,21 @@ import org.jspecify.annotations.Nullable;
  * &lt;host id&gt;/log/steps/&lt;epoch&gt;-&lt;time after the step&gt;
  * </pre>
  *
+ * <p>Another one records each span in which the clock may have been wrong ({@link Doubt}):
+ *
+ * <pre>
+ * &lt;host id&gt;/log/doubts/&lt;from&gt;-&lt;until&gt;
+ * </pre>
+ *
  * <p>Spans overlap if a node has repeated an upload. The methods block. Safe for concurrent use.
  */
 record ArchivedLogs(Exports folder) {
   private static final String STEPS = "steps";
+  private static final String DOUBTS = "doubts";
   private static final Pattern NAME =
       Pattern.compile(".*/([0-9]{1,18})-([0-9]{1,18})\\.(nothing|writes|changes)");
 
-  private static final Pattern STEP = Pattern.compile(".*/([0-9]{1,18})-([0-9]{1,18})");
+  private static final Pattern TWO_NUMBERS = Pattern.compile(".*/([0-9]{1,18})-([0-9]{1,18})");
 
   /** An object with the records that a node has logged after one time, and up to another. */
   record Part(UUID host, long fromMicros, long untilMicros, Content content, long storedBytes) {}
@@ -91,7 +99,7 @@ record ArchivedLogs(Exports folder) {
 
   private List<String> days(UUID host) throws IOException {
     return folder.store().children(logOf(host)).stream()
-        .filter(name -> !name.equals(STEPS))
+        .filter(name -> !name.equals(STEPS) && !name.equals(DOUBTS))
         .toList();
   }
 
@@ -162,12 +170,39 @@ record ArchivedLogs(Exports folder) {
     for (Part part : parts(host, micros + 1, Long.MAX_VALUE)) {
       folder.store().delete(key(part));
     }
+    // From here on the gap keeps the log from counting. A doubt could last for years.
+    for (Doubt doubt : doubts(host)) {
+      if (doubt.untilMicros() > micros) {
+        if (doubt.fromMicros() < micros) {
+          store(host, new Doubt(doubt.fromMicros(), micros));
+        }
+        folder.store().delete(key(host, doubt));
+      }
+    }
+  }
+
+  void store(UUID host, Doubt doubt) throws IOException {
+    folder.store().unencrypted().put(key(host, doubt), new byte[0]);
+  }
+
+  private String key(UUID host, Doubt doubt) {
+    return "%s/%s/%d-%d"
+        .formatted(logOf(host), DOUBTS, Math.max(0, doubt.fromMicros()), doubt.untilMicros());
+  }
+
+  /** Returns the spans in which the clock of a node may have been wrong. */
+  List<Doubt> doubts(UUID host) throws IOException {
+    return folder.store().list(logOf(host) + "/" + DOUBTS).stream()
+        .map(entry -> TWO_NUMBERS.matcher(entry.key()))
+        .filter(Matcher::matches)
+        .map(span -> new Doubt(Long.parseLong(span.group(1)), Long.parseLong(span.group(2))))
+        .toList();
   }
 
   /** Returns whether the clock of a node has gone back behind a time, at an epoch or later. */
   boolean hasSteppedBack(UUID host, long sinceEpoch, long micros) throws IOException {
     return folder.store().list(logOf(host) + "/" + STEPS).stream()
-        .map(entry -> STEP.matcher(entry.key()))
+        .map(entry -> TWO_NUMBERS.matcher(entry.key()))
         .filter(Matcher::matches)
         .anyMatch(step ->
             Long.parseLong(step.group(1)) >= sinceEpoch && Long.parseLong(step.group(2)) <= micros);
@@ -176,6 +211,11 @@ record ArchivedLogs(Exports folder) {
   /** Deletes the parts of all nodes, also of removed ones, that end before a time. */
   void deleteBefore(long micros) throws IOException {
     for (UUID host : folder.hosts()) {
+      for (Doubt doubt : doubts(host)) {
+        if (doubt.untilMicros() < micros) {
+          folder.store().delete(key(host, doubt));
+        }
+      }
       for (String day : days(host)) {
         if (day.compareTo(day(micros)) <= 0) {
           for (Part part : partsOf(host, day)) {

@@ -14,6 +14,7 @@ import io.quorate.node.state.Alert;
 import io.quorate.node.state.NodeService;
 import io.quorate.node.state.Problem;
 import io.quorate.sstable.commitlog.CommitLogArchive;
+import io.quorate.sstable.commitlog.CommitLogArchive.Doubt;
 import io.quorate.sstable.commitlog.CommitLogArchive.Position;
 import io.quorate.sstable.commitlog.CommitLogArchive.Read;
 import java.io.IOException;
@@ -28,6 +29,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -57,7 +59,10 @@ public final class LogArchiver implements NodeService {
   private final ArchivedLogs logs;
   private final NodeSettings settings;
 
+  private final ClockWatch clockWatch;
+
   private boolean isStarted;
+  private boolean isClockWatched;
   private boolean isRunning;
 
   /**
@@ -81,7 +86,16 @@ public final class LogArchiver implements NodeService {
 
   private record Gap(long foundNanos, String what) {}
 
-  public LogArchiver(BackupServices node, CommitLogArchive archive, NodeSettings settings) {
+  /**
+   * @param clockOffsetMicros tells how far this node's clock is ahead of those of the others
+   */
+  public LogArchiver(
+      BackupServices node,
+      CommitLogArchive archive,
+      NodeSettings settings,
+      LongSupplier clockOffsetMicros) {
+    this.clockWatch =
+        new ClockWatch(node.environment().clock(), clockOffsetMicros, archive::noteDoubt);
     this.node = node;
     this.clock = node.environment().clock();
     this.shard = node.shard();
@@ -141,6 +155,12 @@ public final class LogArchiver implements NodeService {
     if (!isStarted || (intervalNanos() == 0 && archive.position() == null)) {
       callers.forEach(Runnable::run);
       return;
+    }
+    if (isClockWatched) {
+      clockWatch.look();
+    } else {
+      isClockWatched = true;
+      node.eachSecond(clockWatch::look);
     }
     isRunning = true;
     long beganNanos = clock.nanos();
@@ -208,6 +228,9 @@ public final class LogArchiver implements NodeService {
     Read read;
     do {
       read = archive.read(end, this::isArchived);
+      for (Doubt doubt : read.doubts()) {
+        logs.store(node.hostId(), doubt);
+      }
       long nextMicros = read.next().wallMicros();
       if (read.gap() != null && nextMicros < read.part().untilMicros()) {
         // After a restart, either epoch may be an old one.

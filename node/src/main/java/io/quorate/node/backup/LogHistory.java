@@ -12,6 +12,7 @@ import io.quorate.metadata.TableMetadata;
 import io.quorate.node.backup.ArchivedLogs.Part;
 import io.quorate.sstable.commitlog.ArchivePart;
 import io.quorate.sstable.commitlog.ArchivePart.Content;
+import io.quorate.sstable.commitlog.CommitLogArchive.Doubt;
 import io.quorate.sstable.maintenance.Exports;
 import io.quorate.sstable.maintenance.SnapshotManifest;
 import java.io.IOException;
@@ -62,6 +63,7 @@ final class LogHistory {
   private final Map<String, Obstacle> obstacles = new LinkedHashMap<>();
 
   private final Map<UUID, String> notesByHost = new TreeMap<>();
+  private final List<WrongClock> wrongClocks = new ArrayList<>();
   private ClusterMetadata metadata;
   private long archivedUntilMicros;
 
@@ -76,6 +78,9 @@ final class LogHistory {
    *     wrong too
    */
   record Obstacle(long micros, @Nullable Predicate<TableMetadata> concerns, String why) {}
+
+  /** Times that cannot be restored, although later ones can. */
+  record WrongClock(Doubt times, String why) {}
 
   /**
    * @param snapshots those of the backup
@@ -101,10 +106,12 @@ final class LogHistory {
       for (NodeInfo member : ahead.members()) {
         if (members.add(member.hostId())) {
           addLog(member.hostId(), beganMicros.getOrDefault(member.hostId(), 0L));
+          addDoubts(member);
         }
       }
     }
     parts.sort(Comparator.comparingLong(Part::fromMicros));
+    wrongClocks.sort(Comparator.comparingLong(each -> each.times().fromMicros()));
     findMissingSnapshots(beganMicros.keySet());
     follow();
   }
@@ -135,6 +142,21 @@ final class LogHistory {
     for (Part part : own) {
       if (part.content() == Content.CHANGES) {
         readChanges(part);
+      }
+    }
+  }
+
+  /** A doubt from long before the backup is the correction of a clock that had lost its time. */
+  private void addDoubts(NodeInfo node) throws IOException {
+    for (Doubt doubt : logs.doubts(node.hostId())) {
+      if (doubt.fromMicros() >= firstMicros - MARGIN_MICROS) {
+        String why =
+            "the clock of %s has jumped or was wrong between %s and %s"
+                .formatted(
+                    node.internode(),
+                    ArchivedLogs.instant(doubt.fromMicros()),
+                    ArchivedLogs.instant(doubt.untilMicros()));
+        wrongClocks.add(new WrongClock(doubt, why));
       }
     }
   }
@@ -320,6 +342,11 @@ final class LogHistory {
   /** Returns all obstacles, the earliest first. Some concern only tables that were dropped. */
   List<Obstacle> obstacles() {
     return obstacles.values().stream().sorted(Comparator.comparingLong(Obstacle::micros)).toList();
+  }
+
+  /** Returns the spans in which a clock may have been wrong, the earliest first. */
+  List<WrongClock> wrongClocks() {
+    return wrongClocks;
   }
 
   /** Returns a sentence for each node whose log is not complete. */

@@ -4,6 +4,7 @@ import io.quorate.environment.CorruptFileException;
 import io.quorate.environment.Randomness;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.KeyspaceMetadata;
+import io.quorate.metadata.SchemaRestore;
 import io.quorate.metadata.TableMetadata;
 import io.quorate.metadata.roles.Access;
 import io.quorate.metadata.roles.Permission;
@@ -11,6 +12,7 @@ import io.quorate.metadata.roles.Resource;
 import io.quorate.metadata.roles.Role;
 import io.quorate.node.api.SnapshotAnswers.BackupManifest;
 import io.quorate.node.backup.LogHistory.Obstacle;
+import io.quorate.node.backup.LogHistory.WrongClock;
 import io.quorate.sstable.maintenance.Exports;
 import io.quorate.sstable.maintenance.SnapshotManifest;
 import java.io.IOException;
@@ -21,7 +23,10 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.UUID;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -42,6 +47,8 @@ public final class RestoreSource {
    * memory.
    */
   public static final long SKEW_MICROS = 2_000_000;
+
+  private static final int MAX_EXPOSURES = 20;
 
   private final Exports folder;
   private final String backup;
@@ -129,11 +136,12 @@ public final class RestoreSource {
             .formatted(time, backups.getFirst().created()));
   }
 
-  /** Returns the last time for which enough nodes have archived their logs. */
+  /** Returns the last time for which enough nodes have archived their logs, with right clocks. */
   public static Instant lastTime(Exports folder, RestoreScope scope) throws IOException {
     RestoreSource all = at(folder, END_OF_TIME, scope);
     Instant last = ArchivedLogs.instant(Objects.requireNonNull(all.history).archivedUntilMicros());
-    return last.isAfter(all.firstTime) ? last : all.firstTime;
+    Instant certain = all.withoutWrongClocks(all.firstTime, last, "").getLast().last();
+    return certain.isAfter(all.firstTime) ? certain : all.firstTime;
   }
 
   /** Returns the times that can be restored, in their order. */
@@ -143,23 +151,44 @@ public final class RestoreSource {
     for (BackupManifest backup : wholeBackups(folder).reversed()) {
       List<SnapshotManifest> snapshots = folder.named(backup.backup());
       if (!snapshots.isEmpty() && firstTime(snapshots).isBefore(next)) {
-        Span span = new RestoreSource(folder, backup.backup(), snapshots, next, scope).span();
-        spans.add(span);
-        next = span.first();
+        RestoreSource source = new RestoreSource(folder, backup.backup(), snapshots, next, scope);
+        spans.addAll(source.spans().reversed());
+        next = source.firstTime;
       }
     }
     return spans.reversed();
   }
 
-  private Span span() {
+  private List<Span> spans() {
     List<Obstacle> obstacles = Objects.requireNonNull(history).obstacles();
     return obstacles.isEmpty()
-        ? new Span(backup, firstTime, Objects.requireNonNull(time), "")
-        : new Span(
-            backup,
+        ? withoutWrongClocks(firstTime, Objects.requireNonNull(time), "")
+        : withoutWrongClocks(
             firstTime,
             ArchivedLogs.instant(obstacles.getFirst().micros() - 1),
             obstacles.getFirst().why());
+  }
+
+  /**
+   * Returns the parts of a span in which all clocks were right; at least one, which may be empty.
+   */
+  private List<Span> withoutWrongClocks(Instant begin, Instant last, String end) {
+    List<Span> spans = new ArrayList<>();
+    Instant first = begin;
+    for (WrongClock wrong : Objects.requireNonNull(history).wrongClocks()) {
+      Instant before = ArchivedLogs.instant(wrong.times().fromMicros() - 1);
+      Instant after = ArchivedLogs.instant(wrong.times().untilMicros() + 1);
+      if (before.isBefore(last) && after.isAfter(first)) {
+        if (!before.isBefore(first) || (spans.isEmpty() && after.isAfter(last))) {
+          spans.add(new Span(backup, first, before, wrong.why()));
+        }
+        first = after;
+      }
+    }
+    if (spans.isEmpty() || !first.isAfter(last)) {
+      spans.add(new Span(backup, first, last, end));
+    }
+    return spans;
   }
 
   /** Returns the complete backups of all keyspaces, oldest first. There is at least one. */
@@ -203,6 +232,53 @@ public final class RestoreSource {
     return restored.keyspaces().values().stream().map(scope::renamed).toList();
   }
 
+  /** The same, where each copy under a new name also has the present masks of its original. */
+  public List<KeyspaceMetadata> keyspacesWithMasksOf(ClusterMetadata cluster) {
+    if (!scope.renames()) {
+      return keyspaces();
+    }
+    List<KeyspaceMetadata> all = new ArrayList<>();
+    for (KeyspaceMetadata keyspace : restored.keyspaces().values()) {
+      SortedMap<String, TableMetadata> tables = new TreeMap<>(keyspace.tables());
+      tables.replaceAll((name, table) -> {
+        TableMetadata original = cluster.table(keyspace.name(), name);
+        return original == null ? table : SchemaRestore.withMasksOf(original, table);
+      });
+      all.add(scope.renamed(keyspace.with(tables, keyspace.types())));
+    }
+    return all;
+  }
+
+  /** Returns sentences about restored rows that more clients can read than before. */
+  public List<String> exposures(ClusterMetadata cluster) {
+    List<String> found = new ArrayList<>();
+    List<TableMetadata> tables = tables();
+    List<TableMetadata> gone =
+        tables.stream()
+            .filter(each -> cluster.table(each.keyspace(), each.name()) == null)
+            .toList();
+    if (!gone.isEmpty()) {
+      found.add(
+          "the masks of %s%s are those of the backup: set any later ones again"
+              .formatted(gone.getFirst(), gone.size() > 1 ? " and other tables" : ""));
+    }
+    for (Role role : scope.renames() ? cluster.roles().all() : List.<Role>of()) {
+      Access access = cluster.roles().access(role);
+      for (Permission permission : List.of(Permission.SELECT, Permission.UNMASK)) {
+        Predicate<TableMetadata> isAllowed =
+            table -> access.has(permission, Resource.table(table.keyspace(), table.name()));
+        tables.stream()
+            .filter(table -> isAllowed.test(scope.renamed(table)) && !isAllowed.test(table))
+            .limit(found.size() < MAX_EXPOSURES ? 1 : 0)
+            .map(table ->
+                "role %s has %s on %s, but not on %s"
+                    .formatted(role.name(), permission, scope.renamed(table), table))
+            .forEach(found::add);
+      }
+    }
+    return found;
+  }
+
   /** Returns the selected tables under their old names. */
   public List<TableMetadata> tables() {
     return restored.keyspaces().values().stream()
@@ -238,13 +314,20 @@ public final class RestoreSource {
 
   /** Returns the reasons why the restored state would be incomplete. */
   public List<String> problems() {
+    if (history == null) {
+      return List.of();
+    }
     List<TableMetadata> tables = tables();
-    return history == null
-        ? List.of()
-        : history.obstacles().stream()
-            .filter(one -> one.concerns() == null || tables.stream().anyMatch(one.concerns()))
-            .map(Obstacle::why)
-            .toList();
+    long micros = history.lastMicros();
+    return Stream.concat(
+            history.obstacles().stream()
+                .filter(one -> one.concerns() == null || tables.stream().anyMatch(one.concerns()))
+                .map(Obstacle::why),
+            history.wrongClocks().stream()
+                .filter(wrong -> wrong.times().contains(micros))
+                .map(WrongClock::why)
+                .limit(1))
+        .toList();
   }
 
   /**

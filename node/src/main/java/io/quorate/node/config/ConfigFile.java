@@ -89,6 +89,10 @@ public final class ConfigFile {
                   "page_size_fail_threshold",
                   "unindexed_scans",
                   "wide_aggregations",
+                  "maximum_timestamp_warn_threshold",
+                  "maximum_timestamp_fail_threshold",
+                  "minimum_timestamp_warn_threshold",
+                  "minimum_timestamp_fail_threshold",
                   "partition_size_warn_threshold",
                   "partition_tombstones_warn_threshold",
                   "row_size_warn_threshold",
@@ -341,7 +345,21 @@ public final class ConfigFile {
         threshold("page_size_warn_threshold", "page_size_fail_threshold", usual.pageSize()),
         reaction("unindexed_scans", usual.unindexedScans()),
         reaction("wide_aggregations", usual.wideAggregations()),
+        new Guardrails.Timestamps(
+            distance("maximum_timestamp", usual.timestamps().ahead()),
+            distance("minimum_timestamp", usual.timestamps().behind())),
         storedData(usual.storedData()));
+  }
+
+  private Guardrails.Threshold distance(String guardrail, Guardrails.Threshold usual) {
+    return new Guardrails.Threshold(
+        values.duration(guardrail + "_warn_threshold", hoursOrDays(usual.warn())),
+        values.duration(guardrail + "_fail_threshold", hoursOrDays(usual.fail())));
+  }
+
+  private static String hoursOrDays(long millis) {
+    long hours = TimeUnit.MILLISECONDS.toHours(millis);
+    return hours < 24 ? hours + "h" : hours / 24 + "d";
   }
 
   private LargeData.Thresholds storedData(LargeData.Thresholds usual) {

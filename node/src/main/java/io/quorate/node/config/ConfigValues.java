@@ -23,7 +23,7 @@ final class ConfigValues {
   private static final int MAX_NAME_BYTES = 255;
   private static final List<String> SIZE_UNITS = List.of("B", "KiB", "MiB", "GiB");
   private static final Pattern SIZE = Pattern.compile("([0-9]{1,9})(B|KiB|MiB|GiB)");
-  private static final Pattern DURATION = Pattern.compile("([0-9]{1,9})(ms|s|m|h)");
+  private static final Pattern DURATION = Pattern.compile("([0-9]{1,9})(ms|s|m|h|d)");
 
   /** The default of each key that was read, written as in the file. */
   private final Map<String, String> defaults = new HashMap<>();
@@ -221,7 +221,8 @@ final class ConfigValues {
       case "ms" -> amount;
       case "s" -> TimeUnit.SECONDS.toMillis(amount);
       case "m" -> TimeUnit.MINUTES.toMillis(amount);
-      default -> TimeUnit.HOURS.toMillis(amount);
+      case "h" -> TimeUnit.HOURS.toMillis(amount);
+      default -> TimeUnit.DAYS.toMillis(amount);
     };
   }
 

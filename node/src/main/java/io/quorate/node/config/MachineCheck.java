@@ -1,7 +1,14 @@
 package io.quorate.node.config;
 
+import io.quorate.environment.Bucket;
+import io.quorate.environment.encrypted.KeySource;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The checks of the machine at the start of a node. Each returns a warning that says what to
@@ -84,6 +91,31 @@ public final class MachineCheck {
             + ", "
             + risk
             + "; put data_directory on a local disk");
+  }
+
+  /**
+   * Returns the files with secrets. If the node demands a login, also the directories with data.
+   */
+  public List<Path> confidentialPaths() {
+    SecurityConfig security = config.security();
+    Bucket bucket = config.backups().bucket();
+    List<@Nullable Path> paths = new ArrayList<>();
+    paths.add(file(security.tls().clusterSecret()));
+    paths.add(file(security.access().superuserPassword()));
+    paths.add(security.tls().keyFile());
+    paths.add(security.encryptionKeys() instanceof KeySource.InFile keys ? keys.file() : null);
+    paths.add(bucket == null ? null : bucket.credentialsFile());
+    if (!security.access().allowsAnonymous()) {
+      paths.add(config.dataDirectory());
+      paths.add(config.backups().directory());
+      paths.add(
+          security.access().audit().isEnabled() ? security.access().audit().directory() : null);
+    }
+    return paths.stream().filter(Objects::nonNull).toList();
+  }
+
+  private static @Nullable Path file(@Nullable SecretSource secret) {
+    return secret instanceof SecretSource.InFile inFile ? inFile.file() : null;
   }
 
   private static String mebibytes(long bytes) {

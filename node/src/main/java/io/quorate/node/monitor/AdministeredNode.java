@@ -4,6 +4,7 @@ import io.quorate.coordinator.RingCoordinator;
 import io.quorate.coordinator.internode.ClusterClock;
 import io.quorate.coordinator.internode.Internode;
 import io.quorate.coordinator.tracing.Tracing;
+import io.quorate.cql.request.BackdatedWrites;
 import io.quorate.cql.request.LargeData;
 import io.quorate.environment.ObjectStore;
 import io.quorate.gossip.Membership;
@@ -76,6 +77,7 @@ public record AdministeredNode(
     LogArchiver archiver,
     CanaryReport canaries,
     LargeData largeData,
+    BackdatedWrites backdatedWrites,
     Clients clients,
     KeyReloader tlsKeys,
     @Nullable Encryption encryption,
@@ -107,6 +109,7 @@ public record AdministeredNode(
   /** Records that the other replicas may lack rows that were imported here. */
   public void rowsImported() {
     lackingNodes.add(hostId(), metadata().epoch());
+    backdatedWrites.addImport();
   }
 
   /** Returns the name of a table, or its ID if it does not exist. */

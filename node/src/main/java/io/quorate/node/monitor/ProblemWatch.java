@@ -6,6 +6,7 @@ import io.quorate.environment.Environment;
 import io.quorate.gossip.Member;
 import io.quorate.hintedhandoff.HintStats.Target;
 import io.quorate.metadata.ClusterMetadata;
+import io.quorate.metadata.InternalTable;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.metadata.TableMetadata;
 import io.quorate.node.canary.CanaryReport;
@@ -13,6 +14,7 @@ import io.quorate.node.state.Alert;
 import io.quorate.node.state.NodeState;
 import io.quorate.node.state.Problem;
 import io.quorate.raft.PeerId;
+import io.quorate.sstable.EngineStatus;
 import io.quorate.sstable.UsedPartitions;
 import io.quorate.sstable.table.SetAsideWork;
 import java.util.ArrayList;
@@ -43,10 +45,11 @@ public final class ProblemWatch {
   private static final long DISK_ERROR_NANOS = TimeUnit.HOURS.toNanos(1);
   private static final long LONG_COMPACTION_NANOS = TimeUnit.HOURS.toNanos(1);
   private static final long OLD_HINT_MILLIS = TimeUnit.HOURS.toMillis(1);
+  private static final long FUTURE_MICROS = TimeUnit.HOURS.toMicros(1);
   private static final double LITTLE_SPACE = 0.2;
 
-  /** More tables with large data would hide the other problems. */
-  private static final int MAX_LARGE_TABLES = 10;
+  /** More tables with one kind of problem would hide the other problems. */
+  private static final int MAX_NAMED_TABLES = 10;
 
   private static final int MAX_SET_ASIDE = 10;
 
@@ -100,12 +103,15 @@ public final class ProblemWatch {
 
   /** Looks for problems since the last call. Called every ten seconds. */
   public void look() {
-    node.engine().status().usedPartitions(used -> thread.execute(() -> look(used)));
+    EngineStatus storage = node.engine().status();
+    storage.timestampsAbove(
+        environment.clock().wallMicros() + FUTURE_MICROS,
+        future -> storage.usedPartitions(used -> thread.execute(() -> look(used, future))));
     // Damaged registers are reported as damaged files.
     TransactionStatus.ask(node, Answer.of(status -> transactions = status, unreadable -> {}));
   }
 
-  private void look(UsedPartitions used) {
+  private void look(UsedPartitions used, Map<UUID, Long> futureTimestamps) {
     long now = environment.clock().nanos();
     LoadTotals totals = recentLoad.now().to();
     List<Problem> seen = new LoadProblems(new Load(last, totals), used, node.metadata()).find();
@@ -113,6 +119,8 @@ public final class ProblemWatch {
     addSchemaDisagreement(seen);
     addLongCompaction(seen, now);
     addLargeData(seen, now);
+    node.backdatedWrites().retain(table -> node.metadata().table(table) != null);
+    addFutureTimestamps(seen, futureTimestamps);
 
     Map<String, List<Problem>> byName = new TreeMap<>();
     seen.forEach(each -> byName.computeIfAbsent(each.name(), n -> new ArrayList<>()).add(each));
@@ -163,10 +171,22 @@ public final class ProblemWatch {
   private void addLargeData(List<Problem> problems, long now) {
     Set<UUID> tables = new HashSet<>();
     for (Violation each : node.largeData().update(node.metadata(), now)) {
-      if (tables.size() < MAX_LARGE_TABLES && tables.add(each.table().id())) {
+      if (tables.size() < MAX_NAMED_TABLES && tables.add(each.table().id())) {
         problems.add(Alert.LARGE_DATA.because(each.problem()));
       }
     }
+  }
+
+  private void addFutureTimestamps(List<Problem> problems, Map<UUID, Long> greatestMicros) {
+    ClusterMetadata metadata = node.metadata();
+    greatestMicros.keySet().stream()
+        .map(metadata::table)
+        .filter(table -> table != null && InternalTable.of(table.id()) == null)
+        .limit(MAX_NAMED_TABLES)
+        .map(table ->
+            "%s has timestamps in the future, up to %d; writes of these values have no effect"
+                .formatted(table, greatestMicros.get(table.id())))
+        .forEach(what -> problems.add(Alert.FUTURE_TIMESTAMPS.because(what)));
   }
 
   private void addSetAsideWork(List<Problem> problems) {

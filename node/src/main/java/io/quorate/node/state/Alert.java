@@ -36,6 +36,10 @@ public enum Alert {
       "QuorateLargeData",
       false,
       "Run 'nodetool largest' to see the keys. Add a column to the partition key, such as the day, and store the elements of a large collection as rows."),
+  FUTURE_TIMESTAMPS(
+      "QuorateFutureTimestamps",
+      false,
+      "Correct the client that sends these timestamps. Then write the rows into a new table, or restore the table to a time before the mistake; docs/clocks.md has the steps."),
   NODE_NOT_READY(
       "QuorateNodeNotReady",
       true,

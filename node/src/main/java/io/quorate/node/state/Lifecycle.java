@@ -25,7 +25,7 @@ public final class Lifecycle {
      */
     void failed(String why);
 
-    /** This node has created the first superuser. Nobody can learn the password later. */
+    /** This node has created the first superuser. The cluster keeps only a hash of the password. */
     default void passwordGenerated(String role, String password) {}
   }
 

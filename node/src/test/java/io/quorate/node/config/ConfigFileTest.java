@@ -78,6 +78,10 @@ class ConfigFileTest {
       page_size_fail_threshold: 28
       unindexed_scans: warn
       wide_aggregations: fail
+      maximum_timestamp_warn_threshold: 1s
+      maximum_timestamp_fail_threshold: 2s
+      minimum_timestamp_warn_threshold: 3s
+      minimum_timestamp_fail_threshold: 1d
       collection_size_warn_threshold: 2KiB
       items_per_collection_warn_threshold: 29
       row_size_warn_threshold: 0B
@@ -242,6 +246,9 @@ class ConfigFileTest {
                         new Guardrails.Threshold(27, 28),
                         Guardrails.Reaction.WARN,
                         Guardrails.Reaction.FAIL,
+                        new Guardrails.Timestamps(
+                            new Guardrails.Threshold(1_000, 2_000),
+                            new Guardrails.Threshold(3_000, 86_400_000)),
                         new LargeData.Thresholds(2 << 10, 29, 0, 3L << 30, 30))),
                 11,
                 12,

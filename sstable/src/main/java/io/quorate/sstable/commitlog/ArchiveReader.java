@@ -2,12 +2,15 @@ package io.quorate.sstable.commitlog;
 
 import io.quorate.environment.CorruptFileException;
 import io.quorate.environment.FileSystem.StoredFile;
+import io.quorate.sstable.commitlog.CommitLogArchive.Doubt;
 import io.quorate.sstable.commitlog.CommitLogArchive.Position;
 import io.quorate.sstable.commitlog.CommitLogArchive.Read;
 import io.quorate.sstable.row.Mutation;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.NoSuchFileException;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.UUID;
 import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
@@ -20,7 +23,7 @@ final class ArchiveReader {
   private static final int PART_BYTES = 8 << 20;
   private static final int WINDOW_BYTES = 256 << 10;
 
-  /** After a smaller step back of the clock, records get the latest time so far. */
+  /** After a smaller step back of the clock, records get the latest time so far, and a doubt. */
   private static final long CLOCK_STEP_MICROS = 60_000_000;
 
   private static final int UNKNOWN_END = Integer.MAX_VALUE;
@@ -29,6 +32,7 @@ final class ArchiveReader {
   private final Position end;
   private final BiPredicate<UUID, ByteBuffer> isWanted;
   private final ArchivePart part;
+  private final List<Doubt> doubts = new ArrayList<>();
   private long segmentId;
   private int offset;
 
@@ -81,14 +85,16 @@ final class ArchiveReader {
   }
 
   private Read here() {
-    return new Read(part, new Position(segmentId, offset, part.untilMicros(), part.epoch()), null);
+    Position next = new Position(segmentId, offset, part.untilMicros(), part.epoch());
+    return new Read(part, next, null, doubts);
   }
 
   private Read skipToEnd(String why) {
     // A clock that is a little behind must not make the span of the next part overlap the gap.
     boolean wentBack = end.wallMicros() < part.untilMicros() - CLOCK_STEP_MICROS;
     long micros = wentBack ? end.wallMicros() : afterGap(end.wallMicros());
-    return new Read(part, new Position(end.segmentId(), end.offset(), micros, end.epoch()), why);
+    Position next = new Position(end.segmentId(), end.offset(), micros, end.epoch());
+    return new Read(part, next, why, doubts);
   }
 
   private long afterGap(long wallMicros) {
@@ -174,15 +180,34 @@ final class ArchiveReader {
               next,
               wentBack ? note.wallMicros() : afterGap(note.wallMicros()),
               note.epoch()),
-          wentBack ? "the clock has gone back" : "the commit log has refused records");
+          wentBack ? "the clock has gone back" : "the commit log has refused records",
+          doubts);
+    }
+    if (note.wallMicros() < part.untilMicros() - Doubt.TOLERANCE_MICROS) {
+      add(new Doubt(note.wallMicros() - Doubt.TOLERANCE_MICROS, part.untilMicros()));
     }
     part.advanceTo(note.wallMicros(), note.epoch());
     if (note.kind() == LogNote.Kind.CHANGE) {
       part.addChange(note.content());
     } else if (note.kind() == LogNote.Kind.IMPORT) {
       part.addImport(note.content());
+    } else if (note.kind() == LogNote.Kind.DOUBT) {
+      ByteBuffer span = ByteBuffer.wrap(note.content());
+      add(new Doubt(span.getLong(), span.getLong()));
     }
     return null;
+  }
+
+  /** Joins doubts that overlap, because each record raises one until the clock has caught up. */
+  private void add(Doubt doubt) {
+    Doubt last = doubts.isEmpty() ? null : doubts.getLast();
+    if (last != null && last.contains(doubt.fromMicros())) {
+      doubts.set(
+          doubts.size() - 1,
+          new Doubt(last.fromMicros(), Math.max(last.untilMicros(), doubt.untilMicros())));
+    } else {
+      doubts.add(doubt);
+    }
   }
 
   /** Returns the payload of a record, in the window; null if there is no valid record. */

@@ -64,8 +64,22 @@ public final class CommitLogArchive {
    * A part, and the position at which the next part begins.
    *
    * @param gap the reason why records between the part and that position are lost; null if none are
+   * @param doubts those that the records of the part have raised
    */
-  public record Read(ArchivePart part, Position next, @Nullable String gap) {}
+  public record Read(ArchivePart part, Position next, @Nullable String gap, List<Doubt> doubts) {}
+
+  /**
+   * A span of time in which the clock of the node may have been wrong. The log cannot tell which of
+   * its records came before a time in this span.
+   */
+  public record Doubt(long fromMicros, long untilMicros) {
+    /** A clock that is wrong by less counts as right. */
+    public static final long TOLERANCE_MICROS = 1_000_000;
+
+    public boolean contains(long micros) {
+      return fromMicros <= micros && micros <= untilMicros;
+    }
+  }
 
   public CommitLogArchive(
       FileSystem files, Path logDirectory, CommitLogOptions options, CommitLogEvents events)
@@ -133,6 +147,15 @@ public final class CommitLogArchive {
   public void noteTime() {
     if (position != null) {
       log().note(LogNote.Kind.TIME, LogNote.NO_CONTENT, end -> {});
+    }
+  }
+
+  /** Logs a doubt about the clock, if the log is archived. */
+  public void noteDoubt(Doubt doubt) {
+    if (position != null) {
+      ByteBuffer span = ByteBuffer.allocate(2 * Long.BYTES);
+      span.putLong(doubt.fromMicros()).putLong(doubt.untilMicros());
+      log().note(LogNote.Kind.DOUBT, span.array(), end -> {});
     }
   }
 

@@ -117,6 +117,7 @@ public final class CommitLogReplay {
   private final AtomicLong recordCount = new AtomicLong();
   private long setAsideCount;
   private long reportedAtNanos;
+  private long deletedBytes;
 
   public CommitLogReplay(
       Environment environment, Path directory, Path quarantine, CommitLogEvents events)
@@ -326,7 +327,7 @@ public final class CommitLogReplay {
     boolean isLast = replayed == segments.size() && recordCount() > 0;
     if (isLast || clock.nanos() - reportedAtNanos > 1_000_000_000L) {
       reportedAtNanos = clock.nanos();
-      long[] bytes = new long[2];
+      long[] bytes = {deletedBytes, deletedBytes};
       for (int i = 0; i < segments.size(); i++) {
         long size = files.size(segments.get(i).path());
         bytes[0] += i < replayed ? size : 0;
@@ -406,6 +407,38 @@ public final class CommitLogReplay {
     files.replace(target, segment.copy(from, to));
     setAsideCount++;
     return target;
+  }
+
+  // ---- flushed segments ----
+
+  /** Returns whether segments precede the current one, and no damage was found so far. */
+  public boolean mayDeleteEarlierSegments() {
+    return current > 0 && setAsideCount == 0;
+  }
+
+  /**
+   * Deletes the segments before the current one, after their writes were flushed. It goes from the
+   * oldest on, because a gap would look like a lost segment. A segment that cannot be deleted stays
+   * in the log with all later ones.
+   */
+  public void deleteEarlierSegments(CommitLogArchive archive) {
+    try {
+      while (current > 0) {
+        Segment oldest = segments.getFirst();
+        long size = files.size(oldest.path());
+        if (chain.hasRecords(oldest)) {
+          archive.keep(oldest);
+        }
+        files.delete(oldest.path());
+        segments.removeFirst();
+        current--;
+        firstThatMayBeTorn--;
+        deletedBytes += size;
+        files.syncDirectory(directory);
+      }
+    } catch (IOException e) {
+      events.backgroundWorkFailed("deleting the flushed segments in " + directory, e);
+    }
   }
 
   // ---- end of the replay ----

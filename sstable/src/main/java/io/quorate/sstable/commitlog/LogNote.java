@@ -29,7 +29,9 @@ record LogNote(Kind kind, long wallMicros, long epoch, byte[] content) {
     /** A table, by its id, gets rows that are not in the log. */
     IMPORT(2),
     /** Has no content. The log lacks records since the previous note. */
-    GAP(3);
+    GAP(3),
+    /** The clock may have been wrong between two times: fromMicros i64, untilMicros i64. */
+    DOUBT(4);
 
     private final int code;
 

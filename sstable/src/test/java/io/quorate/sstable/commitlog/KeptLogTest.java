@@ -4,8 +4,11 @@ import static io.quorate.sstable.EngineFixture.SMALL;
 import static io.quorate.sstable.EngineFixture.TABLE;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.environment.DiskFullException;
 import io.quorate.environment.FileSystem.Operation;
+import io.quorate.environment.simulated.PowerLoss;
 import io.quorate.environment.simulated.Seeds;
+import io.quorate.environment.simulated.SimulatedFileSystem;
 import io.quorate.sstable.EngineFixture;
 import io.quorate.sstable.EngineOptions;
 import io.quorate.sstable.row.ApplyOutcome;
@@ -16,6 +19,7 @@ import io.quorate.sstable.table.TableSettings;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -102,6 +106,103 @@ class KeptLogTest {
     crash();
     assertThat(fixture.engine.status().replayedRecords()).isBetween(1L, 20L);
     seeKeys(50);
+  }
+
+  /** Otherwise each start uses up the space that the operator has freed for it. */
+  @Test
+  void aStartThatFailsOnAFullDiskLeavesNothingBehind() throws IOException {
+    EngineFixture large = withLargeLog();
+    SimulatedFileSystem disk = large.host.disk();
+    int failures = 0;
+    long freeBytes = 0;
+    long usedBytes = usedBytes(disk);
+    while (true) {
+      List<Path> segments = large.files(".log");
+      List<Path> sstables = sstables(large);
+      freeBytes += 8 << 10;
+      disk.capacity(usedBytes + freeBytes);
+      try {
+        large.reopenWith(withMemory(48 << 10, 3_600_000));
+        break;
+      } catch (DiskFullException e) {
+        assertThat(e).hasMessageContaining("Make room for 2 MiB");
+        if (large.files(".log").equals(segments)) {
+          assertThat(sstables(large)).as("without progress").isSubsetOf(sstables);
+        }
+        large.host.crash();
+        failures++;
+      }
+    }
+    assertThat(failures).isPositive();
+    assertThat(freeBytes).as("less than a second copy of the log").isLessThan(450 << 10);
+    seeLargeLog(large);
+  }
+
+  /** Leaves out the temporary files, which each start deletes. */
+  private static List<Path> sstables(EngineFixture fixture) {
+    return fixture.files(".sst").stream().filter(file -> file.toString().endsWith(".sst")).toList();
+  }
+
+  @Test
+  void aPowerLossAtAnyStepOfALargeReplayLosesNoWrite() throws IOException {
+    int losses = 0;
+    EngineFixture large = withLargeLog();
+    for (int steps = 1; ; steps += 3, losses++) {
+      large.host.disk().losePowerAt(steps);
+      try {
+        large.reopenWith(withMemory(48 << 10, 3_600_000));
+        break;
+      } catch (PowerLoss e) {
+        large.host.crash();
+      }
+    }
+    large.host.disk().cancelPowerLoss();
+    assertThat(losses).isGreaterThan(10);
+    assertThat(large.events.missing).isEmpty();
+    seeLargeLog(large);
+  }
+
+  /** Returns an engine that has crashed with about 700 KiB in its log, and no SSTable. */
+  private static EngineFixture withLargeLog() throws IOException {
+    EngineFixture large =
+        new EngineFixture(
+            new EngineOptions(
+                SMALL.syncMode(),
+                SMALL.syncPeriodMillis(),
+                SMALL.segmentBytes(),
+                4 << 20,
+                SMALL.memtableBytes(),
+                3_600_000,
+                SMALL.blockCacheBytes(),
+                0,
+                SMALL.readEffort(),
+                RowSizes.DEFAULT),
+            2);
+    large.createTable(TABLE, TableSettings.DEFAULT);
+    for (int i = 0; i < 700; i++) {
+      large.put("key" + i, noise(i));
+    }
+    large.host.crash();
+    assertThat(large.files(".sst")).isEmpty();
+    return large;
+  }
+
+  private static void seeLargeLog(EngineFixture large) {
+    for (int i = 0; i < 700; i++) {
+      assertThat(large.value("key" + i)).isEqualTo(noise(i));
+    }
+  }
+
+  /** Returns a text that compression does not shorten much. */
+  private static String noise(int seed) {
+    byte[] bytes = new byte[750];
+    Seeds.random(seed).nextBytes(bytes);
+    return Base64.getEncoder().encodeToString(bytes);
+  }
+
+  private static long usedBytes(SimulatedFileSystem disk) {
+    disk.capacity(1L << 30);
+    return (1L << 30) - disk.usableBytes(EngineFixture.DIRECTORY);
   }
 
   /** Half of the memory takes new writes while the other half is flushed. */

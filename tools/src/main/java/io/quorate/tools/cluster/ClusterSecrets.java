@@ -2,6 +2,7 @@ package io.quorate.tools.cluster;
 
 import io.quorate.environment.FileFailure;
 import io.quorate.environment.real.CertificateAuthority;
+import io.quorate.environment.real.PrivateFiles;
 import io.quorate.tools.CommandFailed;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -56,6 +57,7 @@ record ClusterSecrets(Path directory) {
         Files.move(Files.writeString(part, HexFormat.of().formatHex(random) + "\n"), password());
       }
       for (NodeDirectory node : nodes) {
+        PrivateFiles.close(directory.resolve(node.name())); // an older version has left it open
         List<String> hosts = List.of(node.config().listenAddress(), "localhost");
         authority.node(hosts, VALIDITY).write(directory.resolve(node.name()), "node");
       }

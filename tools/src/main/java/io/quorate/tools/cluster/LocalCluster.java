@@ -1,6 +1,7 @@
 package io.quorate.tools.cluster;
 
 import io.quorate.environment.Endpoint;
+import io.quorate.environment.real.PrivateFiles;
 import io.quorate.node.api.ClusterAnswers.NodeStatus;
 import io.quorate.node.api.ClusterAnswers.Status;
 import io.quorate.node.api.NodeAnswers.InfoAnswer;
@@ -102,7 +103,7 @@ public final class LocalCluster {
   FileChannel lock() {
     Path file = directory.resolve("lock");
     try {
-      Files.createDirectories(directory);
+      PrivateFiles.createDirectories(directory);
       FileChannel channel =
           FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
       if (channel.tryLock() == null) {
@@ -209,6 +210,15 @@ public final class LocalCluster {
   public void startNew(
       int nodeCount, @Nullable String firstAddress, Map<String, String> settings, Duration limit) {
     createNew(nodeCount, firstAddress, settings);
+    start(nodes(), limit);
+  }
+
+  /** Creates and starts one node that the other users of this machine cannot reach. */
+  public void startPrivate(@Nullable String address, Map<String, String> settings, Duration limit) {
+    Map<String, String> secured = new LinkedHashMap<>(settings);
+    secured.putAll(ClusterSecrets.SETTINGS);
+    createNew(1, address, secured);
+    new ClusterSecrets(directory).provide(nodes());
     start(nodes(), limit);
   }
 

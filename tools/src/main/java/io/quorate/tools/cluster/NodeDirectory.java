@@ -1,6 +1,7 @@
 package io.quorate.tools.cluster;
 
 import io.quorate.environment.TlsMode;
+import io.quorate.environment.real.PrivateFiles;
 import io.quorate.node.config.AccessConfig;
 import io.quorate.node.config.ConfigFile;
 import io.quorate.node.config.ConfigFile.ConfigException;
@@ -102,8 +103,8 @@ public final class NodeDirectory {
   void configure(String yaml) {
     parse(yaml);
     try {
-      Files.createDirectories(data());
-      Files.createDirectories(log().getParent());
+      PrivateFiles.createDirectories(data());
+      PrivateFiles.createDirectories(log().getParent());
       Files.writeString(yaml(), yaml);
     } catch (IOException e) {
       throw new CommandFailed("cannot write " + yaml() + ": " + e, e);
@@ -161,7 +162,7 @@ public final class NodeDirectory {
   }
 
   /** Returns the files that the configuration names for a port; none if it is not this node's. */
-  LocalLogin loginAt(String host, int port) {
+  public LocalLogin loginAt(String host, int port) {
     NodeConfig config = config();
     boolean isAdmin = port == config.adminPort();
     if (!host.equals(config.listenAddress())
@@ -233,7 +234,7 @@ public final class NodeDirectory {
     builder.redirectOutput(ProcessBuilder.Redirect.appendTo(log().toFile()));
     builder.redirectErrorStream(true);
     try {
-      Files.createDirectories(log().getParent());
+      PrivateFiles.createDirectories(log().getParent());
       Process process = builder.start();
       Files.writeString(path.resolve("pid"), process.pid() + "\n");
       return process.toHandle();

@@ -1,6 +1,7 @@
 package io.quorate.tools.shell;
 
 import io.quorate.client.SessionBuilder;
+import io.quorate.environment.real.PrivateFiles;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.types.Identifiers;
 import io.quorate.tools.CredentialOptions;
@@ -299,10 +300,14 @@ public final class ShellCommand implements Callable<Integer> {
   private static LineReader statementReader(
       Terminal terminal, Interpreter interpreter, Screen screen) {
     LineReaderBuilder builder = plainReader(terminal);
-    // The user of a service may have no home. The history then lasts as long as the shell.
     Path history = inHome(".quorate_history");
-    if (Files.isWritable(Files.exists(history) ? history : inHome(""))) {
-      builder.variable(LineReader.HISTORY_FILE, history);
+    try {
+      PrivateFiles.createFile(history);
+      if (Files.isWritable(history)) {
+        builder.variable(LineReader.HISTORY_FILE, history);
+      }
+    } catch (IOException _) {
+      // The user of a service may have no home. The history then lasts as long as the shell.
     }
     return builder
         .history(new DiscreetHistory())

@@ -2,6 +2,8 @@ package io.quorate.system.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.datastax.oss.driver.api.core.CqlSession;
+import com.datastax.oss.driver.api.core.cql.SimpleStatement;
 import io.quorate.client.Session;
 import io.quorate.node.Patience;
 import io.quorate.system.Clients;
@@ -12,6 +14,7 @@ import io.quorate.system.TestLauncher;
 import io.quorate.tools.Quorate;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
@@ -147,15 +150,28 @@ class RestoreDrillTest {
       double good = lastDrill();
       assertThat(good).isBetween((double) begunSeconds, System.currentTimeMillis() / 1e3);
 
-      // By their timestamps, the backup should have these rows. The last one is about to expire.
+      // A loader sends old timestamps. The last row is about to expire.
       session.execute(
           "UPDATE app.t USING TIMESTAMP 1000 SET \"Tags\" = {'y'} WHERE k = 1 AND c = 102");
       session.execute(
           "INSERT INTO app.t (k, c, v) VALUES (1, 103, 'x') USING TIMESTAMP 1000 AND TTL 50");
       session.execute("INSERT INTO app.t (k, c, v) VALUES (1, 101, 'old') USING TIMESTAMP 1000");
-      session.execute("INSERT INTO app.u (k, c, s) VALUES (4, 1, 4) USING TIMESTAMP 1000");
+      // This write claims to have arrived long ago, so the backup should have it.
+      try (CqlSession driver =
+          CqlSession.builder()
+              .addContactPoint(new InetSocketAddress(ADDRESS, 9042))
+              .withLocalDatacenter("north \"1\" \\ west: #2")
+              .build()) {
+        driver.execute(
+            SimpleStatement.newInstance(
+                    "INSERT INTO app.u (k, c, s) VALUES (4, 1, 4) USING TIMESTAMP 1000000")
+                .setNowInSeconds(1));
+      }
       assertThat(drill()).isEqualTo(1);
-      assertThat(err.toString()).contains("backup monday lacks 3 rows");
+      assertThat(err.toString()).contains("backup monday lacks 1 row");
+      table = JsonValue.parse(out.toString()).at("tables").elements().getFirst();
+      assertThat(table.number("backdated")).isEqualTo(2);
+      assertThat(table.number("lost")).isZero();
       assertThat(lastDrill()).as("a drill that fails does not count").isEqualTo(good);
     }
   }

@@ -2,6 +2,7 @@ package io.quorate.system.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.client.Row;
 import io.quorate.client.Session;
 import io.quorate.system.Clients;
 import io.quorate.system.InProcessNode;
@@ -9,6 +10,7 @@ import io.quorate.system.Subnet;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -76,6 +78,57 @@ class RestorePermissionsTest {
       assertThat(node.tool(0, with(asAdmin, "--roles"))).contains("role admin stays as it is");
       assertThat(admin.execute("LIST SELECT ON ks.u OF anna").rows()).hasSize(1);
       node.tool(0, "-u", "admin", "-pw", "the new secret", "status");
+    }
+  }
+
+  @Test
+  void aRestoreKeepsAMaskThatIsNewerThanTheBackup(@TempDir Path directory) throws Exception {
+    Path password = Files.writeString(directory.resolve("password"), "the secret of admin");
+    String settings = "allow_anonymous: false\nsuperuser_password_file: " + password + "\n";
+    String[] tool = {"-u", "admin", "-pw", "the secret of admin"};
+    try (InProcessNode node = new InProcessNode(directory, ADDRESS, settings).awaitReady();
+        Session admin =
+            Clients.builder().contactPoint(ADDRESS).credentials("admin", tool[3]).build()) {
+      for (String keyspace : List.of("ks", "public")) {
+        admin.execute(
+            "CREATE KEYSPACE "
+                + keyspace
+                + " WITH replication = {'class': 'NetworkTopologyStrategy'}");
+      }
+      admin.execute("CREATE TABLE ks.t (k text PRIMARY KEY, card text, pin int)");
+      admin.execute("INSERT INTO ks.t (k, card, pin) VALUES ('name', '4111', 1234)");
+      admin.execute("CREATE ROLE anna WITH LOGIN = true AND PASSWORD = 'the secret of anna'");
+      admin.execute("CREATE ROLE guest");
+      admin.execute("GRANT SELECT ON ALL KEYSPACES TO anna");
+      admin.execute("GRANT SELECT ON KEYSPACE public TO guest");
+      node.tool(0, with(tool, "backup", "one"));
+      admin.execute("ALTER TABLE ks.t RENAME k TO customer");
+      admin.execute("ALTER TABLE ks.t ALTER customer MASKED WITH mask_inner(1, 0)");
+      admin.execute("ALTER TABLE ks.t ALTER card MASKED WITH mask_replace('hidden')");
+      admin.execute("ALTER TABLE ks.t ALTER pin MASKED WITH DEFAULT");
+      admin.execute("ALTER TABLE ks.t DROP (card, pin)");
+      admin.execute("ALTER TABLE ks.t ADD pin int");
+
+      assertThat(node.tool(0, with(tool, "restore", "one", "ks.t", "--as", "public.copy")))
+          .contains("role guest has SELECT on public.copy, but not on ks.t")
+          .doesNotContain("role anna");
+      assertThat(node.tool(0, with(tool, "restore", "one", "ks.t", "--merge")))
+          .contains("card of ks.t, with its mask");
+      try (Session anna =
+          Clients.builder()
+              .contactPoint(ADDRESS)
+              .credentials("anna", "the secret of anna")
+              .build()) {
+        for (String table : List.of("ks.t", "public.copy")) {
+          Row row = anna.execute("SELECT * FROM " + table).rows().getFirst();
+          assertThat(Arrays.asList(row.value(0), row.value(1), row.value(2)))
+              .as(table)
+              .containsExactly("n***", "hidden", 0);
+        }
+      }
+      admin.execute("DROP TABLE ks.t");
+      assertThat(node.tool(0, with(tool, "restore", "one", "ks.t")))
+          .contains("the masks of ks.t are those of the backup");
     }
   }
 

@@ -6,6 +6,7 @@ import com.datastax.oss.driver.api.core.CqlSession;
 import com.datastax.oss.driver.api.core.DriverException;
 import com.datastax.oss.driver.api.core.cql.PreparedStatement;
 import com.datastax.oss.driver.api.core.cql.Row;
+import com.datastax.oss.driver.api.core.cql.SimpleStatement;
 import com.fasterxml.jackson.jr.ob.JSON;
 import io.quorate.node.Patience;
 import io.quorate.system.Clients;
@@ -94,6 +95,30 @@ class ProblemsTest {
           .contains("\nquorate_problems{problem=\"QuorateHotPartition\"} 0.0\n");
     } finally {
       cluster.close();
+    }
+  }
+
+  @Test
+  void aTableWithTimestampsInTheFutureIsNamed() throws Exception {
+    try (TestCluster cluster = new TestCluster(directory).startNodes(1);
+        CqlSession session = connect(cluster, 1)) {
+      for (String table : List.of("flushed", "fresh", "right")) {
+        session.execute("CREATE TABLE app." + table + " (k int PRIMARY KEY, v int)");
+        session.execute("INSERT INTO app." + table + " (k, v) VALUES (1, 1)");
+      }
+      long nanos = System.currentTimeMillis() * 1_000_000;
+      session.execute("DELETE FROM app.flushed USING TIMESTAMP " + nanos + " WHERE k = 2");
+      cluster.tool(0, "flush");
+      SimpleStatement insert = SimpleStatement.newInstance("INSERT INTO app.fresh (k) VALUES (2)");
+      assertThat(session.execute(insert.setQueryTimestamp(nanos)).getExecutionInfo().getWarnings())
+          .singleElement()
+          .asString()
+          .startsWith("Guardrail maximum_timestamp violated");
+      Patience.await()
+          .untilAsserted(() ->
+              assertThat(cluster.tool(0, "status"))
+                  .contains("app.flushed has timestamps", "app.fresh has timestamps")
+                  .doesNotContain("app.right"));
     }
   }
 

@@ -17,6 +17,7 @@ import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -67,6 +68,17 @@ class SecureClusterTest {
     asOwner(0, "shell", "-e", "DROP TABLE k.t");
     asOwner(0, "nodetool", "restore", "b");
     assertThat(asOwner(0, "shell", "-e", "SELECT * FROM k.t")).contains("7");
+    try (Stream<Path> all = Files.walk(directory)) {
+      List<Path> stored =
+          all.filter(path -> path.toString().matches(".*/(data|backups|audit)(/.*)?")).toList();
+      assertThat(stored).anyMatch(path -> path.toString().endsWith(".sst"));
+      assertThat(stored)
+          .filteredOn(path -> Files.isDirectory(path) || path.toString().endsWith(".sst"))
+          .allSatisfy(path ->
+              assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(path)))
+                  .as("%s", path)
+                  .endsWith("------"));
+    }
 
     String ca = directory.resolve("certificates/ca.crt").toString();
     assertThat(run(1, "shell", FIRST, "-e", "SHOW HOST")).contains("requires TLS");

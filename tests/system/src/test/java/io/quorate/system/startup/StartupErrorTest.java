@@ -58,6 +58,30 @@ class StartupErrorTest {
     return "cluster_name: first\nlisten_address: " + address + "\nshards: 1\n";
   }
 
+  @Test
+  void secretsAreNeitherPrintedNorLeftOpenInSilence() throws Exception {
+    // The directory of a test is closed to other users, which would protect the secret.
+    Path secret = Files.createTempFile(Path.of("/tmp"), "quorate", ".secret");
+    try {
+      Files.writeString(secret, "a secret that is long enough for a cluster");
+      Files.setPosixFilePermissions(secret, PosixFilePermissions.fromString("rw-r--r--"));
+      String settings =
+          "seeds: none\nallow_anonymous: false\ncluster_secret_file: " + secret + "\n";
+      ForkedNode server = start(directory, yaml(ADDRESS) + settings).awaitReady();
+
+      Path file = directory.resolve("data/superuser-password");
+      String password = Files.readString(file).strip();
+      assertThat(server.log())
+          .contains("every user of this machine can read " + secret, "the password in " + file)
+          .doesNotContain(password);
+      assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file)))
+          .isEqualTo("rw-------");
+      server.tool(0, "-u", "admin", "-pw", password, "status");
+    } finally {
+      Files.delete(secret);
+    }
+  }
+
   private void assertRefused(ForkedNode server, String message) throws Exception {
     assertThat(server.awaitExit()).isEqualTo(1);
     assertThat(server.errors()).isEqualTo(message + "\n");

@@ -1,0 +1,66 @@
+package io.quorate.node.backup;
+
+import io.quorate.environment.Clock;
+import io.quorate.sstable.commitlog.CommitLogArchive.Doubt;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+
+/**
+ * Finds the times at which the wall clock of this node cannot date the records of its log: when it
+ * jumps forward, and while it differs from the clocks of the other nodes. A jump back shows in the
+ * log itself.
+ *
+ * <p>Example: at 10:00:00 the clock jumps to 10:00:55. A write at the true time 10:00:02 is logged
+ * with 10:00:57, so a restore to 10:00:10 would lack it. If the old time was the wrong one, such a
+ * restore would have too much. So all times between the two readings are in doubt.
+ *
+ * <p>Owned by one shard.
+ */
+final class ClockWatch {
+  /** A clock that stays wrong raises one doubt for each such time. */
+  private static final long SPAN_MICROS = TimeUnit.SECONDS.toMicros(10);
+
+  /** Beyond this difference, the times that the wrong clock shows are not in doubt themselves. */
+  private static final long MAX_MARGIN_MICROS = TimeUnit.MINUTES.toMicros(1);
+
+  private final Clock clock;
+  private final LongSupplier offsetMicros;
+  private final Consumer<Doubt> doubts;
+  private long lastWallMicros;
+  private long lastNanos;
+  private Doubt lastOfOffset = new Doubt(0, 0);
+
+  /**
+   * @param offsetMicros tells how far the wall clock is ahead of those of the other nodes
+   */
+  ClockWatch(Clock clock, LongSupplier offsetMicros, Consumer<Doubt> doubts) {
+    this.clock = clock;
+    this.offsetMicros = offsetMicros;
+    this.doubts = doubts;
+    this.lastWallMicros = clock.wallMicros();
+    this.lastNanos = clock.nanos();
+  }
+
+  /** Judges the time since the last call. */
+  void look() {
+    long wall = clock.wallMicros();
+    long nanos = clock.nanos();
+    long elapsed = (nanos - lastNanos) / 1_000;
+    if (wall - lastWallMicros - elapsed > Doubt.TOLERANCE_MICROS) {
+      doubts.accept(new Doubt(lastWallMicros, wall));
+    }
+    long offset = offsetMicros.getAsLong();
+    if (Math.abs(offset) > Doubt.TOLERANCE_MICROS) {
+      long margin = Math.min(Math.abs(offset), MAX_MARGIN_MICROS);
+      long from = wall - offset - elapsed - (offset < 0 ? margin : 0);
+      long until = wall - offset + (offset > 0 ? margin : 0);
+      if (!lastOfOffset.contains(from) || !lastOfOffset.contains(until)) {
+        lastOfOffset = new Doubt(from, until + SPAN_MICROS);
+        doubts.accept(lastOfOffset);
+      }
+    }
+    lastWallMicros = wall;
+    lastNanos = nanos;
+  }
+}
