@@ -2,6 +2,7 @@ package io.quorate.simulation;
 
 import io.quorate.environment.Answer;
 import io.quorate.environment.simulated.SimulatedHost;
+import io.quorate.environment.simulated.SimulatedWorld;
 import io.quorate.metadata.BackupOrder;
 import io.quorate.metadata.KeptBackup;
 import io.quorate.node.RunningNode;
@@ -9,10 +10,12 @@ import io.quorate.node.backup.BackupControl;
 import io.quorate.node.backup.BackupFolder;
 import io.quorate.node.backup.RestoreScope;
 import io.quorate.node.backup.RestoreSource;
+import io.quorate.protocol.Response;
 import io.quorate.sstable.maintenance.Exports;
 import java.io.IOException;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -20,12 +23,59 @@ import java.util.Set;
 /**
  * Backs up the cluster while {@link BankClients} work. At the end it restores the last backups, and
  * two points in time, each to a keyspace of its own. No copy may have half of a transfer.
+ *
+ * <p>With an archive, a client also numbers the rows of a journal. The copy of a point in time must
+ * have the rows that were acknowledged before that time, and none that were sent after it.
  */
 final class BankRestores implements Actor {
+  private static final long NEVER = Long.MAX_VALUE / 2;
+
   private final Set<Long> seen = new HashSet<>();
+  private final List<Entry> journal = new ArrayList<>();
+  private final TransactionClients clients;
+  private final SimulatedWorld world;
+
+  /** A row of the journal, with the true times of its write. */
+  private record Entry(long sentMicros, long acknowledgedMicros) {}
+
+  BankRestores(Simulation run) {
+    this.clients = run.clients;
+    this.world = run.world;
+  }
+
+  @Override
+  public void create(Simulation run) {
+    if (run.has(Setting.LOG_ARCHIVE)) {
+      run.schema.create(
+          BankClients.KEYSPACE,
+          List.of("CREATE TABLE IF NOT EXISTS bank.journal (k int PRIMARY KEY)"));
+    }
+  }
+
+  private long trueMicros() {
+    return SimulatedWorld.EPOCH_MICROS + world.elapsedNanos() / 1_000;
+  }
+
+  private void writeJournal(Runnable then) {
+    int key = journal.size();
+    long sentMicros = trueMicros();
+    journal.add(new Entry(sentMicros, NEVER));
+    clients.send(
+        "INSERT INTO bank.journal (k) VALUES (" + key + ") USING TIMESTAMP 1",
+        clients.quorum(),
+        response -> {
+          if (!(response instanceof Response.Failure)) {
+            journal.set(key, new Entry(sentMicros, trueMicros()));
+          }
+          then.run();
+        });
+  }
 
   @Override
   public void begin(Simulation run) {
+    if (run.has(Setting.LOG_ARCHIVE)) {
+      clients.start(400, this::writeJournal);
+    }
     if (!run.has(Workload.BACKUPS)) { // that workload makes enough of them
       run.repeat(300 * run.recipe.seconds(), () -> backUp(run));
     }
@@ -62,16 +112,43 @@ final class BankRestores implements Actor {
       run.story.count("restored_backups");
     }
     if (run.has(Setting.LOG_ARCHIVE)) {
-      for (RestoreSource.Span span :
-          RestoreSource.spans(folder, copy("any")).stream().limit(2).toList()) {
-        long micros = ChronoUnit.MICROS.between(span.first(), span.last());
-        Instant time =
-            span.first().plus(run.world.random().nextLong(micros + 1), ChronoUnit.MICROS);
-        restore(
-            run,
-            RestoreSource.of(
-                folder, span.backup(), time, copy("at_" + run.story.counted("restored_times"))));
-        run.story.count("restored_times");
+      List<RestoreSource.Span> spans = new ArrayList<>(RestoreSource.spans(folder, copy("any")));
+      spans.removeIf(span -> span.last().isBefore(span.first()));
+      for (int i = 0; i < 2 && !spans.isEmpty(); i++) {
+        restoreTime(run, folder, spans.remove(world.random().nextInt(spans.size())));
+      }
+    }
+  }
+
+  /** Prefers the times at which the clients have worked. */
+  private void restoreTime(Simulation run, Exports folder, RestoreSource.Span span)
+      throws IOException {
+    long first = ChronoUnit.MICROS.between(Instant.EPOCH, span.first());
+    long last = ChronoUnit.MICROS.between(Instant.EPOCH, span.last());
+    long busyUntil = Math.clamp(journal.getLast().sentMicros(), first, last);
+    long micros = first + world.random().nextLong(busyUntil - first + 1);
+    Instant time = Instant.EPOCH.plus(micros, ChronoUnit.MICROS);
+    String keyspace = "at_" + run.story.counted("restored_times");
+    restore(run, RestoreSource.of(folder, span.backup(), time, copy(keyspace)));
+    run.story.count("restored_times");
+    // If all clocks drift by small steps, no node can notice it.
+    if (!run.has(Fault.CLOCK_JUMPS, Fault.CLOCK_STEPS)) {
+      checkJournal(keyspace, micros);
+    }
+  }
+
+  private void checkJournal(String keyspace, long micros) {
+    List<List<String>> rows =
+        clients.execute("SELECT k FROM " + keyspace + ".journal", clients.quorum());
+    for (int key = 0; key < journal.size(); key++) {
+      Entry entry = journal.get(key);
+      boolean isPresent = rows.contains(List.of(String.valueOf(key)));
+      long error = isPresent ? entry.sentMicros() - micros : micros - entry.acknowledgedMicros();
+      if (error > RestoreSource.SKEW_MICROS) {
+        clients.violate(
+            "wrong time: a restore %s row %d, by %d ms"
+                .formatted(isPresent ? "has" : "lacks", key, error / 1_000));
+        return;
       }
     }
   }

@@ -76,10 +76,6 @@ final class Combinations {
               OWNERSHIP,
               List.of(Setting.NO_COMMIT_LOG)),
           new Rule(
-              "a restore to a point in time needs clocks that differ by less than two seconds",
-              List.of(Setting.LOG_ARCHIVE),
-              List.of(Fault.CLOCK_JUMPS, Fault.CLOCK_STEPS)),
-          new Rule(
               "an ordinary DELETE wins against a transaction only if its timestamp is greater",
               List.of(Workload.DELETED_PAIRS),
               List.of(Fault.CLOCK_JUMPS, Fault.CLOCK_STEPS, Fault.SKEWED_CLOCKS)),
@@ -93,6 +89,13 @@ final class Combinations {
               both(both(FEW_REPLICAS, DAMAGE), both(OWNERSHIP, List.of(Workload.SCHEMA_CHANGES)))),
 
           // Limits of the simulation
+          new Rule(
+              "only the checkers of the bank and of lists allow for clocks that are a minute wrong",
+              List.of(Fault.CLOCK_EXCURSIONS),
+              Stream.<Ingredient>of(Workload.values())
+                  .filter(each ->
+                      each != Workload.BANK && each != Workload.RESTORES && each != Workload.LISTS)
+                  .toList()),
           new Rule(
               "the last check needs all replicas",
               List.of(Fault.FINAL_DEATH),
@@ -135,6 +138,7 @@ final class Combinations {
       case Setting.THREE_RACKS, Setting.TWO_DATACENTERS -> List.of(Setting.NETWORK_TOPOLOGY);
       case Setting.LOCAL_SERIAL -> List.of(Setting.TWO_DATACENTERS, Workload.LISTS);
       case Setting.LOG_ARCHIVE -> List.of(Workload.RESTORES);
+      case Fault.CLOCK_EXCURSIONS -> List.of(Workload.RESTORES, Setting.LOG_ARCHIVE);
       case Setting.DOUBLE_DAMAGE -> List.of(Fault.DAMAGED_ROWS, Workload.DELETES);
       case Setting.HOT_REGISTERS -> List.of(Workload.REGISTERS);
       case Setting.CONTENTION, Setting.ERASURES -> List.of(Workload.LISTS);

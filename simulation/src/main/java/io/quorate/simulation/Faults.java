@@ -109,6 +109,9 @@ final class Faults {
       case SKEWED_CLOCKS -> run.cluster.hosts().forEach(host -> nodes.jumpClock(host, 500, random));
       case CLOCK_STEPS -> nodes.jumpClock(victim, 400, random);
       case CLOCK_JUMPS -> nodes.jumpClock(victim, 10_000, random);
+      case CLOCK_EXCURSIONS ->
+          nodes.missetClocks(
+              random.nextInt(2) == 0 ? List.of(victim) : List.copyOf(run.cluster.hosts()), random);
       case SLOW_DISKS -> disks.slowAll();
       case DISK_STALLS -> disks.stall(victim, random);
       case FLUSHES -> disks.flushOrCompact(random);

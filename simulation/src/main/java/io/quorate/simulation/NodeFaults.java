@@ -2,6 +2,7 @@ package io.quorate.simulation;
 
 import io.quorate.environment.Randomness;
 import io.quorate.environment.simulated.SimulatedHost;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -131,6 +132,16 @@ final class NodeFaults {
   /** A pause cannot be ended early. */
   long longPauseLeftNanos() {
     return Math.max(0, pausedUntilNanos - run.world.nowNanos());
+  }
+
+  /** Sets some clocks wrong by the same amount, and corrects them within three seconds. */
+  void missetClocks(List<SimulatedHost> victims, Randomness random) {
+    long millis = (random.nextInt(55_000) >> random.nextInt(4)) * (random.nextInt(2) * 2L - 1);
+    story.tell(victims.size() + " clocks are wrong by " + millis + " ms");
+    victims.forEach(host -> host.jumpClock(TimeUnit.MILLISECONDS.toMicros(millis)));
+    run.after(
+        random.nextInt(3_000),
+        () -> victims.forEach(host -> host.jumpClock(TimeUnit.MILLISECONDS.toMicros(-millis))));
   }
 
   void jumpClock(SimulatedHost victim, int mostMillis, Randomness random) {

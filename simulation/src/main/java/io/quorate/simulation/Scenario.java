@@ -141,12 +141,13 @@ public enum Scenario {
     switch (digit) {
       case 1 -> draw.add(Fault.SKEWED_CLOCKS);
       case 3 -> draw.add(Fault.LOST_DISKS).percent(33, Fault.REPLICATION_CHANGES);
-      case 4 -> draw.add(Setting.ERASURES);
+      case 4 -> draw.add(Setting.ERASURES, Workload.FUTURE_TIMESTAMPS);
       case 5 -> draw.add(Workload.PAIRS, Workload.QUEUES, Fault.SKEWED_CLOCKS, Setting.FAST_ROUNDS);
       case 6 -> draw.add(Workload.PAIRS, Workload.DELETED_PAIRS);
       case 7 ->
           draw.add(Setting.TWO_DATACENTERS).percent(50, Setting.LOCAL_SERIAL, Fault.SLOW_LINKS);
-      case 8 -> draw.add(Workload.RESTORES, Setting.LOG_ARCHIVE);
+      case 8 ->
+          draw.add(Workload.RESTORES, Setting.LOG_ARCHIVE).percent(50, Fault.CLOCK_EXCURSIONS);
       case 9 ->
           draw.add(Workload.PAIRS, Workload.RESTORES, Setting.ERASURES)
               .add(Fault.LOST_DISKS, Fault.SKEWED_CLOCKS)

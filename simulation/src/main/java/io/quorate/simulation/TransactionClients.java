@@ -167,7 +167,11 @@ final class TransactionClients {
           case READ_FAILURE, WRITE_FAILURE -> true;
           case SYNTAX_ERROR -> false;
           case SERVER_ERROR -> isChangeOfSchema(cql);
-          default -> isChangeOfSchema(cql) || cql.contains(ERASABLE);
+          default ->
+              isChangeOfSchema(cql)
+                  || cql.contains(ERASABLE)
+                  || (cql.contains(FutureTimestamps.KEYSPACE + ".")
+                      && failure.message().contains("is in the future"));
         };
     if (!isExpected) {
       throw new Simulation.Stuck(

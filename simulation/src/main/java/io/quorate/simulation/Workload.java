@@ -43,7 +43,9 @@ public enum Workload implements Ingredient {
   /** Backups are made, cancelled and deleted. */
   BACKUPS(Map.of("complete_backups", 1)),
   /** The bank is backed up, and restored at the end. */
-  RESTORES(Map.of("backups_of_the_bank", 1));
+  RESTORES(Map.of("backups_of_the_bank", 1)),
+  /** Conditional updates and transactions meet values whose timestamps are in the future. */
+  FUTURE_TIMESTAMPS(Map.of("changes_beside_future_timestamps", 1, "refused_future_timestamps", 1));
 
   private final SortedMap<String, Integer> leastCounts;
 
@@ -78,7 +80,8 @@ public enum Workload implements Ingredient {
       case PAIRS, DELETED_PAIRS -> new PairedRows(run.clients, run.world, this == DELETED_PAIRS);
       case QUEUES -> new TwinQueues(run.clients, run.world.random());
       case BACKUPS -> new BackupClients(run);
-      case RESTORES -> new BankRestores();
+      case RESTORES -> new BankRestores(run);
+      case FUTURE_TIMESTAMPS -> new FutureTimestamps(run.clients, run.world.random());
     };
   }
 }

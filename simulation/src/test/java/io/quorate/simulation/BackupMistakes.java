@@ -30,7 +30,11 @@ final class BackupMistakes {
               new Edit(
                   "sstable.maintenance.Snapshots",
                   "request.tables().keySet()::contains",
-                  "id -> false")));
+                  "id -> false")),
+          new PlantedMistake(
+              "backups.TRUSTS_A_WRONG_CLOCK",
+              Trial.of(8, 10, 40, Scenario.TRANSACTIONS::recipe, "wrong time"),
+              new Edit("node.backup.LogArchiver", "logs.store(node.hostId(), doubt);", "")));
 
   private BackupMistakes() {}
 

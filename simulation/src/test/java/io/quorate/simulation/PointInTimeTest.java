@@ -49,6 +49,7 @@ import java.util.function.Consumer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
@@ -308,8 +309,53 @@ class PointInTimeTest {
     assertThat(source(nowMicros() - 2_000_000, "any").problems()).isNotEmpty();
 
     backUp("second");
-    runFor(4);
+    runFor(14); // a node doubts its clock for ten seconds after it has differed from the others
     assertThat(source(nowMicros() - 2_000_000, "any").problems()).isEmpty();
+  }
+
+  /**
+   * Each time around a wrong clock is restored exactly, or refused.
+   *
+   * @param clocks the number of nodes whose clocks are wrong
+   */
+  @ParameterizedTest
+  @CsvSource({"3, 55, 4", "3, -30, 4", "1, 55, 4", "1, -8, 20", "2, 8, 20"})
+  void aWrongClockGivesTheRightRowsOrAnError(int clocks, int wrongSeconds, int forSeconds)
+      throws IOException {
+    begin(7);
+    runFor(3);
+    long before = nowMicros();
+    runFor(wrongSeconds < 0 ? 3 - wrongSeconds : 3);
+    long during = nowMicros() + forSeconds * 1_000_000L / 4;
+    for (long sign : List.of(1L, -1L)) {
+      cluster
+          .hosts()
+          .subList(0, clocks)
+          .forEach(host -> host.jumpClock(sign * wrongSeconds * 1_000_000));
+      runFor(sign > 0 ? forSeconds : 10);
+    }
+    long soonAfter = nowMicros();
+    isWorking = false;
+    runFor(70);
+    long after = nowMicros();
+    end();
+
+    assertThat(source(during, "any").problems())
+        .singleElement()
+        .asString()
+        .contains("the clock of");
+    for (long micros : List.of(before, soonAfter, after)) {
+      RestoreSource source = source(micros, "at" + micros);
+      if (micros != soonAfter || source.problems().isEmpty()) {
+        assertThat(source.problems()).isEmpty();
+        restore(source, false);
+        assertThat(mistakes("at" + micros, micros)).isEmpty();
+      }
+    }
+    assertThat(RestoreSource.spans(folder(), RestoreScope.ALL))
+        .hasSizeGreaterThan(1)
+        .noneMatch(
+            span -> span.first().isBefore(instant(during)) && span.last().isAfter(instant(during)));
   }
 
   /** A node that gets the metadata in a Raft snapshot does not log the changes. */

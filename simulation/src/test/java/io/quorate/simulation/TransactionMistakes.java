@@ -66,8 +66,14 @@ final class TransactionMistakes {
               "TIMESTAMP_FROM_THE_CLOCK",
               TransactionRace.ROW_IS_FROM_THE_FUTURE,
               TRANSACTION,
-              "replaced < timestampMicros",
+              "needed.micros() == timestampMicros",
               "ON || $"),
+          mistake(
+              "FUTURE_TIMESTAMP_SPREADS",
+              4,
+              "coordinator.lock.ChangeTimestamp",
+              "replaced >= far",
+              "!ON && $"),
           // The answer ABSENT
           mistake(
               "QUERY_KEEPS_THE_LOCK",
