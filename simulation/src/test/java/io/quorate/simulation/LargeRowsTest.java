@@ -97,6 +97,50 @@ class LargeRowsTest {
   }
 
   @Test
+  void cellPagingReturnsEachElementOnce() {
+    fill("m", ROW);
+    fill("s", " WHERE k = 1");
+    level = ConsistencyLevel.ALL;
+    removeBelow(100);
+    assertThat(countInPages("SELECT collection_count(m) FROM k.t" + ROW)).isEqualTo(900);
+    assertThat(countInPages("SELECT collection_count(m[500..]) FROM k.t" + ROW)).isEqualTo(500);
+    assertThat(countInPages("SELECT collection_count(s) FROM k.t WHERE k = 1")).isEqualTo(ELEMENTS);
+    assertThat(run("SELECT v FROM k.t WHERE k = 1 AND c = 3 LIMIT 1 WITH cell_paging"))
+        .containsExactly("3");
+    assertThat(run("SELECT v FROM k.t WHERE k = 1 AND c = 4 LIMIT 1 WITH cell_paging")).isEmpty();
+    for (String query :
+        List.of(
+            "m FROM k.t",
+            "m FROM k.t WHERE k = 1",
+            "m FROM k.t WHERE k IN (1, 2) AND c = 2",
+            "m FROM k.t WHERE k = 1 AND c IN (1, 2)",
+            "m, s FROM k.t" + ROW,
+            "count(m) FROM k.t" + ROW)) {
+      assertThat(refusal("SELECT " + query + " LIMIT 1 WITH cell_paging"))
+          .startsWith("cell_paging reads one row");
+    }
+  }
+
+  private int countInPages(String query) {
+    int count = 0;
+    int pages = 0;
+    byte[] state = null;
+    do {
+      Response.Rows page =
+          (Response.Rows)
+              ask(
+                  pages++ % 3,
+                  query + " LIMIT 1 WITH cell_paging",
+                  QueryParameters.of(level).withPage(100, state));
+      count +=
+          rows(page).stream().filter(row -> !row.equals("null")).mapToInt(Integer::parseInt).sum();
+      state = page.pagingState();
+    } while (state != null);
+    assertThat(pages).isGreaterThan(5);
+    return count;
+  }
+
+  @Test
   void aStaticRowIsReadLikeOtherRows() {
     fill("s", " WHERE k = 1");
     assertThat(run("SELECT c, s[999] FROM k.t"))
@@ -303,8 +347,12 @@ class LargeRowsTest {
   }
 
   private Response ask(int node, String cql) {
+    return ask(node, cql, QueryParameters.of(level));
+  }
+
+  private Response ask(int node, String cql, QueryParameters parameters) {
     List<Response> answers = new ArrayList<>();
-    client.send(cluster.hosts().get(node), cql, QueryParameters.of(level), answers::add);
+    client.send(cluster.hosts().get(node), cql, parameters, answers::add);
     world.runUntil(() -> !answers.isEmpty(), TimeUnit.SECONDS.toNanos(20));
     return answers.getFirst();
   }

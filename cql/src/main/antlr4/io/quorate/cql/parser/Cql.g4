@@ -46,13 +46,13 @@ selectStatement
       (GROUP BY groupBy+=selector (',' groupBy+=selector)*)?
       (ORDER BY ordering (',' ordering)*)?
       (PER PARTITION LIMIT perPartitionLimit=limitValue)?
-      (LIMIT limit=limitValue (ALLOW FILTERING)? annOptions? | ALLOW FILTERING)?
+      (LIMIT limit=limitValue (ALLOW FILTERING)? selectOption? | ALLOW FILTERING)?
       (BYPASS CACHE)?
       usingTimeout?
     ;
 
-// This clause is that of DataStax's Cassandra. The name is ann_options.
-annOptions : WITH identifier '=' collectionTerm ;
+// The name is ann_options, as in DataStax's Cassandra, or cell_paging, which has no value.
+selectOption : WITH identifier ('=' collectionTerm)? ;
 
 // Cassandra has no such statement.
 explainStatement : EXPLAIN selectStatement ;

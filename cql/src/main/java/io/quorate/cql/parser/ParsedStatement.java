@@ -27,6 +27,7 @@ public sealed interface ParsedStatement {
       @Nullable Term limit,
       boolean allowFiltering,
       @Nullable Term annOptions,
+      boolean pagesCells,
       @Nullable Term timeout)
       implements ParsedStatement {}
 

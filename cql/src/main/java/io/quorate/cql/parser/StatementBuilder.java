@@ -122,7 +122,8 @@ final class StatementBuilder {
         tree.perPartitionLimit == null ? null : terms.limit(tree.perPartitionLimit),
         tree.limit == null ? null : terms.limit(tree.limit),
         tree.FILTERING() != null,
-        annOptions(tree.annOptions()),
+        annOptions(tree.selectOption()),
+        tree.selectOption() != null && tree.selectOption().collectionTerm() == null,
         timeout(tree.usingTimeout()));
   }
 
@@ -142,11 +143,17 @@ final class StatementBuilder {
     return new Ordering(TermBuilder.name(tree.identifier()), tree.DESC() != null, near);
   }
 
-  private @Nullable Term annOptions(CqlParser.@Nullable AnnOptionsContext tree) {
-    if (tree != null && !TermBuilder.name(tree.identifier()).equals("ann_options")) {
-      throw SyntaxException.at(tree.getStart(), "a SELECT can only have WITH ann_options");
+  private @Nullable Term annOptions(CqlParser.@Nullable SelectOptionContext tree) {
+    if (tree == null) {
+      return null;
     }
-    return tree == null ? null : terms.collection(tree.collectionTerm());
+    CqlParser.CollectionTermContext value = tree.collectionTerm();
+    if (!TermBuilder.name(tree.identifier())
+        .equals(value == null ? "cell_paging" : "ann_options")) {
+      throw SyntaxException.at(
+          tree.getStart(), "a SELECT can only have WITH ann_options = {...} or WITH cell_paging");
+    }
+    return value == null ? null : terms.collection(value);
   }
 
   private List<Relation> where(CqlParser.@Nullable WhereClauseContext tree) {

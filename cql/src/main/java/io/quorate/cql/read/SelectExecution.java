@@ -91,7 +91,10 @@ final class SelectExecution {
     PagingState last = state == null ? null : PagingState.decode(state);
     this.keys = keys;
     this.nearest = plan.nearest() == null ? null : new NearestRows(plan.nearest(), this, last);
-    this.cursor = nearest == null ? cursor(last) : cursorOfSearch(nearest);
+    this.cursor =
+        plan.pagesCells()
+            ? new CellCursor(this, keys, last)
+            : nearest == null ? cursor(last) : cursorOfSearch(nearest);
     if (isSorted && context.parameters().pageSize() > 0) {
       throw RequestException.invalid(
           "Cannot page queries with both ORDER BY and a IN restriction on the partition key; you"

@@ -24,6 +24,7 @@ import org.jspecify.annotations.Nullable;
  * @param orderedColumns the number of clustering columns up to the last one of ORDER BY, by which
  *     the rows of several partitions are sorted; 0 without ORDER BY
  * @param nearest null unless the statement is a vector search
+ * @param pagesCells whether each page has a part of one row
  */
 public record SelectPlan(
     TableMetadata table,
@@ -37,7 +38,8 @@ public record SelectPlan(
     boolean reversed,
     @Nullable Expression limit,
     @Nullable Expression perPartitionLimit,
-    @Nullable VectorOrder nearest) {
+    @Nullable VectorOrder nearest,
+    boolean pagesCells) {
 
   static final long NO_LIMIT = Long.MAX_VALUE;
 

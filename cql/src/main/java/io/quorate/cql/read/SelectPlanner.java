@@ -88,14 +88,15 @@ public final class SelectPlanner {
         select.perPartitionLimit() == null
             ? null
             : expressions.build(select.perPartitionLimit(), spec(table, "[per_partition_limit]")),
-        nearest);
+        nearest,
+        select.pagesCells());
   }
 
   private static ColumnSpec spec(TableMetadata table, String name) {
     return new ColumnSpec(table.keyspace(), table.name(), name, Scalar.INT);
   }
 
-  private static boolean selectsOnlyStatic(Selection selection) {
+  static boolean selectsOnlyStatic(Selection selection) {
     List<ColumnMetadata> columns = selection.selected();
     return columns.stream().anyMatch(column -> column.kind() == Kind.STATIC)
         && columns.stream().noneMatch(SelectPlanner::belongsToRows);

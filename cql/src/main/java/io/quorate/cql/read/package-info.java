@@ -10,7 +10,8 @@
  *       for certain {@code PartitionKey}s, or a {@code RangeCursor} for a token range.
  *   <li>{@code Reduction}: the part of a scan that is left to replicas. {@code ReplicaReducer} does
  *       it there. {@code ReadAhead}: reads several segments of a scan at once.
- *   <li>{@code LargeRows}: reads more of a large row, if its first cells are not enough.
+ *   <li>{@code LargeRows}: reads more of a large row, if its first cells are not enough. {@code
+ *       CellCursor}: returns a row of any size in parts.
  *   <li>{@code SelectedRows}: collects, aggregates or sorts the rows. With GROUP BY, it gets one
  *       row for each {@code Group}.
  *   <li>{@code PageBudget}: the number of rows that the page may still have. {@code PagingState}:
