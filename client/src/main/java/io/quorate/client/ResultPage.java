@@ -109,6 +109,15 @@ public final class ResultPage implements Iterable<Row> {
     return rows;
   }
 
+  /** Returns a page with other rows, after which another statement goes on from the same place. */
+  ResultPage replace(List<ColumnSpec> otherColumns, List<Row> otherRows, Statement statement) {
+    NextPage then =
+        next == null
+            ? null
+            : new NextPage(next.session(), statement.withPagingState(pagingState()));
+    return new ResultPage(otherColumns, otherRows, warnings, traceId, then);
+  }
+
   private static ProtocolException damaged(Response.Rows result) {
     return new ProtocolException(
         "The answer is damaged: its "

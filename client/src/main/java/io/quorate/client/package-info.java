@@ -9,6 +9,7 @@
  *       io.quorate.client.ResultPage}, {@link io.quorate.client.Row}: results. {@code
  *       StatementCache}: the prepared statements of texts that are executed with values.
  *   <li>{@link io.quorate.client.TransactionBuilder}: writes the text of a transaction.
+ *   <li>{@link io.quorate.client.WholeRows}: scans a table whose rows may be larger than an answer.
  *   <li>{@code BatchParts}: the statements of a batch. {@code RecordMapper}: rows as records.
  *       {@code RowSubscription}: rows as a reactive stream.
  *   <li>{@link io.quorate.client.KeyspaceSchema}: tables and columns, from {@code SchemaReader}.

@@ -3,11 +3,13 @@ package io.quorate.tools.drill;
 import io.quorate.client.ConnectionError;
 import io.quorate.client.RequestError;
 import io.quorate.client.Session;
+import io.quorate.cql.request.BackdatedWrites;
 import io.quorate.node.api.ClusterAnswers.NodeStatus;
 import io.quorate.node.api.ClusterAnswers.Status;
 import io.quorate.node.api.Json;
 import io.quorate.node.api.Json.Inline;
 import io.quorate.node.api.NodeAnswers.EncryptionStatus;
+import io.quorate.node.api.RestoreAnswers.Backdated;
 import io.quorate.node.api.SnapshotAnswers.BackupManifest;
 import io.quorate.node.api.SnapshotAnswers.Backups;
 import io.quorate.node.api.SnapshotAnswers.FoundBackup;
@@ -69,9 +71,6 @@ final class RestoreDrillCommand implements Callable<Integer> {
   private static final Duration START_LIMIT = Duration.ofSeconds(60);
   private static final Duration RETRY = Duration.ofHours(1);
   private static final int ANSWER_MILLIS = 600_000;
-
-  /** Clocks of nodes and clients may differ by so much. */
-  private static final long CLOCK_MICROS = 1_000_000;
 
   private static final int CQL_PORT = 9042;
   private static final int ADMIN_PORT = 7080;
@@ -202,13 +201,13 @@ final class RestoreDrillCommand implements Callable<Integer> {
     LocalCluster cluster = newScratch();
     try (BackupLease _ = BackupLease.ifPossible(live, backup.name(), "", progress)) {
       long begun = System.nanoTime();
-      cluster.startNew(1, address, settings(backup), START_LIMIT);
+      cluster.startPrivate(address, settings(backup), START_LIMIT);
       NodeDirectory node = cluster.nodes().getFirst();
-      createKeyspaces(live, backup, node.config());
+      createKeyspaces(live, backup, node);
       new ClusterRestore(node.admin(Duration.ofMillis(ANSWER_MILLIS)), false, false, progress)
           .restore(backup.name(), Map.of(), "", false);
       double seconds = (System.nanoTime() - begun) / 1e9;
-      int code = report(backup, seconds, compare(live, node.config(), backup, progress));
+      int code = report(backup, seconds, compare(live, node, backup, progress));
       try {
         live.post("/v1/backup/drilled", Map.of());
       } catch (CommandFailed refused) {
@@ -249,7 +248,7 @@ final class RestoreDrillCommand implements Callable<Integer> {
   }
 
   /** The new node gets all rows, whichever data centres the keyspaces name. */
-  private static void createKeyspaces(AdminClient live, Backup backup, NodeConfig node) {
+  private static void createKeyspaces(AdminClient live, Backup backup, NodeDirectory node) {
     FoundBackup found = live.get("/v1/backup", Map.of("name", backup.name()), FoundBackup.class);
     try (Session session = connect(node)) {
       for (String keyspace : found.keyspaces()) {
@@ -261,9 +260,12 @@ final class RestoreDrillCommand implements Callable<Integer> {
     }
   }
 
-  private static Session connect(NodeConfig node) {
-    return Session.builder()
-        .contactPoint(node.listenAddress(), node.nativeTransportPort())
+  private static Session connect(NodeDirectory node) {
+    NodeConfig config = node.config();
+    return node.loginAt(config.listenAddress(), config.nativeTransportPort())
+        .credentials()
+        .session()
+        .contactPoint(config.listenAddress(), config.nativeTransportPort())
         .requestTimeout(START_LIMIT)
         .build();
   }
@@ -318,7 +320,7 @@ final class RestoreDrillCommand implements Callable<Integer> {
   }
 
   private Map<String, RowComparison.Counts> compare(
-      AdminClient live, NodeConfig restored, Backup backup, PrintWriter progress) {
+      AdminClient live, NodeDirectory restored, Backup backup, PrintWriter progress) {
     String nativeAddress = "";
     Status status = live.get("/v1/status", Status.class);
     for (NodeStatus node : status.nodes()) {
@@ -326,7 +328,8 @@ final class RestoreDrillCommand implements Callable<Integer> {
         nativeAddress = node.nativeAddress().toString();
       }
     }
-    long backupMicros = TimeUnit.MILLISECONDS.toMicros(backup.createdMillis()) - CLOCK_MICROS;
+    long backupMicros =
+        TimeUnit.MILLISECONDS.toMicros(backup.createdMillis()) - BackdatedWrites.USUAL_DELAY_MICROS;
     Map<String, RowComparison.Counts> counts = new LinkedHashMap<>();
     try (Session here =
             live.credentials()
@@ -334,7 +337,12 @@ final class RestoreDrillCommand implements Callable<Integer> {
                 .contactPoint(HostPort.parse(nativeAddress, CQL_PORT))
                 .build();
         Session there = connect(restored)) {
-      RowComparison comparison = new RowComparison(here, there, backupMicros);
+      RowComparison comparison =
+          new RowComparison(
+              here,
+              there,
+              backupMicros,
+              (keyspace, table) -> leastBackdatedMicros(live, status, backup, keyspace, table));
       for (String table : backup.tables()) {
         progress.println("comparing " + table);
         progress.flush();
@@ -349,6 +357,29 @@ final class RestoreDrillCommand implements Callable<Integer> {
       }
     }
     return counts;
+  }
+
+  /** Any node may have coordinated a write. A node that does not answer may have had any. */
+  private static long leastBackdatedMicros(
+      AdminClient live, Status status, Backup backup, String keyspace, String table) {
+    Map<String, String> question =
+        Map.of("keyspace", keyspace, "table", table, "since_millis", "" + backup.createdMillis());
+    long least = Long.MAX_VALUE;
+    for (NodeStatus node : status.nodes()) {
+      if (!node.role().equals("witness")) {
+        boolean isAsked = node.hostId().equals(status.hostId());
+        AdminClient admin = isAsked ? live : live.at(node.address().host(), ANSWER_MILLIS);
+        try {
+          least =
+              Math.min(
+                  least,
+                  admin.get("/v1/backup/backdated", question, Backdated.class).leastMicros());
+        } catch (CommandFailed unknown) {
+          return Long.MIN_VALUE;
+        }
+      }
+    }
+    return least;
   }
 
   /** The output as JSON. */
@@ -368,9 +399,9 @@ final class RestoreDrillCommand implements Callable<Integer> {
       String created = Instant.ofEpochMilli(backup.createdMillis()).toString();
       out.println(Json.write(new Result(backup.name(), created, seconds, tables, lost)));
     } else {
-      TextTable table = new TextTable("table", "equal", "newer", "deleted", "lost");
-      counts.forEach(
-          (name, one) -> table.row(name, one.equal(), one.newer(), one.deleted(), one.lost()));
+      TextTable table = new TextTable("table", "equal", "newer", "deleted", "backdated", "lost");
+      counts.forEach((name, one) ->
+          table.row(name, one.equal(), one.newer(), one.deleted(), one.backdated(), one.lost()));
       out.print(table);
       out.println();
       out.printf(
@@ -379,6 +410,13 @@ final class RestoreDrillCommand implements Callable<Integer> {
           backup.name(),
           seconds,
           rows(newer));
+      long backdated = counts.values().stream().mapToLong(RowComparison.Counts::backdated).sum();
+      if (backdated > 0) {
+        out.println(
+            "not checked: "
+                + rows(backdated)
+                + " with older timestamps, which may have been written after the backup");
+      }
     }
     out.flush();
     if (lost > 0) {

@@ -1,8 +1,11 @@
 package io.quorate.tools.drill;
 
+import io.quorate.client.KeyspaceSchema.ColumnKind;
 import io.quorate.client.Row;
 import io.quorate.client.Session;
 import io.quorate.client.Statement;
+import io.quorate.client.WholeRows;
+import io.quorate.client.WholeRows.Selectors;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.types.ByteComparable;
 import io.quorate.protocol.types.CqlType;
@@ -14,9 +17,10 @@ import java.util.Arrays;
 import java.util.Comparator;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Locale;
 import java.util.Objects;
 import java.util.Set;
-import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,10 +28,12 @@ import org.jspecify.annotations.Nullable;
  * both in the order of their keys, and keeps a page of each in memory.
  *
  * <p>A value that differs may have been written after the backup: its timestamp tells. Counters
- * count as new when they differ, and so do collections that the backup has with other elements.
+ * count as new when they differ, and so do collections that the backup has with other elements. An
+ * older value is lost, unless clients have sent such old timestamps since the backup.
  */
 final class RowComparison {
   private static final int PAGE_ROWS = 1_000;
+  private static final int MAX_SUSPECTS = 100_000;
 
   /** A value that expires so soon may have expired between the two reads. */
   private static final int EXPIRING_SECONDS = 60;
@@ -35,14 +41,22 @@ final class RowComparison {
   private final Session live;
   private final Session restored;
   private final long backupMicros;
+  private final Backdating backdating;
+
+  /** Asks the running cluster about the writes with old timestamps since the backup. */
+  interface Backdating {
+    /** Returns a lower bound of their timestamps. */
+    long leastMicros(String keyspace, String table);
+  }
 
   /**
    * @param backupMicros values that were written before this time have to be in the backup
    */
-  RowComparison(Session live, Session restored, long backupMicros) {
+  RowComparison(Session live, Session restored, long backupMicros, Backdating backdating) {
     this.live = live;
     this.restored = restored;
     this.backupMicros = backupMicros;
+    this.backdating = backdating;
   }
 
   /**
@@ -51,19 +65,25 @@ final class RowComparison {
    * @param equal the same in the backup
    * @param newer written or changed since the backup, so the backup lacks the changes
    * @param deleted deleted since the backup, which has them
+   * @param backdated not in the backup as they are. Their timestamps are older than the backup, but
+   *     they may have been written after it
    * @param lost older than the backup, and not in it as they are
    */
-  record Counts(long equal, long newer, long deleted, long lost) {
+  record Counts(long equal, long newer, long deleted, long backdated, long lost) {
     private Counts plus(Counts other) {
       return new Counts(
-          equal + other.equal, newer + other.newer, deleted + other.deleted, lost + other.lost);
+          equal + other.equal,
+          newer + other.newer,
+          deleted + other.deleted,
+          backdated + other.backdated,
+          lost + other.lost);
     }
   }
 
-  private static final Counts EQUAL = new Counts(1, 0, 0, 0);
-  private static final Counts NEWER = new Counts(0, 1, 0, 0);
-  private static final Counts DELETED = new Counts(0, 0, 1, 0);
-  private static final Counts LOST = new Counts(0, 0, 0, 1);
+  private static final Counts NONE = new Counts(0, 0, 0, 0, 0);
+  private static final Counts EQUAL = new Counts(1, 0, 0, 0, 0);
+  private static final Counts NEWER = new Counts(0, 1, 0, 0, 0);
+  private static final Counts DELETED = new Counts(0, 0, 1, 0, 0);
 
   /**
    * A column as the schema describes it.
@@ -77,6 +97,11 @@ final class RowComparison {
 
     boolean isPartitionKey() {
       return kind.equals("partition_key");
+    }
+
+    Selectors selectors(String format) {
+      return new Selectors(
+          ColumnKind.valueOf(kind.toUpperCase(Locale.ROOT)), format.formatted(name));
     }
 
     /** Returns the same for a key column that was renamed. */
@@ -99,7 +124,8 @@ final class RowComparison {
     String from = quoted(keyspace) + "." + quoted(table);
     Iterator<Row> rows = scan(live, from, keys, others, ConsistencyLevel.QUORUM);
     Iterator<Row> copies = scan(restored, from, keys(saved), others, ConsistencyLevel.ONE);
-    Counts counts = new Counts(0, 0, 0, 0);
+    Counts counts = NONE;
+    List<Long> suspects = new ArrayList<>();
     Row row = next(rows);
     Row copy = next(copies);
     Row earlierCopy = null;
@@ -110,7 +136,11 @@ final class RowComparison {
             isSamePartition(keys, row, copy)
                 ? copy
                 : isSamePartition(keys, row, earlierCopy) ? earlierCopy : null;
-        counts = counts.plus(compareValues(others, row, order == 0 ? copy : null, statics));
+        counts =
+            counts.plus(compareValues(others, row, order == 0 ? copy : null, statics, suspects));
+        if (suspects.size() == MAX_SUSPECTS) {
+          counts = counts.plus(judge(suspects, keyspace, table));
+        }
       } else if (row == null || !isSamePartition(keys, row, copy) || hasClustering(keys, copy)) {
         counts = counts.plus(DELETED); // otherwise a partition without rows has got its first one
       }
@@ -120,6 +150,18 @@ final class RowComparison {
         copy = next(copies);
       }
     }
+    return counts.plus(judge(suspects, keyspace, table));
+  }
+
+  /** Empties the list. The cluster is asked after the rows were read, so it knows their writes. */
+  private Counts judge(List<Long> suspects, String keyspace, String table) {
+    if (suspects.isEmpty()) {
+      return NONE;
+    }
+    long leastMicros = backdating.leastMicros(keyspace, table);
+    long lost = suspects.stream().filter(micros -> micros < leastMicros).count();
+    Counts counts = new Counts(0, 0, 0, suspects.size() - lost, lost);
+    suspects.clear();
     return counts;
   }
 
@@ -143,17 +185,32 @@ final class RowComparison {
       List<Column> keys,
       List<Column> others,
       ConsistencyLevel level) {
-    List<String> selected = new ArrayList<>();
+    List<String> partitionKey =
+        keys.stream().filter(Column::isPartitionKey).map(Column::name).toList();
+    List<String> clustering = keys.stream().skip(partitionKey.size()).map(Column::name).toList();
+    List<Selectors> selected = new ArrayList<>();
     selected.add(
-        keys.stream()
-            .filter(Column::isPartitionKey)
-            .map(Column::name)
-            .collect(Collectors.joining(", ", "token(", ")")));
-    keys.forEach(key -> selected.add(key.name()));
-    others.forEach(
-        other -> selected.add("%1$s, maxwritetime(%1$s), ttl(%1$s)".formatted(other.name())));
-    Statement query = Statement.of("SELECT " + String.join(", ", selected) + " FROM " + table);
-    return session.execute(query.withConsistency(level).withPageSize(PAGE_ROWS)).iterator();
+        new Selectors(ColumnKind.PARTITION_KEY, "token(" + String.join(", ", partitionKey) + ")"));
+    keys.forEach(key -> selected.add(key.selectors("%s")));
+    others.forEach(other -> selected.add(other.selectors("%1$s, maxwritetime(%1$s), ttl(%1$s)")));
+    WholeRows scan =
+        new WholeRows(
+            session::prepare,
+            page -> session.execute(page.withConsistency(level)),
+            table,
+            partitionKey,
+            clustering,
+            selected);
+    Statement query = Statement.of(scan.select()).withPageSize(PAGE_ROWS);
+    return Stream.iterate(
+            scan.read(query, Statement::of),
+            Objects::nonNull,
+            page ->
+                page.hasNextPage()
+                    ? scan.read(query.withPagingState(page.pagingState()), Statement::of)
+                    : null)
+        .flatMap(page -> page.rows().stream())
+        .iterator();
   }
 
   /** Compares two rows by the order of a scan. A partition without rows has no clustering key. */
@@ -183,10 +240,17 @@ final class RowComparison {
   /**
    * @param copy the same row in the backup
    * @param statics any row of the same partition in the backup, which has its static values
+   * @param suspects gets the least timestamp of the row's differing values, if it is older than the
+   *     backup. Such a row is not counted yet
    */
   private Counts compareValues(
-      List<Column> columns, Row row, @Nullable Row copy, @Nullable Row statics) {
+      List<Column> columns,
+      Row row,
+      @Nullable Row copy,
+      @Nullable Row statics,
+      List<Long> suspects) {
     boolean differs = copy == null;
+    long oldestMicros = backupMicros;
     int first = row.columns().size() - 3 * columns.size();
     for (int i = first; i < row.columns().size(); i += 3) {
       Row source = columns.get((i - first) / 3).kind().equals("static") ? statics : copy;
@@ -200,13 +264,13 @@ final class RowComparison {
       // A value that is null now was deleted since. So may be elements, which have a list of TTLs.
       Object ttl = row.value(i + 2);
       boolean hasOneTime = saved == null || !(row.columns().get(i + 2).type() instanceof ListType);
-      if (value != null
-          && type != Scalar.COUNTER
-          && hasOneTime
-          && number(row.value(i + 1)) < backupMicros
-          && !isExpiring(ttl)) {
-        return LOST;
+      if (value != null && type != Scalar.COUNTER && hasOneTime && !isExpiring(ttl)) {
+        oldestMicros = Math.min(oldestMicros, number(row.value(i + 1)));
       }
+    }
+    if (oldestMicros < backupMicros) {
+      suspects.add(oldestMicros);
+      return NONE;
     }
     return differs ? NEWER : EQUAL;
   }

@@ -1,11 +1,13 @@
 package io.quorate.tools.shell;
 
 import io.quorate.client.ConnectionError;
+import io.quorate.client.KeyspaceSchema.ColumnKind;
 import io.quorate.client.RequestError;
 import io.quorate.client.ResultPage;
 import io.quorate.client.Row;
 import io.quorate.client.Session;
 import io.quorate.client.Statement;
+import io.quorate.client.WholeRows;
 import io.quorate.protocol.ColumnSpec;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.tools.Amounts;
@@ -30,8 +32,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -51,7 +52,9 @@ final class CopyTo {
   private final CsvFormat csv;
   private final CsvValues texts;
 
+  private final ConsistencyLevel consistency;
   private final Statement query;
+  private Function<Statement, ResultPage> pages = this::read;
 
   private Iterator<Row> page = Collections.emptyIterator();
 
@@ -70,33 +73,43 @@ final class CopyTo {
     this.progress = new CopyProgress(screen);
     this.csv = command.csv();
     this.texts = new CsvValues(command, progress::note);
+    this.consistency = consistency;
     String select =
         switch (command.source()) {
           case CopyCommand.Selected selected -> selected.query();
-          case CopyCommand.WholeTable table -> select(table.name(), command, session);
+          case CopyCommand.WholeTable table -> scan(table.name());
         };
     this.query =
         Statement.of(select)
-            .withConsistency(consistency)
             .withPageSize(Math.clamp(command.number(CopyOption.PAGESIZE), 1, Integer.MAX_VALUE));
   }
 
-  private static String select(TableName table, CopyCommand command, Session session) {
+  /** Returns the statement that reads a table. */
+  private String scan(TableName table) {
     List<CopyColumn> all = CopyColumn.of(table, session);
-    List<CopyColumn> chosen = CopyColumn.choose(all, command.columns(), List.of());
-    return "SELECT " + names(chosen.stream()) + " FROM " + table + where(command, all);
+    WholeRows scan =
+        new WholeRows(
+            session::prepare,
+            this::read,
+            table.toString(),
+            names(all, CopyColumn.Kind.PARTITION_KEY),
+            names(all, CopyColumn.Kind.CLUSTERING),
+            CopyColumn.choose(all, command.columns(), List.of()).stream()
+                .map(each ->
+                    new WholeRows.Selectors(ColumnKind.valueOf(each.kind().name()), each.cql()))
+                .toList());
+    String where = where(command, all);
+    pages = next -> scan.read(next, start -> Statement.of(start + where));
+    return scan.select() + where;
   }
 
-  private static String names(Stream<CopyColumn> columns) {
-    return columns.map(CopyColumn::cql).collect(Collectors.joining(", "));
+  private static List<String> names(List<CopyColumn> columns, CopyColumn.Kind kind) {
+    return columns.stream().filter(each -> each.kind() == kind).map(CopyColumn::cql).toList();
   }
 
   /** As in cqlsh, the range of tokens includes its end, but not its beginning. */
   private static String where(CopyCommand command, List<CopyColumn> all) {
-    String token =
-        "token("
-            + names(all.stream().filter(key -> key.kind() == CopyColumn.Kind.PARTITION_KEY))
-            + ")";
+    String token = "token(" + String.join(", ", names(all, CopyColumn.Kind.PARTITION_KEY)) + ")";
     StringJoiner where = new StringJoiner(" AND ", " WHERE ", "").setEmptyValue("");
     if (!command.option(CopyOption.BEGINTOKEN).isEmpty()) {
       where.add(token + " > " + command.option(CopyOption.BEGINTOKEN));
@@ -193,13 +206,13 @@ final class CopyTo {
   }
 
   private CompletableFuture<ResultPage> request(Statement next) {
-    return CompletableFuture.supplyAsync(() -> read(next), Thread::startVirtualThread);
+    return CompletableFuture.supplyAsync(() -> pages.apply(next), Thread::startVirtualThread);
   }
 
   private ResultPage read(Statement page) {
     for (int attempt = 1; ; attempt++) {
       try {
-        return session.execute(page);
+        return session.execute(page.withConsistency(consistency));
       } catch (RequestError | ConnectionError e) {
         boolean isLast = attempt >= command.number(CopyOption.MAXATTEMPTS);
         if (isLast || !CopyRetry.isUseful(e, false)) {
