@@ -3,6 +3,7 @@ package io.quorate.cassandra;
 import java.io.IOError;
 import java.io.IOException;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import org.apache.cassandra.db.SerializationHeader;
 import org.apache.cassandra.dht.Murmur3Partitioner;
@@ -25,12 +26,13 @@ final class DataFile {
   private final TableMetadataRef schema;
   private final boolean isNew;
 
-  /** The part of the file's statistics that is needed to choose its schema. */
+  /** The part of the file's statistics that is needed to choose its schema, and its origin. */
   record Header(
       String path,
       Descriptor descriptor,
       SerializationHeader.Component columns,
-      long oldestMicros) {
+      long oldestMicros,
+      Optional<String> writer) {
     boolean isBefore4() {
       return descriptor.version.version.startsWith("m");
     }
@@ -84,7 +86,8 @@ final class DataFile {
           path,
           descriptor,
           Objects.requireNonNull(stats.serializationHeader()),
-          stats.statsMetadata().minTimestamp);
+          stats.statsMetadata().minTimestamp,
+          Optional.ofNullable(stats.statsMetadata().originatingHostId).map(String::valueOf));
     } catch (IOException | RuntimeException | IOError | AssertionError | OutOfMemoryError e) {
       throw Unreadable.damaged(descriptor.fileFor(SSTableFormat.Components.STATS), e);
     }

@@ -16,6 +16,8 @@ import java.nio.file.Path;
 import java.util.Collection;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import org.apache.cassandra.config.Config;
 import org.apache.cassandra.config.DataStorageSpec;
@@ -37,17 +39,20 @@ import org.apache.cassandra.io.util.DataOutputStreamPlus;
  *         answer: see RowEncoder
  *   TYPES 0:int  count:int {path:text}
  *         answer: {TEXT createStatement:text} END, for the user types in the files
+ *   WRITERS 0:int  count:int {path:text}
+ *         answer: {TEXT hostId:text} END, for the nodes that have written the files
  * </pre>
  *
  * <p>Each answer can end with {@code FAILED message:text} instead.
  */
 public final class ReaderMain {
   /** Its number changes with the format of requests and answers. */
-  private static final String GREETING = "quorate-cassandra-reader 1";
+  private static final String GREETING = "quorate-cassandra-reader 2";
 
   private static final int OPEN = 1;
   private static final int SCAN = 2;
   private static final int TYPES = 3;
+  private static final int WRITERS = 4;
   private static final int BUFFER_BYTES = 64 << 10;
 
   private final Map<Integer, MatchedFiles> tables = new ConcurrentHashMap<>();
@@ -144,6 +149,13 @@ public final class ReaderMain {
         }
       }
       case TYPES -> write(HeaderTypes.read(in), out);
+      case WRITERS -> {
+        Set<String> writers = new TreeSet<>();
+        for (int left = in.readInt(); left > 0; left--) {
+          writers.addAll(DataFile.readHeader(in.readUTF()).writer().stream().toList());
+        }
+        write(writers, out);
+      }
       default -> throw new IllegalArgumentException("unknown request " + request);
     }
   }

@@ -19,7 +19,7 @@ import java.util.stream.Stream;
  * which also happens if this process is killed. Safe for concurrent use.
  */
 public final class ReaderProcess implements AutoCloseable {
-  private static final String GREETING = "quorate-cassandra-reader 1";
+  private static final String GREETING = "quorate-cassandra-reader 2";
   private static final Duration EXIT_TIME = Duration.ofSeconds(5);
   private static final List<String> JVM_OPTIONS =
       List.of(
@@ -87,7 +87,16 @@ public final class ReaderProcess implements AutoCloseable {
 
   /** Returns a statement that creates each user type that the files have. */
   public List<String> userTypes(List<CassandraFile> files) {
-    try (ReaderRequest request = request(ReaderRequest.TYPES, 0)) {
+    return ask(ReaderRequest.TYPES, files);
+  }
+
+  /** Returns the host ids of the nodes that have written the files. Old formats lack them. */
+  public List<String> writers(List<CassandraFile> files) {
+    return ask(ReaderRequest.WRITERS, files);
+  }
+
+  private List<String> ask(int kind, List<CassandraFile> files) {
+    try (ReaderRequest request = request(kind, 0)) {
       request.out().writeInt(files.size());
       for (CassandraFile file : files) {
         request.out().writeUTF(file.data().toString());

@@ -16,6 +16,7 @@ final class ReaderRequest implements Closeable {
   static final int OPEN = 1;
   static final int SCAN = 2;
   static final int TYPES = 3;
+  static final int WRITERS = 4;
 
   static final int END = 0;
   private static final int FAILED = 1;

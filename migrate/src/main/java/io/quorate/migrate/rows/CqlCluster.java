@@ -98,7 +98,8 @@ public final class CqlCluster {
         return answer;
       } catch (RequestError refused) {
         switch (refused.code()) {
-          case UNAVAILABLE, OVERLOADED, IS_BOOTSTRAPPING -> failure = refused;
+          // Cassandra 4 forgets a statement for a moment when another request prepares it too.
+          case UNAVAILABLE, OVERLOADED, IS_BOOTSTRAPPING, UNPREPARED -> failure = refused;
           case READ_TIMEOUT, WRITE_TIMEOUT -> {
             failure = unknown(isIdempotent, refused);
             // One row that is too large must not stop each run at the same place.

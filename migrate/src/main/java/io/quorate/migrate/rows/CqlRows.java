@@ -1,10 +1,13 @@
 package io.quorate.migrate.rows;
 
+import io.quorate.client.KeyspaceSchema.ColumnKind;
 import io.quorate.client.PreparedStatement;
 import io.quorate.client.RequestError;
 import io.quorate.client.ResultPage;
 import io.quorate.client.Row;
 import io.quorate.client.Statement;
+import io.quorate.client.WholeRows;
+import io.quorate.client.WholeRows.Selectors;
 import io.quorate.migrate.rows.TableLayout.Column;
 import io.quorate.protocol.ErrorCode;
 import io.quorate.protocol.types.CqlType;
@@ -17,6 +20,8 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -31,21 +36,50 @@ public final class CqlRows implements TableRows {
   private final CqlCluster cluster;
   private final TableLayout table;
   private final ReadRate rate;
-  private final boolean showsElementTimes;
-  private final PreparedStatement range;
-  private final PreparedStatement regularRow;
-  private final PreparedStatement staticRow;
+  private final ShownTimes shown;
+  private final WholeRows scan;
+  private final Query range;
+  private final Query regularRow;
+  private final Query staticRow;
+
+  /** The columns whose write times and TTLs a server shows. */
+  private enum ShownTimes {
+    ALL,
+    OF_SINGLE_CELLS,
+    /** Cassandra 3 also refuses frozen collections. */
+    OF_NO_COLLECTIONS;
+
+    boolean include(Column column) {
+      return !column.isCounter()
+          && switch (this) {
+            case ALL -> true;
+            case OF_SINGLE_CELLS -> !column.type().isMultiCell();
+            case OF_NO_COLLECTIONS -> !column.type().isMultiCell() && !column.type().isCollection();
+          };
+    }
+  }
+
+  /** A statement, and its text after the name of the table. */
+  private record Query(PreparedStatement statement, String rest) {}
 
   public CqlRows(CqlCluster cluster, TableLayout table, ReadRate rate) {
     this.cluster = cluster;
     this.table = table;
     this.rate = rate;
-    this.showsElementTimes = accepts(select(true));
-    String select = select(showsElementTimes) + " WHERE ";
+    this.shown =
+        Stream.of(ShownTimes.ALL, ShownTimes.OF_SINGLE_CELLS)
+            .filter(times -> accepts(scan(times).select()))
+            .findFirst()
+            .orElse(ShownTimes.OF_NO_COLLECTIONS);
+    this.scan = scan(shown);
     String token = "token(" + TableLayout.names(table.partitionKey()) + ")";
-    this.range = cluster.prepare(select + token + " > ? AND " + token + " <= ?");
-    this.regularRow = cluster.prepare(select + table.where(false));
-    this.staticRow = cluster.prepare(select + table.where(true) + " LIMIT 1");
+    this.range = query(" WHERE " + token + " > ? AND " + token + " <= ?");
+    this.regularRow = query(" WHERE " + table.where(false));
+    this.staticRow = query(" WHERE " + table.where(true) + " LIMIT 1");
+  }
+
+  private Query query(String rest) {
+    return new Query(cluster.prepare(scan.select() + rest), rest);
   }
 
   private boolean accepts(String query) {
@@ -60,26 +94,30 @@ public final class CqlRows implements TableRows {
     }
   }
 
-  private String select(boolean withElementTimes) {
-    StringBuilder text = new StringBuilder("SELECT " + TableLayout.names(table.keyColumns(false)));
-    for (Column column :
-        Stream.concat(table.statics().stream(), table.regular().stream()).toList()) {
-      String selectors =
-          hasTimes(column, withElementTimes) ? ", %1$s, writetime(%1$s), ttl(%1$s)" : ", %s";
-      text.append(selectors.formatted(column.name()));
-    }
-    return text + " FROM " + table.name();
-  }
-
-  /** Older servers also refuse to show the times of frozen collections. */
-  private static boolean hasTimes(Column column, boolean withElementTimes) {
-    return !column.isCounter()
-        && (withElementTimes || !(column.type().isMultiCell() || column.type().isCollection()));
+  private WholeRows scan(ShownTimes times) {
+    List<Selectors> selected = new ArrayList<>();
+    BiConsumer<ColumnKind, Column> add =
+        (kind, column) -> {
+          String format = times.include(column) ? "%1$s, writetime(%1$s), ttl(%1$s)" : "%s";
+          selected.add(new Selectors(kind, format.formatted(column.name())));
+        };
+    table
+        .keyColumns(false)
+        .forEach(key -> selected.add(new Selectors(ColumnKind.PARTITION_KEY, key.name())));
+    table.statics().forEach(column -> add.accept(ColumnKind.STATIC, column));
+    table.regular().forEach(column -> add.accept(ColumnKind.REGULAR, column));
+    return new WholeRows(
+        cluster::prepare,
+        statement -> cluster.execute(() -> statement),
+        table.name(),
+        table.partitionKey().stream().map(Column::name).toList(),
+        table.clustering().stream().map(Column::name).toList(),
+        selected);
   }
 
   @Override
   public Scan scan(long after, long last) {
-    return new ReadAhead(new Pages(range.bind(after, last)));
+    return new ReadAhead(new Pages(range, statement -> statement.bind(after, last)));
   }
 
   @Override
@@ -88,8 +126,8 @@ public final class CqlRows implements TableRows {
   }
 
   @Nullable MovedRow read(RowAddress address) {
-    PreparedStatement query = address.isStatic() ? staticRow : regularRow;
-    Pages pages = new Pages(query.bindEncoded(address.values()));
+    Query query = address.isStatic() ? staticRow : regularRow;
+    Pages pages = new Pages(query, statement -> statement.bindEncoded(address.values()));
     while (!pages.hasEnded) {
       for (MovedRow row : pages.next()) {
         if (row.address().isStatic() == address.isStatic()) {
@@ -139,6 +177,7 @@ public final class CqlRows implements TableRows {
   /** The pages of a query. Used by one thread at a time. */
   private final class Pages {
     private final Statement query;
+    private final Function<String, Statement> withStart;
     private byte @Nullable [] pagingState;
     private boolean hasEnded;
     private int pageRows = FIRST_PAGE_ROWS;
@@ -148,12 +187,13 @@ public final class CqlRows implements TableRows {
     /** The time from which the server has counted the TTLs of the page, roughly. */
     private long askedSeconds;
 
-    Pages(Statement query) {
-      this.query = query;
+    Pages(Query query, Function<PreparedStatement, Statement> bind) {
+      this.query = bind.apply(query.statement());
+      this.withStart = start -> bind.apply(cluster.prepare(start + query.rest()));
     }
 
     List<MovedRow> next() {
-      ResultPage page = cluster.execute(this::nextAttempt);
+      ResultPage page = read();
       List<MovedRow> rows = new ArrayList<>(page.rows().size());
       // Each column has a length, even if it is null.
       long bytes = (long) Integer.BYTES * page.columns().size() * page.rows().size();
@@ -166,6 +206,17 @@ public final class CqlRows implements TableRows {
       pageRows = Math.clamp(Math.min(fitting, 16L * pageRows), 1, MAX_PAGE_ROWS);
       rate.pay(bytes);
       return rows;
+    }
+
+    private ResultPage read() {
+      try {
+        return cluster.execute(this::nextAttempt);
+      } catch (RequestError refused) {
+        if (!WholeRows.isTooLarge(refused)) {
+          throw refused;
+        }
+        return scan.read(nextAttempt(), withStart);
+      }
     }
 
     /** Each attempt asks for fewer rows, because the size of a page may be why it has failed. */
@@ -213,7 +264,7 @@ public final class CqlRows implements TableRows {
     }
 
     private int width(Column column) {
-      return hasTimes(column, showsElementTimes) ? 3 : 1;
+      return shown.include(column) ? 3 : 1;
     }
 
     private List<List<MovedCell>> columns(Row row, int first, List<Column> columns) {

@@ -1,11 +1,18 @@
 package io.quorate.migrate.rows;
 
+import io.quorate.migrate.schema.Hidden;
+import io.quorate.migrate.schema.Remark;
+import java.util.Comparator;
 import java.util.EnumMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /**
  * The counts of a pass, and its report: a line for each row that stays different. Safe for
@@ -36,12 +43,16 @@ public final class Findings {
   private final Map<Count, LongAdder> counts = new EnumMap<>(Count.class);
   private final AtomicLong lines = new AtomicLong();
   private final Consumer<String> report;
+  private final Predicate<Hidden> accepts;
+  private final Set<Remark> hidden = ConcurrentHashMap.newKeySet();
 
   /**
    * @param report takes each line, from any thread
+   * @param accepts says whether rows may be written although something of them is hidden
    */
-  public Findings(Consumer<String> report) {
+  public Findings(Consumer<String> report, Predicate<Hidden> accepts) {
     this.report = report;
+    this.accepts = accepts;
     for (Count count : Count.values()) {
       counts.put(count, new LongAdder());
     }
@@ -49,6 +60,23 @@ public final class Findings {
 
   public long get(Count count) {
     return Objects.requireNonNull(counts.get(count)).sum();
+  }
+
+  /** Returns what could not be compared, for each table. */
+  public List<Remark> hidden() {
+    return hidden.stream().sorted(Comparator.comparing(Remark::subject)).toList();
+  }
+
+  /**
+   * @param writes whether the row is about to be written
+   * @throws Hidden.NotAccepted if it may not be
+   */
+  void meet(Hidden what, TableLayout table, boolean writes) {
+    Remark remark = what.in(table.name());
+    if (writes && !accepts.test(what)) {
+      throw new Hidden.NotAccepted(remark);
+    }
+    hidden.add(remark);
   }
 
   void add(Count count, long more) {

@@ -3,10 +3,14 @@ package io.quorate.migrate.rows;
 import io.quorate.protocol.Murmur3;
 import io.quorate.protocol.types.ByteComparable;
 import io.quorate.protocol.types.CompositeKey;
+import io.quorate.protocol.types.CqlType;
+import io.quorate.protocol.types.InvalidValueException;
 import io.quorate.protocol.types.ValueFormat;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HexFormat;
 import java.util.List;
+import java.util.Objects;
 import java.util.StringJoiner;
 import org.jspecify.annotations.Nullable;
 
@@ -69,7 +73,7 @@ public final class RowAddress implements Comparable<RowAddress> {
       if (left == null || right == null) {
         return Boolean.compare(left != null, right != null);
       }
-      order = Arrays.equals(left, right) ? 0 : ByteComparable.compare(column.type(), left, right);
+      order = Arrays.equals(left, right) ? 0 : compare(column.type(), left, right);
       if (order != 0) {
         // An empty value comes first in both orders.
         return column.isDescending() && left.length > 0 && right.length > 0 ? -order : order;
@@ -78,14 +82,33 @@ public final class RowAddress implements Comparable<RowAddress> {
     return 0;
   }
 
-  /** Returns the condition that selects the row, such as {@code k = 1 AND c = 'a'}. */
+  /** Compares two values, of which Cassandra may have stored one although it is invalid. */
+  static int compare(CqlType type, byte[] left, byte[] right) {
+    try {
+      return ByteComparable.compare(type, left, right);
+    } catch (InvalidValueException _) {
+      return Arrays.compareUnsigned(left, right);
+    }
+  }
+
+  private static String literal(CqlType type, byte @Nullable [] value) {
+    try {
+      return ValueFormat.toCql(type, value);
+    } catch (InvalidValueException _) {
+      return "0x" + HexFormat.of().formatHex(Objects.requireNonNull(value));
+    }
+  }
+
+  /**
+   * Returns the condition that selects the row, such as {@code k = 1 AND c = 'a'}. An invalid value
+   * is shown as its bytes.
+   */
   @Override
   public String toString() {
     List<TableLayout.Column> columns = table.keyColumns(isStatic);
     StringJoiner text = new StringJoiner(" AND ");
     for (int i = 0; i < columns.size(); i++) {
-      text.add(
-          columns.get(i).name() + " = " + ValueFormat.toCql(columns.get(i).type(), values.get(i)));
+      text.add(columns.get(i).name() + " = " + literal(columns.get(i).type(), values.get(i)));
     }
     return text.toString();
   }

@@ -2,8 +2,8 @@ package io.quorate.migrate.rows;
 
 import io.quorate.migrate.rows.StoredItem.StoredRow;
 import io.quorate.migrate.rows.TableLayout.Column;
-import io.quorate.protocol.types.ByteComparable;
 import io.quorate.protocol.types.CqlType;
+import io.quorate.protocol.types.InvalidValueException;
 import io.quorate.protocol.types.Parts;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -107,7 +107,7 @@ final class RowDifference {
 
   private static int order(CqlType type, MovedCell left, MovedCell right) {
     return type.isCollection() && !Arrays.equals(left.path(), right.path())
-        ? ByteComparable.compare(type.parts().getFirst(), left.path(), right.path())
+        ? RowAddress.compare(type.parts().getFirst(), left.path(), right.path())
         : Arrays.compareUnsigned(left.path(), right.path());
   }
 
@@ -153,7 +153,11 @@ final class RowDifference {
       type =
           type.isCollection() ? type.parts().getLast() : type.parts().get(wanted.fieldPosition());
     }
-    return Arrays.equals(normal(type, wanted.value()), normal(type, found.value()));
+    try {
+      return Arrays.equals(normal(type, wanted.value()), normal(type, found.value()));
+    } catch (InvalidValueException _) {
+      return false; // the write names the value that is invalid
+    }
   }
 
   /** Servers differ in the null fields that they leave at the end, and in the order of sets. */
@@ -200,6 +204,40 @@ final class RowDifference {
 
   private static boolean hasOnlyKey(@Nullable MovedRow row) {
     return row != null && row.columns().stream().allMatch(List::isEmpty);
+  }
+
+  /** Returns whether a server has not shown the times of a cell that is not a counter. */
+  boolean hidesElementTimes() {
+    return source != null && (lacksTimes(source) || (target != null && lacksTimes(target)));
+  }
+
+  private boolean lacksTimes(MovedRow row) {
+    for (int i = 0; i < columns.size(); i++) {
+      List<MovedCell> cells = row.columns().get(i);
+      if (!cells.isEmpty()
+          && cells.getFirst().writeMicros() == MovedCell.UNKNOWN
+          && !columns.get(i).isCounter()) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /**
+   * Returns whether the source's row marker, which CQL does not show, decides when the row ends.
+   */
+  boolean hidesLifetime() {
+    if (source == null || address.isStatic()) {
+      return false;
+    }
+    for (List<MovedCell> cells : source.columns()) {
+      for (MovedCell cell : cells) {
+        if (cell.expirySeconds() == MovedCell.NEVER || cell.expirySeconds() == MovedCell.UNKNOWN) {
+          return false;
+        }
+      }
+    }
+    return true;
   }
 
   boolean isEqual() {

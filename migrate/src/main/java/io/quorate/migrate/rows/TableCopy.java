@@ -1,7 +1,9 @@
 package io.quorate.migrate.rows;
 
 import io.quorate.client.RequestError;
+import io.quorate.client.WholeRows;
 import io.quorate.migrate.rows.Findings.Count;
+import io.quorate.migrate.schema.Hidden;
 import io.quorate.protocol.ErrorCode;
 import io.quorate.protocol.types.InvalidValueException;
 import java.time.Duration;
@@ -115,8 +117,10 @@ public final class TableCopy extends TableWork {
     }
 
     private static boolean isCausedByRows(RuntimeException failure) {
-      return failure instanceof RequestError error
-          && (error.code() == ErrorCode.READ_FAILURE || error.code() == ErrorCode.READ_TIMEOUT);
+      return !(failure instanceof RequestError error)
+          || error.code() == ErrorCode.READ_FAILURE
+          || error.code() == ErrorCode.READ_TIMEOUT
+          || WholeRows.isTooLarge(error);
     }
 
     private void join(long after, long last) {
@@ -149,6 +153,7 @@ public final class TableCopy extends TableWork {
         findings.add(Count.ROWS, 1);
         findings.add(Count.BYTES, bytes);
       }
+      meetHidden(seen);
       boolean isNew =
           mode == Mode.COPY && seen.target() == null && seen.needsWrite() && seen.isIdempotent();
       if (isNew && newRows.add(seen, bytes)) {
@@ -167,6 +172,16 @@ public final class TableCopy extends TableWork {
         newRows = new NewRows();
         rows.start(full.memoryBytes(), () -> writeTogether(full.rows()));
       }
+    }
+  }
+
+  private void meetHidden(RowDifference row) {
+    boolean writes = mode != Mode.COMPARE && row.needsWrite();
+    if (row.hidesElementTimes()) {
+      findings.meet(Hidden.ELEMENT_TIMES, table, writes);
+    }
+    if (source instanceof CqlRows && row.hidesLifetime()) {
+      findings.meet(Hidden.ROW_LIFETIMES, table, writes);
     }
   }
 
@@ -261,6 +276,7 @@ public final class TableCopy extends TableWork {
   }
 
   private RowDifference writeAndRead(RowDifference difference, long nowMicros, boolean overrides) {
+    meetHidden(difference);
     writer.write(difference, nowMicros, overrides);
     RowAddress address = difference.address();
     return new RowDifference(table, address, difference.source(), target.read(address));

@@ -401,17 +401,20 @@ final class TargetWriter {
       return statements.of(verb).bindEncoded(values);
     }
 
-    /** The TTL is counted at each attempt. An unset TTL is the default of the table. */
+    /**
+     * The TTL is counted at each attempt. It is always given, so the table's default is not used.
+     */
     private static List<byte[]> using(Times times) {
       byte[] timestamp = ByteBuffer.allocate(Long.BYTES).putLong(times.writeMicros()).array();
       if (!times.verb().hasTtl()) {
         return List.of(timestamp);
       }
-      if (times.expirySeconds() == MovedCell.UNKNOWN) {
-        return List.of(timestamp, BoundValues.UNSET_VALUE);
-      }
-      long left = Math.max(1, times.expirySeconds() - System.currentTimeMillis() / 1000);
-      int ttl = times.expirySeconds() == MovedCell.NEVER ? 0 : Math.toIntExact(left);
+      long expiry = times.expirySeconds();
+      // A value that stays too long can still be deleted.
+      int ttl =
+          expiry == MovedCell.NEVER || expiry == MovedCell.UNKNOWN
+              ? 0
+              : Math.toIntExact(Math.max(1, expiry - System.currentTimeMillis() / 1000));
       return List.of(timestamp, ByteBuffer.allocate(Integer.BYTES).putInt(ttl).array());
     }
 

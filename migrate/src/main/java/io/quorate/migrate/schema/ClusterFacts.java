@@ -47,22 +47,35 @@ public record ClusterFacts(
         product,
         local.text("release_version"),
         CqlWords.simpleName(local.text("partitioner")),
-        countNodes(catalog, local));
+        countNodes(catalog));
   }
 
-  /** A node lists all nodes but itself, and each query may go to another node. */
-  private static SortedMap<String, Integer> countNodes(Catalog catalog, Entry local) {
-    Map<String, Entry> byId = new HashMap<>(Map.of(local.text("host_id"), local));
+  private static SortedMap<String, Integer> countNodes(Catalog catalog) {
+    SortedMap<String, Integer> nodes = new TreeMap<>();
+    addresses(catalog).forEach((datacenter, own) -> nodes.put(datacenter, own.size()));
+    return nodes;
+  }
+
+  /** Returns the addresses of the nodes that have tokens, by data centre and by host id. */
+  public static Map<String, Map<String, String>> addresses(Catalog catalog) {
+    Map<String, Entry> byId = new HashMap<>();
+    // A node lists all nodes but itself, and each query may go to another node.
     for (int i = 0; i < 2; i++) {
       List<Entry> peers = catalog.table("system.peers_v2");
       (peers.isEmpty() ? catalog.table("system.peers") : peers)
           .forEach(peer -> byId.put(peer.text("host_id"), peer));
     }
-    SortedMap<String, Integer> nodes = new TreeMap<>();
-    byId.values().stream()
-        .filter(node -> !node.texts("tokens").isEmpty())
-        .forEach(node -> nodes.merge(node.text("data_center"), 1, Integer::sum));
-    return nodes;
+    catalog.table("system.local").forEach(local -> byId.put(local.text("host_id"), local));
+    Map<String, Map<String, String>> datacenters = new TreeMap<>();
+    byId.forEach((id, node) -> {
+      if (!node.texts("tokens").isEmpty()) {
+        String address = node.text("peer") + node.text("broadcast_address");
+        datacenters
+            .computeIfAbsent(node.text("data_center"), _ -> new TreeMap<>())
+            .put(id, address.replaceFirst("^.*/", ""));
+      }
+    });
+    return datacenters;
   }
 
   boolean isQuorate() {

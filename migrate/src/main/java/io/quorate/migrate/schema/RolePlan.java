@@ -103,12 +103,37 @@ public final class RolePlan {
         && role.isTrue("is_superuser") == old.isTrue("is_superuser")
         && (hash.equals(old.text("salted_hash")) || !isUsable(hash))) {
       moved.add(name);
+      if (hasMoreLogins(name)) {
+        remarks.add(
+            Remark.differs(
+                name,
+                "the role can log in to the target in more ways, or from more places. Alter it there"));
+      }
     } else {
       remarks.add(
           Remark.cannotMove(
               name,
               "the target has a role of this name with another password or status. Drop it there to move it"));
     }
+  }
+
+  private boolean hasMoreLogins(String name) {
+    ClusterRoles from = source.roles();
+    ClusterRoles to = target.roles();
+    boolean namesNetworksAlike =
+        source.schema().facts().isQuorate() == target.schema().facts().isQuorate();
+    return (from.hash(name).isEmpty() && !to.hash(name).isEmpty())
+        || !from.identities(name).containsAll(to.identities(name))
+        || allowsMore(
+            to.datacenters(name), from.datacenters(name).stream().map(datacenters::name).toList())
+        || (namesNetworksAlike
+            ? allowsMore(to.networks(name), from.networks(name))
+            : to.networks(name).isEmpty() && !from.networks(name).isEmpty());
+  }
+
+  /** An empty list allows all places. */
+  private static boolean allowsMore(List<String> places, List<String> than) {
+    return !than.isEmpty() && (places.isEmpty() || !than.containsAll(places));
   }
 
   private static boolean isUsable(String hash) {
@@ -258,8 +283,7 @@ public final class RolePlan {
   }
 
   private void hasMore(String name) {
-    remarks.add(
-        Remark.note(name, "the role has more rights in the target. Nothing is revoked there"));
+    remarks.add(Remark.differs(name, "the role has more rights in the target. Revoke them there"));
   }
 
   /** Returns a path of {@code system_auth} as CQL; empty if the resource does not move. */

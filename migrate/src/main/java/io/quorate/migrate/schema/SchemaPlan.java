@@ -11,6 +11,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -34,6 +35,8 @@ public final class SchemaPlan {
 
   /** The target of a local index of ScyllaDB, such as <code>{"pk":["k"],"ck":["v"]}</code>. */
   private static final Pattern LOCAL_INDEX = Pattern.compile("\\{.*\"ck\":\\[\"(.*)\"]}");
+
+  private static final String DEFAULT_MASK = "MASKED WITH DEFAULT";
 
   private final ClusterSchema source;
   private final ClusterSchema target;
@@ -63,6 +66,7 @@ public final class SchemaPlan {
     leaveBehind("functions", "function_name", "user-defined functions do not move");
     leaveBehind("aggregates", "aggregate_name", "user-defined aggregates do not move");
     leaveBehind("triggers", "trigger_name", "triggers do not move");
+    remarks.addAll(Leftovers.inSchema(source, target, chosen));
   }
 
   public List<TargetStatement> statements() {
@@ -209,6 +213,9 @@ public final class SchemaPlan {
       return;
     }
     count("table");
+    if (table.isStaticCompact() && source.facts().version().startsWith("3.")) {
+      remarks.add(Hidden.THRIFT_COLUMNS.in(table));
+    }
     tables.add(table);
     target.table(name).ifPresentOrElse(old -> extend(table, old), () -> create(table));
   }
@@ -302,7 +309,7 @@ public final class SchemaPlan {
     remarks.add(
         Remark.converted(
             table.toString(), "the mask of " + mask.text("column_name") + " becomes mask_default"));
-    return "MASKED WITH DEFAULT";
+    return DEFAULT_MASK;
   }
 
   /** Adds columns and masks to a table of the target. Its options stay as they are. */
@@ -327,7 +334,9 @@ public final class SchemaPlan {
       } else if (column.kind() != there.kind()
           || !CqlWords.isSameType(column.type(), there.type())) {
         differs(name, "a column", describe(column), describe(there));
-      } else if (old.mask(there).isEmpty()) {
+      } else if (old.mask(there).isPresent()) {
+        compareMasks(table, column, old.mask(there).get());
+      } else {
         String quoted = Identifiers.quoteIfNeeded(column.name());
         table
             .mask(column)
@@ -335,8 +344,30 @@ public final class SchemaPlan {
       }
     }
     if (table.row().number("default_time_to_live") != old.row().number("default_time_to_live")) {
-      remarks.add(Remark.note(name, "the table has another default_time_to_live in the target"));
+      remarks.add(Remark.differs(name, "the table has another default_time_to_live in the target"));
     }
+  }
+
+  private void compareMasks(TableDefinition table, ColumnSchema column, Entry there) {
+    Entry own = table.mask(column).orElse(null);
+    String function = there.text("function_name");
+    boolean isSame =
+        own != null
+            && (mask(table, own).equals(DEFAULT_MASK)
+                ? function.equals("mask_default")
+                : function.equals(own.text("function_name"))
+                    && arguments(own).equals(arguments(there)));
+    if (!isSame) {
+      remarks.add(
+          Remark.differs(table + "." + column.name(), "the column has another mask in the target"));
+    }
+  }
+
+  /** Servers differ in the prefix of a blob. */
+  private static List<String> arguments(Entry mask) {
+    return mask.texts("function_argument_values").stream()
+        .map(value -> value.replaceFirst("^0x", ""))
+        .toList();
   }
 
   private void differs(String subject, String part, String inSource, String inTarget) {
@@ -370,10 +401,15 @@ public final class SchemaPlan {
       return;
     }
     count("index");
-    if (existing.stream()
-        .anyMatch(old ->
-            old.text("index_name").equals(index.text("index_name"))
-                || old.map("options").equals(index.map("options")))) {
+    for (Entry old : existing) {
+      if (old.text("index_name").equals(index.text("index_name"))) {
+        if (!indexed(column).equals(indexed(old.map("options").getOrDefault("target", "")))) {
+          remarks.add(Remark.differs(name, "the index is on another column in the target"));
+        }
+        return;
+      }
+    }
+    if (existing.stream().anyMatch(old -> old.map("options").equals(index.map("options")))) {
       return;
     }
     if (!column.equals(given)) {
@@ -391,6 +427,11 @@ public final class SchemaPlan {
                 className.isEmpty() || options.isEmpty()
                     ? ""
                     : " WITH OPTIONS = " + CqlWords.literal(options)));
+  }
+
+  /** Servers differ in quotes, and in showing {@code values} where it is implied. */
+  private static List<String> indexed(String target) {
+    return CqlWords.words(target.replaceFirst("^values\\(", ""));
   }
 
   /** A view has no rows to copy: the target computes them from the base table. */
@@ -419,11 +460,36 @@ public final class SchemaPlan {
         remarks.add(Remark.cannotMove(name, "the target has a table with the name of the view"));
       } else {
         count("view");
-        if (!existing.containsKey(name)) {
-          createView(new TableDefinition(view, columns.get(name), List.of()), table);
+        TableDefinition wanted = new TableDefinition(view, columns.get(name), List.of());
+        if (existing.containsKey(name)) {
+          compareViews(wanted, existing.get(name));
+        } else {
+          createView(wanted, table);
         }
       }
     }
+  }
+
+  private void compareViews(TableDefinition view, List<Entry> columnsThere) {
+    target.rows("views").stream()
+        .filter(row -> row.qualified("view_name").equals(view.toString()))
+        .map(row -> new TableDefinition(row, columnsThere, List.of()))
+        .filter(there -> !meaning(there).equals(meaning(view)))
+        .forEach(_ ->
+            remarks.add(
+                Remark.differs(view.toString(), "the view has another definition in the target")));
+  }
+
+  /** Leaves out the other columns: those of a view with {@code *} follow its table. */
+  private static List<Object> meaning(TableDefinition view) {
+    Entry row = view.row();
+    return List.of(
+        row.text("base_table_name"),
+        view.keyText() + clusteringOrder(view),
+        Stream.of(row.text("where_clause").toLowerCase(Locale.ROOT).split(" and "))
+            .map(condition -> condition.replaceAll("[\\s\"]", ""))
+            .sorted()
+            .toList());
   }
 
   private void createView(TableDefinition view, TableDefinition table) {
@@ -470,25 +536,30 @@ public final class SchemaPlan {
     statements.add(TargetStatement.required(subject, cql));
   }
 
-  /** Returns the limits of a copy by CQL that these tables meet. A copy of files has none. */
+  /**
+   * Returns the limits of a copy by CQL that the schema shows. A copy of files has none. The copy
+   * itself stops only at rows that meet one.
+   */
   public List<Remark> limitsOfCql() {
     List<Remark> limits = new ArrayList<>();
     for (TableDefinition table : tables) {
-      Consumer<String> note = text -> limits.add(Remark.note(table.toString(), text));
       List<ColumnSchema> cells = new ArrayList<>(table.columns());
       cells.removeAll(table.primaryKey());
       if (!source.facts().showsElementTimes()
           && cells.stream().anyMatch(each -> hasElements(table, each))) {
-        note.accept(
-            "this server does not show the write times and TTLs of collections and user types. Copy from files (--files) if they have TTLs");
+        limits.add(Hidden.ELEMENT_TIMES.in(table));
       }
-      if (cells.stream().noneMatch(column -> column.kind() == ColumnKind.REGULAR)) {
-        note.accept(
-            "CQL does not show the TTL of a row that has only a key. Copy from files (--files) if such rows expire");
+      if (!table.hasFlag("counter")
+          && (table.row().number("default_time_to_live") > 0
+              || cells.stream().noneMatch(column -> column.kind() == ColumnKind.REGULAR))) {
+        limits.add(Hidden.ROW_LIFETIMES.in(table));
       }
       if (table.hasFlag("counter")
           || cells.stream().anyMatch(each -> each.type().startsWith("list<"))) {
-        note.accept("counters and lists are exact only after a pass while the writers pause");
+        limits.add(
+            Remark.note(
+                table.toString(),
+                "counters and lists are exact only after a pass while the writers pause"));
       }
     }
     return limits;

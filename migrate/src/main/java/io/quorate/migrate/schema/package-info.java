@@ -12,6 +12,8 @@
  *       io.quorate.migrate.schema.RolePlan}: compare both clusters, and compute the {@code
  *       TargetStatement}s that the target needs. They change nothing, so {@code migrate check}
  *       shows exactly their {@code Remark}s.
+ *   <li>{@code Leftovers}: the objects that the target has kept, and the source has dropped or
+ *       changed. {@code Hidden}: the things that a migration cannot see.
  *   <li>{@code TableDefinition}, {@code MovedOptions}, {@code DatacenterMap} and {@code CqlWords}:
  *       the parts of these statements.
  *   <li>{@link io.quorate.migrate.schema.TargetChanges}: runs the statements.
@@ -19,7 +21,8 @@
  * </ul>
  *
  * <p>A plan only adds to the target. It never drops, revokes or replaces anything. It has no state
- * outside the two clusters, so an interrupted plan is simply computed again.
+ * outside the two clusters, so an interrupted plan is simply computed again. Only {@code Leftovers}
+ * remembers the names that the source has had.
  */
 @NullMarked
 package io.quorate.migrate.schema;

@@ -106,7 +106,22 @@ class RolePlanTest {
     target.role("anna", HASH);
     target.grant("anna", "data/shop", "SELECT", "DROP");
     assertThat(statements()).containsExactly("GRANT MODIFY ON KEYSPACE shop TO 'anna'");
-    assertRemark(Remark.Kind.NOTE, "anna", "Nothing is revoked");
+    assertRemark(Remark.Kind.DIFFERS, "anna", "more rights in the target");
+  }
+
+  @Test
+  void aLoginThatTheSourceHasLimitedSinceIsNamed() {
+    for (SystemRows cluster : List.of(source, target)) {
+      cluster.role("anna", HASH);
+      cluster.role("ben", HASH);
+      cluster.role("cleo", HASH);
+    }
+    source.add("system_auth.cidr_permissions", Map.of("role", "anna", "cidr_groups", List.of("a")));
+    target.add("system_auth.identity_to_role", Map.of("role", "ben", "identity", "spiffe://old"));
+    assertThat(plan().remarks())
+        .filteredOn(remark -> remark.kind() == Remark.Kind.DIFFERS)
+        .map(Remark::subject)
+        .containsExactly("anna", "ben");
   }
 
   @Test

@@ -15,6 +15,7 @@ import io.quorate.migrate.rows.TableLayout;
 import io.quorate.migrate.rows.TableMerge;
 import io.quorate.migrate.rows.TableWork;
 import io.quorate.migrate.schema.ClusterSchema;
+import io.quorate.migrate.schema.Hidden;
 import io.quorate.migrate.schema.Remark;
 import io.quorate.tools.Amounts;
 import io.quorate.tools.CommandFailed;
@@ -46,7 +47,6 @@ final class FileMigration implements AutoCloseable {
   private final Migration migration;
   private final MigrateOptions options;
   private final List<FileTable> tables;
-  private final List<Remark> remarks;
   private final CopiedFiles copied;
   private final ReaderProcess reader;
 
@@ -84,20 +84,11 @@ final class FileMigration implements AutoCloseable {
     this.copied = new CopiedFiles(options.state.resolve("copied-files"));
     this.reader = new ReaderProcess(home, options.state.resolve("reader.log"));
     try {
-      FileTables matched = new FileTables(migration, options, reader);
-      this.tables = matched.match(sources, creates);
-      this.remarks = matched.remarks();
+      this.tables = new FileTables(migration, options, reader).match(sources, creates);
     } catch (IOException | InterruptedException | RuntimeException e) {
       reader.close();
       throw e;
     }
-  }
-
-  /** Returns the exit code of a migration that has done all it can. */
-  int exitCode() {
-    return migration.sourceLink() == null
-        ? SchemaMove.exitCode(options, remarks, migration::say)
-        : migration.schema().exitCode();
   }
 
   /** Makes the target keep its tombstones. */
@@ -119,8 +110,15 @@ final class FileMigration implements AutoCloseable {
    * @param overwrites whether counters that the target has already may be changed
    * @param isLast whether no more files follow. Until then the target keeps its tombstones, because
    *     the next files may have rows that they hide
+   * @return the exit code
    */
-  void copy(boolean overwrites, boolean isLast) throws IOException, InterruptedException {
+  int copy(boolean overwrites, boolean isLast) throws IOException, InterruptedException {
+    new FileOrigins(migration, options, reader).check(tables);
+    boolean asksSource =
+        isLast && !options.waives(Hidden.DELETED_ROWS.toString()) && migration.sourceLink() != null;
+    if (isLast && !asksSource) {
+      migration.require(Hidden.DELETED_ROWS.in("the files"));
+    }
     Checkpoint checkpoint = Checkpoint.read(options.state.resolve("files-checkpoint"));
     List<Job> jobs = jobs(tables, true);
     List<CassandraFile> all =
@@ -139,14 +137,37 @@ final class FileMigration implements AutoCloseable {
     } else {
       hold();
       merge(jobs, checkpoint);
-      migration.say("the files are copied");
     }
+    PassResult compared = asksSource ? compareWithSource() : null;
     if (isLast) {
       release();
       checkpoint.finish();
     } else if (!jobs.isEmpty()) {
       migration.say("the target keeps its tombstones until a run with --last");
     }
+    return compared == null
+        ? migration.verdict().exitCode("the files are copied", "the target with the source")
+        : migration
+            .verdict()
+            .exitCode(
+                "the files are copied, and %s, as read at %s"
+                    .formatted(
+                        Migration.equalRows(compared.rows(), compared.later()),
+                        options.sourceLevel),
+                Migration.NEVER_COMPARED + ", and the times that only files show");
+  }
+
+  /** Finds the rows that the files lack, and those that they have although they are deleted. */
+  private PassResult compareWithSource() throws IOException, InterruptedException {
+    PassResult result =
+        migration.pass(
+            "verify", migration.schema().tables(), Mode.COMPARE, Checkpoint.inMemory(), _ -> false);
+    if (result.unequal() > 0) {
+      throw new CommandFailed(
+          "the files are copied, but the source differs in the rows that are named in %s. Copy newer files, or catch up without --files, and with --overwrite --last"
+              .formatted(migration.report()));
+    }
+    return result;
   }
 
   /** Merges all files, also those that were copied before. */
@@ -211,7 +232,7 @@ final class FileMigration implements AutoCloseable {
             .toList();
     if (!inUse.isEmpty()) {
       PassResult result = compare("counters that the target has already", inUse);
-      if (result.different() + result.changing() + result.failed() > 0) {
+      if (result.unequal() > 0) {
         throw new CommandFailed(
             "no rows were copied, because the target has counters that differ from those in the files (see %s). Add --overwrite to set them to the values in the files"
                 .formatted(migration.report()));
@@ -264,9 +285,13 @@ final class FileMigration implements AutoCloseable {
               job.of().dropMicros(),
               migration.rate());
       for (String column : rows.skippedColumns()) {
-        migration.say(
-            "the target has no column %s in %s, so its values are skipped"
-                .formatted(column, job.of().source()));
+        if (!job.of().dropMicros().containsKey(column)) {
+          migration.require(
+              new Remark(
+                  Remark.Kind.CANNOT_MOVE,
+                  job.of().source() + "." + column,
+                  "the files have this column, and the target does not. Its values are skipped"));
+        }
       }
       Function<Findings, TableWork> maker = work.apply(job, rows);
       tables.add(findings ->

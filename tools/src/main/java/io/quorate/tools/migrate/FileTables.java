@@ -22,7 +22,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
@@ -38,7 +37,6 @@ final class FileTables {
   private final MigrateOptions options;
   private final ClusterLink target;
   private final ReaderProcess reader;
-  private final List<Remark> allRemarks = new ArrayList<>();
 
   /**
    * @param table its identity is the id of the target's table
@@ -81,11 +79,6 @@ final class FileTables {
         wanted.add(source);
       }
     }
-    if (live != null) {
-      Set<String> withoutFiles = new TreeSet<>(live);
-      sources.forEach(source -> withoutFiles.remove(source.toString()));
-      withoutFiles.forEach(table -> migration.say(table + " has no files, so it gets no rows"));
-    }
     if (creates) {
       createMissing(wanted);
       createViews(missingViews);
@@ -106,17 +99,7 @@ final class FileTables {
     return tables;
   }
 
-  /** Returns the remarks about the objects that were created from snapshots. */
-  List<Remark> remarks() {
-    return List.copyOf(allRemarks);
-  }
-
-  private void report(List<Remark> remarks) {
-    allRemarks.addAll(remarks);
-    RemarkText.lines(remarks, 1).forEach(migration::say);
-  }
-
-  private Set<String> liveTables(boolean creates) throws InterruptedException {
+  private Set<String> liveTables(boolean creates) throws IOException, InterruptedException {
     return (creates ? migration.schema().move() : migration.schema().tables())
         .stream().map(table -> table.keyspace() + "." + table.name()).collect(Collectors.toSet());
   }
@@ -148,7 +131,7 @@ final class FileTables {
               .statements(source.toString(), reader.userTypes(source.files()));
       List<Remark> remarks = new TargetChanges(target.session(), schema.facts()).run(statements);
       migration.say(source + " is created from its schema.cql");
-      report(remarks);
+      migration.remark(remarks);
       mayBeViews |= source.files().stream().anyMatch(CassandraFile::isOfCassandra3);
     }
     if (mayBeViews) {
@@ -165,7 +148,7 @@ final class FileTables {
       if (remarks.isEmpty()) {
         migration.say(view + " is created from its schema.cql");
       }
-      report(remarks);
+      migration.remark(remarks);
     }
   }
 

@@ -1,7 +1,6 @@
 package io.quorate.tools.migrate;
 
 import io.quorate.client.RequestError;
-import io.quorate.client.Statement;
 import io.quorate.migrate.rows.CqlCluster;
 import io.quorate.migrate.rows.CqlRows;
 import io.quorate.migrate.rows.ReadRate;
@@ -86,7 +85,7 @@ final class MigrateCheckCommand implements Callable<Integer> {
       throw new CommandFailed("the migration would not begin");
     }
     PrintWriter advice = options.isJson ? spec.commandLine().getErr() : out;
-    return SchemaMove.exitCode(options, report.remarks(), advice::println);
+    return new Verdict(options, report.remarks(), advice::println).exitCode();
   }
 
   private static CheckReport check(MigrateOptions options, ClusterLink source) {
@@ -139,8 +138,7 @@ final class MigrateCheckCommand implements Callable<Integer> {
       }
       try {
         // Unlike a scan, this read is not repeated for minutes if replicas are down.
-        Statement first = Statement.of("SELECT * FROM " + table.quoted() + " LIMIT 1");
-        source.session().execute(first.withConsistency(options.sourceLevel));
+        Migration.hasRows(source.session(), table.quoted(), table.schema(), options.sourceLevel);
         TableLayout layout = TableLayout.read(source.session(), table.keyspace(), table.schema());
         samples.put(
             table.toString(), ScanSample.take(new CqlRows(cluster, layout, rate), ONE_SAMPLE));

@@ -4,6 +4,7 @@ import io.quorate.environment.FileFailure;
 import io.quorate.migrate.rows.Checkpoint;
 import io.quorate.migrate.rows.Findings.Count;
 import io.quorate.migrate.rows.TableCopy.Mode;
+import io.quorate.migrate.schema.Hidden;
 import io.quorate.tools.CommandFailed;
 import io.quorate.tools.migrate.Migration.MovedTable;
 import io.quorate.tools.migrate.Migration.PassResult;
@@ -31,10 +32,10 @@ import picocli.CommandLine.Spec;
     },
     exitCodeListHeading = "Exit codes:%n",
     exitCodeList = {
-      "0:the target is equal to the source",
+      "0:the target is equal to the source, in what the last line names",
       "1:some rows could not be moved, or another error",
       "3:the source still changes: pause its writers, and add --last",
-      "4:the rows are equal, but something else cannot move: see --accept"
+      "4:something cannot move, differs or cannot be seen: see --accept"
     })
 public final class MigrateCommand implements Callable<Integer> {
   private static final int STILL_CHANGING = 3;
@@ -66,34 +67,41 @@ public final class MigrateCommand implements Callable<Integer> {
   /** The tables whose rows were equal before this migration wrote any. */
   private final Set<String> equalTables = new HashSet<>();
 
+  private long equalRows;
+  private long laterRows;
+
   @Override
   public Integer call() throws InterruptedException {
     try (Migration migration = new Migration(options, spec.commandLine());
         FileChannel _ = Migration.lock(options)) {
-      if (options.files.areGiven()) {
-        return copyFiles(migration);
+      try {
+        return options.files.areGiven() ? copyFiles(migration) : copyByCql(migration);
+      } catch (Hidden.NotAccepted stop) {
+        return migration.stopped(stop);
       }
-      Checkpoint checkpoint = Checkpoint.read(options.state.resolve("checkpoint"));
-      if (skipsRows) {
-        prepare(migration, checkpoint);
-        migration.say(STILL_HELD);
-        return migration.schema().exitCode();
-      }
-      return copy(migration, checkpoint);
     } catch (IOException e) {
       throw new CommandFailed(FileFailure.describe(e), e);
     }
   }
 
+  private int copyByCql(Migration migration) throws IOException, InterruptedException {
+    Checkpoint checkpoint = Checkpoint.read(options.state.resolve("checkpoint"));
+    if (!skipsRows) {
+      return copy(migration, checkpoint);
+    }
+    prepare(migration, checkpoint);
+    migration.say(STILL_HELD);
+    return migration.verdict().exitCode();
+  }
+
   private int copyFiles(Migration migration) throws IOException, InterruptedException {
     try (FileMigration files = new FileMigration(migration, options, true)) {
-      if (skipsRows) {
-        files.hold();
-        migration.say(STILL_HELD);
-      } else {
-        files.copy(overwrites, isLast);
+      if (!skipsRows) {
+        return files.copy(overwrites, isLast);
       }
-      return files.exitCode();
+      files.hold();
+      migration.say(STILL_HELD);
+      return migration.verdict().exitCode();
     }
   }
 
@@ -120,7 +128,7 @@ public final class MigrateCommand implements Callable<Integer> {
   }
 
   /** Clients may have moved to the target already. A copy would then undo their writes. */
-  private static void requireEqual(Migration migration, List<MovedTable> tables)
+  private void requireEqual(Migration migration, List<MovedTable> tables)
       throws IOException, InterruptedException {
     PassResult result =
         migration.pass(
@@ -133,11 +141,13 @@ public final class MigrateCommand implements Callable<Integer> {
                         + findings.get(Count.CHANGING)
                         + findings.get(Count.FAILED)
                     > 0);
-    if (result.different() + result.changing() + result.failed() > 0) {
+    if (result.unequal() > 0) {
       throw new CommandFailed(
           "no rows were copied, because the target has rows already, and they differ from the source's (see %s). Add --overwrite to make them equal, unless clients write only to the target by now"
               .formatted(migration.report()));
     }
+    equalRows += result.rows();
+    laterRows += result.later();
   }
 
   private int copy(Migration migration, Checkpoint checkpoint)
@@ -158,6 +168,9 @@ public final class MigrateCommand implements Callable<Integer> {
         continue; // the source may have changed since the first part, whose failures are forgotten
       }
       long changes = result.changing() + (isLast && mode == Mode.FIX ? 0 : result.copied());
+      if (changes == 0 && !shape(tables).equals(shape(prepare(migration, checkpoint)))) {
+        continue; // the source has got a table or a column during the pass
+      }
       if (changes == 0) {
         return finish(migration, result, checkpoint);
       }
@@ -173,7 +186,11 @@ public final class MigrateCommand implements Callable<Integer> {
     }
   }
 
-  private static int finish(Migration migration, PassResult last, Checkpoint checkpoint)
+  private static List<?> shape(List<MovedTable> tables) {
+    return tables.stream().map(each -> List.of(each.identity(), each.schema().columns())).toList();
+  }
+
+  private int finish(Migration migration, PassResult last, Checkpoint checkpoint)
       throws IOException, InterruptedException {
     if (last.failed() > 0) {
       migration.say(STILL_HELD);
@@ -182,11 +199,12 @@ public final class MigrateCommand implements Callable<Integer> {
     }
     migration.schema().release();
     checkpoint.finish();
-    migration.say(
-        last.later() == 0
-            ? "the target is equal to the source"
-            : "the target has the values and TTLs of the source. Later write times are named in "
-                + migration.report());
-    return migration.schema().exitCode();
+    return migration
+        .verdict()
+        .exitCode(
+            Migration.equalRows(last.rows() + equalRows, last.later() + laterRows)
+                + ", as read at %s, and its schema%s"
+                    .formatted(options.sourceLevel, options.movesRoles() ? " and roles" : ""),
+            Migration.NEVER_COMPARED + ", options of tables and keyspaces");
   }
 }

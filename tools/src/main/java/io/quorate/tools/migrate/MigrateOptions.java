@@ -79,7 +79,7 @@ final class MigrateOptions {
       split = ",",
       paramLabel = "NAME",
       scope = ScopeType.INHERIT,
-      description = "objects that cannot move, and that you can do without; or all")
+      description = "what cannot move, differs or cannot be seen, and you can do without; or all")
   private List<String> accepted = new ArrayList<>();
 
   @Option(

@@ -3,6 +3,7 @@ package io.quorate.tools.migrate;
 import io.quorate.environment.FileFailure;
 import io.quorate.migrate.rows.Checkpoint;
 import io.quorate.migrate.rows.TableCopy.Mode;
+import io.quorate.migrate.schema.Hidden;
 import io.quorate.tools.CommandFailed;
 import io.quorate.tools.migrate.Migration.PassResult;
 import java.io.IOException;
@@ -36,26 +37,35 @@ final class MigrateVerifyCommand implements Callable<Integer> {
   public Integer call() throws InterruptedException {
     try (Migration migration = new Migration(parent.options, spec.commandLine());
         FileChannel _ = Migration.lock(parent.options)) {
-      Mode mode = fixes ? Mode.FIX : Mode.COMPARE;
-      PassResult result =
-          parent.options.files.areGiven()
-              ? verifyFiles(migration)
-              : migration.pass(
-                  "verify", migration.schema().tables(), mode, Checkpoint.inMemory(), _ -> false);
-      if (result.different()
-              + result.changing()
-              + result.failed()
-              + (allowsLater ? 0 : result.later())
-          > 0) {
-        throw new CommandFailed(
-            "the clusters differ in the rows that are named in " + migration.report());
+      try {
+        return verify(migration);
+      } catch (Hidden.NotAccepted stop) {
+        return migration.stopped(stop);
       }
-      migration.say(
-          result.copied() > 0 ? "the differences are fixed" : "the target is equal to the source");
-      return 0;
     } catch (IOException e) {
       throw new CommandFailed(FileFailure.describe(e), e);
     }
+  }
+
+  private int verify(Migration migration) throws IOException, InterruptedException {
+    boolean readsFiles = parent.options.files.areGiven();
+    Mode mode = fixes ? Mode.FIX : Mode.COMPARE;
+    PassResult result =
+        readsFiles
+            ? verifyFiles(migration)
+            : migration.pass(
+                "verify", migration.schema().tables(), mode, Checkpoint.inMemory(), _ -> false);
+    if (result.unequal() + (allowsLater ? 0 : result.later()) > 0) {
+      throw new CommandFailed(
+          "the clusters differ in the rows that are named in " + migration.report());
+    }
+    return migration
+        .verdict()
+        .exitCode(
+            (result.copied() > 0 ? "the differences are fixed: " : "")
+                + Migration.equalRows(result.rows(), result.later())
+                + (readsFiles ? " in these files" : ", as read at " + parent.options.sourceLevel),
+            Migration.NEVER_COMPARED + ", schema, roles");
   }
 
   /** Files are older than the target, so a fix only adds what the target lacks. */

@@ -1,7 +1,9 @@
 package io.quorate.tools.migrate;
 
 import io.quorate.client.KeyspaceSchema.TableSchema;
+import io.quorate.client.Session;
 import io.quorate.client.Statement;
+import io.quorate.environment.real.PrivateFiles;
 import io.quorate.migrate.rows.Checkpoint;
 import io.quorate.migrate.rows.CqlCluster;
 import io.quorate.migrate.rows.CqlRows;
@@ -12,7 +14,10 @@ import io.quorate.migrate.rows.ReadRate;
 import io.quorate.migrate.rows.TableCopy;
 import io.quorate.migrate.rows.TableCopy.Mode;
 import io.quorate.migrate.rows.TableLayout;
+import io.quorate.migrate.schema.Hidden;
+import io.quorate.migrate.schema.Remark;
 import io.quorate.node.api.Json;
+import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.types.Identifiers;
 import io.quorate.tools.Amounts;
 import io.quorate.tools.CommandFailed;
@@ -22,11 +27,13 @@ import java.io.PrintStream;
 import java.io.PrintWriter;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.StringJoiner;
 import java.util.function.Function;
 import java.util.function.ObjLongConsumer;
@@ -40,6 +47,10 @@ final class Migration implements AutoCloseable {
   private static final int SOURCE_REQUESTS = 32;
 
   private static final int TARGET_REQUESTS = 256;
+  private static final int NAMES_SHOWN = 5;
+
+  /** No pass compares these. They change a read only after a further write. */
+  static final String NEVER_COMPARED = "tombstones, row markers, write times of counters";
 
   private final MigrateOptions options;
   private final PrintWriter out;
@@ -47,6 +58,9 @@ final class Migration implements AutoCloseable {
   private final ClusterLink targetLink;
   private final CqlCluster target;
   private final ReadRate rate;
+
+  /** The remarks that are not about the schema of a live source. */
+  private final Set<Remark> remarks = new LinkedHashSet<>();
 
   /** Null if only files are given. */
   private final @Nullable LiveSource source;
@@ -79,7 +93,12 @@ final class Migration implements AutoCloseable {
       long changing,
       long different,
       long later,
-      long failed) {}
+      long failed) {
+    /** Returns the number of rows whose values or TTLs are not known to be equal. */
+    long unequal() {
+      return different + changing + failed;
+    }
+  }
 
   Migration(MigrateOptions options, CommandLine line) {
     options.check();
@@ -130,15 +149,64 @@ final class Migration implements AutoCloseable {
   }
 
   boolean hasRowsInTarget(MovedTable table) {
-    Statement first = Statement.of("SELECT * FROM " + table.quoted() + " LIMIT 1");
-    return target.session().execute(first.withConsistency(options.targetLevel)).first() != null;
+    return hasRows(target.session(), table.quoted(), table.schema(), options.targetLevel);
+  }
+
+  /** Reads only a key, because the row may be large. */
+  static boolean hasRows(Session session, String name, TableSchema table, ConsistencyLevel level) {
+    String key = Identifiers.quoteIfNeeded(table.partitionKey().getFirst().name());
+    Statement first = Statement.of("SELECT " + key + " FROM " + name + " LIMIT 1");
+    return session.execute(first.withConsistency(level)).first() != null;
+  }
+
+  /** Prints the remarks that are new, and keeps them for the verdict. */
+  void remark(List<Remark> found) {
+    RemarkText.lines(found.stream().filter(remarks::add).toList(), NAMES_SHOWN).forEach(this::say);
+  }
+
+  /**
+   * Makes a remark without whose acceptance no row is written.
+   *
+   * @throws Hidden.NotAccepted unless the user has accepted the remark
+   */
+  void require(Remark remark) {
+    if (!options.accepts(remark.acceptedAs())) {
+      throw new Hidden.NotAccepted(remark);
+    }
+    remark(List.of(remark));
+  }
+
+  /** Explains why the work has stopped, and returns the exit code. */
+  int stopped(Hidden.NotAccepted stop) {
+    remark(List.of(stop.remark()));
+    say("the copy has stopped before these rows. The same command continues it");
+    return verdict().exitCode();
+  }
+
+  Verdict verdict() {
+    List<Remark> all = new ArrayList<>(remarks);
+    if (source != null) {
+      all.addAll(source.schema().remarks());
+    }
+    return new Verdict(options, all, this::say);
+  }
+
+  /** Returns the beginning of the verdict on a pass that has left no difference. */
+  static String equalRows(long rows, long withLaterTime) {
+    return "the target has the values%s and TTLs of the source's %s rows%s"
+        .formatted(
+            withLaterTime == 0 ? ", write times" : "",
+            Amounts.count(rows),
+            withLaterTime == 0
+                ? ""
+                : " (" + Amounts.count(withLaterTime) + " with a later write time)");
   }
 
   /**
    * Two runs at the same time would both append to a list, add to a counter, and write the report.
    */
   static FileChannel lock(MigrateOptions options) throws IOException {
-    Files.createDirectories(options.state);
+    PrivateFiles.createDirectories(options.state);
     FileChannel file =
         FileChannel.open(
             options.state.resolve("lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
@@ -193,10 +261,11 @@ final class Migration implements AutoCloseable {
       Checkpoint checkpoint,
       Predicate<Findings> stops)
       throws IOException, InterruptedException {
-    Files.createDirectories(options.state);
+    PrivateFiles.createDirectories(options.state);
     try (PrintStream report =
         new PrintStream(new FileOutputStream(report().toFile()), true, StandardCharsets.UTF_8)) {
-      Findings findings = new Findings(report::println);
+      Findings findings =
+          new Findings(report::println, hidden -> options.accepts(hidden.toString()));
       Pass pass = new Pass(tables.apply(findings), checkpoint);
       PassProgress progress = new PassProgress(err, title, findings, pass.share());
       try {
@@ -217,6 +286,9 @@ final class Migration implements AutoCloseable {
       PassResult result = result(title, progress.seconds(), findings);
       out.println(options.isJson ? Json.write(result) : describe(result));
       out.flush();
+      if (!options.files.areGiven()) { // files have brought what CQL hides
+        remark(findings.hidden());
+      }
       return result;
     }
   }

@@ -28,7 +28,7 @@ final class RemarkText {
     for (Remark remark : remarks) {
       groups
           .computeIfAbsent(remark.kind(), _ -> new LinkedHashMap<>())
-          .computeIfAbsent(remark.text(), _ -> new LinkedHashSet<>())
+          .computeIfAbsent(text(remark), _ -> new LinkedHashSet<>())
           .add(remark.subject());
     }
     List<String> lines = new ArrayList<>();
@@ -40,10 +40,18 @@ final class RemarkText {
     return lines;
   }
 
+  private static String text(Remark remark) {
+    return remark.kind() == Kind.HIDDEN
+        ? remark.text() + " [" + remark.acceptedAs() + "]"
+        : remark.text();
+  }
+
   private static String heading(Kind kind) {
     return switch (kind) {
       case CONFLICT -> "must be solved first:";
       case CANNOT_MOVE -> "cannot move:";
+      case DIFFERS -> "differs:";
+      case HIDDEN -> "cannot be seen:";
       case CONVERTED -> "converted:";
       case NOTE -> "note:";
     };

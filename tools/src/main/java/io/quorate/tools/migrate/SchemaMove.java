@@ -1,6 +1,7 @@
 package io.quorate.tools.migrate;
 
 import io.quorate.migrate.schema.ClusterSchema;
+import io.quorate.migrate.schema.Leftovers;
 import io.quorate.migrate.schema.MigratedCluster;
 import io.quorate.migrate.schema.MigrationPlan;
 import io.quorate.migrate.schema.PurgeHold;
@@ -14,9 +15,9 @@ import io.quorate.node.api.Json;
 import io.quorate.tools.Amounts;
 import io.quorate.tools.CommandFailed;
 import io.quorate.tools.migrate.Migration.MovedTable;
+import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -31,9 +32,6 @@ import java.util.stream.Collectors;
  * of tombstones. Used by one thread.
  */
 final class SchemaMove {
-  /** The exit code if something cannot move, and {@code --accept} does not name it. */
-  static final int LEFT_BEHIND = 4;
-
   private static final int NAMES_SHOWN = 5;
 
   private final MigrateOptions options;
@@ -64,12 +62,15 @@ final class SchemaMove {
    * Adds to the target what it lacks, and returns the tables that both clusters have then. Later
    * calls print only what is new.
    */
-  List<MovedTable> move() throws InterruptedException {
+  List<MovedTable> move() throws IOException, InterruptedException {
     MigratedCluster to = target.read(options.movesRoles());
-    MigrationPlan plan = options.plan(source.read(options.movesRoles()), to);
+    MigratedCluster from = source.read(options.movesRoles());
+    MigrationPlan plan = options.plan(from, to);
     refuseConflicts(plan.remarks());
 
     List<Remark> found = new ArrayList<>(plan.remarks());
+    found.addAll(
+        Leftovers.ofCluster(from, to, options.chosen(), options.state.resolve("source-objects")));
     List<TargetStatement> statements = new ArrayList<>(plan.statements());
     // An index or a view may refuse values that the source had before it.
     statements.removeIf(each -> each.createsIndexOrView() && options.waives(each.subject()));
@@ -111,6 +112,8 @@ final class SchemaMove {
           String text =
               "the target lacks the table or one of its columns. Run quorate migrate, or name the table in --accept";
           conflicts.add(new Remark(Kind.CONFLICT, table.toString(), text));
+        } else {
+          remarks.add(new Remark(Kind.CANNOT_MOVE, table.toString(), "the target lacks it"));
         }
       }
     }
@@ -180,26 +183,8 @@ final class SchemaMove {
     return statements.size();
   }
 
-  /** Returns the exit code of a migration that has done all it can. */
-  int exitCode() {
-    return exitCode(options, remarks, say);
-  }
-
-  static int exitCode(MigrateOptions options, Collection<Remark> remarks, Consumer<String> say) {
-    List<String> names =
-        remarks.stream()
-            .filter(remark -> remark.kind() == Kind.CANNOT_MOVE)
-            .map(Remark::subject)
-            .filter(name -> !options.accepts(name))
-            .distinct()
-            .toList();
-    if (names.isEmpty()) {
-      return 0;
-    }
-    String text =
-        "left behind: %s. If you can do without, add --accept with these names"
-            .formatted(RemarkText.names(names, NAMES_SHOWN));
-    RemarkText.wrap("", "  ", text).forEach(say);
-    return LEFT_BEHIND;
+  /** Returns all that {@link #move} and {@link #tables} have found. */
+  List<Remark> remarks() {
+    return List.copyOf(remarks);
   }
 }

@@ -21,7 +21,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Random;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -29,12 +28,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
-import javax.management.MBeanServerConnection;
-import javax.management.ObjectName;
-import javax.management.remote.JMXConnector;
-import javax.management.remote.JMXConnectorFactory;
-import javax.management.remote.JMXServiceURL;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -309,29 +302,14 @@ class CassandraMigrationTest {
     return session.execute(query).map(Row::getFormattedContents).all();
   }
 
-  /** Takes a snapshot as Cassandra's nodetool does, and returns the options that read it. */
+  /** Takes a snapshot, and returns the options that read it. */
   private static String snapshot() throws Exception {
-    String port = System.getProperty("migration.jmx", "7199");
-    JMXServiceURL url =
-        new JMXServiceURL("service:jmx:rmi:///jndi/rmi://127.0.0.1:" + port + "/jmxrmi");
-    try (JMXConnector connector = JMXConnectorFactory.connect(url)) {
-      MBeanServerConnection server = connector.getMBeanServerConnection();
-      ObjectName storage = new ObjectName("org.apache.cassandra.db:type=StorageService");
-      String tag = UUID.randomUUID().toString();
-      server.invoke(
-          storage,
-          "takeSnapshot",
-          new Object[] {tag, Map.of(), KEYSPACES.toArray(String[]::new)},
-          Stream.of(String.class, Map.class, String[].class)
-              .map(Class::getName)
-              .toArray(String[]::new));
-      String[] directories = (String[]) server.getAttribute(storage, "AllDataFileLocations");
-      return " --files %s --snapshot %s --reader %s"
-          .formatted(
-              String.join(" ", directories),
-              tag,
-              System.getProperty("migration.reader", "../../cassandra-reader"));
-    }
+    String tag = UUID.randomUUID().toString();
+    String directory =
+        CassandraFiles.snapshot(System.getProperty("migration.jmx", "7199"), tag, KEYSPACES);
+    return " --files %s --snapshot %s --reader %s"
+        .formatted(
+            directory, tag, System.getProperty("migration.reader", "../../cassandra-reader"));
   }
 
   private Path passwordFile(Cluster cluster) throws IOException {
@@ -351,7 +329,7 @@ class CassandraMigrationTest {
     Tool(String words, Cluster from, Cluster to) throws IOException {
       this.words = words.strip();
       String line =
-          "migrate %s --from %s --from-username %s --from-password-file %s --to %s -u %s -pwf %s --only %s --state %s"
+          "migrate %s --from %s --from-username %s --from-password-file %s --to %s -u %s -pwf %s --only %s --state %s --accept row-lifetimes"
               .formatted(
                   words,
                   from.address(),

@@ -77,7 +77,9 @@ class MigrateFaultsTest {
   }
 
   private String[] command(String words) {
-    return "migrate %s --from %s --to %s --state %s".formatted(words, FROM, TO, state).split(" +");
+    return "migrate %s --from %s --to %s --state %s --accept row-lifetimes"
+        .formatted(words, FROM, TO, state)
+        .split(" +");
   }
 
   private String migrate(int code, String words) {

@@ -66,7 +66,7 @@ class MigrateFilesTest {
 
   @BeforeAll
   static void start() throws Exception {
-    linkReader(Files.createDirectory(data.resolve("reader")));
+    CassandraFiles.linkReader(data.resolve("reader"));
     try (InProcessNode _ = new InProcessNode(data, EXPECTED, "").awaitReady();
         Session expected = Clients.connect(EXPECTED)) {
       expectedAt = Instant.now();
@@ -80,17 +80,6 @@ class MigrateFilesTest {
       withOtherWrites = Contents.withoutSearches(expected, ONE);
     }
     target = Clients.connect(TO);
-  }
-
-  /** The class path has the reader, but not its libraries: they conflict with those of a node. */
-  private static void linkReader(Path home) throws Exception {
-    Class<?> main =
-        Class.forName(MigrateFilesTest.class.getModule(), "io.quorate.cassandra.ReaderMain");
-    Files.createSymbolicLink(
-        home.resolve("classes"),
-        Path.of(main.getProtectionDomain().getCodeSource().getLocation().toURI()));
-    Files.createSymbolicLink(
-        home.resolve("lib"), Path.of("../../cassandra-reader/target/lib").toRealPath());
   }
 
   @AfterAll
@@ -142,6 +131,13 @@ class MigrateFilesTest {
   }
 
   private String migrate(int code, Object... words) {
+    return migrateStrictly(
+        code,
+        Stream.concat(Stream.of(words), Stream.of("--accept", "missing-nodes,deleted-rows"))
+            .toArray());
+  }
+
+  private String migrateStrictly(int code, Object... words) {
     Stream<Object> common =
         Stream.of(
             "--to", TO, "--state", scratch.resolve("state"), "--reader", data.resolve("reader"));
@@ -203,6 +199,21 @@ class MigrateFilesTest {
   }
 
   @Test
+  void withoutTheSourceTheUserVouchesForTheFiles() throws IOException {
+    Path node = unpack("nb");
+    assertThat(migrateStrictly(4, "--files", node, "--snapshot", "second"))
+        .contains("not accepted: missing-nodes");
+    assertThat(
+            migrateStrictly(
+                4, "--files", node, "--snapshot", "second", "--last", "--accept", "missing-nodes"))
+        .contains("not accepted: deleted-rows");
+    target.execute("ALTER TABLE old.scalars DROP a_ascii");
+    assertThat(migrate(4, "--files", node, "--snapshot", "second"))
+        .contains("not accepted: old.scalars.a_ascii");
+    assertThat(target.execute("SELECT k FROM old.scalars").first()).isNull();
+  }
+
+  @Test
   void aViewIsCreatedFromItsSnapshotAndHasTheRowsOfItsTable() throws IOException {
     Path node = unpack("nb");
     Path view = node.resolve("old/by_text-" + "0".repeat(32) + "/snapshots/second");
@@ -224,7 +235,7 @@ class MigrateFilesTest {
 
     assertThat(migrate(4, "--files", node, "--snapshot", "second", "--only", "old.by_text"))
         .as("without its table")
-        .contains("left behind: old.by_text");
+        .contains("not accepted: old.by_text");
     assertThat(
             migrate(
                 0,

@@ -2,8 +2,10 @@ package io.quorate.system.migration;
 
 import static io.quorate.protocol.ConsistencyLevel.ONE;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.client.Session;
+import io.quorate.node.Patience;
 import io.quorate.system.Clients;
 import io.quorate.system.InProcessNode;
 import io.quorate.system.Subnet;
@@ -12,6 +14,7 @@ import io.quorate.system.features.EveryFeature;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -27,6 +30,9 @@ class MigrateRowsTest {
   private static final String FROM = Subnet.reserve().address(1);
   private static final String TO = Subnet.reserve().address(1);
 
+  /** An answer has at most 4 MiB of a row. */
+  private static final String SMALL_ANSWERS = "request_memory_bytes: " + (16 << 20);
+
   @TempDir static Path data;
   private static List<InProcessNode> nodes;
   private static Session source;
@@ -38,8 +44,8 @@ class MigrateRowsTest {
   static void start() throws Exception {
     nodes =
         List.of(
-            new InProcessNode(data, FROM, "").awaitReady(),
-            new InProcessNode(data, TO, "").awaitReady());
+            new InProcessNode(data, FROM, SMALL_ANSWERS).awaitReady(),
+            new InProcessNode(data, TO, SMALL_ANSWERS).awaitReady());
     source = Clients.connect(FROM);
     target = Clients.connect(TO);
   }
@@ -68,6 +74,13 @@ class MigrateRowsTest {
   }
 
   private String migrate(int code, String... words) {
+    return migrateStrictly(
+        code,
+        Stream.concat(Stream.of(words), Stream.of("--accept", "row-lifetimes"))
+            .toArray(String[]::new));
+  }
+
+  private String migrateStrictly(int code, String... words) {
     Stream<String> clusters = Stream.of("--from", FROM, "--to", TO, "--state", state.toString());
     return Clients.run(
         code,
@@ -95,6 +108,109 @@ class MigrateRowsTest {
     assertThat(migrate(0)).doesNotContain("copied");
     assertThat(migrate(0, "--overwrite")).doesNotContain("copied");
     contents(target).assertIsMigrated(contents(source));
+  }
+
+  @Test
+  void aRowWithoutAVisibleTtlMovesOnlyIfAcceptedAndDoesNotGetTheDefault() {
+    run(
+        source,
+        """
+        CREATE TABLE shop.members (team int, person int, PRIMARY KEY (team, person));
+        INSERT INTO shop.members (team, person) VALUES (1, 1);
+        ALTER TABLE shop.members WITH default_time_to_live = 1;
+        """);
+    assertThat(migrateStrictly(4, "--only", "shop.members"))
+        .contains("not accepted: row-lifetimes")
+        .doesNotContain("the target has the values");
+    assertThat(target.execute("SELECT * FROM shop.members").first()).isNull();
+
+    assertThat(migrate(0, "--only", "shop.members").replaceAll("\\s+", " "))
+        .containsPattern("source's 1 rows.* Not compared: .* Accepted: row-lifetimes $");
+    assertThat(migrateStrictly(4, "verify", "--only", "shop.members")).contains("not complete");
+    target.execute("INSERT INTO shop.members (team, person) VALUES (2, 2)");
+    Patience.await()
+        .until(() -> target.execute("SELECT * FROM shop.members WHERE team = 2").first() == null);
+    assertThat(target.execute("SELECT * FROM shop.members").first()).isNotNull();
+  }
+
+  @Test
+  void whatTheSourceDropsOrChangesBetweenPassesIsNamed() {
+    run(
+        source,
+        """
+        CREATE TABLE shop.a (k int PRIMARY KEY, u int, v int, w text MASKED WITH mask_inner(1, 1));
+        CREATE TABLE shop.b (k int PRIMARY KEY, v int);
+        CREATE INDEX one ON shop.a (u);
+        CREATE INDEX two ON shop.b (v);
+        CREATE MATERIALIZED VIEW shop.by_v AS SELECT * FROM shop.b
+            WHERE v IS NOT NULL AND k > 0 PRIMARY KEY (v, k);
+        CREATE TABLE shop.c (k int PRIMARY KEY);
+        """);
+    migrate(0);
+    run(
+        source,
+        """
+        DROP INDEX shop.one;
+        DROP INDEX shop.two;
+        CREATE INDEX one ON shop.a (v);
+        DROP MATERIALIZED VIEW shop.by_v;
+        CREATE MATERIALIZED VIEW shop.by_v AS SELECT * FROM shop.b
+            WHERE v IS NOT NULL AND k < 0 PRIMARY KEY (v, k);
+        ALTER TABLE shop.a DROP u;
+        ALTER TABLE shop.a ALTER w MASKED WITH mask_null();
+        ALTER TABLE shop.a WITH default_time_to_live = 5;
+        DROP TABLE shop.c;
+        DROP KEYSPACE spare;
+        """);
+    String names = "shop.a,shop.a.u,shop.a.w,shop.c,shop.one,shop.two,shop.by_v,spare";
+    String output = migrate(4).replaceAll("\\s+", " ");
+    assertThat(output.replaceFirst(".*not accepted: (.*?)\\. If you.*", "$1").split(", "))
+        .containsExactlyInAnyOrder(names.split(","));
+    migrate(0, "--accept", names);
+  }
+
+  @Test
+  void rowsThatNoAnswerCanHoldAreCopiedComparedAndExported() throws Exception {
+    run(
+        source,
+        """
+        CREATE TYPE shop.big (a text, b text, c text, d text, e text, f text);
+        CREATE TABLE shop.large (k int, c int, v int, m map<int, text>, l list<text>, u big,
+            s set<text> static, PRIMARY KEY (k, c));
+        """);
+    for (int i = 0; i < 50; i++) {
+      String text = i + "x".repeat(100_000);
+      source.execute(
+          "UPDATE shop.large USING TTL 9000 SET m[?] = ? WHERE k = 1 AND c = 1", i, text);
+      source.execute("UPDATE shop.large SET l = l + ? WHERE k = 2 AND c = 2", List.of(text));
+      source.execute(
+          "UPDATE shop.large SET s = s + ? WHERE k = 3",
+          Set.of(text.substring(0, 50_000), text.substring(0, 50_001)));
+    }
+    for (String field : List.of("a", "b", "c", "d", "f")) {
+      source.execute(
+          "UPDATE shop.large SET u." + field + " = ? WHERE k = 4 AND c = 0", "y".repeat(1_000_000));
+    }
+    for (int value = 1; value <= 2; value++) {
+      for (int row = 0; row < 18; row++) {
+        source.execute(
+            "UPDATE shop.large SET v = ? WHERE k = ? AND c = ?", value, row / 3, row % 3);
+      }
+      source.execute("DELETE m[?] FROM shop.large WHERE k = 1 AND c = 1", 40 + value);
+      migrate(0, "--only", "shop.large", "--overwrite", "--rate", "0");
+    }
+    assertThatThrownBy(() -> target.execute("SELECT m FROM shop.large WHERE k = 1"))
+        .hasMessageContaining("than one answer can hold");
+
+    for (String address : List.of(FROM, TO)) {
+      Clients.run(0, "shell", address, "-e", "COPY shop.large TO '" + state.resolve(address) + "'");
+    }
+    assertThat(Files.mismatch(state.resolve(FROM), state.resolve(TO))).isEqualTo(-1);
+    String exported = Files.readString(state.resolve(TO));
+    assertThat(exported.lines()).hasSize(18);
+    assertThat(exported.chars().filter(each -> each == 'y').count()).isEqualTo(5_000_000);
+    assertThat(exported.chars().filter(each -> each == 'x').count())
+        .isEqualTo(48 * 100_000 + 50 * 100_000 + 3 * (50 * 100_001 - 2 * (10 + 2 * 40)));
   }
 
   @Test

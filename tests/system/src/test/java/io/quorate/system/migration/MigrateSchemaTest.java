@@ -140,7 +140,7 @@ class MigrateSchemaTest {
         .contains(
             "shop: the data centre datacenter1 becomes north",
             "old.options: the option compaction is left out, because the target answers",
-            "shop.only_keys: CQL does not show the TTL",
+            "HIDDEN shop.only_keys: CQL does not show how long",
             "cassandra: the role is left out",
             "anna: permissions on mbean are left out");
     assertThat(describe(target, "KEYSPACE old").replaceAll("\\s+", " "))
@@ -189,7 +189,8 @@ class MigrateSchemaTest {
             "CANNOT_MOVE legacy.wide",
             "CANNOT_MOVE legacy.lucene",
             "CANNOT_MOVE legacy.audit",
-            "legacy.events: this server does not show the write times")
+            "HIDDEN legacy.events: the server does not show the write times",
+            "HIDDEN legacy.names: CQL does not show the columns that Thrift")
         .doesNotContain("the target answers");
     assertThat(describe(target, "TABLE legacy.names"))
         .doesNotContain("column1", "static")
@@ -294,7 +295,7 @@ class MigrateSchemaTest {
         .contains(
             "admin: the role runs this command",
             "ops: the target has a role of this name",
-            "left behind: eve.");
+            "not accepted: eve.");
     assertThat(target.execute("LIST ROLES OF eve").rows()).hasSize(1);
     migrate(0, "--only teams --accept ops,eve");
   }

@@ -1,0 +1,60 @@
+package io.quorate.tools.migrate;
+
+import io.quorate.migrate.schema.Remark;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.function.Consumer;
+
+/** The last lines of a command, and its exit code. */
+final class Verdict {
+  /** The exit code if {@code --accept} lacks a name. */
+  static final int NOT_ACCEPTED = 4;
+
+  private static final int NAMES_SHOWN = 8;
+
+  private final List<String> accepted = new ArrayList<>();
+  private final List<String> open = new ArrayList<>();
+  private final Consumer<String> say;
+
+  Verdict(MigrateOptions options, Collection<Remark> remarks, Consumer<String> say) {
+    this.say = say;
+    remarks.stream()
+        .filter(remark -> remark.kind().needsAcceptance())
+        .map(Remark::acceptedAs)
+        .distinct()
+        .forEach(name -> (options.accepts(name) ? accepted : open).add(name));
+  }
+
+  /** Names what is not accepted, and returns the exit code. */
+  int exitCode() {
+    if (open.isEmpty()) {
+      return 0;
+    }
+    say(
+        "not accepted: %s. If you can do without, add --accept with these names"
+            .formatted(RemarkText.names(open, NAMES_SHOWN)));
+    return NOT_ACCEPTED;
+  }
+
+  /**
+   * Also says how far the result goes.
+   *
+   * @param checked what was done, or found to be equal
+   * @param unchecked what nothing has compared
+   */
+  int exitCode(String checked, String unchecked) {
+    int code = exitCode();
+    say(
+        (open.isEmpty() ? "" : "not complete, but ")
+            + checked
+            + ". Not compared: "
+            + unchecked
+            + (accepted.isEmpty() ? "" : ". Accepted: " + RemarkText.names(accepted, NAMES_SHOWN)));
+    return code;
+  }
+
+  private void say(String text) {
+    RemarkText.wrap("", "  ", text).forEach(say);
+  }
+}
