@@ -28,7 +28,7 @@ jobs:
           distribution: temurin
           java-version: 25
           cache: maven
-      - uses: mamba-org/setup-micromamba@v2 # installs SeaweedFS and Helm
+      - uses: mamba-org/setup-micromamba@v2 # installs SeaweedFS, Helm, and Java 11 for Cassandra
       - uses: actions/cache@v4 # the fuzzer continues with the corpus of the last night
         with:
           path: target/fuzz/*/corpus
