@@ -81,6 +81,7 @@ class GuardrailsTest {
         .contains("maximum_timestamp");
     assertThat(cql.error("BEGIN BATCH USING TIMESTAMP 5 DELETE FROM t WHERE k = 0; APPLY BATCH"))
         .contains("minimum_timestamp");
+    assertThat(cql.error("ALTER TABLE t DROP v USING TIMESTAMP " + now * 1_000)).contains("future");
     assertThat(cql.rows("SELECT k FROM t")).containsExactly("0");
 
     assertThat(warnings(update.formatted(now + hour / 2))).isEmpty();

@@ -178,7 +178,7 @@ final class CounterQueue {
         refuseAll(Replicas.STALE.why());
         return;
       }
-      Mutation totals = sums.totals(part, Math.max(now, sums.newestMicros() + 1));
+      Mutation totals = sums.totals(part, now);
       // Refused if the table was truncated since the read.
       replicas
           .local()

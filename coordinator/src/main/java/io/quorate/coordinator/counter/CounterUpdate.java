@@ -1,5 +1,6 @@
 package io.quorate.coordinator.counter;
 
+import io.quorate.sstable.row.FragmentOverlap;
 import io.quorate.sstable.row.FragmentReader;
 import io.quorate.sstable.row.FragmentWriter;
 import io.quorate.sstable.row.MalformedException;
@@ -30,6 +31,9 @@ import org.jspecify.annotations.Nullable;
  * <p>Does no I/O. Not thread-safe.
  */
 final class CounterUpdate {
+  /** Timestamps up to this lead come from clocks that differ. */
+  private static final long MAX_LEAD_MICROS = 60_000_000;
+
   private final Mutation mutation;
   private final SortedMap<byte[], SortedMap<Integer, Long>> rows =
       new TreeMap<>(Arrays::compareUnsigned);
@@ -37,6 +41,7 @@ final class CounterUpdate {
   /** The original keys of the rows that have one, by row key. */
   private final SortedMap<byte[], byte[]> originalKeys = new TreeMap<>(Arrays::compareUnsigned);
 
+  private final List<byte[]> storedFragments = new ArrayList<>(1);
   private long newestMicros = Long.MIN_VALUE;
 
   /**
@@ -145,6 +150,7 @@ final class CounterUpdate {
    */
   void addStored(ReadResult stored, byte[] part) {
     byte[] bytes = stored.fragment();
+    storedFragments.add(bytes);
     newestMicros =
         Math.max(
             newestMicros,
@@ -180,8 +186,26 @@ final class CounterUpdate {
     return newestMicros;
   }
 
-  /** Returns the mutation that stores the totals. */
-  Mutation totals(byte[] part, long timestampMicros) {
+  /** Returns the timestamp of one total. It exceeds only what would hide that total. */
+  private long ownMicros(byte[] row, int column, byte[] part, long clockMicros) {
+    byte[] total =
+        new FragmentWriter()
+            .begin()
+            .beginRow(row)
+            .cell(column, part, clockMicros, new byte[0])
+            .endRow()
+            .finish();
+    long micros = clockMicros;
+    for (byte[] stored : storedFragments) {
+      micros = Math.max(micros, FragmentOverlap.newestMicros(stored, total, _ -> false) + 1);
+    }
+    return micros;
+  }
+
+  /** Returns the mutation that stores the totals. A timestamp in the future does not spread. */
+  Mutation totals(byte[] part, long clockMicros) {
+    boolean meetsFuture = newestMicros > clockMicros + MAX_LEAD_MICROS;
+    long timestampMicros = meetsFuture ? clockMicros : Math.max(clockMicros, newestMicros + 1);
     FragmentWriter writer = new FragmentWriter();
     writer.begin(mutation.tableId(), mutation.token(), partitionKey());
     rows.forEach((key, totals) -> {
@@ -194,7 +218,7 @@ final class CounterUpdate {
           writer.cell(
               column,
               part,
-              timestampMicros,
+              meetsFuture ? ownMicros(key, column, part, clockMicros) : timestampMicros,
               ByteBuffer.allocate(Long.BYTES).putLong(total).array()));
       writer.endRow();
     });

@@ -29,6 +29,11 @@ final class ClockLead {
   /** A clock that is further ahead of the median is considered wrong. */
   static final long MAX_AHEAD_MICROS = 5_000_000;
 
+  /** If the clocks leap further than this, and then return, the cluster clock returns too. */
+  static final long LEAP_MICROS = 60_000_000;
+
+  private static final long NO_LEAP = Long.MAX_VALUE / 2;
+
   /** The lead falls by 0.1 ms per second at most. */
   private static final long FALL_DIVISOR = 10_000;
 
@@ -82,6 +87,7 @@ final class ClockLead {
 
   private long wallLead;
   private long lead;
+  private long leadBeforeLeap = NO_LEAP;
   private long atMicros;
 
   ClockLead(long monotonicMicros, long wallMicros) {
@@ -112,15 +118,18 @@ final class ClockLead {
     }
     // When the median falls, all nodes exceed the new limit at once. They have to stay together.
     if (isWithinLimit(reading) || reading.clusterLead() <= lead + FOLLOWED_MICROS) {
-      lead = Math.max(lead, reading.clusterLead());
+      follow(reading.clusterLead());
     }
     update();
   }
 
   private void update() {
     long limit = limit();
-    if (lead > limit && wallLead > limit) {
-      // This node followed its own wrong clock until it heard of the others. Start over.
+    boolean isLeapUndone = lead > limit && Math.abs(median - leadBeforeLeap) <= MAX_AHEAD_MICROS;
+    if (lead > limit && (wallLead > limit || isLeapUndone)) {
+      // This node has followed a wrong clock: its own until it heard of the others, or most clocks
+      // until they were corrected. Start over.
+      leadBeforeLeap = NO_LEAP;
       lead = Long.MIN_VALUE;
       for (Reading reading : others.values()) {
         if (isWithinLimit(reading)) {
@@ -130,8 +139,15 @@ final class ClockLead {
       lead = Math.max(lead, median);
     }
     if (wallLead <= limit) {
-      lead = Math.max(lead, wallLead);
+      follow(wallLead);
     }
+  }
+
+  private void follow(long otherLead) {
+    if (otherLead - lead > LEAP_MICROS) {
+      leadBeforeLeap = lead;
+    }
+    lead = Math.max(lead, otherLead);
   }
 
   private long limit() {

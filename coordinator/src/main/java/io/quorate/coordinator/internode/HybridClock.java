@@ -6,7 +6,7 @@ import java.util.concurrent.atomic.AtomicLong;
 /**
  * Write timestamps in microseconds since the Unix epoch: the monotonic clock plus a lead, which
  * {@link ClusterClock} synchronises between all nodes. Timestamps are strictly increasing on this
- * node.
+ * node, unless the clocks return from a leap into the future.
  *
  * <p>Safe for concurrent use. Called for each write, so it takes only one reading of the monotonic
  * clock and one atomic update.
@@ -49,5 +49,9 @@ public final class HybridClock {
   /** Sets the lead; {@link #NONE} stops this node from giving timestamps. */
   void lead(long micros) {
     leadMicros = micros;
+    if (micros != NONE) {
+      long now = monotonicMicros() + micros;
+      lastMicros.updateAndGet(last -> last - now > ClockLead.LEAP_MICROS ? now : last);
+    }
   }
 }

@@ -48,8 +48,7 @@ public record ChangeTimestamp(long micros, @Nullable RequestFailure refusal) {
 
     private boolean touchesOnlyDataSince(long micros) {
       return mutation.length == 0
-          || FragmentOverlap.touchesOnlyDataSince(
-              micros, found, SerialRows.fragment(mutation), lists());
+          || FragmentOverlap.touchesOnlyDataSince(micros, found, SerialRows.fragment(mutation));
     }
 
     private IntPredicate lists() {
@@ -77,7 +76,8 @@ public record ChangeTimestamp(long micros, @Nullable RequestFailure refusal) {
       return refused("A value has the greatest possible timestamp, so no update can replace it");
     }
     long far = clockMicros + MAX_LEAD_MICROS;
-    if (replaced >= far && !changes.stream().allMatch(each -> each.touchesOnlyDataSince(far))) {
+    long asFar = Math.max(far, Math.max(far, replaced) - MAX_LEAD_MICROS);
+    if (replaced >= far && !changes.stream().allMatch(each -> each.touchesOnlyDataSince(asFar))) {
       return refused(
           ("The statement replaces a value of table %s whose timestamp %d is in the future. Its"
                   + " other changes would get that timestamp too, and later writes of them would"

@@ -69,6 +69,25 @@ class CounterUpdateTest {
     assertThat(update.totals(OWN, 80).bytes()).isEqualTo(expected);
   }
 
+  @Test
+  void aTimestampInTheFutureStaysWithItsCounter() {
+    long future = 1L << 60;
+    CounterUpdate update = adding(ROW, 3, 1);
+    update.add(adding(ROW, 4, 1));
+    byte[] stored =
+        new FragmentWriter().begin().beginRow(ROW).cell(3, OWN, future, i64(1)).endRow().finish();
+    update.addStored(new ReadResult(stored, 1, null), OWN);
+    assertThat(update.totals(OWN, 80).bytes())
+        .isEqualTo(
+            new FragmentWriter()
+                .begin(TABLE, 5, KEY)
+                .beginRow(ROW)
+                .cell(3, OWN, future + 1, i64(2))
+                .cell(4, OWN, 80, i64(1))
+                .endRow()
+                .finish());
+  }
+
   /** Otherwise an increment after a deletion would be ignored. */
   @Test
   void theNewestTimestampIncludesDeletions() {

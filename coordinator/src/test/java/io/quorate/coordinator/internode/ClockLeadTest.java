@@ -24,6 +24,19 @@ class ClockLeadTest {
     return new Endpoint("n" + index, 7000);
   }
 
+  /** Otherwise each later write would get a timestamp in the future. */
+  @Test
+  void theClusterClockReturnsFromALeapButDoesNotFollowAStepBack() {
+    long day = 86_400 * SECOND;
+    ClockLead lead = new ClockLead(0, EPOCH);
+    lead.tick(SECOND, EPOCH + SECOND + day);
+    assertThat(lead.lead()).isEqualTo(EPOCH + day);
+    lead.tick(5 * SECOND, EPOCH + 5 * SECOND);
+    assertThat(lead.lead()).isEqualTo(EPOCH);
+    lead.tick(6 * SECOND, EPOCH + 6 * SECOND - day);
+    assertThat(lead.lead()).isBetween(EPOCH - SECOND, EPOCH);
+  }
+
   /** Three nodes whose clocks differ and drift; times are in microseconds. */
   private static final class Run {
     final Random random;

@@ -17,6 +17,7 @@ import io.quorate.protocol.SchemaChange;
 import io.quorate.protocol.SchemaChange.Change;
 import io.quorate.protocol.SchemaChange.Target;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -157,6 +158,12 @@ final class TableChanges {
     long micros = given == null ? cluster.nextTimestampMicros() : given;
     if (given == null && micros == QueryParameters.NO_TIMESTAMP) {
       throw RequestException.wrongClock(cluster);
+    }
+    long nowMicros = given == null ? micros : cluster.nextTimestampMicros();
+    if (nowMicros > 0 && micros > nowMicros + TimeUnit.DAYS.toMicros(1)) {
+      throw RequestException.invalid(
+          "The timestamp of this DROP is in the future. It would hide all writes of a new column"
+              + " with the same name. A timestamp counts microseconds since 1970");
     }
     return micros;
   }

@@ -90,12 +90,9 @@ public final class FragmentOverlap {
    * Returns whether all that a change writes or deletes has at least a given timestamp already, or
    * is covered by a deletion with such a timestamp. Then the change can get that timestamp without
    * passing it on.
-   *
-   * @param isOrdered tells the columns that count as one value
    */
-  public static boolean touchesOnlyDataSince(
-      long micros, byte[] stored, byte[] change, IntPredicate isOrdered) {
-    return new FragmentOverlap(change, isOrdered).touchesOnlyDataSince(micros, stored);
+  public static boolean touchesOnlyDataSince(long micros, byte[] stored, byte[] change) {
+    return new FragmentOverlap(change, _ -> false).touchesOnlyDataSince(micros, stored);
   }
 
   private boolean touchesOnlyDataSince(long micros, byte[] stored) {
@@ -134,7 +131,7 @@ public final class FragmentOverlap {
       if (stored.timestampMicros() < micros) {
         continue;
       }
-      if (stored.isComplexDeletion() || isOrdered.test(stored.columnId())) {
+      if (stored.isComplexDeletion()) {
         wholeColumns.add(stored.columnId());
       } else {
         cells.remove(Cell.of(stored));

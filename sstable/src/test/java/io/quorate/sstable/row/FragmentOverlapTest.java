@@ -110,7 +110,7 @@ class FragmentOverlapTest {
       byte[] written = fragment(seed, 1, () -> times.nextInt(4) > 0 ? FAR_MICROS : 100, (byte) 0);
       byte[] stored = new FragmentMerger().begin().add(written).merge();
       byte[] change = change(seed, 2 * FAR_MICROS);
-      if (FragmentOverlap.touchesOnlyDataSince(FAR_MICROS / 2, stored, change, column -> false)) {
+      if (FragmentOverlap.touchesOnlyDataSince(FAR_MICROS / 2, stored, change)) {
         allowed++;
         byte[] changed = new FragmentMerger().begin().add(stored).add(change).merge();
         assertThat(writable(changed)).as("%d", seed).isEqualTo(writable(stored));
