@@ -211,6 +211,12 @@ final class LogRecovery {
       at += FRAME_HEADER_BYTES + payload.remaining();
       readItems(path, payload);
     }
+    if (isLast) {
+      // After a crash of the process, the last frames may be only in the page cache.
+      try (FileSystem.StoredFile file = files.open(path, FileSystem.Mode.READ)) {
+        file.sync();
+      }
+    }
     segments.add(new Segment(path, lastIndex));
   }
 
