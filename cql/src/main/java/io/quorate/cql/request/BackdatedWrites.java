@@ -18,6 +18,7 @@ public final class BackdatedWrites {
   public static final long USUAL_DELAY_MICROS = 1_000_000;
 
   private static final int MAX_STEPS = 32;
+  private static final long STEP_MICROS = 10_000;
 
   private final Clock clock;
   private final Map<UUID, Steps> tables = new ConcurrentHashMap<>();
@@ -34,7 +35,17 @@ public final class BackdatedWrites {
   private static final class Steps {
     private final NavigableMap<Long, Long> leastByArrival = new TreeMap<>();
 
-    synchronized void add(long arrivalMicros, long timestampMicros) {
+    /** The last step. Most writes are within it, and need no lock. */
+    private volatile Map.Entry<Long, Long> latest = Map.entry(Long.MIN_VALUE, Long.MAX_VALUE);
+
+    void add(long arrivalMicros, long timestampMicros) {
+      Map.Entry<Long, Long> step = latest;
+      if (arrivalMicros > step.getKey() || timestampMicros < step.getValue()) {
+        addStep(arrivalMicros + STEP_MICROS, timestampMicros);
+      }
+    }
+
+    private synchronized void addStep(long arrivalMicros, long timestampMicros) {
       long arrival = arrivalMicros;
       while (!leastByArrival.isEmpty()
           && leastByArrival.lastEntry().getValue() >= timestampMicros) {
@@ -50,6 +61,7 @@ public final class BackdatedWrites {
       } else {
         leastByArrival.put(arrival, timestampMicros);
       }
+      latest = leastByArrival.lastEntry();
     }
 
     synchronized long leastSince(long micros) {

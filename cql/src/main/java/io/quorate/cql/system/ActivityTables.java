@@ -104,7 +104,7 @@ public final class ActivityTables {
             "system_distributed",
             "view_build_status",
             "keyspace_name text PK, view_name text PK, host_id uuid CK, status text",
-            rows -> views().filter(rows::wants).forEach(view -> buildStatus(view, rows))));
+            rows -> views().forEach(view -> buildStatus(view, rows))));
   }
 
   private Stream<TableMetadata> views() {

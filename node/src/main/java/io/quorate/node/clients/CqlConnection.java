@@ -73,6 +73,9 @@ import org.slf4j.LoggerFactory;
 final class CqlConnection implements Handler {
   private static final Logger log = LoggerFactory.getLogger(CqlConnection.class);
 
+  /** Each statement of a batch may have a warning of its own. */
+  private static final int MAX_WARNINGS = 32;
+
   /** Limit of requests in progress, from which the connection is not read. */
   private static final int MAX_IN_FLIGHT = 4_096;
 
@@ -623,7 +626,9 @@ final class CqlConnection implements Handler {
 
     @Override
     public void warns(String warning) {
-      warnings = with(List.of(warning));
+      if (warnings.size() < MAX_WARNINGS) {
+        warnings = with(List.of(warning));
+      }
     }
 
     /** Returns the warnings so far and further ones. A request that is tried again repeats some. */
