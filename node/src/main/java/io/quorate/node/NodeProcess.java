@@ -155,6 +155,7 @@ public final class NodeProcess {
     Path file = config.dataDirectory().resolve(PASSWORD_FILE);
     try {
       files.replace(file, (password + "\n").getBytes(StandardCharsets.UTF_8));
+      PrivateFiles.close(file);
       System.out.println("the superuser is " + role + ", with the password in " + file);
       System.out.println("store this password elsewhere, and delete the file");
     } catch (IOException e) {

@@ -319,7 +319,15 @@ class PointInTimeTest {
    * @param clocks the number of nodes whose clocks are wrong
    */
   @ParameterizedTest
-  @CsvSource({"3, 55, 4", "3, -30, 4", "1, 55, 4", "1, -8, 20", "2, 8, 20"})
+  @CsvSource({
+    "3, 55, 4",
+    "3, -30, 4",
+    "1, 55, 4",
+    "1, -8, 20",
+    "2, 8, 20",
+    "3, 3, 30",
+    "1, -70, 8"
+  })
   void aWrongClockGivesTheRightRowsOrAnError(int clocks, int wrongSeconds, int forSeconds)
       throws IOException {
     begin(7);

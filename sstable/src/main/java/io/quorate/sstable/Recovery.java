@@ -187,7 +187,7 @@ final class Recovery {
   private DiskFullException lackOfSpace(ReplayedWrites writes, IOException cause) {
     long neededMib = Math.ceilDiv(writes.neededDiskBytes(), 1 << 20);
     return new DiskFullException(
-        ("the disk of %s is full, and the commit log must be flushed. Make room for %d MiB, for"
+        ("the disk of %s is full, and the commit log must be flushed. Make room for %d MiB or more, for"
                 + " example by deleting snapshots, and start again. No write is lost")
             .formatted(tablesDirectory, neededMib),
         cause);

@@ -61,10 +61,11 @@ public final class PrivateFiles {
     return new FileAttribute<?>[] {PosixFilePermissions.asFileAttribute(granted)};
   }
 
-  /** Takes all permissions from everybody but the owner of a directory. */
-  public static void close(Path directory) throws IOException {
-    if (hasPermissions(directory)) {
-      Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwx------"));
+  /** Takes all permissions from everybody but the owner of a file or a directory. */
+  public static void close(Path path) throws IOException {
+    if (hasPermissions(path)) {
+      String own = Files.isDirectory(path) ? "rwx" : "rw-";
+      Files.setPosixFilePermissions(path, PosixFilePermissions.fromString(own + "------"));
     }
   }
 

@@ -8,8 +8,8 @@ import java.util.function.LongSupplier;
 
 /**
  * Finds the times at which the wall clock of this node cannot date the records of its log: when it
- * jumps forward, and while it differs from the clocks of the other nodes. A jump back shows in the
- * log itself.
+ * jumps forward, between a jump and its correction, and while it differs from the clocks of the
+ * other nodes. A jump back shows in the log itself.
  *
  * <p>Example: at 10:00:00 the clock jumps to 10:00:55. A write at the true time 10:00:02 is logged
  * with 10:00:57, so a restore to 10:00:10 would lack it. If the old time was the wrong one, such a
@@ -21,7 +21,7 @@ final class ClockWatch {
   /** A clock that stays wrong raises one doubt for each such time. */
   private static final long SPAN_MICROS = TimeUnit.SECONDS.toMicros(10);
 
-  /** Beyond this difference, the times that the wrong clock shows are not in doubt themselves. */
+  /** A clock that is further ahead leaves a gap in the archive, which says enough. */
   private static final long MAX_MARGIN_MICROS = TimeUnit.MINUTES.toMicros(1);
 
   private final Clock clock;
@@ -29,6 +29,8 @@ final class ClockWatch {
   private final Consumer<Doubt> doubts;
   private long lastWallMicros;
   private long lastNanos;
+  private long lastJumpMicros;
+  private long beforeJumpMicros;
   private Doubt lastOfOffset = new Doubt(0, 0);
 
   /**
@@ -47,14 +49,14 @@ final class ClockWatch {
     long wall = clock.wallMicros();
     long nanos = clock.nanos();
     long elapsed = (nanos - lastNanos) / 1_000;
-    if (wall - lastWallMicros - elapsed > Doubt.TOLERANCE_MICROS) {
-      doubts.accept(new Doubt(lastWallMicros, wall));
+    long jump = wall - lastWallMicros - elapsed;
+    if (Math.abs(jump) > Doubt.TOLERANCE_MICROS) {
+      jumped(jump, wall);
     }
     long offset = offsetMicros.getAsLong();
     if (Math.abs(offset) > Doubt.TOLERANCE_MICROS) {
-      long margin = Math.min(Math.abs(offset), MAX_MARGIN_MICROS);
-      long from = wall - offset - elapsed - (offset < 0 ? margin : 0);
-      long until = wall - offset + (offset > 0 ? margin : 0);
+      long from = Math.min(wall, wall - offset) - elapsed;
+      long until = wall - offset + Math.clamp(offset, 0, MAX_MARGIN_MICROS);
       if (!lastOfOffset.contains(from) || !lastOfOffset.contains(until)) {
         lastOfOffset = new Doubt(from, until + SPAN_MICROS);
         doubts.accept(lastOfOffset);
@@ -62,5 +64,21 @@ final class ClockWatch {
     }
     lastWallMicros = wall;
     lastNanos = nanos;
+  }
+
+  private void jumped(long micros, long wall) {
+    if (micros > 0) {
+      doubts.accept(new Doubt(lastWallMicros, wall));
+    }
+    // A jump that undoes the last one shows that the clock was wrong all the time between them.
+    if (Math.abs(micros + lastJumpMicros) < Math.abs(micros) / 2) {
+      long margin = Math.clamp(-micros, 0, MAX_MARGIN_MICROS);
+      doubts.accept(
+          new Doubt(beforeJumpMicros - Math.clamp(micros, 0, MAX_MARGIN_MICROS), wall + margin));
+      lastJumpMicros = 0;
+    } else {
+      lastJumpMicros = micros;
+      beforeJumpMicros = lastWallMicros;
+    }
   }
 }

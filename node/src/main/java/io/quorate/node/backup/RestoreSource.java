@@ -136,12 +136,11 @@ public final class RestoreSource {
             .formatted(time, backups.getFirst().created()));
   }
 
-  /** Returns the last time for which enough nodes have archived their logs, with right clocks. */
+  /** Returns the last time for which enough nodes have archived their logs. */
   public static Instant lastTime(Exports folder, RestoreScope scope) throws IOException {
     RestoreSource all = at(folder, END_OF_TIME, scope);
     Instant last = ArchivedLogs.instant(Objects.requireNonNull(all.history).archivedUntilMicros());
-    Instant certain = all.withoutWrongClocks(all.firstTime, last, "").getLast().last();
-    return certain.isAfter(all.firstTime) ? certain : all.firstTime;
+    return last.isAfter(all.firstTime) ? last : all.firstTime;
   }
 
   /** Returns the times that can be restored, in their order. */
@@ -254,12 +253,10 @@ public final class RestoreSource {
     List<String> found = new ArrayList<>();
     List<TableMetadata> tables = tables();
     List<TableMetadata> gone =
-        tables.stream()
-            .filter(each -> cluster.table(each.keyspace(), each.name()) == null)
-            .toList();
+        tables.stream().filter(each -> cluster.table(each.id()) == null).toList();
     if (!gone.isEmpty()) {
       found.add(
-          "the masks of %s%s are those of the backup: set any later ones again"
+          "%s%s may have got masks between the backup and a DROP: set these again"
               .formatted(gone.getFirst(), gone.size() > 1 ? " and other tables" : ""));
     }
     for (Role role : scope.renames() ? cluster.roles().all() : List.<Role>of()) {
@@ -397,7 +394,9 @@ public final class RestoreSource {
           original == null
               ? Resource.allTables(table.keyspace())
               : Resource.table(table.keyspace(), table.name());
-      boolean hasMasks = table.hasMasks() || (original != null && original.hasMasks());
+      TableMetadata namesake = cluster.table(table.keyspace(), table.name());
+      boolean hasMasks =
+          (namesake == null ? table : SchemaRestore.withMasksOf(namesake, table)).hasMasks();
       for (Permission needed :
           hasMasks ? List.of(Permission.SELECT, Permission.UNMASK) : List.of(Permission.SELECT)) {
         if (!access.has(needed, resource)) {

@@ -141,6 +141,9 @@ final class RestoreDrillCommand implements Callable<Integer> {
   /** The new node of the drill in progress. */
   private @Nullable LocalCluster scratch;
 
+  /** Whether the present drill has met old rows that differ, and cannot judge them. */
+  private boolean isUndecided;
+
   /**
    * A backup of the running cluster.
    *
@@ -330,6 +333,7 @@ final class RestoreDrillCommand implements Callable<Integer> {
     }
     long backupMicros =
         TimeUnit.MILLISECONDS.toMicros(backup.createdMillis()) - BackdatedWrites.USUAL_DELAY_MICROS;
+    isUndecided = false;
     Map<String, RowComparison.Counts> counts = new LinkedHashMap<>();
     try (Session here =
             live.credentials()
@@ -360,7 +364,7 @@ final class RestoreDrillCommand implements Callable<Integer> {
   }
 
   /** Any node may have coordinated a write. A node that does not answer may have had any. */
-  private static long leastBackdatedMicros(
+  private long leastBackdatedMicros(
       AdminClient live, Status status, Backup backup, String keyspace, String table) {
     Map<String, String> question =
         Map.of("keyspace", keyspace, "table", table, "since_millis", "" + backup.createdMillis());
@@ -375,10 +379,11 @@ final class RestoreDrillCommand implements Callable<Integer> {
                   least,
                   admin.get("/v1/backup/backdated", question, Backdated.class).leastMicros());
         } catch (CommandFailed unknown) {
-          return Long.MIN_VALUE;
+          least = Long.MIN_VALUE;
         }
       }
     }
+    isUndecided |= least == Long.MIN_VALUE;
     return least;
   }
 
@@ -426,6 +431,11 @@ final class RestoreDrillCommand implements Callable<Integer> {
               + " lacks "
               + rows(lost)
               + " from before it: make a new backup, and try that one");
+    }
+    if (isUndecided) {
+      throw new CommandFailed(
+          "it is unknown whether backup %s should have these rows, because a node is down, or has restarted or imported files since: make a new backup, and try that one"
+              .formatted(backup.name()));
     }
     return 0;
   }
