@@ -133,7 +133,7 @@ final class CsvReader implements AutoCloseable {
       if (wasQuoted && !isQuoted) {
         notValid("text follows a closing quote");
       }
-      if (c == format.quote() && isQuoted && peek() == c && !isLenient) {
+      if (c == format.quote() && isQuoted && peek() == c && (!isLenient || format.escape() == c)) {
         isTypical &= format.escape() == c;
         value.append((char) next());
       } else if (c == format.quote() && isQuoted) {
