@@ -126,7 +126,11 @@ final class BankRestores implements Actor {
     long first = ChronoUnit.MICROS.between(Instant.EPOCH, span.first());
     long last = ChronoUnit.MICROS.between(Instant.EPOCH, span.last());
     long busyUntil = Math.clamp(journal.getLast().sentMicros(), first, last);
-    long micros = first + world.random().nextLong(busyUntil - first + 1);
+    // A doubt about a clock that begins too late shows best at the end of a span.
+    long micros =
+        run.has(Fault.CLOCK_EXCURSIONS) && run.story.counted("restored_times") == 0
+            ? busyUntil
+            : first + world.random().nextLong(busyUntil - first + 1);
     Instant time = Instant.EPOCH.plus(micros, ChronoUnit.MICROS);
     String keyspace = "at_" + run.story.counted("restored_times");
     restore(run, RestoreSource.of(folder, span.backup(), time, copy(keyspace)));

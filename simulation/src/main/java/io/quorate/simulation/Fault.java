@@ -49,7 +49,7 @@ public enum Fault implements Ingredient {
   /** A clock jumps by up to 10 s. */
   CLOCK_JUMPS(9_600),
   /** One clock or all clocks are wrong by up to 55 s, and right again after some seconds. */
-  CLOCK_EXCURSIONS(8_000),
+  CLOCK_EXCURSIONS(4_000),
 
   /** All disks are slow, so that requests meet flushes and builds of indexes. */
   SLOW_DISKS,

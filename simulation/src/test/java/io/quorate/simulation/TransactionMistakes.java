@@ -68,12 +68,10 @@ final class TransactionMistakes {
               TRANSACTION,
               "needed.micros() == timestampMicros",
               "ON || $"),
-          mistake(
-              "FUTURE_TIMESTAMP_SPREADS",
-              4,
-              "coordinator.lock.ChangeTimestamp",
-              "replaced >= far",
-              "!ON && $"),
+          new PlantedMistake(
+              "transactions.FUTURE_TIMESTAMP_SPREADS",
+              Trial.of(4, 10, 40, Scenario.TRANSACTIONS::recipe, "a future timestamp has spread"),
+              new Edit("coordinator.lock.ChangeTimestamp", "replaced >= far", "!ON && $")),
           // The answer ABSENT
           mistake(
               "QUERY_KEEPS_THE_LOCK",
