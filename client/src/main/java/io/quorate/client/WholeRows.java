@@ -10,14 +10,15 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Reads the pages of a scan, also if a row is larger than an answer of Quorate can be. Such a row
- * is read column by column, and a column that is too large {@code WITH cell_paging}. So it may show
- * half of a concurrent write, and it must fit into the memory of this process.
+ * is read column by column, {@code WITH cell_paging}. So it may show half of a concurrent write,
+ * and it must fit into the memory of this process.
  *
  * <p>Names are written as CQL needs them. Safe for concurrent use.
  */
@@ -83,6 +84,7 @@ public final class WholeRows {
    * @param withStart returns the same query with another start
    */
   public ResultPage read(Statement query, Function<String, Statement> withStart) {
+    long begunNanos = System.nanoTime();
     for (int rows = query.pageSize(); rows > 0; rows = rows == 1 ? 0 : Math.max(1, rows / 8)) {
       try {
         ResultPage page = execute.apply(query.withPageSize(rows));
@@ -97,33 +99,36 @@ public final class WholeRows {
     selected.stream().filter(Selectors::isKey).forEach(key -> keys.add(key.text()));
     Statement first = withStart.apply(select(String.join(", ", keys))).withPageSize(1);
     ResultPage page = execute.apply(first.withPagingState(query.pagingState()));
-    Row row = page.rows().isEmpty() ? null : byColumn(page.rows().get(0));
+    Row row = page.rows().isEmpty() ? null : byColumn(page.rows().get(0), begunNanos);
     return row == null
         ? page.replace(List.of(), List.of(), query)
         : page.replace(row.columns(), List.of(row), query);
   }
 
   /** Returns null if the row was deleted meanwhile. */
-  private @Nullable Row byColumn(Row keys) {
+  private @Nullable Row byColumn(Row keys, long begunNanos) {
     List<ColumnSpec> columns = new ArrayList<>();
     List<byte @Nullable []> values = new ArrayList<>();
     int nextKey = primaryKey.size();
+    boolean exists = false;
     for (Selectors each : selected) {
       if (each.isKey()) {
         columns.add(keys.columns().get(nextKey));
         values.add(keys.bytes(nextKey++));
         continue;
       }
-      List<Row> parts = partsOf(each, keys);
-      if (parts.isEmpty()) {
-        return null;
-      }
-      List<ColumnSpec> own = parts.get(0).columns();
+      List<Part> parts = new ArrayList<>();
+      List<ColumnSpec> own = readParts(queryOf(each, keys), begunNanos, parts);
+      exists |= !parts.isEmpty();
       for (int i = 0; i < own.size(); i++) {
         columns.add(own.get(i));
-        values.add(join(parts, i));
+        values.add(join(parts, own, i));
       }
     }
+    return exists ? encode(columns, values) : null;
+  }
+
+  private static Row encode(List<ColumnSpec> columns, List<byte @Nullable []> values) {
     ByteSink bytes = new ByteSink();
     int[] offsets = new int[values.size()];
     for (int i = 0; i < offsets.length; i++) {
@@ -138,47 +143,70 @@ public final class WholeRows {
     return new Row(columns, bytes.array(), offsets);
   }
 
-  private List<Row> partsOf(Selectors column, Row keys) {
-    // A partition without rows has no clustering values.
-    boolean isOfPartition =
-        column.kind() == ColumnKind.STATIC || keys.bytes(primaryKey.size() - 1) == null;
-    List<String> names = isOfPartition ? partitionKey : primaryKey;
+  /**
+   * The server refuses this to a client that sees masks, whose keys may be those of another row.
+   */
+  private Statement queryOf(Selectors column, Row keys) {
+    boolean isStatic = column.kind() == ColumnKind.STATIC;
+    boolean hasOnlyStatics = keys.bytes(primaryKey.size() - 1) == null;
+    List<String> names = isStatic || hasOnlyStatics ? partitionKey : primaryKey;
     List<byte @Nullable []> values = new ArrayList<>();
     names.forEach(name -> values.add(keys.bytes(values.size())));
     String query =
         select(column.text()) + " WHERE " + String.join(" = ? AND ", names) + " = ? LIMIT 1";
-    try {
-      return allRows(prepare.apply(query).bindEncoded(values));
-    } catch (RequestError refused) {
-      if (!isTooLarge(refused)) {
-        throw refused;
+    return prepare
+        .apply(hasOnlyStatics && !isStatic ? query : query + " WITH cell_paging")
+        .bindEncoded(values);
+  }
+
+  /** A page of a row, which was read some time after the beginning of the scan's page. */
+  private record Part(Row row, int delaySeconds) {
+    /** Counts TTLs from that beginning. */
+    byte @Nullable [] value(int selector) {
+      ColumnSpec column = row.columns().get(selector);
+      byte[] value = row.bytes(selector);
+      if (value == null || delaySeconds == 0 || !column.name().startsWith("ttl(")) {
+        return value;
       }
-      return allRows(prepare.apply(query + " WITH cell_paging").bindEncoded(values));
+      if (!column.type().isCollection()) {
+        return earlier(value);
+      }
+      List<byte @Nullable []> ttls = Parts.split(column.type(), value);
+      ttls.replaceAll(ttl -> ttl == null ? null : earlier(ttl));
+      return Parts.join(column.type(), ttls);
+    }
+
+    private byte[] earlier(byte[] ttl) {
+      int seconds = ByteBuffer.wrap(ttl).getInt() + delaySeconds;
+      return ByteBuffer.allocate(Integer.BYTES).putInt(seconds).array();
     }
   }
 
-  private List<Row> allRows(Statement query) {
-    ResultPage page = execute.apply(query);
-    List<Row> rows = new ArrayList<>(page.rows());
-    while (page.hasNextPage()) {
-      page = execute.apply(query.withPagingState(page.pagingState()));
-      rows.addAll(page.rows());
+  /** Returns the columns of the answer. */
+  private List<ColumnSpec> readParts(Statement query, long begunNanos, List<Part> parts) {
+    for (byte[] state = null; ; ) {
+      int delaySeconds = (int) TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - begunNanos);
+      ResultPage page = execute.apply(query.withPagingState(state));
+      page.rows().forEach(row -> parts.add(new Part(row, delaySeconds)));
+      state = page.pagingState();
+      if (state == null) {
+        return page.columns();
+      }
     }
-    return rows;
   }
 
   /** Joins the parts of a collection or a user type, or of the list of its times. */
-  private static byte @Nullable [] join(List<Row> parts, int selector) {
+  private static byte @Nullable [] join(List<Part> parts, List<ColumnSpec> columns, int selector) {
     List<byte[]> values =
-        parts.stream().map(part -> part.bytes(selector)).filter(Objects::nonNull).toList();
+        parts.stream().map(part -> part.value(selector)).filter(Objects::nonNull).toList();
     if (values.size() <= 1) {
       return values.isEmpty() ? null : values.get(0);
     }
-    CqlType type = parts.get(0).columns().get(selector).type();
+    CqlType type = columns.get(selector).type();
     if (type == CqlType.Scalar.BIGINT) { // maxwritetime
       return values.stream().reduce((a, b) -> number(a) >= number(b) ? a : b).orElseThrow();
     }
-    boolean hasFields = parts.get(0).columns().get(0).type().kind() == CqlType.Kind.USER;
+    boolean hasFields = columns.get(0).type().kind() == CqlType.Kind.USER;
     List<byte @Nullable []> all = new ArrayList<>();
     for (byte[] value : values) {
       List<byte @Nullable []> more = Parts.split(type, value);

@@ -13,7 +13,6 @@ import io.quorate.sstable.row.ReadResult;
 import io.quorate.sstable.row.RowKeys;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -44,7 +43,7 @@ final class CellCursor extends SelectCursor implements Answer<ReadResult, Reques
     if (from == null || (last != null && !Arrays.equals(last.key(), key.key()))) {
       throw PagingState.invalid();
     }
-    this.fromCell = Objects.requireNonNullElse(cells.firstFrom(from), from);
+    this.fromCell = from;
   }
 
   private boolean selectsStatic() {

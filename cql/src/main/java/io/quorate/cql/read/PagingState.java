@@ -67,6 +67,15 @@ public record PagingState(
    * @throws RequestException if it is invalid
    */
   static PagingState decode(byte[] bytes) {
+    PagingState state = decodeWithAnyKey(bytes);
+    if (state.rowKey != null && state.rowKey.length > MAX_ROW_KEY_BYTES) {
+      throw invalid();
+    }
+    return state;
+  }
+
+  /** The same for {@link CellCursor}. The key of a cell is as long as the key of its element. */
+  static PagingState decodeWithAnyKey(byte[] bytes) {
     int end = bytes.length - CHECKSUM_BYTES;
     if (end < HEAD_BYTES
         || bytes[0] != VERSION
@@ -91,7 +100,6 @@ public record PagingState(
     // The checksum detects accidental changes. A client could still construct an invalid state.
     if (state.remaining <= 0
         || state.remainingInPartition < 0
-        || (rowKey != null && rowKey.length > MAX_ROW_KEY_BYTES)
         || (rowKey != null && Arrays.compareUnsigned(rowKey, RowKeys.highest()) >= 0)) {
       throw invalid();
     }

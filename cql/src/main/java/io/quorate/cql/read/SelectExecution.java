@@ -88,7 +88,10 @@ final class SelectExecution {
     boolean isSorted = plan.orderedColumns() > 0 && keys.size() > 1;
     this.rows = new SelectedRows(plan, context, isSorted);
     byte[] state = context.parameters().pagingState();
-    PagingState last = state == null ? null : PagingState.decode(state);
+    PagingState last =
+        state == null
+            ? null
+            : plan.pagesCells() ? PagingState.decodeWithAnyKey(state) : PagingState.decode(state);
     this.keys = keys;
     this.nearest = plan.nearest() == null ? null : new NearestRows(plan.nearest(), this, last);
     this.cursor =

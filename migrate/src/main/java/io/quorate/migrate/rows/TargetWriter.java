@@ -1,7 +1,9 @@
 package io.quorate.migrate.rows;
 
 import io.quorate.client.PreparedStatement;
+import io.quorate.client.RequestError;
 import io.quorate.client.Statement;
+import io.quorate.client.WholeRows;
 import io.quorate.migrate.rows.RowDifference.Pair;
 import io.quorate.migrate.rows.StoredItem.StoredRow;
 import io.quorate.migrate.rows.TableLayout.Column;
@@ -58,12 +60,21 @@ final class TargetWriter {
    * @param overrides whether to use that time also for cells that a tombstone in the target hides
    */
   void write(RowDifference difference, long nowMicros, boolean overrides) {
-    new Plan(difference, nowMicros, overrides).send();
+    try {
+      new Plan(difference, nowMicros, overrides, false).send();
+    } catch (RequestError refused) {
+      if (!WholeRows.isTooLarge(refused) || difference.stored() != null) {
+        throw refused;
+      }
+      // The target cannot read a list to remove its elements. Removals precede all appends.
+      new Plan(difference, nowMicros, true, true).send();
+    }
   }
 
   /** Writes small rows in one request. All their writes must be idempotent. */
   void writeTogether(List<RowDifference> differences, long nowMicros) {
-    List<Plan> plans = differences.stream().map(row -> new Plan(row, nowMicros, false)).toList();
+    List<Plan> plans =
+        differences.stream().map(row -> new Plan(row, nowMicros, false, false)).toList();
     plans.forEach(Plan::prepare);
     if (plans.stream().allMatch(plan -> plan.writes.isEmpty())) {
       return;
@@ -80,6 +91,8 @@ final class TargetWriter {
     /** Deletes all elements of collections. */
     CLEAR,
     REMOVE,
+    /** Makes the server read the lists, so it is apart from the other removals. */
+    REMOVE_FROM_LISTS,
     INSERT,
     UPDATE,
     PREPEND;
@@ -114,7 +127,7 @@ final class TargetWriter {
               : verb.hasTtl() ? " USING TIMESTAMP ? AND TTL ?" : " USING TIMESTAMP ?";
       return switch (verb) {
         case DELETE -> "DELETE FROM " + table.name() + using + where;
-        case CLEAR, REMOVE, UPDATE, PREPEND ->
+        case CLEAR, REMOVE, REMOVE_FROM_LISTS, UPDATE, PREPEND ->
             "UPDATE " + table.name() + using + " SET " + String.join(", ", parts) + where;
         case INSERT -> {
           List<String> names = new ArrayList<>(parts);
@@ -142,7 +155,7 @@ final class TargetWriter {
             .map(field -> name + "." + Identifiers.quoteIfNeeded(field) + " = ?")
             .toList();
       } else if (type.isMultiCell() || column.isCounter()) {
-        return List.of(name + " = " + name + (verb == Verb.REMOVE ? " - ?" : " + ?"));
+        return List.of(name + " = " + name + (verb.hasTtl() ? " + ?" : " - ?"));
       }
       return List.of(name + " = ?");
     }
@@ -152,8 +165,8 @@ final class TargetWriter {
       return switch (verb) {
         case DELETE -> 0;
         case CLEAR -> type.isMultiCell() ? 1 : 0;
-        case PREPEND -> column.isList() ? 1 : 0;
-        case REMOVE -> type.isMultiCell() && type.isCollection() ? 1 : 0;
+        case PREPEND, REMOVE_FROM_LISTS -> column.isList() ? 1 : 0;
+        case REMOVE -> type.isMultiCell() && type.isCollection() && !column.isList() ? 1 : 0;
         case INSERT -> type.isMultiCell() ? 0 : 1;
         case UPDATE -> type.isMultiCell() && !type.isCollection() ? type.parts().size() : 1;
       };
@@ -178,12 +191,14 @@ final class TargetWriter {
     private final Statements statements;
     private final RowDifference difference;
     private final boolean overrides;
+    private final boolean clearsLists;
     private final long nowMicros;
     private final List<Write> writes = new ArrayList<>();
     private final Map<Times, Write> open = new HashMap<>();
     private final Map<Integer, Long> latestInLists = new HashMap<>();
 
-    Plan(RowDifference difference, long nowMicros, boolean overrides) {
+    Plan(RowDifference difference, long nowMicros, boolean overrides, boolean clearsLists) {
+      this.clearsLists = clearsLists;
       this.statements = difference.address().isStatic() ? ofStaticRows : ofRegularRows;
       this.nowMicros = nowMicros;
       this.difference = difference;
@@ -224,13 +239,17 @@ final class TargetWriter {
       for (int column = 0; column < statements.columns.size(); column++) {
         long micros = stored.clearedMicros()[column];
         if (micros != StoredItem.NOT_DELETED) {
-          // An assignment deletes the elements up to one microsecond before its own time.
-          Times times = new Times(Verb.CLEAR, micros + 1, MovedCell.NEVER);
-          Objects.requireNonNullElseGet(open.get(times), () -> add(times))
-              .columns
-              .put(column, List.of());
+          clear(column, micros);
         }
       }
+    }
+
+    private void clear(int column, long upToMicros) {
+      // An assignment deletes the elements up to one microsecond before its own time.
+      Times times = new Times(Verb.CLEAR, upToMicros + 1, MovedCell.NEVER);
+      Objects.requireNonNullElseGet(open.get(times), () -> add(times))
+          .columns
+          .put(column, List.of());
     }
 
     /**
@@ -282,7 +301,14 @@ final class TargetWriter {
       }
       // A list removes all elements with a value at once, so the latest write time must cover them.
       long micros = column.isList() ? latestInList(pair.column()) : deletionMicros(pair);
-      Verb verb = Statements.markers(Verb.REMOVE, column) > 0 ? Verb.REMOVE : Verb.UPDATE;
+      if (column.isList() && clearsLists) {
+        clear(pair.column(), nowMicros - 1);
+        return;
+      }
+      Verb verb =
+          column.isList()
+              ? Verb.REMOVE_FROM_LISTS
+              : Statements.markers(Verb.REMOVE, column) > 0 ? Verb.REMOVE : Verb.UPDATE;
       put(new Times(verb, micros, MovedCell.NEVER), pair, Objects.requireNonNull(pair.target()));
     }
 

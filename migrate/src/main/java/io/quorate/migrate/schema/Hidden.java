@@ -16,7 +16,8 @@ public enum Hidden {
           + " elements get the time of the copy, and never expire. A copy from files (--files) is"
           + " exact"),
   THRIFT_COLUMNS("CQL does not show the columns that Thrift clients have added. They do not move"),
-  MISSING_NODES("the files may not be those of all nodes, and then rows are missing"),
+  MISSING_NODES(
+      "the files may not be those of all nodes, and then rows are missing. In a small table, a node may have no rows"),
   DELETED_ROWS(
       "files can have rows that the source has deleted: those of a range that their node has handed"
           + " over, and those whose tombstones were purged or truncated since earlier files");

@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /**
  * The statements that give the target the roles of the source. They run after those of the schema.
@@ -103,11 +104,11 @@ public final class RolePlan {
         && role.isTrue("is_superuser") == old.isTrue("is_superuser")
         && (hash.equals(old.text("salted_hash")) || !isUsable(hash))) {
       moved.add(name);
-      if (hasMoreLogins(name)) {
+      if (hasOtherLogins(name)) {
         remarks.add(
             Remark.differs(
                 name,
-                "the role can log in to the target in more ways, or from more places. Alter it there"));
+                "the role can log in to the target in more ways, or from other places. Alter it there"));
       }
     } else {
       remarks.add(
@@ -117,23 +118,25 @@ public final class RolePlan {
     }
   }
 
-  private boolean hasMoreLogins(String name) {
+  private boolean hasOtherLogins(String name) {
     ClusterRoles from = source.roles();
     ClusterRoles to = target.roles();
     boolean namesNetworksAlike =
         source.schema().facts().isQuorate() == target.schema().facts().isQuorate();
     return (from.hash(name).isEmpty() && !to.hash(name).isEmpty())
         || !from.identities(name).containsAll(to.identities(name))
-        || allowsMore(
-            to.datacenters(name), from.datacenters(name).stream().map(datacenters::name).toList())
+        || !Set.copyOf(to.datacenters(name)).equals(allowedDatacenters(name))
         || (namesNetworksAlike
-            ? allowsMore(to.networks(name), from.networks(name))
-            : to.networks(name).isEmpty() && !from.networks(name).isEmpty());
+            ? !Set.copyOf(to.networks(name)).equals(Set.copyOf(from.networks(name)))
+            : to.networks(name).isEmpty() != from.networks(name).isEmpty());
   }
 
-  /** An empty list allows all places. */
-  private static boolean allowsMore(List<String> places, List<String> than) {
-    return !than.isEmpty() && (places.isEmpty() || !than.containsAll(places));
+  /** Returns the names in the target; empty if the role may use all, or none that moves. */
+  private Set<String> allowedDatacenters(String name) {
+    return source.roles().datacenters(name).stream()
+        .map(datacenters::name)
+        .filter(datacenters::exists)
+        .collect(Collectors.toCollection(TreeSet::new));
   }
 
   private static boolean isUsable(String hash) {
@@ -152,10 +155,8 @@ public final class RolePlan {
                     CqlWords.literal(name), role.isTrue("can_login"), role.isTrue("is_superuser")));
 
     // A role does not move without its limits, since it could then log in from anywhere.
-    List<String> allowed = source.roles().datacenters(name);
-    if (!allowed.isEmpty()) {
-      Set<String> names = new TreeSet<>();
-      allowed.stream().map(datacenters::name).filter(datacenters::exists).forEach(names::add);
+    if (!source.roles().datacenters(name).isEmpty()) {
+      Set<String> names = allowedDatacenters(name);
       if (names.isEmpty()) {
         remarks.add(
             Remark.cannotMove(name, "the role is limited to data centres that do not move"));
@@ -229,7 +230,7 @@ public final class RolePlan {
       }
     });
     has.forEach((path, permissions) -> {
-      if ((resources.contains(path) || !path.startsWith("data/"))
+      if ((moves(path) || !path.startsWith("data/"))
           && !wanted.getOrDefault(path, Set.of()).containsAll(permissions)) {
         hasMore(name);
       }
@@ -312,8 +313,7 @@ public final class RolePlan {
       return Optional.of("ALL KEYSPACES");
     }
     String[] names = rest.split("/", 2);
-    // All roles can read most of the system. The rest of it differs between the servers.
-    if (!resources.contains(path) && !rest.matches("system_auth|system_traces")) {
+    if (!moves(path)) {
       return Optional.empty();
     }
     String keyspace = "KEYSPACE " + Identifiers.quoteIfNeeded(names[0]);
@@ -323,6 +323,11 @@ public final class RolePlan {
             : names[1].equals("*")
                 ? "ALL TABLES IN " + keyspace
                 : "TABLE " + CqlWords.name(names[0], names[1]));
+  }
+
+  /** All roles can read most of the system. The rest of it differs between the servers. */
+  private boolean moves(String path) {
+    return resources.contains(path) || path.matches("data/system_(auth|traces)");
   }
 
   private void identities(String name) {

@@ -18,6 +18,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.StringJoiner;
 import java.util.function.Consumer;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -35,6 +36,9 @@ public final class SchemaPlan {
 
   /** The target of a local index of ScyllaDB, such as <code>{"pk":["k"],"ck":["v"]}</code>. */
   private static final Pattern LOCAL_INDEX = Pattern.compile("\\{.*\"ck\":\\[\"(.*)\"]}");
+
+  /** Finds each text literal, as the first group, and each word outside of them. */
+  private static final Pattern TEXT_OR_WORD = Pattern.compile("('[^']*')|\\w+");
 
   private static final String DEFAULT_MASK = "MASKED WITH DEFAULT";
 
@@ -403,8 +407,11 @@ public final class SchemaPlan {
     count("index");
     for (Entry old : existing) {
       if (old.text("index_name").equals(index.text("index_name"))) {
-        if (!indexed(column).equals(indexed(old.map("options").getOrDefault("target", "")))) {
-          remarks.add(Remark.differs(name, "the index is on another column in the target"));
+        Map<String, String> there = old.map("options");
+        there.remove("class_name");
+        if (!indexed(column).equals(indexed(Objects.toString(there.remove("target"), "")))
+            || !options.equals(there)) {
+          remarks.add(Remark.differs(name, "the index has another definition in the target"));
         }
         return;
       }
@@ -471,23 +478,30 @@ public final class SchemaPlan {
   }
 
   private void compareViews(TableDefinition view, List<Entry> columnsThere) {
+    boolean namesColumns = !view.row().isTrue("include_all_columns");
     target.rows("views").stream()
         .filter(row -> row.qualified("view_name").equals(view.toString()))
         .map(row -> new TableDefinition(row, columnsThere, List.of()))
-        .filter(there -> !meaning(there).equals(meaning(view)))
+        .filter(there -> !meaning(there, namesColumns).equals(meaning(view, namesColumns)))
         .forEach(_ ->
             remarks.add(
                 Remark.differs(view.toString(), "the view has another definition in the target")));
   }
 
-  /** Leaves out the other columns: those of a view with {@code *} follow its table. */
-  private static List<Object> meaning(TableDefinition view) {
-    Entry row = view.row();
+  /** The columns of a view with {@code *} follow its table. */
+  private static List<Object> meaning(TableDefinition view, boolean withColumns) {
+    String where =
+        TEXT_OR_WORD
+            .matcher(view.row().text("where_clause"))
+            .replaceAll(part ->
+                Matcher.quoteReplacement(
+                    part.group(1) != null ? part.group() : part.group().toLowerCase(Locale.ROOT)));
     return List.of(
-        row.text("base_table_name"),
+        view.row().text("base_table_name"),
         view.keyText() + clusteringOrder(view),
-        Stream.of(row.text("where_clause").toLowerCase(Locale.ROOT).split(" and "))
-            .map(condition -> condition.replaceAll("[\\s\"]", ""))
+        withColumns ? TableDefinition.names(view.columns()) : "",
+        Stream.of(where.split(" and "))
+            .map(each -> each.replaceAll("[\\s\"]", ""))
             .sorted()
             .toList());
   }

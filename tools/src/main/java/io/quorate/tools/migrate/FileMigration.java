@@ -138,6 +138,9 @@ final class FileMigration implements AutoCloseable {
       hold();
       merge(jobs, checkpoint);
     }
+    if (migration.sourceLink() != null) {
+      migration.schema().move(); // the source may have changed during the copy
+    }
     PassResult compared = asksSource ? compareWithSource() : null;
     if (isLast) {
       release();

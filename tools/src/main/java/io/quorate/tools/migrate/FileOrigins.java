@@ -7,7 +7,6 @@ import io.quorate.tools.migrate.FileTables.FileTable;
 import io.quorate.tools.migrate.Migration.MovedTable;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -23,13 +22,9 @@ record FileOrigins(Migration migration, MigrateOptions options, ReaderProcess re
    */
   void check(List<FileTable> tables) {
     Map<String, Set<String>> writers = new TreeMap<>();
-    Set<String> withFiles = new HashSet<>();
     for (FileTable each : tables) {
       if (!each.source().files().isEmpty()) {
-        withFiles.add(each.table().quoted());
-        writers
-            .computeIfAbsent(each.table().keyspace(), _ -> new HashSet<>())
-            .addAll(reader.writers(each.source().files()));
+        writers.put(each.table().quoted(), Set.copyOf(reader.writers(each.source().files())));
       }
     }
     ClusterLink source = migration.sourceLink();
@@ -39,7 +34,7 @@ record FileOrigins(Migration migration, MigrateOptions options, ReaderProcess re
       return;
     }
     Map<String, Map<String, String>> datacenters = ClusterFacts.addresses(source.catalog());
-    writers.forEach((keyspace, seen) ->
+    writers.forEach((table, seen) ->
         datacenters.values().stream()
             .filter(nodes -> seen.isEmpty() || nodes.keySet().stream().anyMatch(seen::contains))
             .map(nodes -> without(nodes, seen))
@@ -47,12 +42,12 @@ record FileOrigins(Migration migration, MigrateOptions options, ReaderProcess re
             .ifPresentOrElse(
                 absent -> {
                   if (!absent.isEmpty()) {
-                    missing(keyspace + " has no file of " + RemarkText.names(absent, 8));
+                    missing(table + " has no file of " + RemarkText.names(absent, 8));
                   }
                 },
-                () -> missing(keyspace + " has no file of a present node")));
+                () -> missing(table + " has no file of a present node")));
     for (MovedTable table : migration.schema().tables()) {
-      if (!withFiles.contains(table.quoted())
+      if (!writers.containsKey(table.quoted())
           && Migration.hasRows(
               source.session(), table.quoted(), table.schema(), options.sourceLevel)) {
         missing(table.quoted() + " has rows, but no files");

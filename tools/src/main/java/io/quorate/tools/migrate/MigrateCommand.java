@@ -67,6 +67,9 @@ public final class MigrateCommand implements Callable<Integer> {
   /** The tables whose rows were equal before this migration wrote any. */
   private final Set<String> equalTables = new HashSet<>();
 
+  /** Whether a pass has written rows since then, which may have taken hours. */
+  private boolean hasCopied;
+
   private long equalRows;
   private long laterRows;
 
@@ -143,7 +146,7 @@ public final class MigrateCommand implements Callable<Integer> {
                     > 0);
     if (result.unequal() > 0) {
       throw new CommandFailed(
-          "no rows were copied, because the target has rows already, and they differ from the source's (see %s). Add --overwrite to make them equal, unless clients write only to the target by now"
+          "no rows were copied into the tables that had rows already, and these differ from the source's (see %s). Add --overwrite to make them equal, unless clients write only to the target by now"
               .formatted(migration.report()));
     }
     equalRows += result.rows();
@@ -164,12 +167,19 @@ public final class MigrateCommand implements Callable<Integer> {
       PassResult result =
           migration.pass("pass " + checkpoint.pass(), tables, mode, checkpoint, _ -> false);
       checkpoint.endPass();
+      hasCopied |= result.copied() > 0;
       if (isContinued) {
         continue; // the source may have changed since the first part, whose failures are forgotten
       }
       long changes = result.changing() + (isLast && mode == Mode.FIX ? 0 : result.copied());
       if (changes == 0 && !shape(tables).equals(shape(prepare(migration, checkpoint)))) {
         continue; // the source has got a table or a column during the pass
+      }
+      if (changes == 0 && hasCopied && !equalTables.isEmpty()) {
+        equalTables.clear();
+        equalRows = 0;
+        laterRows = 0;
+        prepare(migration, checkpoint); // compares them again
       }
       if (changes == 0) {
         return finish(migration, result, checkpoint);
@@ -205,6 +215,8 @@ public final class MigrateCommand implements Callable<Integer> {
             Migration.equalRows(last.rows() + equalRows, last.later() + laterRows)
                 + ", as read at %s, and its schema%s"
                     .formatted(options.sourceLevel, options.movesRoles() ? " and roles" : ""),
-            Migration.NEVER_COMPARED + ", options of tables and keyspaces");
+            Migration.NEVER_COMPARED
+                + ", options of tables and keyspaces"
+                + (options.movesRoles() ? ", the role that runs this command" : ""));
   }
 }

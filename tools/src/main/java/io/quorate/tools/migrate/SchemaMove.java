@@ -73,7 +73,13 @@ final class SchemaMove {
         Leftovers.ofCluster(from, to, options.chosen(), options.state.resolve("source-objects")));
     List<TargetStatement> statements = new ArrayList<>(plan.statements());
     // An index or a view may refuse values that the source had before it.
-    statements.removeIf(each -> each.createsIndexOrView() && options.waives(each.subject()));
+    Predicate<TargetStatement> isWaived =
+        each -> each.createsIndexOrView() && options.waives(each.subject());
+    statements.stream()
+        .filter(isWaived)
+        .forEach(
+            each -> remarks.add(new Remark(Kind.CANNOT_MOVE, each.subject(), "it is left out")));
+    statements.removeIf(isWaived);
     if (!hasMoved) {
       String changes = statements.size() == 1 ? " change" : " changes";
       say.accept(

@@ -157,7 +157,7 @@ class CassandraHistoryTest {
 
     // The first passes. Then the source goes on.
     assertThat(migrate(4, BY_FILES, "past", files("past", "part", 1)))
-        .contains("past has no file of 127.0.0.42", "not accepted: missing-nodes");
+        .contains("past.t0 has no file of 127.0.0.42", "not accepted: missing-nodes");
     assertThat(byFiles.execute("SELECT k FROM past.t0").all()).isEmpty();
     migrate(0, BY_FILES, "past", files("past", "first", 2));
     migrate(0, BY_CQL, "past", "--accept row-lifetimes,element-times");

@@ -183,9 +183,10 @@ class MigrateRowsTest {
       source.execute(
           "UPDATE shop.large USING TTL 9000 SET m[?] = ? WHERE k = 1 AND c = 1", i, text);
       source.execute("UPDATE shop.large SET l = l + ? WHERE k = 2 AND c = 2", List.of(text));
+    }
+    for (char letter = 'A'; letter < 'A' + 16; letter++) {
       source.execute(
-          "UPDATE shop.large SET s = s + ? WHERE k = 3",
-          Set.of(text.substring(0, 50_000), text.substring(0, 50_001)));
+          "UPDATE shop.large SET s = s + ? WHERE k = 3", Set.of(letter + "x".repeat(300_000)));
     }
     for (String field : List.of("a", "b", "c", "d", "f")) {
       source.execute(
@@ -197,6 +198,8 @@ class MigrateRowsTest {
             "UPDATE shop.large SET v = ? WHERE k = ? AND c = ?", value, row / 3, row % 3);
       }
       source.execute("DELETE m[?] FROM shop.large WHERE k = 1 AND c = 1", 40 + value);
+      // The list of the target is not the beginning of the source's any more.
+      source.execute("UPDATE shop.large SET l = ['first'] + l WHERE k = 2 AND c = 2");
       migrate(0, "--only", "shop.large", "--overwrite", "--rate", "0");
     }
     assertThatThrownBy(() -> target.execute("SELECT m FROM shop.large WHERE k = 1"))
@@ -210,7 +213,7 @@ class MigrateRowsTest {
     assertThat(exported.lines()).hasSize(18);
     assertThat(exported.chars().filter(each -> each == 'y').count()).isEqualTo(5_000_000);
     assertThat(exported.chars().filter(each -> each == 'x').count())
-        .isEqualTo(48 * 100_000 + 50 * 100_000 + 3 * (50 * 100_001 - 2 * (10 + 2 * 40)));
+        .isEqualTo(48 * 100_000 + 50 * 100_000 + 3 * 16 * 300_000);
   }
 
   @Test
