@@ -45,7 +45,7 @@ public enum Workload implements Ingredient {
   /** The bank is backed up, and restored at the end. */
   RESTORES(Map.of("backups_of_the_bank", 1)),
   /** Conditional updates and transactions meet values whose timestamps are in the future. */
-  FUTURE_TIMESTAMPS(Map.of("changes_beside_future_timestamps", 1, "refused_future_timestamps", 1));
+  FUTURE_TIMESTAMPS(Map.of("changes_beside_future_timestamps", 5));
 
   private final SortedMap<String, Integer> leastCounts;
 

@@ -33,7 +33,7 @@ final class BackupMistakes {
                   "id -> false")),
           new PlantedMistake(
               "backups.TRUSTS_A_WRONG_CLOCK",
-              Trial.of(8, 10, 40, Scenario.TRANSACTIONS::recipe, "wrong time"),
+              Trial.of(98, 10, 60, Scenario.TRANSACTIONS::recipe, "wrong time"),
               new Edit("node.backup.LogArchiver", "logs.store(node.hostId(), doubt);", "")));
 
   private BackupMistakes() {}
