@@ -346,10 +346,10 @@ public final class TableMetadata {
     gone.removeIf(earlier -> earlier.column().name().equals(column.name()));
     long hiddenUpToMicros = Math.max(droppedAtMicros, hiddenUpToMicros(column.id()));
     DroppedColumn before = dropped(column.name());
-    boolean keepsEarlierMask = column.mask() == null && before != null;
     gone.add(
         new DroppedColumn(
-            keepsEarlierMask ? column.withMaskOf(before.column()) : column, hiddenUpToMicros));
+            before != null && column.mask() == null ? column.withMaskOf(before.column()) : column,
+            hiddenUpToMicros));
     return new TableMetadata(
         id, keyspace, name, kept, gone, nextColumnId, options, indexes, definitions, null);
   }

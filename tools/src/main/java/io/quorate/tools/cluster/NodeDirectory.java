@@ -20,6 +20,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 
 /**
@@ -104,7 +105,7 @@ public final class NodeDirectory {
     parse(yaml);
     try {
       PrivateFiles.createDirectories(data());
-      PrivateFiles.createDirectories(log().getParent());
+      PrivateFiles.createDirectories(Objects.requireNonNull(log().getParent()));
       Files.writeString(yaml(), yaml);
     } catch (IOException e) {
       throw new CommandFailed("cannot write " + yaml() + ": " + e, e);
@@ -234,7 +235,7 @@ public final class NodeDirectory {
     builder.redirectOutput(ProcessBuilder.Redirect.appendTo(log().toFile()));
     builder.redirectErrorStream(true);
     try {
-      PrivateFiles.createDirectories(log().getParent());
+      PrivateFiles.createDirectories(Objects.requireNonNull(log().getParent()));
       Process process = builder.start();
       Files.writeString(path.resolve("pid"), process.pid() + "\n");
       return process.toHandle();

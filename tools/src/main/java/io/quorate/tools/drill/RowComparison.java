@@ -1,6 +1,7 @@
 package io.quorate.tools.drill;
 
 import io.quorate.client.KeyspaceSchema.ColumnKind;
+import io.quorate.client.ResultPage;
 import io.quorate.client.Row;
 import io.quorate.client.Session;
 import io.quorate.client.Statement;
@@ -19,7 +20,9 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -202,14 +205,15 @@ final class RowComparison {
             clustering,
             selected);
     Statement query = Statement.of(scan.select()).withPageSize(PAGE_ROWS);
+    Function<ResultPage, Optional<ResultPage>> next =
+        page ->
+            Optional.ofNullable(page.pagingState())
+                .map(state -> scan.read(query.withPagingState(state), Statement::of));
     return Stream.iterate(
-            scan.read(query, Statement::of),
-            Objects::nonNull,
-            page ->
-                page.hasNextPage()
-                    ? scan.read(query.withPagingState(page.pagingState()), Statement::of)
-                    : null)
-        .flatMap(page -> page.rows().stream())
+            Optional.of(scan.read(query, Statement::of)),
+            Optional::isPresent,
+            page -> page.flatMap(next))
+        .flatMap(page -> page.orElseThrow().rows().stream())
         .iterator();
   }
 
