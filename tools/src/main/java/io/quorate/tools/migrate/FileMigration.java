@@ -149,9 +149,9 @@ final class FileMigration implements AutoCloseable {
       migration.say("the target keeps its tombstones until a run with --last");
     }
     return compared == null
-        ? migration.verdict().exitCode("the files are copied", "the target with the source")
+        ? migration.conclusion().exitCode("the files are copied", "the target with the source")
         : migration
-            .verdict()
+            .conclusion()
             .exitCode(
                 "the files are copied, and %s, as read at %s"
                     .formatted(

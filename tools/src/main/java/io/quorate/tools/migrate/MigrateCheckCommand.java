@@ -85,7 +85,7 @@ final class MigrateCheckCommand implements Callable<Integer> {
       throw new CommandFailed("the migration would not begin");
     }
     PrintWriter advice = options.isJson ? spec.commandLine().getErr() : out;
-    return new Verdict(options, report.remarks(), advice::println).exitCode();
+    return new Conclusion(options, report.remarks(), advice::println).exitCode();
   }
 
   private static CheckReport check(MigrateOptions options, ClusterLink source) {

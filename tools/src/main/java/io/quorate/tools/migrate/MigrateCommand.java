@@ -94,7 +94,7 @@ public final class MigrateCommand implements Callable<Integer> {
     }
     prepare(migration, checkpoint);
     migration.say(STILL_HELD);
-    return migration.verdict().exitCode();
+    return migration.conclusion().exitCode();
   }
 
   private int copyFiles(Migration migration) throws IOException, InterruptedException {
@@ -104,7 +104,7 @@ public final class MigrateCommand implements Callable<Integer> {
       }
       files.hold();
       migration.say(STILL_HELD);
-      return migration.verdict().exitCode();
+      return migration.conclusion().exitCode();
     }
   }
 
@@ -210,7 +210,7 @@ public final class MigrateCommand implements Callable<Integer> {
     migration.schema().release();
     checkpoint.finish();
     return migration
-        .verdict()
+        .conclusion()
         .exitCode(
             Migration.equalRows(last.rows() + equalRows, last.later() + laterRows)
                 + ", as read at %s, and its schema%s"

@@ -60,7 +60,7 @@ final class MigrateVerifyCommand implements Callable<Integer> {
           "the clusters differ in the rows that are named in " + migration.report());
     }
     return migration
-        .verdict()
+        .conclusion()
         .exitCode(
             (result.copied() > 0 ? "the differences are fixed: " : "")
                 + Migration.equalRows(result.rows(), result.later())

@@ -159,7 +159,7 @@ final class Migration implements AutoCloseable {
     return session.execute(first.withConsistency(level)).first() != null;
   }
 
-  /** Prints the remarks that are new, and keeps them for the verdict. */
+  /** Prints the remarks that are new, and keeps them for the conclusion. */
   void remark(List<Remark> found) {
     RemarkText.lines(found.stream().filter(remarks::add).toList(), NAMES_SHOWN).forEach(this::say);
   }
@@ -180,18 +180,18 @@ final class Migration implements AutoCloseable {
   int stopped(Hidden.NotAccepted stop) {
     remark(List.of(stop.remark()));
     say("the copy has stopped before these rows. The same command continues it");
-    return verdict().exitCode();
+    return conclusion().exitCode();
   }
 
-  Verdict verdict() {
+  Conclusion conclusion() {
     List<Remark> all = new ArrayList<>(remarks);
     if (source != null) {
       all.addAll(source.schema().remarks());
     }
-    return new Verdict(options, all, this::say);
+    return new Conclusion(options, all, this::say);
   }
 
-  /** Returns the beginning of the verdict on a pass that has left no difference. */
+  /** Returns the beginning of the conclusion on a pass that has left no difference. */
   static String equalRows(long rows, long withLaterTime) {
     return "the target has the values%s and TTLs of the source's %s rows%s"
         .formatted(

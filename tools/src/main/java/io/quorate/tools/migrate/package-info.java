@@ -8,7 +8,7 @@
  *       MigrateReleaseCommand}: the end of a migration that was given up.
  *   <li>{@code SchemaMove}: the schema, the roles and the hold on tombstones. {@code RemarkText}
  *       prints what is converted or left behind, and {@code ClusterLink} is a connection.
- *   <li>{@code Verdict}: says what was compared, and what its user must still accept.
+ *   <li>{@code Conclusion}: says what was compared, and what its user must still accept.
  *   <li>{@code MigrateOptions} and {@code SourceLogin}: the two clusters and the tables.
  *   <li>{@code Migration}: the open connections, the state directory, and a pass with its progress.
  *   <li>{@code FileMigration}: a run with {@code --files}. {@code FileOptions} says where they are,

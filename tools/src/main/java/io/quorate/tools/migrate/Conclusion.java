@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /** The last lines of a command, and its exit code. */
-final class Verdict {
+final class Conclusion {
   /** The exit code if {@code --accept} lacks a name. */
   static final int NOT_ACCEPTED = 4;
 
@@ -17,7 +17,7 @@ final class Verdict {
   private final List<String> open = new ArrayList<>();
   private final Consumer<String> say;
 
-  Verdict(MigrateOptions options, Collection<Remark> remarks, Consumer<String> say) {
+  Conclusion(MigrateOptions options, Collection<Remark> remarks, Consumer<String> say) {
     this.say = say;
     remarks.stream()
         .filter(remark -> remark.kind().needsAcceptance())
