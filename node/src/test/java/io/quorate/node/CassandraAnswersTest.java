@@ -41,8 +41,17 @@ class CassandraAnswersTest {
 
   private static int compared;
 
-  /** The segments are small, because each of many hundred starts fills a new one. */
-  private final SimulatedNode node = new SimulatedNode("commitlog_segment_bytes: 1048576");
+  /**
+   * The segments are small, because each of many hundred starts fills a new one. Cassandra warns of
+   * no timestamp by default.
+   */
+  private final SimulatedNode node =
+      new SimulatedNode(
+          """
+          commitlog_segment_bytes: 1048576
+          maximum_timestamp_warn_threshold: 0h
+          minimum_timestamp_warn_threshold: 0h
+          """);
 
   @AfterAll
   static void printWork() {

@@ -41,11 +41,11 @@ class SwarmTest {
   void theSwarmDrawsEveryIngredient() {
     List<Recipe> recipes = LongStream.range(0, 1_000).mapToObj(Scenario.SWARM::recipe).toList();
 
-    // Contention excludes all faults.
+    // Contention excludes all faults, and wrong clocks most workloads. TRANSACTIONS has both.
     assertThat(Ingredient.all())
         .filteredOn(each -> !(each instanceof NegativeControl))
         .filteredOn(each -> recipes.stream().noneMatch(recipe -> recipe.has(each)))
-        .containsExactly(Setting.CONTENTION);
+        .containsExactly(Fault.CLOCK_EXCURSIONS, Setting.CONTENTION);
     List<Ingredient> together =
         List.of(Workload.LISTS, Workload.BACKUPS, Workload.VIEWS, Fault.LOST_DISKS);
     assertThat(recipes).anyMatch(recipe -> recipe.ingredients().containsAll(together));

@@ -85,6 +85,7 @@ class PaxosRoundsTest {
         new FragmentWriter()
             .begin(SimulatedReplicas.TABLE_ID, SimulatedReplicas.token(1), SimulatedReplicas.key(1))
             .beginRow(SimulatedReplicas.ROW_KEY)
+            .rowLiveness(micros)
             .cell(1, null, micros, ByteBuffer.allocate(8).putLong(value).array())
             .endRow()
             .finish();

@@ -128,7 +128,7 @@ class RestorePermissionsTest {
       }
       admin.execute("DROP TABLE ks.t");
       assertThat(node.tool(0, with(tool, "restore", "one", "ks.t")))
-          .contains("the masks of ks.t are those of the backup");
+          .contains("ks.t may have got masks between the backup and a DROP");
     }
   }
 
