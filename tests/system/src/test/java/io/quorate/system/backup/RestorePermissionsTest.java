@@ -112,6 +112,15 @@ class RestorePermissionsTest {
       assertThat(node.tool(0, with(tool, "restore", "one", "ks.t", "--as", "public.copy")))
           .contains("role guest has SELECT on public.copy, but not on ks.t")
           .doesNotContain("role anna");
+      // Her own table has no masks, and those of the source are only on dropped columns.
+      admin.execute("ALTER TABLE ks.t ALTER customer DROP MASKED");
+      admin.execute("CREATE TABLE public.hers (k text PRIMARY KEY, card text, pin int)");
+      admin.execute("GRANT ALL PERMISSIONS ON public.hers TO anna");
+      admin.execute("GRANT ALL PERMISSIONS ON ALL NODES TO anna");
+      String[] asAnna = {"-u", "anna", "-pw", "the secret of anna", "restore", "one", "ks.t"};
+      assertThat(node.tool(1, with(asAnna, "--as", "public.hers", "--merge")))
+          .contains("no UNMASK permission");
+      admin.execute("ALTER TABLE ks.t ALTER customer MASKED WITH mask_inner(1, 0)");
       assertThat(node.tool(0, with(tool, "restore", "one", "ks.t", "--merge")))
           .contains("card of ks.t, with its mask");
       try (Session anna =

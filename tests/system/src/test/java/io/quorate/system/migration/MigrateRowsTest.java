@@ -4,7 +4,11 @@ import static io.quorate.protocol.ConsistencyLevel.ONE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.client.KeyspaceSchema.ColumnKind;
+import io.quorate.client.Row;
 import io.quorate.client.Session;
+import io.quorate.client.Statement;
+import io.quorate.client.WholeRows;
 import io.quorate.node.Patience;
 import io.quorate.system.Clients;
 import io.quorate.system.InProcessNode;
@@ -14,7 +18,9 @@ import io.quorate.system.features.EveryFeature;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -204,6 +210,21 @@ class MigrateRowsTest {
     }
     assertThatThrownBy(() -> target.execute("SELECT m FROM shop.large WHERE k = 1"))
         .hasMessageContaining("than one answer can hold");
+
+    // The restore drill reads this time, of which each part has its own.
+    String latest = "maxwritetime(m[49]) FROM shop.large WHERE k = 1 AND c = 1";
+    WholeRows scan =
+        new WholeRows(
+            target::prepare,
+            target::execute,
+            "shop.large",
+            List.of("k"),
+            List.of("c"),
+            List.of(new WholeRows.Selectors(ColumnKind.REGULAR, "m, maxwritetime(m)")));
+    Function<String, Statement> query = start -> Statement.of(start + " WHERE k = 1 AND c = 1");
+    Row whole = scan.read(query.apply(scan.select()).withPageSize(9), query).first();
+    assertThat((Map<?, ?>) whole.value(0)).hasSize(48);
+    assertThat(whole.value(1)).isEqualTo(target.execute("SELECT " + latest).first().value(0));
 
     for (String address : List.of(FROM, TO)) {
       Clients.run(0, "shell", address, "-e", "COPY shop.large TO '" + state.resolve(address) + "'");
