@@ -76,7 +76,8 @@ class StreamedFilesTest {
       List<Fault> faults = List.copyOf(EnumSet.complementOf(EnumSet.of(Fault.PART_ENDS_EARLY)));
       for (int i = 0; i < 3; i++) {
         run.faults.put(
-            1 + run.world.random().nextInt(30), faults.get((int) (seed + 2 * i) % faults.size()));
+            1 + run.world.random().nextInt(30),
+            faults.get(Math.floorMod(seed + 2 * i, faults.size())));
       }
       SimulatedHost joined = run.join();
       injected.addAll(run.injected);
