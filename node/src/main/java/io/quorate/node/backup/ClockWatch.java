@@ -18,11 +18,14 @@ import java.util.function.LongSupplier;
  * <p>Owned by one shard.
  */
 final class ClockWatch {
-  /** A clock that stays wrong raises one doubt for each such time. */
+  /** A clock that stays wrong raises a new doubt at this interval. */
   private static final long SPAN_MICROS = TimeUnit.SECONDS.toMicros(10);
 
-  /** A clock that is further ahead leaves a gap in the archive, which says enough. */
+  /** The correction of a greater lead leaves a gap in the archive, so it needs no doubt. */
   private static final long MAX_MARGIN_MICROS = TimeUnit.MINUTES.toMicros(1);
+
+  /** The pieces of a doubt get longer if a clock was wrong for more than a month. */
+  private static final int MAX_PIECES = 5_000;
 
   private final Clock clock;
   private final LongSupplier offsetMicros;
@@ -72,13 +75,20 @@ final class ClockWatch {
     }
     // A jump that undoes the last one shows that the clock was wrong all the time between them.
     if (Math.abs(micros + lastJumpMicros) < Math.abs(micros) / 2) {
-      long margin = Math.clamp(-micros, 0, MAX_MARGIN_MICROS);
-      doubts.accept(
-          new Doubt(beforeJumpMicros - Math.clamp(micros, 0, MAX_MARGIN_MICROS), wall + margin));
+      long from = beforeJumpMicros - Math.clamp(micros, 0, MAX_MARGIN_MICROS);
+      doubtInPieces(from, wall + Math.clamp(-micros, 0, MAX_MARGIN_MICROS));
       lastJumpMicros = 0;
     } else {
       lastJumpMicros = micros;
       beforeJumpMicros = lastWallMicros;
+    }
+  }
+
+  /** A restore ignores a doubt that begins long before its backup, so each piece is short. */
+  private void doubtInPieces(long fromMicros, long untilMicros) {
+    long length = Math.max(LogHistory.MARGIN_MICROS, (untilMicros - fromMicros) / MAX_PIECES);
+    for (long from = fromMicros; from <= untilMicros; from += length) {
+      doubts.accept(new Doubt(from, Math.min(from + length - 1, untilMicros)));
     }
   }
 }
