@@ -141,7 +141,7 @@ final class RestoreDrillCommand implements Callable<Integer> {
   /** The new node of the drill in progress. */
   private @Nullable LocalCluster scratch;
 
-  /** Whether the present drill has met old rows that differ, and cannot judge them. */
+  /** True if the present drill cannot judge some old rows that differ. */
   private boolean isUndecided;
 
   /**

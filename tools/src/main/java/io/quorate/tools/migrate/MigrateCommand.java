@@ -67,7 +67,7 @@ public final class MigrateCommand implements Callable<Integer> {
   /** The tables whose rows were equal before this migration wrote any. */
   private final Set<String> equalTables = new HashSet<>();
 
-  /** Whether a pass has written rows since then, which may have taken hours. */
+  /** True after a pass has written rows. The equal tables may have changed in that time. */
   private boolean hasCopied;
 
   private long equalRows;
