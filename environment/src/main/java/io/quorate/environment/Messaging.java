@@ -13,6 +13,22 @@ public interface Messaging {
   /** The largest message in bytes. */
   int MAX_MESSAGE_BYTES = 64 << 20;
 
+  /** The bytes that may wait for one connection. Further messages are dropped. */
+  int MAX_QUEUED_BYTES = 16 << 20;
+
+  /**
+   * The class of a message. Each class has its own connections and queues, so on a congested link a
+   * message waits only behind those of its class.
+   */
+  enum Traffic {
+    /** Gossip, Raft and clock readings. */
+    CONTROL,
+    /** The requests of clients to replicas, and their answers. */
+    REQUESTS,
+    /** Hints, streaming and repair. */
+    BULK
+  }
+
   /**
    * Starts to receive messages.
    *
@@ -27,11 +43,16 @@ public interface Messaging {
    * together. Takes ownership of {@code message}. The message is dropped when the peer cannot be
    * reached or its queue is full.
    */
-  void send(Endpoint to, ByteBuf message);
+  void send(Endpoint to, Traffic traffic, ByteBuf message);
+
+  /** Sends a message of the class {@link Traffic#REQUESTS}. */
+  default void send(Endpoint to, ByteBuf message) {
+    send(to, Traffic.REQUESTS, message);
+  }
 
   /**
-   * As {@link #send}, for a message on which nobody waits: it may be sent with the next one to the
-   * same node, at most 20 ms later. This saves that node a wake-up.
+   * As {@link #send(Endpoint, ByteBuf)}, for a message on which nobody waits: it may be sent with
+   * the next one to the same node, at most 20 ms later. This saves that node a wake-up.
    */
   default void sendLater(Endpoint to, ByteBuf message) {
     send(to, message);

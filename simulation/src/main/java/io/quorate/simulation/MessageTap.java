@@ -60,11 +60,11 @@ class MessageTap implements Messaging {
   }
 
   @Override
-  public void send(Endpoint to, ByteBuf message) {
+  public void send(Endpoint to, Traffic traffic, ByteBuf message) {
     if (loses.test(to, message)) {
       message.release();
     } else {
-      real.send(to, message);
+      real.send(to, traffic, message);
     }
   }
 

@@ -82,7 +82,7 @@ final class FlawedMessaging extends MessageTap {
   }
 
   @Override
-  public void send(Endpoint to, ByteBuf message) {
+  public void send(Endpoint to, Traffic traffic, ByteBuf message) {
     if (flaw == Flaw.KEEPS_ITS_CLOCK
         && message.getByte(0) == ONE_WAY
         && message.getByte(1) == CLOCK) {
@@ -107,7 +107,7 @@ final class FlawedMessaging extends MessageTap {
         answer(to, message, new byte[0]);
       }
     }
-    super.send(to, message);
+    super.send(to, traffic, message);
   }
 
   /** Returns whether the simulated coordinator waits for this replica of a write. */

@@ -299,7 +299,7 @@ final class RaceCluster {
     }
 
     @Override
-    public void send(Endpoint to, ByteBuf bytes) {
+    public void send(Endpoint to, Traffic traffic, ByteBuf bytes) {
       Message message = gates.isEmpty() ? null : read(to, ByteBufUtil.getBytes(bytes));
       for (Gate gate : gates) {
         if (gate.holds.test(message)) {
@@ -308,7 +308,7 @@ final class RaceCluster {
           return;
         }
       }
-      real.send(to, bytes);
+      real.send(to, traffic, bytes);
     }
 
     private Message read(Endpoint to, byte[] bytes) {

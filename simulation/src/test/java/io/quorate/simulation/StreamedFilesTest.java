@@ -334,7 +334,7 @@ class StreamedFilesTest {
       }
 
       @Override
-      public void send(Endpoint to, ByteBuf message) {
+      public void send(Endpoint to, Traffic traffic, ByteBuf message) {
         if (message.getByte(0) == REQUEST && message.getByte(1) == READ_FILES) {
           chunkRequests.add(message.getLong(ID_AT));
         }
@@ -344,7 +344,7 @@ class StreamedFilesTest {
                 && chunkRequests.remove(message.getLong(ID_AT));
         Fault fault = isChunk ? faults.get(chunks++) : null;
         if (fault == null || strike(fault, host, message)) {
-          real.send(to, message);
+          real.send(to, traffic, message);
         } else {
           message.release();
         }

@@ -43,14 +43,15 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Messages over TCP. Each shard opens one connection to each peer that it sends to. {@link
- * MessageFrames} describes the format. Safe for use from every shard.
+ * Messages over TCP. Each shard opens one connection for each peer and each class of traffic that
+ * it sends. {@link MessageFrames} describes the format. Safe for use from every shard.
  *
  * <p>If two nodes have the same number of shards, a partition belongs to the same shard at both. So
  * the messages of shard 1 should arrive at shard 1, which then need not wake another shard. The
@@ -67,7 +68,11 @@ import org.slf4j.LoggerFactory;
  */
 final class TcpMessaging implements Messaging {
   private static final Logger log = LoggerFactory.getLogger(TcpMessaging.class);
+
+  /** The time limit of the first attempt to connect. It doubles after a failure. */
   private static final int CONNECT_TIMEOUT_MILLIS = 2_000;
+
+  private static final int MAX_CONNECT_DOUBLINGS = 2;
   private static final int HELLO_TIMEOUT_SECONDS = 10;
 
   /** The longest time for which a message waits for the next one. */
@@ -95,7 +100,11 @@ final class TcpMessaging implements Messaging {
    */
   private static final int UNACKNOWLEDGED_LIMIT_MILLIS = 3_000;
 
-  private static final int QUEUED_BYTES_LIMIT = 16 << 20;
+  /**
+   * The same for connections with rows. A congested link may stall them for seconds, and a new
+   * connection would only lose the messages that wait.
+   */
+  private static final int STALLED_LIMIT_MILLIS = 30_000;
 
   private static final int SHARD_PORTS = 64;
 
@@ -121,7 +130,9 @@ final class TcpMessaging implements Messaging {
   private final int maxInbound;
   private final Consumer<Throwable> onFailure;
   private final LogLimit logLimit;
-  private final List<Map<Endpoint, Peer>> peersByShard = new ArrayList<>();
+
+  /** The connections that each shard has opened, by class of traffic. Used by their shard only. */
+  private final List<List<Map<Endpoint, Peer>>> peersByShard = new ArrayList<>();
 
   /** The connections that each shard has received, oldest first. Used by their shard only. */
   private final List<Set<Inbound>> inboundByShard = new ArrayList<>();
@@ -160,7 +171,10 @@ final class TcpMessaging implements Messaging {
     this.onFailure = onFailure;
     this.logLimit = new LogLimit(clock);
     for (int i = 0; i < shards.size(); i++) {
-      peersByShard.add(new HashMap<>());
+      peersByShard.add(
+          Stream.<Map<Endpoint, Peer>>generate(HashMap::new)
+              .limit(Traffic.values().length)
+              .toList());
       inboundByShard.add(new LinkedHashSet<>());
     }
   }
@@ -198,26 +212,30 @@ final class TcpMessaging implements Messaging {
         TimeUnit.SECONDS.toNanos(IDLE_SECONDS),
         () -> {
           if (self != null) {
-            peersByShard.get(shard.index()).values().removeIf(Peer::closeIfIdle);
+            peersOf(shard).forEach(peers -> peers.values().removeIf(Peer::closeIfIdle));
             dropIdlePeers(shard);
           }
         });
   }
 
+  private List<Map<Endpoint, Peer>> peersOf(NettyShard shard) {
+    return peersByShard.get(shard.index());
+  }
+
   @Override
-  public void send(Endpoint to, ByteBuf message) {
-    send(to, message, false);
+  public void send(Endpoint to, Traffic traffic, ByteBuf message) {
+    send(to, traffic, message, false);
   }
 
   @Override
   public void sendLater(Endpoint to, ByteBuf message) {
-    send(to, message, true);
+    send(to, Traffic.REQUESTS, message, true);
   }
 
-  private void send(Endpoint to, ByteBuf message, boolean mayWait) {
+  private void send(Endpoint to, Traffic traffic, ByteBuf message, boolean mayWait) {
     for (NettyShard shard : shards) {
       if (shard.isCurrent()) {
-        Map<Endpoint, Peer> peers = peersByShard.get(shard.index());
+        Map<Endpoint, Peer> peers = peersOf(shard).get(traffic.ordinal());
         Peer peer = peers.get(to);
         if (peer == null) {
           if (peers.size() >= MAX_PEERS) {
@@ -225,7 +243,7 @@ final class TcpMessaging implements Messaging {
             dropped.increment();
             return;
           }
-          peer = new Peer(shard, to);
+          peer = new Peer(shard, to, traffic);
           peers.put(to, peer);
         }
         peer.send(message, mayWait);
@@ -249,7 +267,7 @@ final class TcpMessaging implements Messaging {
       listening.close();
     }
     for (NettyShard shard : shards) {
-      shard.execute(() -> peersByShard.get(shard.index()).values().forEach(Peer::close));
+      shard.execute(() -> peersOf(shard).forEach(peers -> peers.values().forEach(Peer::close)));
     }
   }
 
@@ -268,9 +286,28 @@ final class TcpMessaging implements Messaging {
   }
 
   private void retry(NettyShard shard, Endpoint endpoint, boolean usesTls) {
-    Peer peer = peersByShard.get(shard.index()).get(endpoint);
-    if (peer != null) {
-      peer.retry(usesTls);
+    for (Map<Endpoint, Peer> peers : peersOf(shard)) {
+      Peer peer = peers.get(endpoint);
+      if (peer != null) {
+        peer.retry(usesTls);
+      }
+    }
+  }
+
+  /**
+   * Closes all connections to a peer whose control connection has failed. So the other ones do not
+   * stay dead for {@link #STALLED_LIMIT_MILLIS} after a failure of the network.
+   */
+  private void disconnect(Endpoint endpoint) {
+    for (NettyShard shard : shards) {
+      shard.execute(() -> {
+        for (Map<Endpoint, Peer> peers : peersOf(shard)) {
+          Peer peer = peers.get(endpoint);
+          if (peer != null && peer.traffic != Traffic.CONTROL && peer.channel != null) {
+            peer.channel.close();
+          }
+        }
+      });
     }
   }
 
@@ -466,10 +503,11 @@ final class TcpMessaging implements Messaging {
     }
   }
 
-  /** The connection from one shard to one peer. Owned by that shard. */
+  /** The connection from one shard to one peer, for one class of traffic. Owned by that shard. */
   private final class Peer {
     private final NettyShard shard;
     private final Endpoint endpoint;
+    private final Traffic traffic;
     private final ArrayDeque<ByteBuf> waiting = new ArrayDeque<>();
     private final Runnable flush = this::flush;
     private int waitingBytes;
@@ -480,6 +518,7 @@ final class TcpMessaging implements Messaging {
     private @Nullable Channel channel;
     private boolean connecting;
     private int attempts;
+    private int failures;
 
     /**
      * True if the peer became reachable during a connection attempt, which may have been too early.
@@ -503,7 +542,8 @@ final class TcpMessaging implements Messaging {
         new Backoff(() -> ThreadLocalRandom.current().nextLong(), 50, 1_000);
     private long notBeforeNanos;
 
-    Peer(NettyShard shard, Endpoint endpoint) {
+    Peer(NettyShard shard, Endpoint endpoint, Traffic traffic) {
+      this.traffic = traffic;
       this.shard = shard;
       this.endpoint = endpoint;
       this.notBeforeNanos = System.nanoTime();
@@ -525,7 +565,7 @@ final class TcpMessaging implements Messaging {
         return;
       }
       connect();
-      if (!connecting || waitingBytes + message.readableBytes() > QUEUED_BYTES_LIMIT) {
+      if (!connecting || waitingBytes + message.readableBytes() > MAX_QUEUED_BYTES) {
         drop(message);
         return;
       }
@@ -606,16 +646,18 @@ final class TcpMessaging implements Messaging {
               .group(shard.loop())
               .resolver(names)
               .channel(Epoll.isAvailable() ? EpollSocketChannel.class : NioSocketChannel.class)
-              .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_TIMEOUT_MILLIS)
+              .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, connectTimeoutMillis())
               .option(ChannelOption.TCP_NODELAY, true)
               .option(ChannelOption.SO_REUSEADDR, true)
               .option(
                   ChannelOption.WRITE_BUFFER_WATER_MARK,
-                  new WriteBufferWaterMark(QUEUED_BYTES_LIMIT / 2, QUEUED_BYTES_LIMIT))
+                  new WriteBufferWaterMark(MAX_QUEUED_BYTES / 2, MAX_QUEUED_BYTES))
               .handler(new Outbound());
       if (Epoll.isAvailable()) {
         // Detects a peer that has vanished, because it does not acknowledge data any more.
-        bootstrap.option(EpollChannelOption.TCP_USER_TIMEOUT, UNACKNOWLEDGED_LIMIT_MILLIS);
+        bootstrap.option(
+            EpollChannelOption.TCP_USER_TIMEOUT,
+            traffic == Traffic.CONTROL ? UNACKNOWLEDGED_LIMIT_MILLIS : STALLED_LIMIT_MILLIS);
       }
       // Some attempts use any port, in case these are not available.
       boolean choosesPort = ++attempts % 4 != 0;
@@ -637,6 +679,11 @@ final class TcpMessaging implements Messaging {
               connected(future.channel(), identity);
             }
           });
+    }
+
+    /** TCP repeats its request within the longer limits, so they delay no link that is back. */
+    private int connectTimeoutMillis() {
+      return CONNECT_TIMEOUT_MILLIS << failures;
     }
 
     private void shakeHands(Channel open, Identity identity) {
@@ -692,6 +739,7 @@ final class TcpMessaging implements Messaging {
 
     private void failed(Channel attempt) {
       connecting = false;
+      failures = (failures + 1) % (MAX_CONNECT_DOUBLINGS + 1);
       attempt.close();
       if (connectAgain && !closed) {
         connectAgain = false;
@@ -775,6 +823,9 @@ final class TcpMessaging implements Messaging {
 
       @Override
       public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+        if (traffic == Traffic.CONTROL && context.channel().equals(channel)) {
+          disconnect(endpoint);
+        }
         context.close();
       }
     }

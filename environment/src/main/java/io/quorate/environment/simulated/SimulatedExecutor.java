@@ -6,6 +6,9 @@ import java.util.concurrent.Executor;
 /**
  * One thread of a simulated host. It runs tasks in submission order, each as an event of the world.
  * After a restart of the host, the tasks of its old threads are dropped.
+ *
+ * <p>A task runs in one event even if it waits for a slow disk. The wait delays its effects: the
+ * tasks that it submits afterwards, and the next task of its thread.
  */
 class SimulatedExecutor implements Executor {
   /** The longest delay before an idle thread starts a task. */
@@ -17,6 +20,9 @@ class SimulatedExecutor implements Executor {
   private final boolean touchesDisk;
   private final ArrayDeque<Runnable> tasks = new ArrayDeque<>();
   private boolean scheduled;
+
+  /** The time for which the running task has waited for the disk. */
+  private long blockedNanos;
 
   /** The sum of the delays before tasks. They stand for the work, since a task takes no time. */
   long dispatchedNanos;
@@ -30,6 +36,23 @@ class SimulatedExecutor implements Executor {
 
   @Override
   public void execute(Runnable task) {
+    SimulatedExecutor caller = host.world().current;
+    if (caller != null && caller != this && caller.blockedNanos > 0) {
+      host.world().after(caller.blockedNanos, label, () -> add(task));
+    } else {
+      add(task);
+    }
+  }
+
+  void block(long nanos) {
+    blockedNanos += touchesDisk ? nanos : 0;
+  }
+
+  long blockedNanos() {
+    return blockedNanos;
+  }
+
+  private void add(Runnable task) {
     if (!alive()) {
       return;
     }
@@ -49,6 +72,7 @@ class SimulatedExecutor implements Executor {
   private void schedule() {
     scheduled = true;
     long delay = host.world().random().nextInt(DISPATCH_NANOS);
+    delay += touchesDisk ? 0 : host.taskNanos();
     dispatchedNanos += delay;
     if (touchesDisk) {
       delay += host.diskDelayNanos();
@@ -78,10 +102,19 @@ class SimulatedExecutor implements Executor {
       host.taskFailed(e);
     } finally {
       world.current = null;
-      scheduled = false;
-      if (!tasks.isEmpty() && alive()) {
-        schedule();
+      if (blockedNanos > 0) {
+        world.after(blockedNanos, label, this::taskEnded);
+        blockedNanos = 0;
+      } else {
+        taskEnded();
       }
+    }
+  }
+
+  private void taskEnded() {
+    scheduled = false;
+    if (!tasks.isEmpty() && alive()) {
+      schedule();
     }
   }
 }

@@ -55,6 +55,7 @@ public final class SimulatedFileSystem implements FileSystem {
   private @Nullable String lyingAbout;
   private int generation;
   private long syncCount;
+  private Runnable onSync = () -> {};
   private long writtenBytes;
   private Runnable powerLost = () -> {};
 
@@ -117,6 +118,10 @@ public final class SimulatedFileSystem implements FileSystem {
    */
   public void lieAboutSyncs(String part) {
     lyingAbout = part;
+  }
+
+  void onSync(Runnable listener) {
+    onSync = listener;
   }
 
   /** The number of file syncs since the start. */
@@ -382,6 +387,7 @@ public final class SimulatedFileSystem implements FileSystem {
     }
     changing();
     unsyncedNames.remove(normal(directory));
+    onSync.run();
     if (changes != null) {
       changes.forEach(change -> change.applyTo(durableNames));
     }
@@ -562,6 +568,7 @@ public final class SimulatedFileSystem implements FileSystem {
       }
       changing();
       syncCount++;
+      onSync.run();
       if (lyingAbout == null || !name.toString().contains(lyingAbout)) {
         inode.sync();
       }

@@ -29,6 +29,9 @@ public final class SimulatedHost {
   private long pausedUntilNanos;
   private long clockOffsetMicros;
   private int diskSlowdown = 1;
+  private long syncNanos;
+  private long diskHangsUntilNanos;
+  private long taskNanos;
   private int labels;
   private int longestQueue;
   private long sentMessages;
@@ -41,6 +44,7 @@ public final class SimulatedHost {
     this.shardCount = shardCount;
     this.disk = new SimulatedFileSystem(world.random(), name);
     disk.onPowerLoss(this::powerLost);
+    disk.onSync(this::blockForSync);
   }
 
   public String name() {
@@ -130,6 +134,38 @@ public final class SimulatedHost {
     diskSlowdown = factor;
   }
 
+  /** Makes each sync of a file or a directory block its thread for some time. */
+  public void slowSyncs(long durationNanos) {
+    syncNanos = durationNanos;
+  }
+
+  /** Lets no sync end for some time from now on. */
+  public void hangDisk(long durationNanos) {
+    diskHangsUntilNanos = world.nowNanos() + durationNanos;
+  }
+
+  /** Makes each task of a shard wait for the processor for some time. */
+  public void slowProcessor(long nanosPerTask) {
+    taskNanos = nanosPerTask;
+  }
+
+  long taskNanos() {
+    return taskNanos;
+  }
+
+  private void blockForSync() {
+    SimulatedExecutor thread = world.current;
+    if (thread != null && thread.host == this) {
+      thread.block(Math.max(syncNanos, diskHangsUntilNanos - threadNanos()));
+    }
+  }
+
+  /** Returns the time as the current thread sees it, which may have waited for its disk. */
+  private long threadNanos() {
+    SimulatedExecutor thread = world.current;
+    return world.nowNanos() + (thread == null ? 0 : thread.blockedNanos());
+  }
+
   /** The largest number of tasks that have waited for one background thread. */
   public int longestQueue() {
     return longestQueue;
@@ -172,7 +208,7 @@ public final class SimulatedHost {
   private final class HostClock implements Clock {
     @Override
     public long nanos() {
-      return world.nowNanos();
+      return threadNanos();
     }
 
     @Override

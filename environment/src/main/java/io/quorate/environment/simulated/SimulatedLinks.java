@@ -1,13 +1,18 @@
 package io.quorate.environment.simulated;
 
+import java.util.ArrayList;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The state of the network between the hosts: latency, loss, duplication, and broken links. A link
- * can be broken in one direction only.
+ * can be broken in one direction only. Hosts can stand at several sites, which are connected by
+ * {@link SimulatedPipe}s.
  */
 public final class SimulatedLinks {
   private final SimulatedWorld world;
@@ -15,6 +20,14 @@ public final class SimulatedLinks {
 
   /** The hosts that get the messages for others, by the name of the intended host. */
   private final Map<String, String> misdirected = new TreeMap<>();
+
+  private final Map<String, String> sites = new TreeMap<>();
+
+  /** The pipes by their first site and their second one. */
+  private final Map<String, Map<String, SimulatedPipe>> pipes = new TreeMap<>();
+
+  /** The additional delays of the messages from and to some hosts. */
+  private final Map<String, Long> hostDelayNanos = new TreeMap<>();
 
   private long minLatencyNanos = 100_000;
   private long maxLatencyNanos = 1_000_000;
@@ -53,6 +66,48 @@ public final class SimulatedLinks {
     lossProbability = loss;
     duplicateProbability = duplicate;
     tailProbability = tail;
+  }
+
+  /** Puts a host at a site. Hosts without a site are near all others. */
+  public void place(String host, String site) {
+    sites.put(host, site);
+  }
+
+  /** Returns the pipe from one site to another. At first it has no delay and no limit. */
+  public SimulatedPipe pipe(String fromSite, String toSite) {
+    return pipes
+        .computeIfAbsent(fromSite, absent -> new TreeMap<>())
+        .computeIfAbsent(toSite, absent -> new SimulatedPipe(world));
+  }
+
+  /** Returns the pipes between all sites, in both directions. */
+  public List<SimulatedPipe> pipes() {
+    List<SimulatedPipe> all = new ArrayList<>();
+    Set<String> names = new TreeSet<>(sites.values());
+    for (String from : names) {
+      names.stream().filter(to -> !to.equals(from)).forEach(to -> all.add(pipe(from, to)));
+    }
+    return all;
+  }
+
+  /** Returns the pipe for the messages from one host to another; null if they are near. */
+  @Nullable SimulatedPipe pipeBetween(String from, String to) {
+    String fromSite = sites.get(from);
+    String toSite = sites.get(to);
+    return fromSite == null || toSite == null || fromSite.equals(toSite)
+        ? null
+        : pipe(fromSite, toSite);
+  }
+
+  /** Delays each message between a host and the other hosts, as a bad network interface does. */
+  public void delay(String host, long nanos) {
+    hostDelayNanos.put(host, nanos);
+  }
+
+  long delayNanos(String from, String to) {
+    return hostDelayNanos.isEmpty() || from.equals(to)
+        ? 0
+        : hostDelayNanos.getOrDefault(from, 0L) + hostDelayNanos.getOrDefault(to, 0L);
   }
 
   /** Drops all messages from {@code from} to {@code to} from now on. */

@@ -10,6 +10,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Messages over {@link SimulatedLinks}. The name of a host is its address. Ports are ignored. */
 final class SimulatedMessaging implements Messaging {
+  /** The header that each message has on a real connection. */
+  private static final int FRAME_BYTES = 8;
+
   private final SimulatedHost host;
   private final Shards shards;
   private @Nullable Identity identity;
@@ -27,7 +30,7 @@ final class SimulatedMessaging implements Messaging {
   }
 
   @Override
-  public void send(Endpoint to, ByteBuf message) {
+  public void send(Endpoint to, Traffic traffic, ByteBuf message) {
     byte[] bytes = new byte[message.readableBytes()];
     message.readBytes(bytes);
     message.release();
@@ -42,16 +45,32 @@ final class SimulatedMessaging implements Messaging {
     if (links.loses(host.name(), to.host())) {
       return;
     }
-    deliver(own, to, lane, bytes);
-    if (links.duplicates()) {
-      deliver(own, to, lane, bytes);
+    SimulatedPipe pipe = links.pipeBetween(host.name(), to.host());
+    if (pipe == null) {
+      deliver(own, to, lane, bytes, 0);
+    } else {
+      pipe.send(
+          new Connection(host.name(), lane, to.host(), traffic),
+          FRAME_BYTES + bytes.length,
+          () -> deliver(own, to, lane, bytes, pipe.delayNanos()));
     }
   }
 
-  private void deliver(Identity own, Endpoint to, int lane, byte[] bytes) {
+  private record Connection(String from, int shard, String to, Traffic traffic) {}
+
+  private void deliver(Identity own, Endpoint to, int lane, byte[] bytes, long distanceNanos) {
+    SimulatedLinks links = host.world().links();
+    long delayNanos = distanceNanos + links.delayNanos(host.name(), to.host());
+    deliverOnce(own, to, lane, bytes, delayNanos);
+    if (links.duplicates()) {
+      deliverOnce(own, to, lane, bytes, delayNanos);
+    }
+  }
+
+  private void deliverOnce(Identity own, Endpoint to, int lane, byte[] bytes, long delayNanos) {
     SimulatedWorld world = host.world();
     world.after(
-        world.links().latencyNanos(),
+        delayNanos + world.links().latencyNanos(),
         bytes.length,
         () -> {
           SimulatedHost target = world.host(world.links().destination(to.host()));

@@ -210,10 +210,10 @@ final class FuzzedNodes {
     }
 
     @Override
-    public void send(Endpoint to, ByteBuf message) {
+    public void send(Endpoint to, Traffic traffic, ByteBuf message) {
       byte[] bytes = ByteBufUtil.getBytes(message);
       message.release();
-      real.send(to, Unpooled.wrappedBuffer(tap.apply(bytes)));
+      real.send(to, traffic, Unpooled.wrappedBuffer(tap.apply(bytes)));
     }
 
     @Override

@@ -65,12 +65,12 @@ class CausalContextTest {
     }
 
     @Override
-    public void send(Endpoint to, ByteBuf message) {
+    public void send(Endpoint to, Traffic traffic, ByteBuf message) {
       int verb = message.getByte(1);
       if (dropsWrites && message.getByte(0) == REQUEST && (verb == MUTATION || verb == HINT)) {
         message.release();
       } else {
-        real.send(to, message);
+        real.send(to, traffic, message);
       }
     }
 

@@ -139,12 +139,12 @@ class DriverTest {
     }
 
     @Override
-    public void send(Endpoint to, ByteBuf message) {
+    public void send(Endpoint to, Traffic traffic, ByteBuf message) {
       int start = message.readerIndex();
       if (message.getByte(start) == REQUEST && message.getByte(start + 1) <= READ_RANGE) {
         rowRequests.incrementAndGet();
       }
-      messaging.send(to, message);
+      messaging.send(to, traffic, message);
     }
 
     @Override

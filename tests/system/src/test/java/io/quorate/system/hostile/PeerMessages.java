@@ -78,9 +78,9 @@ final class PeerMessages {
     }
 
     @Override
-    public void send(Endpoint to, ByteBuf message) {
+    public void send(Endpoint to, Traffic traffic, ByteBuf message) {
       record(message);
-      real.send(to, message);
+      real.send(to, traffic, message);
     }
 
     @Override

@@ -95,7 +95,7 @@ class OverviewTest {
     }
 
     @Override
-    public void send(Endpoint to, ByteBuf message) {
+    public void send(Endpoint to, Traffic traffic, ByteBuf message) {
       int at = message.readerIndex();
       if (message.getByte(at) == REQUEST && message.getByte(at + 1) == ADMIN_QUESTION) {
         questions.incrementAndGet();
@@ -107,7 +107,7 @@ class OverviewTest {
           message.setByte(at + message.toString(StandardCharsets.ISO_8859_1).indexOf(ROUTE), 'x');
         }
       }
-      real.send(to, message);
+      real.send(to, traffic, message);
     }
 
     @Override
