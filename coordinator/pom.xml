@@ -13,6 +13,7 @@
   <description>Replication, consistency levels, reads, writes and repair</description>
 
   <dependencies>
+    <dependency><groupId>at.yawk.lz4</groupId><artifactId>lz4-java</artifactId></dependency>
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-environment</artifactId></dependency>
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-protocol</artifactId></dependency>
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-sstable</artifactId></dependency>

@@ -210,7 +210,7 @@ public final class SimulatedReplicas {
       environment = host.boot();
       ring = new SettableRing(environment, metadata);
       internode =
-          new Internode(environment, () -> ring.metadata().epoch(), from -> true, from -> true);
+          new Internode(environment, info.hostId(), ring::metadata, from -> true, from -> true);
       engine =
           StorageEngine.open(
               environment,
@@ -244,7 +244,8 @@ public final class SimulatedReplicas {
               internode,
               ring,
               info.hostId(),
-              node -> true);
+              node -> true,
+              () -> 0);
       replicas =
           new Replicas(
               info.hostId(),

@@ -23,10 +23,16 @@ public final class Feature {
   /** Transactions: their statements, their messages, and the intents in Paxos proposals. */
   public static final String TRANSACTIONS = "transactions";
 
+  /**
+   * The messages for distant nodes: relayed and compressed requests, proposers in the data centre
+   * of the coordinator, and SERIAL reads without a ballot.
+   */
+  public static final String REGIONS = "regions";
+
   /** The features that this build supports. */
   public static final SortedSet<String> KNOWN =
       Collections.unmodifiableSortedSet(
-          new TreeSet<>(List.of(REPLICA_SCANS, VECTOR_SEARCH, VIEWS, TRANSACTIONS)));
+          new TreeSet<>(List.of(REPLICA_SCANS, VECTOR_SEARCH, VIEWS, TRANSACTIONS, REGIONS)));
 
   private Feature() {}
 }

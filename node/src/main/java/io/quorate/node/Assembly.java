@@ -212,7 +212,7 @@ final class Assembly {
     KnownAddresses known = new KnownAddresses(config);
     ring.onNodes(known::metadataChanged);
     this.internode =
-        new Internode(environment, () -> ring.metadata().epoch(), known, known::isNode);
+        new Internode(environment, self.hostId(), ring::metadata, known, known::isNode);
     this.membership = membership(known);
     this.requestMemory = new MemoryBudget(config.requestLimits().memoryBytes());
   }
@@ -254,7 +254,13 @@ final class Assembly {
 
     ClusterClock clock =
         new ClusterClock(
-            environment.clock(), shard, internode, ring, self.hostId(), membership::isAlive);
+            environment.clock(),
+            shard,
+            internode,
+            ring,
+            self.hostId(),
+            membership::isAlive,
+            engine.status()::recentSyncNanos);
     HintedHandoff hints = hints(local);
     ring.onMetadata(opened.purgeHorizon()::metadataChanged);
     Replicas replicas = replicas(local, hints);

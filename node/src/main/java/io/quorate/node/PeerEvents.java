@@ -35,7 +35,7 @@ final class PeerEvents implements Membership.Listener {
   @Override
   public void onAlive(Member member) {
     hints.targetAlive(member.hostId());
-    clock.nodeUp(member.endpoint());
+    clock.nodeUp(member.hostId());
     if (servesClients(member)) {
       clients.nodeUp(member);
     }
@@ -44,7 +44,7 @@ final class PeerEvents implements Membership.Listener {
   @Override
   public void onDown(Member member) {
     hints.targetDown(member.hostId());
-    clock.nodeDown();
+    clock.nodeDown(member.hostId());
     // Drivers coalesce the events of a second and keep the last one, which must not be a removed
     // node's.
     if (servesClients(member)

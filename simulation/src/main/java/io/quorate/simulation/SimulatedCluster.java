@@ -75,6 +75,7 @@ public final class SimulatedCluster {
   private VoterPolicy voterPolicy = VoterPolicy.DEFAULT;
   private int metadataSnapshotEntries = 10_000;
   private int tokens = 8;
+  private int timeFactor = 1;
   private boolean areVotersTheSeeds;
   private long memtableBytes = BYTES;
 
@@ -172,6 +173,7 @@ public final class SimulatedCluster {
   /** Sets the data centre of a host's node. Call this before it starts. */
   public void setDatacenter(SimulatedHost host, String datacenter) {
     datacenters.put(host.name(), datacenter);
+    world.links().place(host.name(), datacenter);
   }
 
   /** Sets the features that a host's node knows, as for another release, from its next start on. */
@@ -235,6 +237,15 @@ public final class SimulatedCluster {
   /** Sets the downtime for which nodes keep hints. Call this before a node starts. */
   public void setHintWindow(long millis) {
     hintWindowMillis = millis;
+  }
+
+  /** Multiplies the time limits of requests. Call this before a node starts. */
+  public void stretchTimeLimits(int factor) {
+    timeFactor = factor;
+  }
+
+  int timeFactor() {
+    return timeFactor;
   }
 
   /** Sets the memory for memtables. Call this before a node starts. */
@@ -349,7 +360,7 @@ public final class SimulatedCluster {
   /** Starts every node and waits until all serve. */
   public void startAll() {
     hosts.forEach(this::start);
-    boolean served = world.runUntil(this::allServe, TimeUnit.SECONDS.toNanos(60));
+    boolean served = world.runUntil(this::allServe, TimeUnit.SECONDS.toNanos(60L * timeFactor));
     if (!served) {
       throw new IllegalStateException("seed " + world.seed() + ": the cluster did not come up");
     }
@@ -358,6 +369,7 @@ public final class SimulatedCluster {
   /** Starts the node of a host that is down. */
   public void start(SimulatedHost host) {
     beforeStart.accept(host);
+    world.links().place(host.name(), datacenter(host));
     Environment booted = host.boot();
     Environment environment = booted.withMessaging(messagingFilter.at(host, booted.messaging()));
     environments.put(host.name(), environment);
@@ -429,10 +441,10 @@ public final class SimulatedCluster {
         transferSizes,
         CompactionOptions.DEFAULT,
         RequestLimits.ofHeap(4 * BYTES),
-        2_000,
-        4_000,
-        1_000,
-        5_000,
+        2_000 * timeFactor,
+        4_000 * timeFactor,
+        1_000 * timeFactor,
+        5_000 * timeFactor,
         0,
         canaryIntervalMillis,
         hintWindowMillis,

@@ -86,6 +86,11 @@ public final class EngineStatus {
     return commitLog.syncNanos();
   }
 
+  /** The time that a sync of the commit log takes at present. */
+  public long recentSyncNanos() {
+    return commitLog.recentSyncNanos();
+  }
+
   /** The reason why the last flush failed; null when it succeeded. */
   public @Nullable String flushFailure() {
     return flush.failure();

@@ -1,9 +1,11 @@
 package io.quorate.coordinator.internode;
 
+import io.quorate.coordinator.internode.LinkProbe.Delay;
 import io.quorate.environment.Endpoint;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.SequencedMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Selects the clock that all nodes follow: the fastest one that is not obviously wrong. A clock is
@@ -21,6 +23,9 @@ import java.util.SequencedMap;
  * <p>In a large cluster, the median is that of a sample ({@link ClockPeers}), so the limits of two
  * nodes differ. All nodes must follow the same clock even so. Therefore a clock that its sender has
  * <i>checked</i> against a full sample is followed up to 5 s above this node's limit.
+ *
+ * <p>A reading is as old as its message, whose delay is known only within bounds ({@link
+ * LinkProbe}). So the median has bounds too. A clock is wrong only if it is ahead of the upper one.
  *
  * <p>The lead of the cluster clock rises at once and falls slowly, so that a clock that is set back
  * causes no jump. Does no I/O and reads no clock. Not thread-safe.
@@ -65,8 +70,16 @@ final class ClockLead {
     }
   }
 
-  /** The clocks of another node, and the monotonic time at which they arrived. */
-  private record Reading(Clocks clocks, long atMicros) {
+  /**
+   * The clocks of another node, and the monotonic time at which they arrived.
+   *
+   * @param delay of their message; null if it has no bound
+   */
+  private record Reading(Clocks clocks, @Nullable Delay delay, long atMicros) {
+    boolean isSample() {
+      return clocks.isSample && delay != null;
+    }
+
     long clusterLead() {
       return clocks.clusterMicros - atMicros;
     }
@@ -79,8 +92,11 @@ final class ClockLead {
   /** The last reading of each sender, oldest first. */
   private final SequencedMap<Endpoint, Reading> others = new LinkedHashMap<>();
 
-  /** The median of the wall clocks at the last tick, or when the last new sender was heard. */
+  /** The least median of the wall clocks at the last tick, or when the last new sample came. */
   private long median;
+
+  /** The greatest value that this median can have. */
+  private long highMedian;
 
   /** The number of other nodes whose wall clocks count in the median. */
   private int samples;
@@ -94,6 +110,7 @@ final class ClockLead {
     wallLead = wallMicros - monotonicMicros;
     lead = wallLead;
     median = wallLead;
+    highMedian = wallLead;
     atMicros = monotonicMicros;
   }
 
@@ -107,10 +124,15 @@ final class ClockLead {
     update();
   }
 
-  /** Records the clock readings that another node has sent. */
-  void record(Endpoint from, Clocks clocks, long monotonicMicros) {
-    Reading reading = new Reading(clocks, monotonicMicros);
-    if (others.putLast(from, reading) == null) {
+  /**
+   * Records the clock readings that another node has sent.
+   *
+   * @param delay of their message; null if it has no bound
+   */
+  void record(Endpoint from, Clocks clocks, @Nullable Delay delay, long monotonicMicros) {
+    Reading reading = new Reading(clocks, delay, monotonicMicros);
+    Reading before = others.putLast(from, reading);
+    if (before == null || before.isSample() != reading.isSample()) {
       if (others.size() > MAX_READINGS) {
         others.pollFirstEntry();
       }
@@ -151,7 +173,7 @@ final class ClockLead {
   }
 
   private long limit() {
-    return median + MAX_AHEAD_MICROS;
+    return highMedian + MAX_AHEAD_MICROS;
   }
 
   private boolean isWithinLimit(Reading reading) {
@@ -160,16 +182,24 @@ final class ClockLead {
 
   /** Finds the median of the samples and this node's wall clock; the lower one of two. */
   private void findMedian() {
-    long[] leads = new long[others.size() + 1];
+    long[] low = new long[others.size() + 1];
+    long[] high = new long[low.length];
     samples = 0;
     for (Reading reading : others.values()) {
-      if (reading.clocks.isSample) {
-        leads[samples++] = reading.wallLead();
+      Delay delay = reading.delay;
+      if (reading.clocks.isSample && delay != null) {
+        low[samples] = reading.wallLead() + delay.leastMicros();
+        high[samples++] = reading.wallLead() + delay.mostMicros();
       }
     }
+    median = medianWithOwn(low);
+    highMedian = medianWithOwn(high);
+  }
+
+  private long medianWithOwn(long[] leads) {
     leads[samples] = wallLead;
     Arrays.sort(leads, 0, samples + 1);
-    median = leads[samples / 2];
+    return leads[samples / 2];
   }
 
   /** Returns the lead of the cluster clock. */
@@ -177,14 +207,22 @@ final class ClockLead {
     return lead;
   }
 
-  /** Returns how far this node's wall clock is ahead of the median; negative when it is behind. */
+  /**
+   * Returns how far this node's wall clock is at least ahead of the median; negative when it is
+   * behind.
+   */
   long offsetMicros() {
-    return wallLead - median;
+    return wallLead - Math.clamp(wallLead, median, highMedian);
   }
 
   /** Returns whether this node's wall clock is too far ahead to give timestamps. */
   boolean isWrong() {
     return offsetMicros() > MAX_AHEAD_MICROS;
+  }
+
+  /** Returns whether the cluster clock of another node is too far ahead to be followed. */
+  boolean ignoresAClock() {
+    return others.values().stream().anyMatch(each -> each.clusterLead() > lead + FOLLOWED_MICROS);
   }
 
   /** Returns the number of other nodes whose wall clocks count in the median. */

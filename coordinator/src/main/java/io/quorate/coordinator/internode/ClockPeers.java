@@ -1,9 +1,9 @@
 package io.quorate.coordinator.internode;
 
-import io.quorate.environment.Endpoint;
 import io.quorate.metadata.NodeInfo;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * Selects the nodes to which a node sends its clock readings. Their number is bounded, and yet a
@@ -22,7 +22,7 @@ import java.util.List;
  *     as a sample of all wall clocks
  * @param ofDatacenter the further peers in the graph of this node's data centre
  */
-record ClockPeers(List<Endpoint> ofCluster, List<Endpoint> ofDatacenter) {
+record ClockPeers(List<NodeInfo> ofCluster, List<NodeInfo> ofDatacenter) {
   static final int FAN_OUT = 16;
 
   static final ClockPeers NONE = new ClockPeers(List.of(), List.of());
@@ -33,8 +33,8 @@ record ClockPeers(List<Endpoint> ofCluster, List<Endpoint> ofDatacenter) {
    * @param live the live nodes by host ID, including {@code self}
    */
   static ClockPeers of(NodeInfo self, List<NodeInfo> live) {
-    List<Endpoint> ofCluster = successors(self, live);
-    List<Endpoint> ofDatacenter =
+    List<NodeInfo> ofCluster = successors(self, live);
+    List<NodeInfo> ofDatacenter =
         successors(
             self,
             live.stream().filter(node -> node.datacenter().equals(self.datacenter())).toList());
@@ -42,13 +42,18 @@ record ClockPeers(List<Endpoint> ofCluster, List<Endpoint> ofDatacenter) {
     return new ClockPeers(ofCluster, ofDatacenter);
   }
 
-  private static List<Endpoint> successors(NodeInfo self, List<NodeInfo> nodes) {
+  /** Returns all peers. */
+  List<NodeInfo> all() {
+    return Stream.concat(ofCluster.stream(), ofDatacenter.stream()).toList();
+  }
+
+  private static List<NodeInfo> successors(NodeInfo self, List<NodeInfo> nodes) {
     int own = nodes.indexOf(self);
-    List<Endpoint> successors = new ArrayList<>();
+    List<NodeInfo> successors = new ArrayList<>();
     for (int i = 0; i < Math.min(FAN_OUT, nodes.size()); i++) {
       int successor = (own * FAN_OUT + i) % nodes.size();
       if (successor != own) {
-        successors.add(nodes.get(successor).internode());
+        successors.add(nodes.get(successor));
       }
     }
     return successors;

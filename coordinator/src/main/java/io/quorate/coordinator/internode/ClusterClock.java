@@ -1,6 +1,9 @@
 package io.quorate.coordinator.internode;
 
+import io.netty.buffer.ByteBuf;
 import io.quorate.coordinator.internode.ClockLead.Clocks;
+import io.quorate.coordinator.internode.LinkProbe.Delay;
+import io.quorate.coordinator.internode.LinkWatch.Condition;
 import io.quorate.coordinator.request.MetadataRing;
 import io.quorate.environment.Clock;
 import io.quorate.environment.Endpoint;
@@ -8,9 +11,12 @@ import io.quorate.environment.Shard;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.NodeInfo;
 import java.nio.ByteBuffer;
-import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -20,11 +26,15 @@ import org.slf4j.LoggerFactory;
  * The clock for write timestamps, synchronised between all nodes. Without it, an acknowledged write
  * could lose against an older one that was coordinated by a node with a faster clock. Five times a
  * second each node sends its clock readings to a few others ({@link ClockPeers}); {@link ClockLead}
- * selects the clock to follow.
+ * selects the clock to follow. The same messages measure the links for {@link Peers}.
  *
  * <pre>
  *   CLOCK := cluster clock i64 | wall clock i64 | is sample u8 | is checked u8
+ *          | is only an echo u8 | sent i64 | echo i64 | held i64 | is new u8     see LinkProbe
+ *          | sync u32 | nearest u32                                              see LinkWatch
  * </pre>
+ *
+ * <p>Release 0.1.0 sends and reads only the first line.
  *
  * <p>The exchange runs on one shard; timestamps can be taken on every shard.
  */
@@ -46,11 +56,15 @@ public final class ClusterClock {
   private final MetadataRing ring;
   private final UUID hostId;
   private final Predicate<UUID> alive;
+  private final LongSupplier syncNanos;
   private final HybridClock timestamps;
 
   // Owned by the shard.
   private final ClockLead lead;
+  private final LinkWatch links;
   private ClockPeers peers = ClockPeers.NONE;
+  private Consumer<Peers.@Nullable Trouble> troubleListener = trouble -> {};
+  private Peers.@Nullable Trouble ownTrouble;
 
   /** The metadata for which the peers were selected; null after a node has come up or gone down. */
   private @Nullable ClusterMetadata peersOf;
@@ -63,10 +77,30 @@ public final class ClusterClock {
   private volatile long offsetMicros;
 
   /**
+   * @param stamp null if the sender has release 0.1.0
+   */
+  private record Message(
+      Clocks clocks, boolean isOnlyEcho, LinkProbe.@Nullable Stamp stamp, Condition condition) {
+    static final int BYTES = 2 * Long.BYTES + 3 + LinkProbe.Stamp.BYTES + 2 * Integer.BYTES;
+
+    static Message read(ByteBuf in) {
+      Clocks clocks = new Clocks(in.readLong(), in.readLong(), in.readBoolean(), in.readBoolean());
+      return in.isReadable()
+          ? new Message(
+              clocks,
+              in.readBoolean(),
+              new LinkProbe.Stamp(in.readLong(), in.readLong(), in.readLong(), in.readBoolean()),
+              new Condition(in.readInt(), in.readInt()))
+          : new Message(clocks, false, null, Condition.UNKNOWN);
+    }
+  }
+
+  /**
    * Registers a message handler, so it must be created before the messaging starts.
    *
    * @param shard on which the exchange runs
    * @param alive returns whether a node is considered alive
+   * @param syncNanos returns the time that a sync of this node takes at present
    */
   public ClusterClock(
       Clock clock,
@@ -74,7 +108,9 @@ public final class ClusterClock {
       Internode internode,
       MetadataRing ring,
       UUID hostId,
-      Predicate<UUID> alive) {
+      Predicate<UUID> alive,
+      LongSupplier syncNanos) {
+    this.syncNanos = syncNanos;
     this.clock = clock;
     this.shard = shard;
     this.internode = internode;
@@ -83,10 +119,13 @@ public final class ClusterClock {
     this.alive = alive;
     this.timestamps = new HybridClock(clock);
     this.lead = new ClockLead(timestamps.monotonicMicros(), clock.wallMicros());
-    internode.onOneWay(
-        Verb.CLOCK,
-        in -> new Clocks(in.readLong(), in.readLong(), in.readBoolean(), in.readBoolean()),
-        this::received);
+    this.links = new LinkWatch(timestamps.monotonicMicros());
+    internode.onOneWay(Verb.CLOCK, Message::read, this::received);
+  }
+
+  /** Sets the listener that is told when this node falls sick or recovers. Called on the shard. */
+  public void onOwnTrouble(Consumer<Peers.@Nullable Trouble> listener) {
+    troubleListener = listener;
   }
 
   /** Starts the exchange. Called on the shard. */
@@ -98,11 +137,27 @@ public final class ClusterClock {
   private void exchange() {
     lead.tick(timestamps.monotonicMicros(), clock.wallMicros());
     follow();
+    watchLinks();
     sendToPeers();
     hasPassedOnAStep = false;
     // Starting nodes wait for each other's readings.
     boolean isYoung = clock.nanos() - begunNanos < PATIENCE_NANOS;
     shard.schedule(isYoung ? EXCHANGE_NANOS / 10 : EXCHANGE_NANOS, this::exchange);
+  }
+
+  private void watchLinks() {
+    NodeInfo self = ring.metadata().member(hostId);
+    if (self == null) {
+      return;
+    }
+    Map<UUID, Peers.Link> found =
+        links.tick(self, peers.all(), syncNanos.getAsLong() / 1_000, timestamps.monotonicMicros());
+    internode.peers().publish(found);
+    Peers.Trouble trouble = Objects.requireNonNull(found.get(hostId)).trouble();
+    if (trouble != ownTrouble) {
+      ownTrouble = trouble;
+      troubleListener.accept(trouble);
+    }
   }
 
   private void sendToPeers() {
@@ -111,8 +166,8 @@ public final class ClusterClock {
       peersOf = metadata;
       peers = selectPeers(metadata);
     }
-    send(peers.ofCluster(), true);
-    send(peers.ofDatacenter(), false);
+    peers.ofCluster().forEach(node -> send(node, true, false));
+    peers.ofDatacenter().forEach(node -> send(node, false, false));
   }
 
   private ClockPeers selectPeers(ClusterMetadata metadata) {
@@ -127,40 +182,76 @@ public final class ClusterClock {
             .toList());
   }
 
-  private void send(List<Endpoint> nodes, boolean isSample) {
-    byte[] message =
-        ByteBuffer.allocate(2 * Long.BYTES + 2)
-            .putLong(timestamps.monotonicMicros() + lead.lead())
+  private void send(NodeInfo node, boolean isSample, boolean isOnlyEcho) {
+    long nowMicros = timestamps.monotonicMicros();
+    ByteBuffer message =
+        ByteBuffer.allocate(Message.BYTES)
+            .putLong(nowMicros + lead.lead())
             .putLong(clock.wallMicros())
             .put((byte) (isSample ? 1 : 0))
             .put((byte) (lead.hasFullSample() ? 1 : 0))
-            .array();
-    nodes.forEach(node -> internode.sendOneWay(node, Verb.CLOCK, message));
+            .put((byte) (isOnlyEcho ? 1 : 0));
+    links.stamp(node, nowMicros).write(message);
+    message.putInt(links.condition().syncMicros()).putInt(links.condition().nearestMicros());
+    internode.sendOneWay(node.internode(), Verb.CLOCK, message.array());
   }
 
   /**
    * Sends the readings to a node that has just come up and may wait for them. Called on the shard.
    */
-  public void nodeUp(Endpoint node) {
+  public void nodeUp(UUID node) {
     peersOf = null;
-    send(List.of(node), true);
-  }
-
-  /** Selects the peers again, because a node has gone down. Called on the shard. */
-  public void nodeDown() {
-    peersOf = null;
-  }
-
-  private void received(Endpoint from, Clocks clocks) {
-    if (internode.isNode(from)) {
-      long arrivedMicros = timestamps.monotonicMicros();
-      shard.execute(() -> record(from, clocks, arrivedMicros));
+    NodeInfo member = ring.metadata().member(node);
+    if (member != null) {
+      send(member, true, false);
     }
   }
 
-  private void record(Endpoint from, Clocks clocks, long arrivedMicros) {
+  /** Selects the peers again, because a node has gone down. Called on the shard. */
+  public void nodeDown(UUID node) {
+    peersOf = null;
+    links.forget(node);
+  }
+
+  private void received(Endpoint from, Message message) {
+    if (internode.isNode(from)) {
+      long arrivedMicros = timestamps.monotonicMicros();
+      shard.execute(() -> received(from, message, arrivedMicros));
+    }
+  }
+
+  private void received(Endpoint from, Message message, long arrivedMicros) {
+    LinkProbe.Stamp stamp = message.stamp();
+    NodeInfo sender = memberAt(from);
+    if (stamp == null) {
+      record(from, message.clocks(), Delay.NONE, arrivedMicros);
+    } else if (sender != null) {
+      Delay delay = links.received(sender, stamp, message.condition(), arrivedMicros);
+      if (!message.isOnlyEcho()) {
+        record(from, message.clocks(), delay, arrivedMicros);
+      }
+      if (stamp.isNew() || stamp.heldMicros() > LinkWatch.ECHO_MICROS) {
+        // The sender needs a round trip. If it has only just started, it also waits for a sample.
+        boolean isSample = stamp.isNew() || peers.ofCluster().contains(sender);
+        send(sender, isSample, !isSample);
+      }
+    }
+  }
+
+  private @Nullable NodeInfo memberAt(Endpoint address) {
+    ClusterMetadata metadata = ring.metadata();
+    NodeInfo owner = metadata.ring().nodeAt(address);
+    return owner != null
+        ? owner
+        : metadata.members().stream()
+            .filter(node -> node.internode().equals(address))
+            .findFirst()
+            .orElse(null);
+  }
+
+  private void record(Endpoint from, Clocks clocks, @Nullable Delay delay, long arrivedMicros) {
     long before = lead.lead();
-    lead.record(from, clocks, arrivedMicros);
+    lead.record(from, clocks, delay, arrivedMicros);
     follow();
     // Otherwise a clock that was set forward would need one exchange for each hop.
     if (lead.lead() - before >= STEP_MICROS && !hasPassedOnAStep) {
@@ -214,7 +305,9 @@ public final class ClusterClock {
   }
 
   private boolean hasMajority() {
-    return lead.samples() + 1 > Math.min(ring.metadata().members().size(), ClockPeers.FAN_OUT) / 2;
+    int clocks = Math.min(ring.metadata().members().size(), ClockPeers.FAN_OUT);
+    // If a clock is far ahead, only the further ones can tell whether this node's is the wrong one.
+    return lead.samples() + 1 > (lead.ignoresAClock() ? clocks - 1 : clocks / 2);
   }
 
   private void runWaiting() {

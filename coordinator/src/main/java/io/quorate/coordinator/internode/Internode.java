@@ -12,18 +12,25 @@ import io.quorate.environment.Endpoint;
 import io.quorate.environment.Environment;
 import io.quorate.environment.LogLimit;
 import io.quorate.environment.Messaging;
+import io.quorate.environment.Messaging.Traffic;
 import io.quorate.environment.Randomness;
 import io.quorate.environment.Shard;
 import io.quorate.environment.Shards;
+import io.quorate.metadata.ClusterMetadata;
+import io.quorate.metadata.NodeInfo;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.EnumMap;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.UUID;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
-import java.util.function.LongSupplier;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -35,7 +42,14 @@ import org.slf4j.LoggerFactory;
  *   request  := 1 u8 | verb u8   | request id i64 | epoch i64 | milliseconds left u32 | payload
  *   response := 2 u8 | status u8 | request id i64 | epoch i64 | payload
  *   one way  := 3 u8 | verb u8   | payload
+ *   to relay := 4 u8 | as a request up to its payload | count u8 | address* | payload
+ *   relayed  := 5 u8 | as a request up to its payload | address of the first sender | payload
+ *   address  := length u8 | host | port u16
  * </pre>
+ *
+ * <p>A request to several nodes of another data centre crosses the link once ({@link #relay}). One
+ * of them passes it on, and all answer the first sender. Large messages to other data centres are
+ * {@link PackedMessages}.
  *
  * <p>Payloads are untrusted, so messages are processed in two steps. First a {@link Decoder} turns
  * the payload into a value; any exception that it throws, even a violated invariant, means that the
@@ -48,20 +62,27 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Every request has a deadline, after which its {@link Pending} expires and a late response is
  * dropped. An answer counts only if it comes from the node that was asked: see {@link
- * #isFromAnother}. The lowest byte of a request ID is the shard that waits for the response. Epochs
- * are the sender's metadata epoch. Safe for use from every shard; pending requests are owned by
- * their shard.
+ * #isFromAnother}. The lowest byte of a request ID is the shard that waits for the response, and
+ * the highest bit marks background work. Epochs are the sender's metadata epoch. Safe for use from
+ * every shard; pending requests are owned by their shard.
  */
 public final class Internode {
   private static final Logger log = LoggerFactory.getLogger(Internode.class);
   private static final int REQUEST = 1;
   private static final int RESPONSE = 2;
   private static final int ONE_WAY = 3;
+  private static final int TO_RELAY = 4;
+  private static final int RELAYED = 5;
   private static final int ONE_WAY_HEADER_BYTES = 2;
   private static final int REQUEST_HEADER_BYTES = 22;
   private static final int RESPONSE_HEADER_BYTES = 18;
   private static final int USUAL_PAYLOAD_BYTES = 448;
   private static final int SHARD_BITS = 8;
+  private static final long BACKGROUND_BIT = Long.MIN_VALUE;
+
+  /** The most nodes that get one relayed request. */
+  public static final int MAX_RELAYED = 16;
+
   private static final long SPECULATION_TICK_NANOS = 2_000_000;
 
   /** Upper limit of the deadline in a request, whatever its sender states. */
@@ -95,8 +116,14 @@ public final class Internode {
   public abstract static class Pending extends TimeoutWheel.Entry {
     private @Nullable Lane lane;
     private @Nullable Endpoint to;
+    private @Nullable RequestTimes times;
     private long id;
     private long sentNanos;
+
+    /** Returns whether the request has neither an answer nor has expired. */
+    public final boolean isOpen() {
+      return lane != null && lane.waiting.containsKey(id);
+    }
 
     /** Returns when the request was sent, by the clock of this node. */
     public final long sentNanos() {
@@ -117,6 +144,7 @@ public final class Internode {
     @Override
     public final void timedOut() {
       if (lane != null && lane.waiting.remove(id) != null) {
+        Objects.requireNonNull(times).expired(sentNanos, lane.clock.nanos());
         expired();
       }
     }
@@ -170,12 +198,19 @@ public final class Internode {
   }
 
   private static final class Lane {
+    private static final int VERBS = Verb.values().length;
+    private static final int MAX_TIMED_NODES = 4_096;
+
     final TimeoutWheel timeouts;
     final TimeoutWheel speculations;
     final ResponseTimes readTimes = new ResponseTimes();
     final SlowReplicas slowReplicas = new SlowReplicas();
     final LongObjectHashMap<Pending> waiting = new LongObjectHashMap<>();
     final int shard;
+    final Clock clock;
+
+    /** For each node, by verb: first for the requests of clients, then for background work. */
+    private final Map<Endpoint, @Nullable RequestTimes[]> times = new HashMap<>();
 
     /** Begins at random, so that no late response to an earlier life of this node fits. */
     long nextId;
@@ -184,7 +219,26 @@ public final class Internode {
       this.timeouts = new TimeoutWheel(environment.clock(), shard);
       this.speculations = new TimeoutWheel(environment.clock(), shard, SPECULATION_TICK_NANOS);
       this.shard = shard.index();
+      this.clock = environment.clock();
       this.nextId = environment.random().nextLong();
+    }
+
+    RequestTimes times(Endpoint node, Verb verb, boolean isBackground) {
+      @Nullable RequestTimes[] ofNode = times.get(node);
+      if (ofNode == null) {
+        if (times.size() >= MAX_TIMED_NODES) {
+          times.clear(); // most of them have left the cluster
+        }
+        ofNode = new RequestTimes[2 * VERBS];
+        times.put(node, ofNode);
+      }
+      int index = verb.ordinal() + (isBackground ? VERBS : 0);
+      RequestTimes found = ofNode[index];
+      if (found == null) {
+        found = new RequestTimes();
+        ofNode[index] = found;
+      }
+      return found;
     }
   }
 
@@ -192,7 +246,8 @@ public final class Internode {
   private final Randomness random;
   private final Shards shards;
   private final Messaging messaging;
-  private final LongSupplier epoch;
+  private final Supplier<ClusterMetadata> metadata;
+  private final Peers peers;
   private final List<Lane> lanes = new ArrayList<>();
   private final AtomicLong newestRefusalEpoch = new AtomicLong();
   private final RequestSenders senders = new RequestSenders();
@@ -203,13 +258,15 @@ public final class Internode {
   private final Predicate<Endpoint> nodes;
 
   /**
-   * @param epoch returns this node's metadata epoch, which is part of every message
+   * @param hostId the ID of this node
+   * @param metadata returns this node's metadata, whose epoch is part of every message
    * @param known returns whether an address is known; from other addresses only gossip is accepted
    * @param nodes returns whether an address belongs to a node in the metadata
    */
   public Internode(
       Environment environment,
-      LongSupplier epoch,
+      UUID hostId,
+      Supplier<ClusterMetadata> metadata,
       Predicate<Endpoint> known,
       Predicate<Endpoint> nodes) {
     this.known = known;
@@ -218,7 +275,8 @@ public final class Internode {
     this.random = environment.random();
     this.shards = environment.shards();
     this.messaging = environment.messaging();
-    this.epoch = epoch;
+    this.metadata = metadata;
+    this.peers = new Peers(hostId, metadata);
     this.logLimit = new LogLimit(clock);
     for (Shard shard : shards.all()) {
       lanes.add(new Lane(environment, shard));
@@ -250,6 +308,47 @@ public final class Internode {
     return lane().slowReplicas;
   }
 
+  /** Returns the distance and the health of the other nodes. */
+  public Peers peers() {
+    return peers;
+  }
+
+  /**
+   * Returns the time after which a request to a node counts as lost. It follows the times that the
+   * current shard has measured for such requests, and those of the link and the node's disk.
+   */
+  public long patienceNanos(NodeInfo node, Verb verb, long leastNanos) {
+    return patienceNanos(node, verb, false, leastNanos);
+  }
+
+  /** As {@link #patienceNanos(NodeInfo, Verb, long)}, for {@link #askInBackground}. */
+  public long backgroundPatienceNanos(NodeInfo node, Verb verb, long leastNanos) {
+    return patienceNanos(node, verb, true, leastNanos);
+  }
+
+  private long patienceNanos(NodeInfo node, Verb verb, boolean isBackground, long leastNanos) {
+    return lane()
+        .times(node.internode(), verb, isBackground)
+        .timeout()
+        .nanos(Math.max(leastNanos, 2 * peers.writeNanos(node)));
+  }
+
+  /** Returns the usual response time of a node for the current shard; 0 while it is unknown. */
+  public long usualNanos(NodeInfo node, Verb verb) {
+    return lane().times(node.internode(), verb, false).timeout().meanNanos();
+  }
+
+  /**
+   * Returns whether the requests of the current shard to a node pile up, as on a congested link.
+   *
+   * @param limitNanos the wait that counts as too long, beyond the time of a write at that node
+   */
+  public boolean isBacklogged(NodeInfo node, Verb verb, long limitNanos) {
+    return lane()
+        .times(node.internode(), verb, false)
+        .isBacklogged(clock.nanos(), limitNanos + peers.writeNanos(node));
+  }
+
   /** Returns the timeouts of the current shard. */
   public TimeoutWheel timeouts() {
     return lane().timeouts;
@@ -267,7 +366,7 @@ public final class Internode {
 
   /** Returns this node's metadata epoch. */
   public long epoch() {
-    return epoch.getAsLong();
+    return metadata.get().epoch();
   }
 
   /**
@@ -308,27 +407,143 @@ public final class Internode {
       Pending pending,
       long deadlineNanos,
       long plannedEpoch) {
+    long id = register(to, verb, pending, deadlineNanos, false);
+    return header(
+        REQUEST, verb.code(), id, plannedEpoch, deadlineNanos, pending.sentNanos, payloadBytes);
+  }
+
+  /** Makes a request wait for its answer, and returns its ID. */
+  private long register(
+      Endpoint to, Verb verb, Pending pending, long deadlineNanos, boolean isBackground) {
     Lane lane = lane();
-    long id = lane.nextId++ << SHARD_BITS | lane.shard;
+    long id = (lane.nextId++ << SHARD_BITS | lane.shard) & ~BACKGROUND_BIT;
+    id |= isBackground ? BACKGROUND_BIT : 0;
     lane.waiting.put(id, pending);
     pending.lane = lane;
     pending.to = to;
     pending.id = id;
     lane.timeouts.enter(pending, deadlineNanos);
     pending.sentNanos = clock.nanos();
-    long millisLeft =
-        Math.clamp((deadlineNanos - pending.sentNanos) / 1_000_000, 1, Integer.MAX_VALUE);
+    RequestTimes times = lane.times(to, verb, isBackground);
+    times.sent(pending.sentNanos);
+    pending.times = times;
+    return id;
+  }
+
+  private static ByteBuf header(
+      int kind,
+      int verb,
+      long id,
+      long epoch,
+      long deadlineNanos,
+      long nowNanos,
+      int payloadBytes) {
+    long millisLeft = Math.clamp((deadlineNanos - nowNanos) / 1_000_000, 1, Integer.MAX_VALUE);
     return PooledByteBufAllocator.DEFAULT
         .ioBuffer(REQUEST_HEADER_BYTES + payloadBytes)
-        .writeByte(REQUEST)
-        .writeByte(verb.code())
+        .writeByte(kind)
+        .writeByte(verb)
         .writeLong(id)
-        .writeLong(plannedEpoch)
+        .writeLong(epoch)
         .writeInt((int) millisLeft);
   }
 
+  /** Sends a request that was begun with {@link #request}. */
   public void send(Endpoint to, ByteBuf message) {
-    messaging.send(to, message);
+    send(to, Traffic.REQUESTS, message);
+  }
+
+  private void send(Endpoint to, Traffic traffic, ByteBuf message) {
+    boolean packs =
+        message.readableBytes() >= PackedMessages.LEAST_BYTES
+            && traffic != Traffic.CONTROL
+            && peers.isInOtherRegion(to);
+    messaging.send(to, traffic, packs ? PackedMessages.pack(message) : message);
+  }
+
+  private static Traffic traffic(@Nullable Verb verb, long id) {
+    Traffic usual = verb == null ? Traffic.REQUESTS : verb.traffic();
+    return usual == Traffic.REQUESTS && (id & BACKGROUND_BIT) != 0 ? Traffic.BULK : usual;
+  }
+
+  /**
+   * A request that several nodes get.
+   *
+   * @param plannedEpoch epoch of the metadata with which the request was planned
+   * @param isBackground true if no client waits for it; see {@link #askInBackground}
+   */
+  @SuppressWarnings("ArrayRecordComponent") // never compared
+  public record SharedRequest(
+      Verb verb, byte[] payload, long plannedEpoch, long deadlineNanos, boolean isBackground) {}
+
+  /**
+   * Sends a request to the first of some nodes, which passes it on to the others. If that message
+   * is lost, none of them gets it: see {@link #repeat}.
+   *
+   * @param nodes at most {@link #MAX_RELAYED}. Several only if {@link Peers#isInOtherRegion} holds
+   *     for them
+   * @param answers one for each node
+   */
+  public void relay(List<Endpoint> nodes, SharedRequest request, List<? extends Pending> answers) {
+    for (int i = 0; i < nodes.size(); i++) {
+      register(
+          nodes.get(i),
+          request.verb(),
+          answers.get(i),
+          request.deadlineNanos(),
+          request.isBackground());
+    }
+    Pending first = answers.getFirst();
+    if (nodes.size() == 1) {
+      repeat(request, first);
+      return;
+    }
+    ByteBuf message = header(TO_RELAY, request, first.id).writeByte(nodes.size() - 1);
+    nodes.subList(1, nodes.size()).forEach(node -> writeAddress(message, node));
+    send(
+        nodes.getFirst(), traffic(request.verb(), first.id), message.writeBytes(request.payload()));
+  }
+
+  /** Sends a request of {@link #relay} straight to one of its nodes. The first answer counts. */
+  public void repeat(SharedRequest request, Pending answer) {
+    send(
+        Objects.requireNonNull(answer.to),
+        traffic(request.verb(), answer.id),
+        header(REQUEST, request, answer.id).writeBytes(request.payload()));
+  }
+
+  private ByteBuf header(int kind, SharedRequest request, long id) {
+    return header(
+        kind,
+        request.verb().code(),
+        id,
+        request.plannedEpoch(),
+        request.deadlineNanos(),
+        clock.nanos(),
+        request.payload().length + (kind == TO_RELAY ? 64 : 0));
+  }
+
+  /** Returns the ID of the request that was registered some places after another one. */
+  private static long laterId(long id, int places) {
+    return (id & BACKGROUND_BIT) | ((id + ((long) places << SHARD_BITS)) & ~BACKGROUND_BIT);
+  }
+
+  private static void writeAddress(ByteBuf out, Endpoint address) {
+    byte[] host = address.host().getBytes(StandardCharsets.UTF_8);
+    out.writeByte(host.length).writeBytes(host).writeShort(address.port());
+  }
+
+  private static Endpoint readAddress(ByteBuf in) {
+    String host = in.readSlice(in.readUnsignedByte()).toString(StandardCharsets.UTF_8);
+    return new Endpoint(host, in.readUnsignedShort());
+  }
+
+  private static List<Endpoint> readAddresses(ByteBuf in) {
+    int count = in.readUnsignedByte();
+    if (count >= MAX_RELAYED) {
+      throw new IllegalArgumentException("a request is to be relayed to " + count + " nodes");
+    }
+    return Stream.generate(() -> readAddress(in)).limit(count).toList();
   }
 
   /**
@@ -347,16 +562,53 @@ public final class Internode {
       long deadlineNanos,
       Decoder<T> decoder,
       Answer<T, ReplicaRefusal> answer) {
+    ask(to, verb, payload, plannedEpoch, deadlineNanos, false, pending(decoder, answer));
+  }
+
+  /**
+   * Like {@link #ask}, for work on which no client waits. The request and its answer do not delay
+   * those of clients on a congested link. Its time limit follows the times of earlier requests of
+   * this kind, and doubles when one of them expires.
+   *
+   * @param leastNanos the least time limit
+   */
+  public <T> void askInBackground(
+      NodeInfo to,
+      Verb verb,
+      Consumer<ByteBuf> payload,
+      long plannedEpoch,
+      long leastNanos,
+      Decoder<T> decoder,
+      Answer<T, ReplicaRefusal> answer) {
+    long deadlineNanos = clock.nanos() + backgroundPatienceNanos(to, verb, leastNanos);
+    ask(to.internode(), verb, payload, plannedEpoch, deadlineNanos, true, pending(decoder, answer));
+  }
+
+  private void ask(
+      Endpoint to,
+      Verb verb,
+      Consumer<ByteBuf> payload,
+      long plannedEpoch,
+      long deadlineNanos,
+      boolean isBackground,
+      Pending pending) {
+    long id = register(to, verb, pending, deadlineNanos, isBackground);
     ByteBuf request =
-        request(
-            to,
-            verb,
-            USUAL_PAYLOAD_BYTES,
-            new Question<>(decoder, answer),
+        header(
+            REQUEST,
+            verb.code(),
+            id,
+            plannedEpoch,
             deadlineNanos,
-            plannedEpoch);
+            pending.sentNanos,
+            USUAL_PAYLOAD_BYTES);
     payload.accept(request);
-    send(to, request);
+    send(to, traffic(verb, id), request);
+  }
+
+  /** Returns a request that gives its decoded response, or the reason why there is none. */
+  public static <T> Pending pending(Decoder<T> decoder, Answer<T, ReplicaRefusal> answer) {
+    return new Question<>(decoder, answer);
   }
 
   /** Sends a request without a payload, with the present epoch. */
@@ -402,6 +654,7 @@ public final class Internode {
   public void sendOneWay(Endpoint to, Verb verb, byte[] payload) {
     messaging.send(
         to,
+        verb.traffic(),
         PooledByteBufAllocator.DEFAULT
             .ioBuffer(2 + payload.length)
             .writeByte(ONE_WAY)
@@ -415,28 +668,39 @@ public final class Internode {
   }
 
   private void received(Endpoint from, ByteBuf message) {
-    int size = message.readableBytes();
-    int kind = size < ONE_WAY_HEADER_BYTES ? 0 : message.getByte(message.readerIndex());
-    if (!known.test(from) && !(kind == ONE_WAY && isGossip(message))) {
+    if (!known.test(from) && !(kind(message) == ONE_WAY && isGossip(message))) {
       if (logLimit.permits()) {
         log.warn("dropping a message from {}: no node of this cluster has this address", from);
       }
       return;
     }
     try {
-      if (kind == REQUEST && size >= REQUEST_HEADER_BYTES) {
-        receivedRequest(from, message.skipBytes(1));
-      } else if (kind == RESPONSE && size >= RESPONSE_HEADER_BYTES) {
-        receivedResponse(from, message.skipBytes(1));
-      } else if (kind == ONE_WAY) {
-        receivedOneWay(from, message.skipBytes(1));
-      } else if (logLimit.permits()) {
-        log.warn("dropping an invalid message of {} bytes and kind {} from {}", size, kind, from);
-      }
+      boolean isPacked = kind(message) == PackedMessages.KIND;
+      dispatch(from, isPacked ? decode(message, PackedMessages::unpack) : message);
     } catch (MalformedPayload e) {
       if (logLimit.permits()) {
         log.warn("dropping a message from {}: {}", from, e.getMessage());
       }
+    }
+  }
+
+  private static int kind(ByteBuf message) {
+    return message.readableBytes() < ONE_WAY_HEADER_BYTES
+        ? 0
+        : message.getByte(message.readerIndex());
+  }
+
+  private void dispatch(Endpoint from, ByteBuf message) throws MalformedPayload {
+    int size = message.readableBytes();
+    int kind = kind(message);
+    if ((kind == REQUEST || kind == TO_RELAY || kind == RELAYED) && size >= REQUEST_HEADER_BYTES) {
+      receivedRequest(from, kind, message.skipBytes(1));
+    } else if (kind == RESPONSE && size >= RESPONSE_HEADER_BYTES) {
+      receivedResponse(from, message.skipBytes(1));
+    } else if (kind == ONE_WAY) {
+      receivedOneWay(from, message.skipBytes(1));
+    } else if (logLimit.permits()) {
+      log.warn("dropping an invalid message of {} bytes and kind {} from {}", size, kind, from);
     }
   }
 
@@ -455,14 +719,40 @@ public final class Internode {
     }
   }
 
-  private void receivedRequest(Endpoint from, ByteBuf message) {
+  private void receivedRequest(Endpoint sender, int kind, ByteBuf message) throws MalformedPayload {
     int code = message.readByte();
     long id = message.readLong();
     long senderEpoch = message.readLong();
     long millisLeft = Math.min(message.readUnsignedInt(), MAX_MILLIS_LEFT);
-    long deadlineNanos = clock.nanos() + millisLeft * 1_000_000;
-    Reply reply = new Reply(from, id, message.readableBytes());
+    long nowNanos = clock.nanos();
+    long deadlineNanos = nowNanos + millisLeft * 1_000_000;
     Verb verb = Verb.of(code);
+    Endpoint from = kind == RELAYED ? decode(message, Internode::readAddress) : sender;
+    if (kind == RELAYED && !known.test(from)) {
+      return; // as if it had come straight from there
+    } else if (kind == TO_RELAY) {
+      List<Endpoint> others = decode(message, Internode::readAddresses);
+      for (int i = 0; i < others.size(); i++) {
+        if (known.test(others.get(i))) {
+          int bytes = message.readableBytes();
+          ByteBuf copy =
+              header(
+                  RELAYED,
+                  code,
+                  laterId(id, i + 1),
+                  senderEpoch,
+                  deadlineNanos,
+                  nowNanos,
+                  bytes + 32);
+          writeAddress(copy, from);
+          send(
+              others.get(i),
+              traffic(verb, id),
+              copy.writeBytes(message, message.readerIndex(), bytes));
+        }
+      }
+    }
+    Reply reply = new Reply(from, id, traffic(verb, id), message.readableBytes());
     RequestRoute<?> route = verb == null ? null : requestRoutes.get(verb);
     if (route == null) {
       reply.failed("verb " + code + " is unknown to this version");
@@ -517,6 +807,9 @@ public final class Internode {
       }
     } else if (pending != null) {
       pending.leaveWheel();
+      if (status == Status.OK) { // a refusal is quick, however slow the work is
+        Objects.requireNonNull(pending.times).answered(pending.sentNanos, clock.nanos());
+      }
       try {
         pending.responded(status, payload);
       } catch (MalformedPayload e) {
@@ -554,9 +847,11 @@ public final class Internode {
   public final class Reply {
     private final Endpoint to;
     private final long id;
+    private final Traffic traffic;
     private final int requestBytes;
 
-    Reply(Endpoint to, long id, int requestBytes) {
+    Reply(Endpoint to, long id, Traffic traffic, int requestBytes) {
+      this.traffic = traffic;
       this.to = to;
       this.id = id;
       this.requestBytes = requestBytes;
@@ -576,11 +871,11 @@ public final class Internode {
           .writeByte(RESPONSE)
           .writeByte(status.code)
           .writeLong(id)
-          .writeLong(epoch.getAsLong());
+          .writeLong(epoch());
     }
 
     public void send(ByteBuf response) {
-      messaging.send(to, response);
+      Internode.this.send(to, traffic, response);
     }
 
     /** Sends a response on which nobody waits. */

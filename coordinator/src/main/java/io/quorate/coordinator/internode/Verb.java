@@ -1,5 +1,6 @@
 package io.quorate.coordinator.internode;
 
+import io.quorate.environment.Messaging.Traffic;
 import org.jspecify.annotations.Nullable;
 
 /** The type of a message between nodes. The code is part of the protocol: never reuse one. */
@@ -46,6 +47,14 @@ public enum Verb {
 
   Verb(int code) {
     this.code = code;
+  }
+
+  /** Returns the class of its messages, unless they are part of background work. */
+  Traffic traffic() {
+    return switch (this) {
+      case GOSSIP, RAFT, RECOVERY, ADOPTED, CLOCK -> Traffic.CONTROL;
+      default -> Traffic.REQUESTS;
+    };
   }
 
   int code() {

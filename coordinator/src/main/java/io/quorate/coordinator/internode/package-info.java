@@ -4,6 +4,10 @@
  * <ul>
  *   <li>{@code Internode}: requests and responses. {@code Verb} names the messages. {@code
  *       ReplicaRefusal}: the reason why a request has no result.
+ *   <li>{@code PackedMessages}: compression between data centres.
+ *   <li>{@code RequestTimes}: the measured times by which a request counts as lost.
+ *   <li>{@code Peers}: the distance and the health of each node. {@code LinkWatch} judges them, by
+ *       a {@code LinkProbe} for each link.
  *   <li>{@code RequestSenders}: the addresses that have sent requests lately.
  *   <li>{@code TimeoutWheel}: the deadlines of a shard's requests.
  *   <li>{@code ResponseTimes}: decides when an answer is overdue, for speculative retries. {@code

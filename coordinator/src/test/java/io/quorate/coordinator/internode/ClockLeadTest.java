@@ -85,7 +85,10 @@ class ClockLeadTest {
           if (arrivesAt[to][from] != 0 && at >= arrivesAt[to][from]) {
             long arrived = monotonic(to, arrivesAt[to][from]);
             leads[to].record(
-                node(from), new Clocks(reading[to][from], wall[to][from], true, false), arrived);
+                node(from),
+                new Clocks(reading[to][from], wall[to][from], true, false),
+                LinkProbe.Delay.NONE,
+                arrived);
             arrivesAt[to][from] = 0;
           }
         }
@@ -204,7 +207,7 @@ class ClockLeadTest {
     ClockLead lead = new ClockLead(0, EPOCH);
     for (int i = 1; i < ClockPeers.FAN_OUT; i++) {
       assertThat(lead.hasFullSample()).isFalse();
-      lead.record(node(i), new Clocks(EPOCH, EPOCH, true, true), 0);
+      lead.record(node(i), new Clocks(EPOCH, EPOCH, true, true), LinkProbe.Delay.NONE, 0);
     }
     assertThat(lead.hasFullSample()).isTrue();
     return lead;
@@ -215,11 +218,14 @@ class ClockLeadTest {
   void aClockThatAPeerHasCheckedIsFollowedAboveTheLimit() {
     ClockLead lead = withFullSample();
 
-    lead.record(node(1), new Clocks(EPOCH + 7 * SECOND, EPOCH, true, false), 0);
+    lead.record(
+        node(1), new Clocks(EPOCH + 7 * SECOND, EPOCH, true, false), LinkProbe.Delay.NONE, 0);
     assertThat(lead.lead()).as("not checked").isEqualTo(EPOCH);
-    lead.record(node(1), new Clocks(EPOCH + 93 * SECOND, EPOCH, true, true), 0);
+    lead.record(
+        node(1), new Clocks(EPOCH + 93 * SECOND, EPOCH, true, true), LinkProbe.Delay.NONE, 0);
     assertThat(lead.lead()).as("far above the limit").isEqualTo(EPOCH);
-    lead.record(node(1), new Clocks(EPOCH + 7 * SECOND, EPOCH, true, true), 0);
+    lead.record(
+        node(1), new Clocks(EPOCH + 7 * SECOND, EPOCH, true, true), LinkProbe.Delay.NONE, 0);
     assertThat(lead.lead()).isEqualTo(EPOCH + 7 * SECOND);
   }
 
@@ -229,7 +235,7 @@ class ClockLeadTest {
     ClockLead lead = withFullSample();
     long wrong = EPOCH + 93 * SECOND;
     for (int i = 0; i < ClockPeers.FAN_OUT; i++) {
-      lead.record(node(100 + i), new Clocks(EPOCH, wrong, false, true), 0);
+      lead.record(node(100 + i), new Clocks(EPOCH, wrong, false, true), LinkProbe.Delay.NONE, 0);
     }
     lead.tick(0, wrong);
 

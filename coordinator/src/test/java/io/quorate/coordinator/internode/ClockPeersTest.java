@@ -38,8 +38,7 @@ class ClockPeersTest {
       ClockPeers ofNode = ClockPeers.of(node, all);
       assertThat(ofNode.ofCluster()).hasSizeLessThanOrEqualTo(ClockPeers.FAN_OUT);
       assertThat(ofNode.ofDatacenter()).hasSizeLessThanOrEqualTo(ClockPeers.FAN_OUT);
-      peers.put(node.internode(), new ArrayList<>(ofNode.ofCluster()));
-      peers.get(node.internode()).addAll(ofNode.ofDatacenter());
+      peers.put(node.internode(), ofNode.all().stream().map(NodeInfo::internode).toList());
     }
     int most = 0;
     for (Endpoint first : peers.keySet()) {

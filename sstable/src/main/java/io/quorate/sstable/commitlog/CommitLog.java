@@ -96,7 +96,7 @@ public final class CommitLog {
 
   private long rounds;
 
-  private volatile Syncs syncs = new Syncs(0, 0, false, 0);
+  private volatile Syncs syncs = new Syncs(0, 0, 0, 0, false, 0);
   private volatile @Nullable Refusal refusal;
   private volatile long currentSegmentId;
 
@@ -127,9 +127,17 @@ public final class CommitLog {
    * The syncs on which writes have waited.
    *
    * @param nanos duration of those that have ended
+   * @param lastNanos duration of the last one
+   * @param recentNanos duration of the shorter one of the last two
    * @param isRunning whether another one has begun, at {@code beganNanos}
    */
-  private record Syncs(long count, long nanos, boolean isRunning, long beganNanos) {}
+  private record Syncs(
+      long count,
+      long nanos,
+      long lastNanos,
+      long recentNanos,
+      boolean isRunning,
+      long beganNanos) {}
 
   /**
    * The state of the log after recovery.
@@ -240,6 +248,15 @@ public final class CommitLog {
     long atNanos = clock.nanos(); // read first, so that the result never decreases
     Syncs now = syncs;
     return now.nanos() + (now.isRunning() ? Math.max(0, atNanos - now.beganNanos()) : 0);
+  }
+
+  /**
+   * The time that a sync takes at present. One slow sync counts only while it runs. Safe for
+   * concurrent use.
+   */
+  public long recentSyncNanos() {
+    Syncs now = syncs;
+    return Math.max(now.recentNanos(), now.isRunning() ? clock.nanos() - now.beganNanos() : 0);
   }
 
   /** Batches that are handed over from now on are written to this segment or a later one. */
@@ -408,12 +425,22 @@ public final class CommitLog {
   private void syncRound() throws SegmentWriter.SyncFailure {
     Syncs before = syncs;
     long beganNanos = clock.nanos();
-    syncs = new Syncs(before.count(), before.nanos(), true, beganNanos);
+    syncs =
+        new Syncs(
+            before.count(),
+            before.nanos(),
+            before.lastNanos(),
+            before.recentNanos(),
+            true,
+            beganNanos);
     try {
       writer.sync();
     } finally {
       long tookNanos = clock.nanos() - beganNanos;
-      syncs = new Syncs(before.count() + 1, before.nanos() + tookNanos, false, 0);
+      long recentNanos = Math.min(tookNanos, before.lastNanos());
+      syncs =
+          new Syncs(
+              before.count() + 1, before.nanos() + tookNanos, tookNanos, recentNanos, false, 0);
     }
   }
 

@@ -1,0 +1,178 @@
+package io.quorate.coordinator.internode;
+
+import io.quorate.environment.Endpoint;
+import io.quorate.metadata.ClusterMetadata;
+import io.quorate.metadata.Feature;
+import io.quorate.metadata.NodeInfo;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The distance and the health of each node, as this node sees them. All requests choose their
+ * replicas, proposers and sources by this measure, and their timers follow it.
+ *
+ * <p>The figures come from the clock messages ({@link LinkWatch}). In a large cluster only some
+ * nodes exchange these. The others count as typical for their data centre, unless they report in
+ * gossip that they are sick.
+ *
+ * <p>Safe for concurrent use.
+ */
+public final class Peers {
+
+  /** The reasons for which requests avoid a node that is up. */
+  public enum Trouble {
+    /** Its syncs take much longer than those of its neighbours. */
+    SLOW_DISK,
+    /** All its messages are late, because of its network or its processor. */
+    SLOW_NODE,
+    /** The link to it is much slower than the other links to its data centre. */
+    SLOW_LINK,
+    /** Its messages arrive, but it gets none from this node. */
+    DEAF,
+    /** Its messages do not arrive. */
+    SILENT
+  }
+
+  /**
+   * The measured link to a node.
+   *
+   * @param syncNanos the time of a sync at that node
+   * @param trouble as this node has found it; null if there is none
+   * @param troubledNanos the time for which its symptoms have lasted
+   */
+  public record Link(
+      NodeInfo node,
+      long roundTripNanos,
+      long syncNanos,
+      @Nullable Trouble trouble,
+      long troubledNanos) {}
+
+  /**
+   * @param typical the quickest link to each data centre
+   */
+  private record Measures(Map<UUID, Link> links, Map<String, Link> typical) {}
+
+  private final UUID hostId;
+  private final Supplier<ClusterMetadata> metadata;
+  private final Map<UUID, Trouble> reported = new ConcurrentHashMap<>(); // never iterated
+  private volatile Measures measures = new Measures(Map.of(), Map.of());
+
+  Peers(UUID hostId, Supplier<ClusterMetadata> metadata) {
+    this.hostId = hostId;
+    this.metadata = metadata;
+  }
+
+  /**
+   * @param links this node is among them
+   */
+  void publish(Map<UUID, Link> links) {
+    Map<String, Link> typical = new HashMap<>();
+    for (Link link : links.values()) {
+      if (link.trouble() == null && !link.node().hostId().equals(hostId)) {
+        typical.merge(
+            link.node().datacenter(),
+            link,
+            (one, other) -> one.roundTripNanos() <= other.roundTripNanos() ? one : other);
+      }
+    }
+    measures = new Measures(links, typical);
+  }
+
+  /** Records the trouble that a node reports about itself; null if it reports none. */
+  public void report(UUID node, @Nullable Trouble trouble) {
+    if (trouble == null) {
+      reported.remove(node);
+    } else {
+      reported.put(node, trouble);
+    }
+  }
+
+  /** Returns the trouble that a node reports about itself; null if it reports none. */
+  public @Nullable Trouble reportOf(UUID node) {
+    return reported.get(node);
+  }
+
+  /** Returns the measured links. This node is among them, with its own trouble. */
+  public Collection<Link> links() {
+    return measures.links().values();
+  }
+
+  /** Returns the figures of this node itself; null before the first ones. */
+  public @Nullable Link own() {
+    return measures.links().get(hostId);
+  }
+
+  private @Nullable Link link(NodeInfo node) {
+    Measures now = measures;
+    Link link = now.links().get(node.hostId());
+    return link != null ? link : now.typical().get(node.datacenter());
+  }
+
+  /** Returns whether requests should avoid a node, which may be this one. */
+  public boolean isSick(NodeInfo node) {
+    Link link = measures.links().get(node.hostId());
+    return (link != null && link.trouble() != null) || reported.containsKey(node.hostId());
+  }
+
+  /** Returns the time of a message to a node and back; 0 while it is unknown. */
+  public long roundTripNanos(NodeInfo node) {
+    Link link = link(node);
+    return link == null ? 0 : link.roundTripNanos();
+  }
+
+  /**
+   * Returns the time in which a node should acknowledge a write; 0 while it is unknown. A write may
+   * wait for the sync that is under way, and then for its own.
+   */
+  public long writeNanos(NodeInfo node) {
+    Link link = link(node);
+    return link == null ? 0 : link.roundTripNanos() + 2 * link.syncNanos();
+  }
+
+  /** Returns the longest {@link #writeNanos} of the nodes that are not sick, this one included. */
+  public long longestWriteNanos() {
+    long longest = 0;
+    for (Link link : links()) {
+      longest = isSick(link.node()) ? longest : Math.max(longest, writeNanos(link.node()));
+    }
+    return longest;
+  }
+
+  /**
+   * Returns a number that is lower for a nearer node: 0 for this node, 1 in its rack, 2 in its data
+   * centre, and more for other data centres, by their round trip.
+   */
+  public int distance(NodeInfo node) {
+    Measures now = measures;
+    Link own = now.links().get(hostId);
+    NodeInfo self = own == null ? metadata.get().member(hostId) : own.node();
+    if (node.hostId().equals(hostId)) {
+      return 0;
+    } else if (self == null || self.datacenter().equals(node.datacenter())) {
+      return self != null && self.rack().equals(node.rack()) ? 1 : 2;
+    }
+    // In steps of powers of two, so that jitter does not change the order.
+    Link typical = now.typical().get(node.datacenter());
+    long millis = typical == null ? Integer.MAX_VALUE : typical.roundTripNanos() / 1_000_000;
+    return 3 + Long.SIZE - Long.numberOfLeadingZeros(millis / 8);
+  }
+
+  /**
+   * Returns whether a node is in another data centre, and understands the messages of {@link
+   * Feature#REGIONS}.
+   */
+  public boolean isInOtherRegion(Endpoint address) {
+    ClusterMetadata now = metadata.get();
+    NodeInfo other = now.ring().nodeAt(address);
+    NodeInfo self = other == null ? null : now.member(hostId);
+    return other != null
+        && self != null
+        && !self.datacenter().equals(other.datacenter())
+        && now.features().contains(Feature.REGIONS);
+  }
+}
