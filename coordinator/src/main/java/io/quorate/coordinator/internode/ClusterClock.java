@@ -120,6 +120,7 @@ public final class ClusterClock {
     this.timestamps = new HybridClock(clock);
     this.lead = new ClockLead(timestamps.monotonicMicros(), clock.wallMicros());
     this.links = new LinkWatch(timestamps.monotonicMicros());
+    internode.peers().useLiveness(alive);
     internode.onOneWay(Verb.CLOCK, Message::read, this::received);
   }
 

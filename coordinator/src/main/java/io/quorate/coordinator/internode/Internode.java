@@ -144,7 +144,9 @@ public final class Internode {
     @Override
     public final void timedOut() {
       if (lane != null && lane.waiting.remove(id) != null) {
-        Objects.requireNonNull(times).expired(sentNanos, lane.clock.nanos());
+        if (lane.peers.isReachable(Objects.requireNonNull(to))) { // otherwise it was lost, not slow
+          Objects.requireNonNull(times).expired(sentNanos, lane.clock.nanos());
+        }
         expired();
       }
     }
@@ -208,6 +210,7 @@ public final class Internode {
     final LongObjectHashMap<Pending> waiting = new LongObjectHashMap<>();
     final int shard;
     final Clock clock;
+    final Peers peers;
 
     /** For each node, by verb: first for the requests of clients, then for background work. */
     private final Map<Endpoint, @Nullable RequestTimes[]> times = new HashMap<>();
@@ -215,7 +218,8 @@ public final class Internode {
     /** Begins at random, so that no late response to an earlier life of this node fits. */
     long nextId;
 
-    Lane(Environment environment, Shard shard) {
+    Lane(Environment environment, Shard shard, Peers peers) {
+      this.peers = peers;
       this.timeouts = new TimeoutWheel(environment.clock(), shard);
       this.speculations = new TimeoutWheel(environment.clock(), shard, SPECULATION_TICK_NANOS);
       this.shard = shard.index();
@@ -279,7 +283,7 @@ public final class Internode {
     this.peers = new Peers(hostId, metadata);
     this.logLimit = new LogLimit(clock);
     for (Shard shard : shards.all()) {
-      lanes.add(new Lane(environment, shard));
+      lanes.add(new Lane(environment, shard, peers));
     }
   }
 

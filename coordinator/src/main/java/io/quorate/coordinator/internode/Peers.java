@@ -9,6 +9,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -23,6 +24,11 @@ import org.jspecify.annotations.Nullable;
  * <p>Safe for concurrent use.
  */
 public final class Peers {
+  /** The {@link #distance} of another node in this rack. In a cloud, a rack is a zone. */
+  public static final int IN_RACK = 1;
+
+  /** The {@link #distance} of a node in another rack of this data centre. */
+  public static final int IN_DATACENTER = 2;
 
   /** The reasons for which requests avoid a node that is up. */
   public enum Trouble {
@@ -60,11 +66,27 @@ public final class Peers {
   private final UUID hostId;
   private final Supplier<ClusterMetadata> metadata;
   private final Map<UUID, Trouble> reported = new ConcurrentHashMap<>(); // never iterated
+  private volatile Predicate<UUID> alive = node -> true;
   private volatile Measures measures = new Measures(Map.of(), Map.of());
 
   Peers(UUID hostId, Supplier<ClusterMetadata> metadata) {
     this.hostId = hostId;
     this.metadata = metadata;
+  }
+
+  void useLiveness(Predicate<UUID> isAlive) {
+    alive = isAlive;
+  }
+
+  /** Returns false if the messages to a node are lost, because it is down or its link is. */
+  boolean isReachable(Endpoint address) {
+    NodeInfo node = metadata.get().ring().nodeAt(address);
+    if (node == null) {
+      return true;
+    }
+    Link link = measures.links().get(node.hostId());
+    return alive.test(node.hostId())
+        && (link == null || (link.trouble() != Trouble.DEAF && link.trouble() != Trouble.SILENT));
   }
 
   /**
@@ -144,8 +166,8 @@ public final class Peers {
   }
 
   /**
-   * Returns a number that is lower for a nearer node: 0 for this node, 1 in its rack, 2 in its data
-   * centre, and more for other data centres, by their round trip.
+   * Returns a number that is lower for a nearer node: 0 for this node, and more than {@link
+   * #IN_DATACENTER} for other data centres, by their round trip.
    */
   public int distance(NodeInfo node) {
     Measures now = measures;
@@ -154,12 +176,12 @@ public final class Peers {
     if (node.hostId().equals(hostId)) {
       return 0;
     } else if (self == null || self.datacenter().equals(node.datacenter())) {
-      return self != null && self.rack().equals(node.rack()) ? 1 : 2;
+      return self != null && self.rack().equals(node.rack()) ? IN_RACK : IN_DATACENTER;
     }
     // In steps of powers of two, so that jitter does not change the order.
     Link typical = now.typical().get(node.datacenter());
     long millis = typical == null ? Integer.MAX_VALUE : typical.roundTripNanos() / 1_000_000;
-    return 3 + Long.SIZE - Long.numberOfLeadingZeros(millis / 8);
+    return IN_DATACENTER + 1 + Long.SIZE - Long.numberOfLeadingZeros(millis / 8);
   }
 
   /**

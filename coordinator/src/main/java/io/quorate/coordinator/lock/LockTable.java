@@ -28,17 +28,21 @@ import org.jspecify.annotations.Nullable;
  * <p>Owned by the shard of the partition.
  */
 public final class LockTable {
-  /** A lock or a waiting step expires after this time without a {@link Step.Renew}. */
+  /** The least {@link Sender#leaseNanos}. */
   public static final long LEASE_NANOS = 500_000_000;
 
   /** A lock for which nobody waits is kept longer, because its coordinator may just be slow. */
-  private static final long UNWANTED_LEASE_NANOS = 10 * LEASE_NANOS;
+  private static final int UNWANTED_LEASE_FACTOR = 10;
 
-  /** A commit record waits this long for a proposal that is needed anyway. */
+  /**
+   * A commit record waits for a proposal that is needed anyway: this long, or some rounds. It waits
+   * longer while there is a lock, whose intent would have to wait for that proposal.
+   */
   private static final long CLEAR_DELAY_NANOS = 20_000_000;
 
-  /** It waits longer while there is a lock, whose intent would have to wait for that proposal. */
   private static final long LOCKED_CLEAR_DELAY_NANOS = 10 * CLEAR_DELAY_NANOS;
+
+  private static final int CLEAR_DELAY_ROUNDS = 4;
 
   /** The limit of locks, intents and commit records together. */
   private static final int MAX_ENTRIES = 64;
@@ -56,9 +60,18 @@ public final class LockTable {
     long arrival();
   }
 
+  /**
+   * The terms on which a coordinator sends a step.
+   *
+   * @param leaseNanos its lock or the waiting step expires after this time without a {@link
+   *     Step.Renew}
+   */
+  public record Sender(Hop hop, long leaseNanos) {}
+
   /** A step at the proposer. */
   static final class Entry implements Claimant {
     final Step step;
+    final Sender sender;
     final long arrival;
     final long arrivedNanos;
     long renewedNanos;
@@ -72,7 +85,8 @@ public final class LockTable {
     /** True if only the proposer has read the rows of {@link #grant}. */
     boolean isUnproven;
 
-    Entry(Step step, long arrival, long nowNanos, Consumer<StepReply> receiver) {
+    Entry(Step step, Sender sender, long arrival, long nowNanos, Consumer<StepReply> receiver) {
+      this.sender = sender;
       this.step = step;
       this.arrival = arrival;
       this.arrivedNanos = nowNanos;
@@ -159,8 +173,9 @@ public final class LockTable {
    *
    * @param receiver must not use this table before the call has returned
    */
-  public void add(Step step, long arrival, long nowNanos, Consumer<StepReply> receiver) {
-    Entry entry = new Entry(step, arrival, nowNanos, receiver);
+  public void add(
+      Step step, Sender sender, long arrival, long nowNanos, Consumer<StepReply> receiver) {
+    Entry entry = new Entry(step, sender, arrival, nowNanos, receiver);
     switch (step) {
       case Step.Renew renew -> entry.answer(renew(step.attemptId(), nowNanos).vote());
       case Step.Release release -> {
@@ -182,7 +197,7 @@ public final class LockTable {
         }
       }
     }
-    return state;
+    return state == State.WAITING && blocked.size() > 2 ? State.CROWDED : state;
   }
 
   private void release(UUID attempt, int lastNumber) {
@@ -237,8 +252,19 @@ public final class LockTable {
 
   /** Removes the locks and steps whose senders are silent. */
   public void expire(long nowNanos) {
-    long leaseNanos = blocked.isEmpty() ? UNWANTED_LEASE_NANOS : LEASE_NANOS;
-    remove(each -> nowNanos - each.renewedNanos > leaseNanos);
+    int factor = blocked.isEmpty() ? UNWANTED_LEASE_FACTOR : 1;
+    remove(each -> nowNanos - each.renewedNanos > factor * each.sender.leaseNanos());
+  }
+
+  /** Sends the waiting steps to another proposer, unless they have come too far for that. */
+  public void redirect(UUID proposer) {
+    queue.removeIf(each -> {
+      boolean leaves = each.sender.hop() != Hop.LAST;
+      if (leaves) {
+        each.answer(new StepReply.Redirect(proposer));
+      }
+      return leaves;
+    });
   }
 
   /** Ends all locks. Another proposer may change their rows before the next ballot begins. */
@@ -334,13 +360,17 @@ public final class LockTable {
    *
    * @param intents the list of the latest chosen proposal
    * @param statements the waiting statements, in the order of their arrival
+   * @param roundNanos the usual time of a proposal
    */
   public <S extends Claimant> Admitted<S> admit(
-      List<Intent> intents, Collection<S> statements, long nowNanos) {
+      List<Intent> intents, Collection<S> statements, long nowNanos, long roundNanos) {
     Admitted<S> admitted = new Admitted<>(new ArrayList<>(), new Steps());
     Admission admission = new Admission(intents, nowNanos);
     ArrayDeque<Entry> wanted = new ArrayDeque<>();
-    long delayNanos = locks.isEmpty() ? CLEAR_DELAY_NANOS : LOCKED_CLEAR_DELAY_NANOS;
+    long delayNanos =
+        Math.max(
+            locks.isEmpty() ? CLEAR_DELAY_NANOS : LOCKED_CLEAR_DELAY_NANOS,
+            CLEAR_DELAY_ROUNDS * roundNanos);
     boolean isUrgent = intents.size() >= MAX_ENTRIES / 2;
     for (Entry each : queue) {
       if (each.step instanceof Step.Lock) {

@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.UUID;
+import java.util.function.LongPredicate;
 
 /** The rules about rows that conditional updates and transactions share. */
 public final class SerialRows {
@@ -95,6 +96,28 @@ public final class SerialRows {
       }
     }
     return latest;
+  }
+
+  /** Returns whether a value or a row of a fragment expires or is deleted between two times. */
+  public static boolean endsBetween(byte[] fragment, long firstSeconds, long lastSeconds) {
+    LongPredicate isBetween = seconds -> seconds >= firstSeconds && seconds <= lastSeconds;
+    FragmentReader rows = new FragmentReader().reset(fragment);
+    RowReader row = new RowReader();
+    for (var entry = rows.next(); entry != FragmentReader.Entry.END; entry = rows.next()) {
+      if (entry == FragmentReader.Entry.ROW) {
+        rows.row(row);
+        if (row.livenessExpires() && isBetween.test(row.livenessExpiresAtSeconds())) {
+          return true;
+        }
+        while (row.nextCell()) {
+          if ((row.isExpiring() && isBetween.test(row.expiresAtSeconds()))
+              || (row.isTombstone() && isBetween.test(row.localSeconds()))) {
+            return true;
+          }
+        }
+      }
+    }
+    return false;
   }
 
   /** Returns the rows of an encoded mutation. */

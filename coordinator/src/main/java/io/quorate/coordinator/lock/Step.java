@@ -14,14 +14,14 @@ public sealed interface Step {
   /** Returns whether a reply can be the result of this step. */
   default boolean isAnsweredBy(StepReply reply) {
     if (!(reply instanceof StepReply.Vote vote)) {
-      return this instanceof Lock;
+      return this instanceof Lock && !(reply instanceof StepReply.Redirect);
     }
     return switch (vote.state()) {
       case ABSENT -> true;
       case STAGED, COMMITTED -> !(this instanceof Lock || this instanceof Validate);
       case VALID -> this instanceof Validate;
       case BUSY, TOO_LARGE, NO_MEMORY -> this instanceof Lock;
-      case WAITING, UNKNOWN, REFUSED -> false;
+      case WAITING, CROWDED, UNKNOWN, REFUSED -> false;
     };
   }
 
@@ -82,7 +82,7 @@ public sealed interface Step {
 
   /**
    * Keeps the lock and the waiting steps of an attempt from expiring. Answered at once: {@code
-   * WAITING} or {@code UNKNOWN}.
+   * WAITING}, {@code CROWDED} or {@code UNKNOWN}.
    */
   record Renew(UUID attemptId) implements Step {}
 

@@ -28,6 +28,7 @@ import java.util.function.Supplier;
  *   reply   := 1 | ticket i64 | now in seconds i64 | bytes fragment     locked
  *            | 2 | outcome                                              known
  *            | 3 | state u8 | count u16 | host id*                      vote
+ *            | 4 | host id                                              redirect
  *   intent  := attempt | timestamp i64 | is committed u8 | claim | bytes mutation
  *            | has outcome u8 | [outcome]
  *   attempt := id | epoch i64 | count u16 | (table id | key length u16 | key)*
@@ -50,7 +51,8 @@ public final class StepCodec {
           State.NO_MEMORY,
           State.WAITING,
           State.UNKNOWN,
-          State.REFUSED);
+          State.REFUSED,
+          State.CROWDED);
 
   private StepCodec() {}
 
@@ -125,6 +127,8 @@ public final class StepCodec {
         writeBytes(out, locked.fragment());
       }
       case StepReply.Known known -> writeOutcome(out.writeByte(2), known.outcome());
+      case StepReply.Redirect redirect ->
+          ReadCodec.writeUuid(out.writeByte(4), redirect.proposer());
       case StepReply.Vote vote -> {
         out.writeByte(3)
             .writeByte(STATES.indexOf(vote.state()))
@@ -143,6 +147,7 @@ public final class StepCodec {
           new StepReply.Vote(
               STATES.get(in.readUnsignedByte()),
               readList(in.readUnsignedShort(), () -> ReadCodec.readUuid(in)));
+      case 4 -> new StepReply.Redirect(ReadCodec.readUuid(in));
       default -> throw new IllegalArgumentException("unknown kind of reply " + kind);
     };
   }

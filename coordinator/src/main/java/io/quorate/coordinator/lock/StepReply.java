@@ -26,6 +26,13 @@ public sealed interface StepReply {
    */
   record Vote(State state, List<UUID> confirmedBy) implements StepReply {}
 
+  /**
+   * The step was not decided, and has to be sent to another proposer.
+   *
+   * @param proposer its host ID. If it is no replica, the coordinator chooses one
+   */
+  record Redirect(UUID proposer) implements StepReply {}
+
   /** The answers without rows. */
   enum State {
     /** The partition has an intent of the attempt. */
@@ -47,7 +54,9 @@ public sealed interface StepReply {
     /** The step is not in the queue, and has no answer. It has to be sent again. */
     UNKNOWN,
     /** The proposer cannot reach a majority. The step has to be sent to another one. */
-    REFUSED;
+    REFUSED,
+    /** As {@link #WAITING}, and several other requests wait too. */
+    CROWDED;
 
     public Vote vote() {
       return new Vote(this, List.of());

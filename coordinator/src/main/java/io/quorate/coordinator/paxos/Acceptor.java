@@ -46,6 +46,7 @@ import org.jspecify.annotations.Nullable;
  *   <li><b>accept</b>: stores the proposal, if it follows the ballot, has the predecessor, and has
  *       the rows that the proposer has used.
  *   <li><b>commit</b>: applies the proposal to the rows, then notes it in the register.
+ *   <li><b>peek</b>: compares rows, and reports its ballot, if no update is under way.
  *   <li><b>forget</b>: deletes the register, after all replicas have applied the last proposal.
  * </ul>
  *
@@ -65,9 +66,20 @@ public final class Acceptor {
   private final Predicate<Partition> takesPart;
   private final List<OfShard> parts = new ArrayList<>();
   private final RegisterFloor floor;
-  private final Consumer<Partition> settle;
+  private final Proposing proposing;
   private final IntentRules intentRules;
   private final Backoff backoff;
+
+  /** This node as a proposer. Called on the shard that owns the partition. */
+  interface Proposing extends OpenProposals.Settler {
+    /**
+     * Returns whether this node has a ballot, and has nothing under way after a chosen proposal.
+     */
+    boolean restsAfter(Partition partition, Ballot ballot, ProposalNumber chosen);
+
+    /** Returns whether this node has a ballot, and requests or locks that need it. */
+    boolean isAtWork(Partition partition);
+  }
 
   /** The decisions about intents that need the metadata. */
   interface IntentRules {
@@ -92,8 +104,6 @@ public final class Acceptor {
    *     nodes know of it, because they could delete registers without asking it. It must also have
    *     removed the registers of an earlier ownership. A node that a pause or a change of ownership
    *     has left out does not decide either
-   * @param settle completes the open proposals of a partition. Called for each partition that is
-   *     open for some time, on the shard that owns it
    */
   Acceptor(
       Clock clock,
@@ -102,14 +112,14 @@ public final class Acceptor {
       LocalReplica local,
       PaxosBarrier barrier,
       Predicate<Partition> takesPart,
-      Consumer<Partition> settle,
+      Proposing proposing,
       IntentRules intentRules) {
     this.clock = clock;
     this.shards = shards;
     this.local = local;
     this.engine = local.engine();
     this.takesPart = takesPart;
-    this.settle = settle;
+    this.proposing = proposing;
     this.intentRules = intentRules;
     this.floor = new RegisterFloor(clock, shards, local);
     this.backoff = Backoff.afterFailure(random);
@@ -248,6 +258,16 @@ public final class Acceptor {
     owner.execute(() -> parts.get(owner.index()).drop(partition, isUnused));
   }
 
+  /**
+   * Returns the register of a partition if it is in memory, and has a promise above the floor;
+   * otherwise null. Called on the shard that owns the partition.
+   */
+  @Nullable PaxosRegister recentRegister(Partition partition) {
+    PaxosRegister held =
+        parts.get(shards.owner(partition.token()).index()).registers.find(partition);
+    return held == null || floor.covers(held.promised()) ? null : held;
+  }
+
   /** Returns the size in bytes of the largest mutation that this node stores. */
   int maxMutationBytes() {
     return engine.maxMutationBytes();
@@ -255,7 +275,7 @@ public final class Acceptor {
 
   /** Answers a request on the calling shard. */
   void handle(PaxosRequest request, Answer<PaxosReply, ReplicaRefusal> answer) {
-    if (!(request instanceof PaxosRequest.Commit) && !takesPart.test(request.partition())) {
+    if (!request.isOfChosen() && !takesPart.test(request.partition())) {
       answer.failed(
           new ReplicaRefusal(
               "this node has only just become a replica, or was left out of a pause or a change of ownership"));
@@ -271,12 +291,11 @@ public final class Acceptor {
   }
 
   /** The partitions of one shard, to which they belong. */
-  private final class OfShard {
+  private final class OfShard implements OpenProposals.Settler {
     private final Shard shard;
     private final HeldRegisters registers = new HeldRegisters(this::load);
     private final OpenProposals open;
     private final HeldIntents intents;
-    private final Consumer<Partition> settler = this::settle;
     private boolean isInDoubt;
 
     OfShard(Shard shard, OpenProposals open) {
@@ -299,7 +318,7 @@ public final class Acceptor {
       intents.note(partition, list);
       // A fetch can bring an open proposal of another data centre. This node cannot settle it.
       boolean canSettle = intentRules.isDecidedHere(partition);
-      open.note(partition, canSettle ? register : PaxosRegister.EMPTY, list, settler);
+      open.note(partition, canSettle ? register : PaxosRegister.EMPTY, list, this);
     }
 
     private void recover(Partition partition) {
@@ -309,9 +328,15 @@ public final class Acceptor {
       look(List.of(partition), Answer.ended(recover));
     }
 
-    private void settle(Partition partition) {
+    @Override
+    public long roundNanos(Partition partition) {
+      return proposing.roundNanos(partition);
+    }
+
+    @Override
+    public void settle(Partition partition) {
       // The register may have been restored from other replicas since the proposal was noted.
-      look(List.of(partition), Answer.ended(() -> settle.accept(partition)));
+      look(List.of(partition), Answer.ended(() -> proposing.settle(partition)));
     }
 
     /** Looks whether partitions have open proposals. */
@@ -345,6 +370,8 @@ public final class Acceptor {
               case PaxosRequest.Check check -> check(register, check, answer);
               case PaxosRequest.Accept accept -> accept(register, accept, answer);
               case PaxosRequest.Commit commit -> commit(register, commit, answer);
+              case PaxosRequest.Chosen chosen -> chosen(register, chosen, answer);
+              case PaxosRequest.Peek peek -> peek(register, peek, answer);
               case PaxosRequest.Forget forget -> forget(register, forget, answer);
             }
           });
@@ -375,7 +402,8 @@ public final class Acceptor {
         PaxosRegister register,
         PaxosRequest.Prepare prepare,
         Answer<PaxosReply, ReplicaRefusal> answer) {
-      if (!register.mayPromise(prepare.ballot())) {
+      if (!register.mayPromise(prepare.ballot())
+          || (prepare.isPolite() && proposing.isAtWork(prepare.partition()))) {
         answer.succeeded(new PaxosReply.Higher(register.promised()));
         return;
       }
@@ -500,12 +528,68 @@ public final class Acceptor {
       }
     }
 
+    private void chosen(
+        PaxosRegister register,
+        PaxosRequest.Chosen chosen,
+        Answer<PaxosReply, ReplicaRefusal> answer) {
+      Proposal known =
+          register.committedNumber().equals(chosen.number())
+              ? register.committed()
+              : register.open();
+      if (known != null && known.number().equals(chosen.number())) {
+        commit(
+            register,
+            new PaxosRequest.Commit(chosen.partition(), known, chosen.isAwaited()),
+            answer);
+      } else {
+        answer.succeeded(new PaxosReply.Missing());
+      }
+    }
+
+    private void peek(
+        PaxosRegister register, PaxosRequest.Peek peek, Answer<PaxosReply, ReplicaRefusal> answer) {
+      Partition partition = peek.partition();
+      Proposal last = register.committed();
+      if (!register.isSettled()
+          || (last != null
+              && last.nowSeconds()
+                  > peek.evidence().rows().nowSeconds() + QuietRead.SKEW_SECONDS)) {
+        answer.succeeded(new PaxosReply.Differs());
+        return;
+      }
+      // The stored register has the promise without the floor. It is read after the rows, which
+      // may have got a part of a later proposal by a repair.
+      byte[] registerKey = partition.registerKey();
+      Consumer<ReadResult> report =
+          rows -> {
+            PaxosRegister stored = RegisterRows.register(rows.fragment(), registerKey);
+            ProposalNumber number = stored.committedNumber();
+            Ballot ballot = stored.latestBallot();
+            if (stored.isSettled() && number.equals(register.committedNumber())) {
+              boolean vouches = proposing.restsAfter(partition, ballot, number);
+              PaxosReply quiet = new PaxosReply.Quiet(ballot, number, vouches);
+              engine.whenSynced(partition.token(), SyncStart.AT_ONCE, synced(answer, quiet));
+            } else {
+              answer.succeeded(new PaxosReply.Differs());
+            }
+          };
+      compare(
+          partition,
+          peek.evidence(),
+          answer,
+          () -> read(registerRead(partition, List.of(Slice.ofRow(registerKey))), answer, report));
+    }
+
     private void forget(
         PaxosRegister register,
         PaxosRequest.Forget forget,
         Answer<PaxosReply, ReplicaRefusal> answer) {
       Partition partition = forget.partition();
-      if (!register.endsWith(forget.last())) {
+      boolean hasNewPromise =
+          forget.promised() != null
+              && register.promised().compareTo(forget.promised()) > 0
+              && !floor.covers(register.promised());
+      if (hasNewPromise || !register.endsWith(forget.last())) {
         answer.succeeded(
             register.committedNumber().compareTo(forget.last()) < 0
                 ? new PaxosReply.Missing()

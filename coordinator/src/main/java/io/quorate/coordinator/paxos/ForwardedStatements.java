@@ -103,15 +103,18 @@ public final class ForwardedStatements {
       Decided answer) {
     answer.isTransaction = statement.isTransaction();
     proposer.submit(
-        request.id(),
-        request.isRepetition(),
-        statement,
         request.token(),
-        request.serial(),
-        request.commit(),
-        datacenterOf(from),
-        deadlineNanos,
-        answer);
+        new Submission(
+                request.id(),
+                request.isRepetition(),
+                statement,
+                request.serial(),
+                request.commit(),
+                datacenterOf(from),
+                deadlineNanos,
+                proposer.caller(),
+                answer)
+            .arrivingBy(request.hop(), answer::redirected));
   }
 
   private String datacenterOf(Endpoint coordinator) {
@@ -139,6 +142,13 @@ public final class ForwardedStatements {
       leaveWheel();
       forwardedBytes.addAndGet(-bytes);
       bytes = 0;
+    }
+
+    void redirected(Submission.Redirect redirect) {
+      release();
+      ByteBuf message = reply.begin(Status.OK, 32);
+      SerialCodec.writeRedirect(message, redirect);
+      reply.send(message);
     }
 
     @Override

@@ -4,6 +4,8 @@ import io.netty.buffer.ByteBuf;
 import io.quorate.coordinator.internode.Internode;
 import io.quorate.coordinator.internode.ReplicaRefusal;
 import io.quorate.coordinator.internode.Verb;
+import io.quorate.coordinator.lock.Hop;
+import io.quorate.coordinator.lock.LockTable.Sender;
 import io.quorate.coordinator.lock.Step;
 import io.quorate.coordinator.lock.StepCodec;
 import io.quorate.coordinator.lock.StepReply;
@@ -23,7 +25,7 @@ import java.util.function.Consumer;
  * Sends the steps of transactions to proposers, and receives the steps of other nodes.
  *
  * <pre>
- *   request := partition | step      see {@link PaxosRequest} and {@link StepCodec}
+ *   request := partition | hop u8 | lease in ms u32 | step      see {@link PaxosRequest} and {@link StepCodec}
  * </pre>
  *
  * <p>Safe for use from every shard.
@@ -32,6 +34,9 @@ public final class ForwardedSteps {
   /** The most memory that steps of other nodes take while they wait here. */
   private static final long MAX_FORWARDED_BYTES = 32 << 20;
 
+  /** A coordinator that has died blocks rows for at most this long. */
+  public static final long MAX_LEASE_NANOS = 30_000_000_000L;
+
   private final Replicas replicas;
   private final Proposer proposer;
   private final AtomicLong forwardedBytes = new AtomicLong();
@@ -39,18 +44,21 @@ public final class ForwardedSteps {
   /** When each proposer has last answered a step. */
   private final Map<UUID, Long> heardNanos = new ConcurrentHashMap<>();
 
-  private record Request(Partition partition, Step step) {
+  private record Request(Partition partition, Sender sender, Step step) {
     static Request read(ByteBuf in) {
       Partition partition = PaxosRequest.readPartition(in);
+      Hop hop = Hop.values()[in.readUnsignedByte()];
+      long leaseNanos = Math.min(1_000_000 * in.readUnsignedInt(), MAX_LEASE_NANOS);
       Step step = StepCodec.readStep(in);
       if (step instanceof Step.Stage stage) {
         partition.check(stage.intent().mutation());
       }
-      return new Request(partition, step);
+      return new Request(partition, new Sender(hop, leaseNanos), step);
     }
 
     void write(ByteBuf out) {
       PaxosRequest.writePartition(out, partition);
+      out.writeByte(sender.hop().ordinal()).writeInt((int) (sender.leaseNanos() / 1_000_000));
       StepCodec.write(out, step);
     }
 
@@ -76,6 +84,7 @@ public final class ForwardedSteps {
       NodeInfo to,
       Partition partition,
       Step step,
+      Sender sender,
       long epoch,
       long deadlineNanos,
       Answer<StepReply, ReplicaRefusal> answer) {
@@ -85,7 +94,7 @@ public final class ForwardedSteps {
           answer.succeeded(reply);
         };
     if (replicas.isLocal(to)) {
-      proposer.submit(partition, step, heard);
+      proposer.submit(partition, step, sender, heard);
       return;
     }
     replicas
@@ -93,7 +102,7 @@ public final class ForwardedSteps {
         .ask(
             to.internode(),
             Verb.TRANSACTION_STEP,
-            new Request(partition, step)::write,
+            new Request(partition, sender, step)::write,
             epoch,
             deadlineNanos,
             StepCodec::readReply,
@@ -119,6 +128,7 @@ public final class ForwardedSteps {
     proposer.submit(
         request.partition(),
         request.step(),
+        request.sender(),
         result -> {
           forwardedBytes.addAndGet(-bytes);
           send(reply, result);

@@ -91,6 +91,12 @@ final class HeldRegisters {
     }
   }
 
+  /** Returns a register if it is in memory; otherwise null. */
+  @Nullable PaxosRegister find(Partition partition) {
+    Held known = held.get(partition);
+    return known == null || known.waiting != null ? null : known.register;
+  }
+
   private void load(Partition partition, Held loading) {
     reader.read(
         partition,

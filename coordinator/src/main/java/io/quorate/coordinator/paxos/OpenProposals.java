@@ -4,10 +4,13 @@ import io.quorate.coordinator.internode.ReplicaRefusal;
 import io.quorate.coordinator.lock.Intent;
 import io.quorate.coordinator.paxos.PaxosRequest.Partition;
 import io.quorate.coordinator.replica.AwaitedRange;
+import io.quorate.coordinator.replica.ReadBarrier;
 import io.quorate.environment.Answer;
 import io.quorate.environment.Clock;
 import io.quorate.environment.Shard;
+import io.quorate.sstable.row.Mutation;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -17,7 +20,6 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
-import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -35,9 +37,12 @@ import org.jspecify.annotations.Nullable;
  * <p><b>Intents.</b> A transaction is answered before its intents are applied. So a read also waits
  * for the intents with changes that the replica has when the read arrives.
  *
+ * <p>A read waits only for the changes that it may see. So a blocked row delays no other rows.
+ *
  * <p><b>Settling.</b> If the proposer fails, nobody tells this replica whether the proposal was
  * chosen. After a second, or earlier if a read waits, the partition is settled: its proposer
- * completes the proposal, or proposes something else.
+ * completes the proposal, or proposes something else. These times grow with the time of a round, so
+ * that a proposer which is merely slow gets no further work.
  *
  * <p>Owned by the shard.
  */
@@ -47,7 +52,16 @@ final class OpenProposals {
   /** The age at which a proposal is settled if a read waits for it. */
   private static final long WAITED_AGE_NANOS = 20_000_000;
 
-  /** By then, the coordinator of a read has given up. */
+  /** The rounds after which a proposal is settled; half as many if a read waits for it. */
+  private static final int AGE_ROUNDS = 4;
+
+  /** A scan reads the rows before a partition first if that has been open for this long. */
+  private static final long BLOCKED_NANOS = 100_000_000;
+
+  /** The memory for pending changes. All reads of their partitions wait for further changes. */
+  private static final long MAX_CHANGE_BYTES = 4 << 20;
+
+  /** By then the coordinator of a read has given up, unless the read has a longer timeout. */
   private static final long MAX_WAIT_NANOS = 10_000_000_000L;
 
   /** Each costs a few messages. */
@@ -84,10 +98,32 @@ final class OpenProposals {
   private record EarlyRead(Answer<?, ReplicaRefusal> answer, Runnable await) {}
 
   private boolean isPlanned;
+  private long changeBytes;
+
+  /** Completes open proposals. */
+  interface Settler {
+    void settle(Partition partition);
+
+    /** Returns the usual time of a round of Paxos in a partition. */
+    long roundNanos(Partition partition);
+  }
+
+  /**
+   * A change that is not applied yet.
+   *
+   * @param attempt the attempt of an intent; null for the open proposal
+   * @param mutation null if there is no memory for it
+   */
+  @SuppressWarnings("ArrayRecordComponent") // never compared
+  private record Change(@Nullable UUID attempt, byte @Nullable [] mutation) {
+    boolean isNeededBy(AwaitedRange read) {
+      return mutation == null || read.needs().test(Mutation.of(mutation));
+    }
+  }
 
   private static final class Open {
     final Partition partition;
-    final Consumer<Partition> settle;
+    final Settler settler;
 
     /** The waiting reads, each with the attempts whose intents it waits for. */
     final Map<WaitingRead, List<UUID>> reads = new LinkedHashMap<>();
@@ -98,12 +134,15 @@ final class OpenProposals {
     /** The attempts whose intents have changes. */
     List<UUID> writers = List.of();
 
+    List<Change> changes = List.of();
+    long bytes;
     boolean hasProposal;
     long sinceNanos;
+    long openedNanos;
 
-    Open(Partition partition, Consumer<Partition> settle) {
+    Open(Partition partition, Settler settler) {
       this.partition = partition;
-      this.settle = settle;
+      this.settler = settler;
     }
   }
 
@@ -193,23 +232,20 @@ final class OpenProposals {
    * Notes a register that has changed, or was found on the disk.
    *
    * @param intents the intents of the register that concern this replica
-   * @param settle called when the partition has been open for a second, and once a second until it
-   *     is closed
+   * @param settler called when the partition has been open for some time, and again until it is
+   *     closed
    */
-  void note(
-      Partition partition,
-      PaxosRegister register,
-      List<Intent> intents,
-      Consumer<Partition> settle) {
+  void note(Partition partition, PaxosRegister register, List<Intent> intents, Settler settler) {
     boolean hasProposal = register.open() != null;
     List<UUID> writers = writers(intents);
     Open its = open.remove(partition);
     if (hasProposal || !writers.isEmpty()) {
       if (its == null) {
-        its = new Open(partition, settle);
+        its = new Open(partition, settler);
         byToken.computeIfAbsent(partition.token(), token -> new ArrayList<>(1)).add(its);
       }
       its.sinceNanos = clock.nanos();
+      its.openedNanos = its.sinceNanos;
       open.put(partition, its);
       plan();
     } else if (its != null) {
@@ -222,7 +258,27 @@ final class OpenProposals {
     if (its != null) {
       its.hasProposal = hasProposal;
       its.writers = writers;
+      noteChanges(its, register.open(), intents);
       release(its);
+    }
+  }
+
+  private void noteChanges(Open its, @Nullable Proposal proposal, List<Intent> intents) {
+    changeBytes -= its.bytes;
+    its.bytes = 0;
+    its.changes = proposal == null && intents.isEmpty() ? List.of() : new ArrayList<>(1);
+    if (proposal != null) {
+      addChange(its, null, proposal.mutation());
+    }
+    intents.forEach(intent -> addChange(its, intent.attempt().id(), intent.mutation()));
+  }
+
+  private void addChange(Open its, @Nullable UUID attempt, byte[] mutation) {
+    if (mutation.length > 0) {
+      boolean fits = changeBytes + mutation.length <= MAX_CHANGE_BYTES;
+      its.changes.add(new Change(attempt, fits ? mutation : null));
+      its.bytes += fits ? mutation.length : 0;
+      changeBytes += fits ? mutation.length : 0;
     }
   }
 
@@ -286,22 +342,49 @@ final class OpenProposals {
       return;
     }
     WaitingRead waiting = new WaitingRead(range, answer, read, clock.nanos());
-    for (List<Open> ofToken :
-        byToken.subMap(range.firstToken(), true, range.lastToken(), true).values()) {
+    Map<Open, List<Change>> needed = new LinkedHashMap<>();
+    for (List<Open> ofToken : within(range)) {
       for (Open each : ofToken) {
-        if (each.partition.isIn(range)) {
-          waiting.awaited.add(each);
+        List<Change> changes = neededChanges(each, range);
+        if (!changes.isEmpty()) {
+          needed.put(each, changes);
         }
       }
     }
-    if (waiting.awaited.isEmpty()) {
+    if (needed.isEmpty()) {
       run(range, answer, read);
     } else if (reads.size() >= MAX_READS) {
       answer.failed(TOO_MANY_READS);
     } else {
       reads.add(waiting);
-      waiting.awaited.forEach(each -> await(each, waiting));
+      needed.forEach((each, changes) -> await(each, changes, waiting));
     }
+  }
+
+  private Collection<List<Open>> within(AwaitedRange range) {
+    return byToken.subMap(range.firstToken(), true, range.lastToken(), true).values();
+  }
+
+  private static List<Change> neededChanges(Open its, AwaitedRange range) {
+    return its.partition.isIn(range)
+        ? its.changes.stream().filter(change -> change.isNeededBy(range)).toList()
+        : List.of();
+  }
+
+  /** See {@link ReadBarrier#endBeforeBlocked}. */
+  long endBeforeBlocked(AwaitedRange range) {
+    if (!open.isEmpty() && !range.isEmpty()) {
+      long now = clock.nanos();
+      for (List<Open> ofToken : within(range)) {
+        for (Open each : ofToken) {
+          if (now - each.openedNanos > BLOCKED_NANOS && !neededChanges(each, range).isEmpty()) {
+            long token = each.partition.token();
+            return token == range.firstToken() ? range.lastToken() : token - 1;
+          }
+        }
+      }
+    }
+    return range.lastToken();
   }
 
   /** Runs a task once the registers on the disk were noted. */
@@ -315,15 +398,16 @@ final class OpenProposals {
     }
   }
 
-  private void await(Open each, WaitingRead read) {
-    each.reads.put(read, each.writers);
-    if (each.hasProposal) {
+  private void await(Open each, List<Change> changes, WaitingRead read) {
+    read.awaited.add(each);
+    each.reads.put(read, changes.stream().map(Change::attempt).filter(Objects::nonNull).toList());
+    if (changes.getFirst().attempt() == null) {
       if (each.readsOfProposal.isEmpty()) {
         shard.schedule(
-            WAITED_AGE_NANOS,
+            Math.max(WAITED_AGE_NANOS, AGE_ROUNDS / 2 * each.settler.roundNanos(each.partition)),
             () -> {
               if (each.readsOfProposal.contains(read)) {
-                each.settle.accept(each.partition);
+                each.settler.settle(each.partition);
               }
             });
       }
@@ -355,7 +439,9 @@ final class OpenProposals {
       open.put(each.partition, each);
     }
     old.removeIf(each -> !each.hasProposal); // intents end by their recovery
-    old.forEach(each -> each.settle.accept(each.partition));
+    old.removeIf(
+        each -> now - each.openedNanos < AGE_ROUNDS * each.settler.roundNanos(each.partition));
+    old.forEach(each -> each.settler.settle(each.partition));
     if (!open.isEmpty()) {
       plan();
     }
@@ -366,8 +452,9 @@ final class OpenProposals {
     for (WaitingRead each : reads) {
       if (now - each.sinceNanos < MAX_WAIT_NANOS) {
         break;
+      } else if ((now - each.sinceNanos) / 1_000_000 >= each.range.updates().timeoutMillis()) {
+        old.add(each);
       }
-      old.add(each);
     }
     for (WaitingRead each : old) {
       reads.remove(each);

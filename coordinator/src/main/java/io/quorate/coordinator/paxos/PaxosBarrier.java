@@ -33,6 +33,11 @@ public final class PaxosBarrier implements ReadBarrier {
   }
 
   @Override
+  public long endBeforeBlocked(AwaitedRange range) {
+    return of(shards.owner(range.firstToken())).endBeforeBlocked(range);
+  }
+
+  @Override
   public void await(AwaitedRange range, Answer<?, ReplicaRefusal> answer, Runnable read) {
     of(shards.owner(range.firstToken())).await(range, answer, read);
   }

@@ -1,7 +1,9 @@
 package io.quorate.coordinator.paxos;
 
+import io.quorate.coordinator.internode.Internode;
 import io.quorate.coordinator.internode.ReplicaRefusal;
 import io.quorate.coordinator.paxos.PaxosRequest.Partition;
+import io.quorate.coordinator.quorum.Fanout;
 import io.quorate.coordinator.quorum.QuorumTracker;
 import io.quorate.coordinator.quorum.Replicas;
 import io.quorate.coordinator.quorum.RequestQuorum;
@@ -14,6 +16,7 @@ import io.quorate.sstable.row.Mutation;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Tells all replicas that a proposal was chosen. Each statement of the proposal is answered when
@@ -33,12 +36,17 @@ import java.util.List;
  * <p>Owned by the shard of the proposer.
  */
 final class PaxosCommit {
+  /** A smaller proposal is sent to other data centres again, because it costs little. */
+  private static final int SMALL_BYTES = 256;
+
   private final Replicas replicas;
+  private final Acceptor local;
   private final Partition partition;
   private final Proposal chosen;
   private final long epoch;
   private final List<NodeInfo> accepted;
   private final List<Waiting> waiting = new ArrayList<>();
+  private long deadlineNanos;
 
   private record Waiting(RequestQuorum quorum, Submission statement) {}
 
@@ -47,11 +55,13 @@ final class PaxosCommit {
    */
   PaxosCommit(
       Replicas replicas,
+      Acceptor local,
       Partition partition,
       Proposal chosen,
       long epoch,
       Collection<NodeInfo> accepted) {
     this.replicas = replicas;
+    this.local = local;
     this.partition = partition;
     this.chosen = chosen;
     this.epoch = epoch;
@@ -77,16 +87,42 @@ final class PaxosCommit {
     }
   }
 
-  void send(Acceptor local, RequestQuorum all, long deadlineNanos) {
-    PaxosRequest.Commit commit = new PaxosRequest.Commit(partition, chosen, !waiting.isEmpty());
+  void send(RequestQuorum all, long patienceNanos) {
+    deadlineNanos = replicas.nowNanos() + patienceNanos;
+    PaxosRequest commit = new PaxosRequest.Commit(partition, chosen, !waiting.isEmpty());
+    // At SERIAL the distant replicas have got the update with the request to accept it.
+    boolean isKnownAfar = partition.scope().isEmpty() && chosen.sizeBytes() > SMALL_BYTES;
+    PaxosRequest ofDistant =
+        isKnownAfar
+            ? new PaxosRequest.Chosen(partition, chosen.number(), commit.isAwaited())
+            : commit;
+    Fanout distant = null;
     for (NodeInfo replica : all.targets()) {
-      if (replicas.canAnswer(replica, all)) {
-        PaxosRound.send(
-            replicas, local, replica, commit, epoch, deadlineNanos, new Applied(replica));
-      } else {
+      if (!replicas.canAnswer(replica, all)) {
         refused(replica, replica.internode() + " is down");
+      } else if (Fanout.reaches(replicas, replica)) {
+        if (distant == null) {
+          distant = PaxosRound.fanout(replicas, ofDistant, epoch, deadlineNanos, this::isAwaited);
+        }
+        distant.add(
+            replica,
+            Internode.pending(PaxosReply::read, new Applied(replica, isKnownAfar ? commit : null)));
+      } else {
+        send(replica, commit);
       }
     }
+    if (distant != null) {
+      distant.send();
+    }
+  }
+
+  private void send(NodeInfo replica, PaxosRequest commit) {
+    PaxosRound.send(
+        replicas, local, replica, commit, epoch, deadlineNanos, new Applied(replica, null));
+  }
+
+  private boolean isAwaited() {
+    return waiting.stream().anyMatch(each -> !each.statement().isAnswered());
   }
 
   private void refused(NodeInfo replica, String why) {
@@ -112,12 +148,20 @@ final class PaxosCommit {
   private final class Applied implements Answer<PaxosReply, ReplicaRefusal> {
     private final NodeInfo replica;
 
-    Applied(NodeInfo replica) {
+    /** The request with the update, if the replica has not got that; otherwise null. */
+    private final @Nullable PaxosRequest whole;
+
+    Applied(NodeInfo replica, @Nullable PaxosRequest whole) {
+      this.whole = whole;
       this.replica = replica;
     }
 
     @Override
     public void succeeded(PaxosReply reply) {
+      if (whole != null && reply instanceof PaxosReply.Missing) {
+        send(replica, whole);
+        return;
+      }
       for (Waiting each : waiting) {
         if (each.quorum().answered(replica)) {
           each.statement().succeed();

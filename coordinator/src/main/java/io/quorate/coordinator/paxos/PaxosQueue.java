@@ -1,9 +1,13 @@
 package io.quorate.coordinator.paxos;
 
+import io.quorate.coordinator.internode.HybridClock;
+import io.quorate.coordinator.internode.ReplicaRefusal;
 import io.quorate.coordinator.internode.TimeoutWheel;
+import io.quorate.coordinator.lock.Hop;
 import io.quorate.coordinator.lock.Intent;
 import io.quorate.coordinator.lock.LockTable;
 import io.quorate.coordinator.lock.LockedPartition;
+import io.quorate.coordinator.lock.SerialRows;
 import io.quorate.coordinator.lock.Step;
 import io.quorate.coordinator.lock.StepBatch;
 import io.quorate.coordinator.lock.StepReply;
@@ -18,6 +22,7 @@ import io.quorate.environment.Answer;
 import io.quorate.environment.Invariant;
 import io.quorate.environment.Shard;
 import io.quorate.metadata.ClusterMetadata;
+import io.quorate.metadata.Feature;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.metadata.TableMetadata;
 import io.quorate.protocol.ConsistencyLevel;
@@ -36,6 +41,7 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -55,9 +61,13 @@ import org.jspecify.annotations.Nullable;
  * </ol>
  *
  * <p>If the rows differ, the next batch reads them from a majority, and repairs those that are
- * older. The same happens if a majority has more than two replicas: then an update that only some
- * of them have accepted would not prove that its rows are those of a majority, and the next
- * proposer could not know whether to complete it.
+ * older. Anybody may complete an update that one replica has accepted, so this one acceptance must
+ * prove that the rows are those of a majority. With three replicas, the proposer and the acceptor
+ * are that majority. With three in each of two data centres, the other replicas of this data centre
+ * confirm the rows first, as <em>witnesses</em>. In other cases the rows are read from a majority.
+ *
+ * <p>Without a ballot, reads are first tried as a {@link QuietRead}, and requests may be left to
+ * the proposer of another data centre ({@link Rivalry}).
  *
  * <p>The steps of transactions are decided in the same way, in a {@link StepBatch}. While a
  * partition has locks or intents, its {@link LockTable} says which requests may run.
@@ -65,7 +75,18 @@ import org.jspecify.annotations.Nullable;
  * <p>Owned by the shard of the partition.
  */
 final class PaxosQueue {
+  /** The least time after which a round counts as lost. */
   private static final long ROUND_NANOS = 1_000_000_000;
+
+  /** The same for a round whose failure costs little. */
+  private static final long SHORT_ROUND_NANOS = 100_000_000;
+
+  /** A replica that is much slower than a majority gets a hint after this time. */
+  private static final long MAX_COMMIT_NANOS = 5 * ROUND_NANOS;
+
+  /** Names no replica, so that a coordinator chooses a proposer itself. */
+  private static final UUID ANY_PROPOSER = new UUID(0, 0);
+
   private static final long MIN_PAUSE_NANOS = 1_000_000;
   private static final int MAX_DOUBLINGS = 7;
   private static final int MAX_WAITING = 4_096;
@@ -97,6 +118,7 @@ final class PaxosQueue {
   /** The rows of the current batch. */
   private final HeldRows held;
 
+  private final Rivalry rivalry;
   private boolean busy;
 
   /** The batches that are on the stack. */
@@ -132,6 +154,13 @@ final class PaxosQueue {
   private Ballot highest = Ballot.NONE;
 
   private int failures;
+  private int failedRepairs;
+
+  /** The ballots that other proposers have ended, since a proposal of this one was chosen. */
+  private int preemptions;
+
+  /** The usual time of a round, as of the last batch. */
+  private long roundNanos;
 
   /** The most replicas that have granted a request, since a majority has last granted one. */
   private int grants;
@@ -165,6 +194,7 @@ final class PaxosQueue {
     this.shard = shard;
     this.partition = partition;
     this.idle = idle;
+    this.rivalry = new Rivalry(node.replicas());
     this.held = new HeldRows(node.replicas().memory());
   }
 
@@ -175,6 +205,19 @@ final class PaxosQueue {
   /** Returns whether the queue has work or locks, so that it must be kept. */
   boolean isBusy() {
     return busy || locks != null;
+  }
+
+  long roundNanos() {
+    return roundNanos;
+  }
+
+  boolean isAtWork() {
+    return ballot != null && isBusy();
+  }
+
+  /** See {@link Acceptor.Proposing#restsAfter}. */
+  boolean restsAfter(Ballot promised, ProposalNumber last) {
+    return !isBusy() && clean && promised.equals(ballot) && last.equals(predecessor());
   }
 
   /** Describes the locks of the partition; null if there are none, and nothing waits. */
@@ -198,6 +241,9 @@ final class PaxosQueue {
           RequestFailure.overloaded("Too many conditional updates are waiting for this partition"));
       return;
     }
+    if (handsOver(submission.hop) && submission.redirect(ANY_PROPOSER)) {
+      return;
+    }
     if (submission.isRepetition) {
       // An earlier copy may still wait here. Its outcome counts for both, so it is recorded too.
       queue.stream()
@@ -218,13 +264,25 @@ final class PaxosQueue {
   }
 
   /** Takes a step of a transaction. The receiver must not call this queue before it returns. */
-  void add(Step step, Consumer<StepReply> receiver) {
-    lockTable().add(step, ++arrivals, node.clock().nanos(), receiver);
+  void add(Step step, LockTable.Sender sender, Consumer<StepReply> receiver) {
+    if (step instanceof Step.Lock lock && handsOver(sender.hop()) && lock.number() == 1) {
+      receiver.accept(new StepReply.Redirect(ANY_PROPOSER));
+      return;
+    }
+    lockTable().add(step, sender, ++arrivals, node.clock().nanos(), receiver);
     if (step instanceof Step.Renew) {
       planTick();
     } else {
       wake();
     }
+  }
+
+  /** Returns whether a new request goes back to the rival that has sent it here. */
+  private boolean handsOver(Hop hop) {
+    if (hop != Hop.SECOND) {
+      rivalry.used();
+    }
+    return hop == Hop.SECOND && ballot != null && rivalry.isUnused(roundNanos);
   }
 
   private LockTable lockTable() {
@@ -246,6 +304,7 @@ final class PaxosQueue {
   /** Ends the work until a request arrives, or a lock may have expired. */
   private void rest() {
     busy = false;
+    failures = queue.isEmpty() && (locks == null || !locks.hasSteps()) ? 0 : failures;
     if (locks != null && (!locks.isEmpty() || !queue.isEmpty())) {
       planTick();
       return;
@@ -318,16 +377,47 @@ final class PaxosQueue {
   }
 
   private void begin(Owners owners, long now) {
-    Optional<RequestFailure> unavailable = owners.deciding().unavailable(node.replicas()::isAlive);
+    RequestQuorum deciding = owners.deciding();
+    roundNanos = node.replicas().roundNanos(deciding);
+    Optional<RequestFailure> unavailable = deciding.unavailable(node.replicas()::isAlive);
     if (unavailable.isPresent()) {
       failAll(unavailable.get());
     } else if (failures > 0 && node.replicas().memory().isFull()) {
       endBallot(highest); // its rows would probably be dropped again
-    } else if (ballot == null || now - chosenNanos > MAX_CHOSEN_NANOS) {
-      prepare(owners);
-    } else {
+    } else if (givesWay()) {
+      batch();
+    } else if (ballot != null && now - chosenNanos <= MAX_CHOSEN_NANOS) {
       choose(owners);
+    } else if (mayPeek()) {
+      peek(owners);
+    } else {
+      prepare(owners);
     }
+  }
+
+  /** Leaves the waiting requests to a rival that is at work. Returns true if none is left. */
+  private boolean givesWay() {
+    PaxosRegister own = node.acceptor().recentRegister(partition);
+    if (own != null) {
+      rivalry.saw(own.promised(), own.isInUse());
+    }
+    NodeInfo rival = rivalry.rival(roundNanos);
+    if (rival == null) {
+      return false;
+    }
+    highest = Ballot.later(highest, rivalry.latest());
+    ballot = null; // the next request would be refused
+    if (locks != null) {
+      locks.endBallot();
+    }
+    if (!rivalry.yields(roundNanos)) {
+      return false;
+    }
+    queue.removeIf(each -> each.redirect(rival.hostId()));
+    if (locks != null) {
+      locks.redirect(rival.hostId());
+    }
+    return queue.isEmpty() && (locks == null || !locks.hasSteps());
   }
 
   /**
@@ -395,19 +485,57 @@ final class PaxosQueue {
           partition.scope().isEmpty() ? ConsistencyLevel.SERIAL : ConsistencyLevel.LOCAL_SERIAL);
     }
 
-    /** Returns whether this node and any other replica are a majority. */
-    boolean areTwoEnough() {
+    /**
+     * Returns near replicas that are a majority with any other one, this node first; empty if there
+     * are none. They are worth asking only if a majority needs a distant replica.
+     */
+    List<NodeInfo> witnesses() {
       RequestQuorum quorum = deciding();
-      return quorum.required() == 2
-          && !quorum.hasTwoSets()
-          && quorum.targets().stream()
-              .anyMatch(each -> node.replicas().isLocal(each) && quorum.weight(each) > 0);
+      List<NodeInfo> near = new ArrayList<>(1);
+      for (NodeInfo each : quorum.targets()) {
+        if (quorum.weight(each) > 0 && node.replicas().isLocal(each)) {
+          near.addFirst(each);
+        } else if (quorum.required() > 2 && isNear(each, quorum)) {
+          near.add(each);
+        }
+      }
+      return near.size() == quorum.required() - 1
+              && !near.isEmpty()
+              && node.replicas().isLocal(near.getFirst())
+              && !quorum.hasTwoSets()
+          ? near
+          : List.of();
     }
+
+    private boolean isNear(NodeInfo replica, RequestQuorum quorum) {
+      return replica.datacenter().equals(node.replicas().localDatacenter())
+          && node.replicas().canAnswer(replica, quorum)
+          && !node.replicas().internode().peers().isSick(replica);
+    }
+
+    /** Returns the quorum of a request that needs some replicas, and no others. */
+    RequestQuorum allOf(List<NodeInfo> some) {
+      Set<UUID> others =
+          deciding().targets().stream()
+              .filter(each -> !some.contains(each))
+              .map(NodeInfo::hostId)
+              .collect(Collectors.toSet());
+      return RequestQuorum.ofRepair(
+          metadata, table.keyspace(), partition.token(), others, node.replicas().localDatacenter());
+    }
+  }
+
+  /** Returns the time after which the messages of a round count as lost. */
+  private long patienceNanos(RequestQuorum quorum) {
+    return node.replicas().roundPatienceNanos(quorum, ROUND_NANOS);
   }
 
   /** Asks all replicas. Continues when a majority has granted the request. */
   private void ask(
-      Owners owners, PaxosRequest request, Consumer<Map<NodeInfo, PaxosReply>> granted) {
+      Owners owners,
+      PaxosRequest request,
+      List<NodeInfo> witnesses,
+      Consumer<Map<NodeInfo, PaxosReply>> granted) {
     RequestQuorum deciding = owners.deciding();
     required = deciding.required();
     new PaxosRound(
@@ -417,7 +545,8 @@ final class PaxosQueue {
             deciding,
             request,
             chosen,
-            node.clock().nanos() + ROUND_NANOS,
+            witnesses,
+            patienceNanos(deciding),
             new PaxosRound.Listener() {
               @Override
               public boolean keeps(PaxosReply reply) {
@@ -441,6 +570,8 @@ final class PaxosQueue {
               @Override
               public void failed(Ballot higher, boolean rowsDiffer) {
                 differs |= rowsDiffer;
+                rivalry.saw(higher, true);
+                roundNanos = node.replicas().roundNanos(deciding);
                 step(owners, () -> endBallot(higher));
               }
             })
@@ -450,13 +581,18 @@ final class PaxosQueue {
   /** Begins again with a new ballot, after a pause in which another proposer may succeed. */
   private void endBallot(Ballot higher) {
     held.release();
-    highest = Ballot.later(highest, higher);
+    long pauseNanos = MIN_PAUSE_NANOS << Math.min(failures++, MAX_DOUBLINGS);
+    if (higher.compareTo(highest) > 0) {
+      // After repeated preemptions, the other proposer gets the time for its rounds.
+      pauseNanos += 2 * roundNanos * Math.min(preemptions++, MAX_DOUBLINGS);
+      highest = higher;
+    }
     ballot = null;
-    if (locks != null && node.clock().nanos() - progressNanos >= ROUND_NANOS) {
+    if (locks != null
+        && node.clock().nanos() - progressNanos >= Math.max(ROUND_NANOS, 6 * roundNanos)) {
       locks.clear(); // another proposer may reach a majority
     }
-    long longest = MIN_PAUSE_NANOS << Math.min(failures++, MAX_DOUBLINGS);
-    shard.schedule(MIN_PAUSE_NANOS + node.random().nextLong(longest), this::batch);
+    shard.schedule(MIN_PAUSE_NANOS + node.random().nextLong(pauseNanos), this::batch);
   }
 
   private ProposalNumber predecessor() {
@@ -471,6 +607,65 @@ final class PaxosQueue {
     return current;
   }
 
+  // ---- peek
+
+  /** Returns whether only reads wait, and the partition may be quiet. */
+  private boolean mayPeek() {
+    if (locks != null || !node.replicas().has(Feature.REGIONS)) {
+      return false;
+    }
+    Submission first = queue.getFirst();
+    PaxosRegister own = node.acceptor().recentRegister(partition);
+    // This node cannot vouch for a ballot that it has given up. A read without rows must settle.
+    return !first.wasPeeked
+        && (own == null || (!own.isInUse() && !own.promised().node().equals(node.hostId())))
+        && queue.stream().allMatch(Submission::isRead)
+        && !first.statement.rows(0).slices().isEmpty();
+  }
+
+  private void peek(Owners owners) {
+    queue.forEach(each -> each.wasPeeked = true);
+    StatementBatch batch = StatementBatch.next(partition, queue, maxStatements, nowSeconds());
+    Runnable prepare = () -> step(owners, this::batch);
+    node.acceptor()
+        .readOwn(
+            partition,
+            null,
+            batch.rows(),
+            List.of(),
+            Answer.of(
+                own -> step(owners, () -> peek(owners, batch, own)), refusal -> prepare.run()));
+  }
+
+  private void peek(Owners owners, StatementBatch batch, PaxosReply reply) {
+    long now = batch.rows().nowSeconds();
+    if (!(reply instanceof PaxosReply.Rows own)
+        || !batch.fitsIntoMessage()
+        || !held.hold(own)
+        || SerialRows.endsBetween(
+            own.result().fragment(), now - QuietRead.SKEW_SECONDS, now + QuietRead.SKEW_SECONDS)) {
+      batch();
+      return;
+    }
+    RequestQuorum deciding = owners.deciding();
+    Consumer<Boolean> then =
+        isConfirmed -> {
+          if (isConfirmed) {
+            batch.evaluate(own.result(), List.of(), () -> HybridClock.NONE, Long.MAX_VALUE);
+            queue.removeAll(batch.decided);
+            batch.decided.forEach(Submission::succeed);
+            queue.forEach(each -> each.wasPeeked = false);
+          }
+          batch();
+        };
+    new QuietRead(
+            node.replicas(), deciding, confirmed -> step(owners, () -> then.accept(confirmed)))
+        .start(
+            node.acceptor(),
+            new PaxosRequest.Peek(partition, new Evidence(batch.rows(), List.of(), own.digest())),
+            node.replicas().roundPatienceNanos(deciding, SHORT_ROUND_NANOS));
+  }
+
   // ---- prepare
 
   private void prepare(Owners owners) {
@@ -479,9 +674,16 @@ final class PaxosQueue {
     if (locks != null) {
       locks.endBallot();
     }
+    // A rival is asked first, and only once. If it is at work, no other replica is disturbed.
+    NodeInfo rival = failures == 0 ? rivalry.rival(roundNanos) : null;
+    RequestQuorum deciding = owners.deciding();
+    List<NodeInfo> later = new ArrayList<>(deciding.targets());
+    boolean isPolite =
+        rival != null && later.removeIf(each -> each.hostId().equals(rival.hostId()));
     ask(
         owners,
-        new PaxosRequest.Prepare(partition, next),
+        new PaxosRequest.Prepare(partition, next, isPolite),
+        isPolite ? later : List.of(),
         replies -> promised(owners, next, replies));
   }
 
@@ -489,6 +691,7 @@ final class PaxosQueue {
     Invariant.check(locks == null || !locks.hasLocks(), "a ballot begins without locks");
     Invariant.check(promised.equals(highest), "a proposer uses only its latest ballot");
     ballot = promised;
+    rivalry.tookOver(promised);
     sequence = 0;
     clean = false;
     Proposal before = chosen;
@@ -508,7 +711,7 @@ final class PaxosQueue {
     checkPredecessor(replies.values());
     if (open != null && open.number().compareTo(predecessor()) > 0) {
       // A majority may have accepted it, so it must be completed as it is.
-      propose(owners, open.under(nextNumber(), predecessor()), null, List.of());
+      propose(owners, open.under(nextNumber(), predecessor()), Proof.NONE, List.of());
     } else {
       choose(owners);
     }
@@ -541,7 +744,7 @@ final class PaxosQueue {
     }
     long now = node.clock().nanos();
     LockTable table = lockTable();
-    LockTable.Admitted<Submission> admitted = table.admit(intents(), queue, now);
+    LockTable.Admitted<Submission> admitted = table.admit(intents(), queue, now, roundNanos);
     boolean hasStatements = !admitted.statements().isEmpty();
     wereStepsLast = !admitted.steps().isEmpty() && !(hasStatements && wereStepsLast);
     if (wereStepsLast) {
@@ -549,9 +752,9 @@ final class PaxosQueue {
     } else if (hasStatements) {
       readStatements(owners, admitted.statements());
     } else if (Math.min(table.longestWaitNanos(now), now - confirmedNanos)
-        > LockTable.LEASE_NANOS) {
+        > Math.max(LockTable.LEASE_NANOS, 6 * roundNanos)) {
       // Another proposer may have resolved the intents that requests wait for.
-      check(owners, null, confirmed -> batch());
+      check(owners, Proof.NONE, confirmed -> batch());
     } else {
       rest();
     }
@@ -565,7 +768,12 @@ final class PaxosQueue {
   private void readStatements(Owners owners, Collection<Submission> admitted) {
     StatementBatch batch = StatementBatch.next(partition, admitted, maxStatements, nowSeconds());
     if (batch.fitsIntoMessage()) {
-      read(owners, batch.rows(), batch.ids(), found -> evaluate(owners, batch, found));
+      read(
+          owners,
+          batch.rows(),
+          batch.ids(),
+          !batch.onlyReads(),
+          found -> evaluate(owners, batch, found));
     } else {
       batch.refuseAsTooLarge();
       failRefused(batch);
@@ -579,34 +787,51 @@ final class PaxosQueue {
             lockTable(), partition.participant(), intents(), admitted, maxStatements, nowSeconds());
     if (batch.readsRows()) {
       differs |= batch.readsMajority();
-      read(owners, batch.rows(), batch.requests(), found -> evaluate(owners, batch, found));
+      read(
+          owners,
+          batch.rows(),
+          batch.requests(),
+          batch.provesRows(),
+          found -> evaluate(owners, batch, found));
     } else {
       evaluate(owners, batch, Found.NOTHING);
     }
   }
 
   /**
+   * The replicas that are known to have the rows of a batch.
+   *
+   * @param evidence the rows, for the other replicas; null if a majority has them
+   */
+  private record Proof(@Nullable Evidence evidence, List<NodeInfo> witnesses) {
+    static final Proof NONE = new Proof(null, List.of());
+  }
+
+  /**
    * The rows that a batch has read.
    *
    * @param known the outcomes of its requests that were decided before
-   * @param evidence the rows, if only this node has read them; null if a majority has them
    * @param mayShowMore whether replicas were just repaired in a large row
    */
   private record Found(
-      ReadResult rows,
-      List<StatementOutcome> known,
-      @Nullable Evidence evidence,
-      boolean mayShowMore) {
+      ReadResult rows, List<StatementOutcome> known, Proof proof, boolean mayShowMore) {
     static final Found NOTHING =
-        new Found(new ReadResult(new byte[] {0}, 0, null), List.of(), null, false);
+        new Found(new ReadResult(new byte[] {0}, 0, null), List.of(), Proof.NONE, false);
   }
 
-  private void read(Owners owners, ReadLimits rows, List<UUID> ids, Consumer<Found> then) {
-    if (differs || !owners.areTwoEnough()) {
+  /**
+   * @param mayChange true if a proposal that changes something may rest on the rows
+   */
+  private void read(
+      Owners owners, ReadLimits rows, List<UUID> ids, boolean mayChange, Consumer<Found> then) {
+    List<NodeInfo> witnesses = owners.witnesses();
+    Runnable readMajority = () -> step(owners, () -> readMajority(owners, rows, ids, then));
+    if (differs || witnesses.isEmpty()) {
       differs = false;
-      readMajority(owners, rows, ids, then);
+      readMajority.run();
       return;
     }
+    List<NodeInfo> asked = mayChange ? witnesses : witnesses.subList(0, 1);
     node.acceptor()
         .readOwn(
             partition,
@@ -618,18 +843,51 @@ final class PaxosQueue {
                   if (owners == current && !held.hold(reply)) {
                     endBallot(highest);
                   } else if (reply instanceof PaxosReply.Rows own) {
-                    Evidence evidence = new Evidence(rows, ids, own.digest());
-                    Found found = new Found(own.result(), own.outcomes(), evidence, false);
-                    step(owners, () -> then.accept(found));
+                    Proof proof = new Proof(new Evidence(rows, ids, own.digest()), asked);
+                    Found found = new Found(own.result(), own.outcomes(), proof, false);
+                    Runnable evaluate = () -> step(owners, () -> then.accept(found));
+                    step(owners, () -> askWitnesses(owners, proof, evaluate, readMajority));
                   }
                 },
-                refusal -> step(owners, () -> readMajority(owners, rows, ids, then))));
+                refusal -> readMajority.run()));
+  }
+
+  /** Lets the other witnesses confirm the rows of this node. */
+  private void askWitnesses(Owners owners, Proof proof, Runnable confirmed, Runnable otherwise) {
+    List<NodeInfo> witnesses = proof.witnesses();
+    if (witnesses.size() == 1) {
+      confirmed.run();
+      return;
+    }
+    RequestQuorum all = owners.allOf(witnesses);
+    new PaxosRound(
+            node.replicas(),
+            node.acceptor(),
+            shard,
+            all,
+            new PaxosRequest.Check(partition, ballot(), predecessor(), proof.evidence()),
+            chosen,
+            witnesses.subList(0, 1),
+            node.replicas().roundPatienceNanos(all, SHORT_ROUND_NANOS),
+            new PaxosRound.Listener() {
+              @Override
+              public void granted(Map<NodeInfo, PaxosReply> replies) {
+                confirmed.run();
+              }
+
+              @Override
+              public void failed(Ballot higher, boolean rowsDiffer) {
+                otherwise.run();
+              }
+            })
+        .start();
   }
 
   private void readMajority(Owners owners, ReadLimits rows, List<UUID> ids, Consumer<Found> then) {
     ask(
         owners,
         new PaxosRequest.Read(partition, ballot(), predecessor(), rows, ids),
+        List.of(),
         replies -> repair(owners, rows, replies, then));
   }
 
@@ -650,22 +908,33 @@ final class PaxosQueue {
         FragmentReader.hasPartialRows(merged.everything())
             && results.stream()
                 .anyMatch(its -> FragmentDiff.missing(merged.everything(), its.fragment()) != null);
-    Found found = new Found(merged.result(), known, null, mayShowMore);
+    Found found = new Found(merged.result(), known, Proof.NONE, mayShowMore);
     new PaxosRepair(
             node.replicas(),
             owners.deciding(),
             new PartitionRead(owners.table, partition.token(), partition.key(), wanted),
-            node.clock().nanos() + ROUND_NANOS,
+            node.clock().nanos() + repairNanos(owners),
             Answer.of(
-                done -> step(owners, () -> then.accept(found)),
-                refusal -> step(owners, () -> endBallot(highest))))
+                done -> {
+                  failedRepairs = 0;
+                  step(owners, () -> then.accept(found));
+                },
+                refusal -> {
+                  failedRepairs += refusal.kind() == ReplicaRefusal.Kind.TIMEOUT ? 1 : 0;
+                  step(owners, () -> endBallot(highest));
+                }))
         .start(merged.everything(), replies);
+  }
+
+  /** A repair may be much larger than a round, so its time also grows with the failures. */
+  private long repairNanos(Owners owners) {
+    return patienceNanos(owners.deciding()) << Math.min(failedRepairs, MAX_DOUBLINGS);
   }
 
   // ---- evaluate
 
   private void evaluate(Owners owners, StatementBatch batch, Found found) {
-    Evidence evidence = found.evidence();
+    Evidence evidence = found.proof().evidence();
     if (!batch.isComplete(found.rows())) {
       if (batch.canBeSmaller()) {
         maxStatements = 1;
@@ -700,11 +969,11 @@ final class PaxosQueue {
     if (!clean || !batch.changesNothing()) {
       Proposal proposal =
           next(owners, batch.rows().nowSeconds(), batch.outcomes, batch.mutation(), intents());
-      propose(owners, proposal, evidence, batch.decided);
+      propose(owners, proposal, found.proof(), batch.decided);
     } else if (evidence == null || batch.decided.isEmpty()) {
       answer(batch.decided);
     } else {
-      check(owners, evidence, confirmed -> answer(batch.decided));
+      check(owners, found.proof(), confirmed -> answer(batch.decided));
     }
   }
 
@@ -720,11 +989,11 @@ final class PaxosQueue {
             owners.metadata,
             found.rows(),
             found.known(),
-            found.evidence() != null,
+            found.proof().evidence() != null,
             Intent.maxListBytes(node.acceptor().maxMutationBytes()),
             node.random()::nextLong));
     leastNowSeconds = batch.nowSeconds();
-    Evidence evidence = batch.provesRows() ? found.evidence() : null;
+    Proof proof = batch.provesRows() ? found.proof() : Proof.NONE;
     Consumer<Set<NodeInfo>> answer =
         confirmed -> {
           Invariant.check(
@@ -736,14 +1005,14 @@ final class PaxosQueue {
     if (!batch.needsConfirmation()) {
       answer.accept(Set.of());
     } else if (clean && !batch.changesList()) {
-      check(owners, evidence, answer);
+      check(owners, proof, answer);
     } else {
       Proposal proposal =
           next(owners, batch.nowSeconds(), batch.outcomes(), batch.mutation(), batch.intents());
       accept(
           owners,
           proposal,
-          evidence,
+          proof,
           accepted -> {
             commit(owners, proposal, List.of(), accepted);
             answer.accept(accepted);
@@ -752,10 +1021,11 @@ final class PaxosQueue {
   }
 
   /** Continues when a majority still follows the ballot, and has the rows of the evidence. */
-  private void check(Owners owners, @Nullable Evidence evidence, Consumer<Set<NodeInfo>> then) {
+  private void check(Owners owners, Proof proof, Consumer<Set<NodeInfo>> then) {
     ask(
         owners,
-        new PaxosRequest.Check(partition, ballot(), predecessor(), evidence),
+        new PaxosRequest.Check(partition, ballot(), predecessor(), proof.evidence()),
+        proof.witnesses(),
         replies -> then.accept(replies.keySet()));
   }
 
@@ -791,14 +1061,16 @@ final class PaxosQueue {
         nextNumber(), predecessor(), epoch, nowSeconds, outcomes, mutation, intents);
   }
 
-  private void propose(
-      Owners owners, Proposal proposal, @Nullable Evidence evidence, List<Submission> decided) {
+  private void propose(Owners owners, Proposal proposal, Proof proof, List<Submission> decided) {
     // If the round fails, the proposal may be completed all the same.
-    decided.forEach(each -> each.isRepetition = true);
+    for (Submission each : decided) {
+      each.isRepetition = true;
+      each.wasProposed = true;
+    }
     accept(
         owners,
         proposal,
-        evidence,
+        proof,
         accepted -> {
           queue.removeAll(decided);
           commit(owners, proposal, decided, accepted);
@@ -807,11 +1079,11 @@ final class PaxosQueue {
   }
 
   /** Continues when the proposal is chosen, with the replicas that have accepted it. */
-  private void accept(
-      Owners owners, Proposal proposal, @Nullable Evidence evidence, Consumer<Set<NodeInfo>> then) {
+  private void accept(Owners owners, Proposal proposal, Proof proof, Consumer<Set<NodeInfo>> then) {
     ask(
         owners,
-        new PaxosRequest.Accept(partition, evidence, proposal),
+        new PaxosRequest.Accept(partition, proof.evidence(), proposal),
+        proof.witnesses(),
         replies -> {
           Invariant.check(
               proposal.number().ballot().equals(ballot)
@@ -820,6 +1092,7 @@ final class PaxosQueue {
           chosen = proposal;
           chosenNanos = node.clock().nanos();
           clean = true;
+          preemptions = 0;
           then.accept(replies.keySet());
         });
   }
@@ -827,12 +1100,19 @@ final class PaxosQueue {
   private void commit(
       Owners owners, Proposal proposal, List<Submission> decided, Set<NodeInfo> accepted) {
     PaxosCommit commit =
-        new PaxosCommit(node.replicas(), partition, proposal, owners.metadata.epoch(), accepted);
-    long deadlineNanos = node.clock().nanos() + ROUND_NANOS;
+        new PaxosCommit(
+            node.replicas(),
+            node.acceptor(),
+            partition,
+            proposal,
+            owners.metadata.epoch(),
+            accepted);
+    RequestQuorum all = owners.quorum(ConsistencyLevel.ALL);
+    long patienceNanos = Math.min(patienceNanos(all), Math.max(MAX_COMMIT_NANOS, 4 * roundNanos));
     for (Submission each : decided) {
-      deadlineNanos = Math.max(deadlineNanos, each.deadlineNanos);
+      patienceNanos = Math.max(patienceNanos, each.deadlineNanos - node.clock().nanos());
       commit.await(owners.quorum(each.commit, each.datacenter), each);
     }
-    commit.send(node.acceptor(), owners.quorum(ConsistencyLevel.ALL), deadlineNanos);
+    commit.send(all, patienceNanos);
   }
 }

@@ -58,6 +58,11 @@ public record PaxosRegister(
     return open() == null && chosenIntents().isEmpty();
   }
 
+  /** Returns whether the proposer of the promised ballot seems to have an update under way. */
+  boolean isInUse() {
+    return !isSettled() || promised.compareTo(committedNumber().ballot()) > 0;
+  }
+
   private List<Intent> chosenIntents() {
     return committed == null ? List.of() : committed.intents();
   }

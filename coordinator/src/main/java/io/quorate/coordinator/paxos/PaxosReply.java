@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  *   higher   := 4 | ballot
  *   missing  := 5
  *   differs  := 6
+ *   quiet    := 7 | ballot | number | vouches u8
  * </pre>
  */
 sealed interface PaxosReply {
@@ -69,6 +70,15 @@ sealed interface PaxosReply {
    */
   record Differs() implements PaxosReply {}
 
+  /**
+   * The replica has the rows of a {@link PaxosRequest.Peek}, no open proposal and no intent.
+   *
+   * @param promised the ballot that its register has; {@link Ballot#NONE} without a register
+   * @param committed the latest proposal that it has applied
+   * @param vouches true if it is the proposer of that ballot, and all its proposals were chosen
+   */
+  record Quiet(Ballot promised, ProposalNumber committed, boolean vouches) implements PaxosReply {}
+
   default int sizeBytes() {
     return this instanceof Rows rows ? 64 + rows.result().fragment().length : 64;
   }
@@ -92,6 +102,11 @@ sealed interface PaxosReply {
       }
       case Missing missing -> out.writeByte(5);
       case Differs differs -> out.writeByte(6);
+      case Quiet quiet -> {
+        ProposalCodec.writeBallot(out.writeByte(7), quiet.promised());
+        ProposalCodec.writeNumber(out, quiet.committed());
+        out.writeBoolean(quiet.vouches());
+      }
     }
   }
 
@@ -111,6 +126,8 @@ sealed interface PaxosReply {
       case 4 -> new Higher(ProposalCodec.readBallot(in));
       case 5 -> new Missing();
       case 6 -> new Differs();
+      case 7 ->
+          new Quiet(ProposalCodec.readBallot(in), ProposalCodec.readNumber(in), in.readBoolean());
       default -> throw new IllegalArgumentException("unknown kind of reply " + kind);
     };
   }

@@ -1,10 +1,17 @@
 package io.quorate.coordinator.paxos;
 
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
 import io.quorate.coordinator.lock.Participant;
+import io.quorate.coordinator.quorum.Replicas;
+import io.quorate.coordinator.quorum.RequestQuorum;
 import io.quorate.coordinator.replica.AwaitedRange;
 import io.quorate.coordinator.replica.AwaitedUpdates;
 import io.quorate.coordinator.replica.ReadCodec;
+import io.quorate.metadata.ClusterMetadata;
+import io.quorate.metadata.TableMetadata;
+import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.Murmur3;
 import io.quorate.sstable.row.Digest;
 import io.quorate.sstable.row.Mutation;
@@ -13,6 +20,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
@@ -22,14 +30,18 @@ import org.jspecify.annotations.Nullable;
  * <pre>
  *   request   := kind u8 | partition | body
  *   partition := table 16 bytes | bytes key | bytes scope
- *   prepare   := 1 | ballot
+ *   prepare   := 1 | ballot | [is polite u8]
  *   read      := 2 | ballot | predecessor number | limits | statement count u16 | statement 16 bytes*
  *   accept    := 3 | has evidence u8 | [evidence] | proposal
  *   commit    := 4 | proposal | is awaited u8
  *   check     := 5 | ballot | predecessor number | has evidence u8 | [evidence]
- *   forget    := 6 | last number | is final u8
+ *   forget    := 6 | last number | is final u8 | [promise]
+ *   peek      := 7 | has evidence u8 = 1 | evidence
+ *   chosen    := 8 | number | is awaited u8
  *   evidence  := limits | statement count u16 | statement 16 bytes* | digest 16 bytes
  * </pre>
+ *
+ * <p>Release 0.1.0 neither sends nor reads the last part of a prepare and of a forget.
  */
 public sealed interface PaxosRequest {
 
@@ -45,6 +57,18 @@ public sealed interface PaxosRequest {
 
     Participant participant() {
       return new Participant(table, token, key);
+    }
+
+    /** Returns the replicas that decide on this partition; null if its table is unknown. */
+    public @Nullable RequestQuorum deciding(Replicas replicas) {
+      ClusterMetadata metadata = replicas.ring().metadata();
+      TableMetadata schema = metadata.table(table);
+      ConsistencyLevel level =
+          scope.isEmpty() ? ConsistencyLevel.SERIAL : ConsistencyLevel.LOCAL_SERIAL;
+      return schema == null
+          ? null
+          : RequestQuorum.ofWrite(
+              metadata, schema.keyspace(), token, level, replicas.localDatacenter());
     }
 
     /** Refuses an encoded mutation from another node if it changes another partition. */
@@ -88,8 +112,12 @@ public sealed interface PaxosRequest {
     }
   }
 
-  /** Asks the replica to follow a new ballot. */
-  record Prepare(Partition partition, Ballot ballot) implements PaxosRequest {}
+  /**
+   * Asks the replica to follow a new ballot.
+   *
+   * @param isPolite true if the replica refuses while it is at work as a proposer ({@link Rivalry})
+   */
+  record Prepare(Partition partition, Ballot ballot, boolean isPolite) implements PaxosRequest {}
 
   /**
    * Reads rows as they are after the predecessor.
@@ -146,8 +174,21 @@ public sealed interface PaxosRequest {
    * tells the replica to delete its register.
    *
    * @param isFinal true after all replicas have confirmed that it is the last one
+   * @param promised the promise of the asking replica. A replica with a later one refuses, because
+   *     a {@link Peek} must find each ballot that may still make a proposal
    */
-  record Forget(Partition partition, ProposalNumber last, boolean isFinal)
+  record Forget(
+      Partition partition, ProposalNumber last, boolean isFinal, @Nullable Ballot promised)
+      implements PaxosRequest {}
+
+  /** Asks whether the replica has the same rows, and no update under way ({@link QuietRead}). */
+  record Peek(Partition partition, Evidence evidence) implements PaxosRequest {}
+
+  /**
+   * A {@link Commit} without the update, for a distant replica that has probably accepted it.
+   * Otherwise the replica answers that the proposal is missing.
+   */
+  record Chosen(Partition partition, ProposalNumber number, boolean isAwaited)
       implements PaxosRequest {}
 
   /**
@@ -156,7 +197,12 @@ public sealed interface PaxosRequest {
    * the truncation, and has no effect on the rows any more.
    */
   default boolean isFenced() {
-    return !(this instanceof Commit);
+    return !isOfChosen();
+  }
+
+  /** Returns whether the request tells of a chosen proposal, which any replica takes. */
+  default boolean isOfChosen() {
+    return this instanceof Commit || this instanceof Chosen;
   }
 
   /** Returns whether somebody waits for the answer. */
@@ -164,20 +210,18 @@ public sealed interface PaxosRequest {
     return true;
   }
 
-  /** Returns whether another replica has to grant the request before its proposer may. */
-  default boolean needsWitness() {
-    return this instanceof Accept accept && accept.evidence() != null;
+  /** Returns whether some replicas are asked only after another one has granted the request. */
+  default boolean isStaggered() {
+    return (this instanceof Accept accept && accept.evidence() != null)
+        || (this instanceof Prepare prepare && prepare.isPolite());
   }
 
-  /** Returns the request for the proposer's own replica, whose rows are the evidence. */
+  /** Returns the request for a replica that is known to have the rows of the evidence. */
   default PaxosRequest withoutEvidence() {
     return switch (this) {
       case Accept accept -> new Accept(accept.partition(), null, accept.proposal());
       case Check check -> new Check(check.partition(), check.ballot(), check.predecessor(), null);
-      case Prepare prepare -> prepare;
-      case Read read -> read;
-      case Commit commit -> commit;
-      case Forget forget -> forget;
+      case Prepare _, Read _, Commit _, Forget _, Peek _, Chosen _ -> this;
     };
   }
 
@@ -187,9 +231,8 @@ public sealed interface PaxosRequest {
       case Read read -> read.rows().slices().size();
       case Accept accept -> slices(accept.evidence());
       case Check check -> slices(check.evidence());
-      case Prepare prepare -> 0;
-      case Commit commit -> 0;
-      case Forget forget -> 0;
+      case Peek peek -> slices(peek.evidence());
+      case Prepare _, Commit _, Forget _, Chosen _ -> 0;
     };
   }
 
@@ -202,6 +245,7 @@ public sealed interface PaxosRequest {
       case Prepare prepare -> {
         begin(out, 1);
         ProposalCodec.writeBallot(out, prepare.ballot());
+        out.writeBoolean(prepare.isPolite());
       }
       case Read read -> {
         begin(out, 2);
@@ -230,8 +274,26 @@ public sealed interface PaxosRequest {
         begin(out, 6);
         ProposalCodec.writeNumber(out, forget.last());
         out.writeBoolean(forget.isFinal());
+        if (forget.promised() != null) {
+          ProposalCodec.writeBallot(out, forget.promised());
+        }
+      }
+      case Peek peek -> {
+        begin(out, 7);
+        writeEvidence(out, peek.evidence());
+      }
+      case Chosen chosen -> {
+        begin(out, 8);
+        ProposalCodec.writeNumber(out, chosen.number());
+        out.writeBoolean(chosen.isAwaited());
       }
     }
+  }
+
+  default byte[] encoded() {
+    ByteBuf out = Unpooled.buffer();
+    write(out);
+    return ByteBufUtil.getBytes(out);
   }
 
   private static void writeStatements(ByteBuf out, List<UUID> statements) {
@@ -285,7 +347,8 @@ public sealed interface PaxosRequest {
     int kind = in.readByte();
     Partition partition = readPartition(in);
     return switch (kind) {
-      case 1 -> new Prepare(partition, ProposalCodec.readBallot(in));
+      case 1 ->
+          new Prepare(partition, ProposalCodec.readBallot(in), in.isReadable() && in.readBoolean());
       case 2 ->
           new Read(
               partition,
@@ -301,7 +364,14 @@ public sealed interface PaxosRequest {
               ProposalCodec.readBallot(in),
               ProposalCodec.readNumber(in),
               readEvidence(in));
-      case 6 -> new Forget(partition, ProposalCodec.readNumber(in), in.readBoolean());
+      case 6 ->
+          new Forget(
+              partition,
+              ProposalCodec.readNumber(in),
+              in.readBoolean(),
+              in.isReadable() ? ProposalCodec.readBallot(in) : null);
+      case 7 -> new Peek(partition, Objects.requireNonNull(readEvidence(in), "a peek has rows"));
+      case 8 -> new Chosen(partition, ProposalCodec.readNumber(in), in.readBoolean());
       default -> throw new IllegalArgumentException("unknown kind of request " + kind);
     };
   }

@@ -1,8 +1,11 @@
 package io.quorate.coordinator.paxos;
 
+import io.quorate.coordinator.internode.Internode;
+import io.quorate.coordinator.internode.Internode.SharedRequest;
 import io.quorate.coordinator.internode.ReplicaRefusal;
 import io.quorate.coordinator.internode.TimeoutWheel;
 import io.quorate.coordinator.internode.Verb;
+import io.quorate.coordinator.quorum.Fanout;
 import io.quorate.coordinator.quorum.Replicas;
 import io.quorate.coordinator.quorum.RequestQuorum;
 import io.quorate.environment.Answer;
@@ -10,13 +13,15 @@ import io.quorate.environment.Shard;
 import io.quorate.environment.Timer;
 import io.quorate.metadata.NodeInfo;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * One request of a proposer to all live replicas. It ends when enough of them have granted it, when
- * too many have refused, or after some time. A replica that lacks the predecessor gets it, and is
- * asked again.
+ * too many have refused, or when its last message counts as lost. A replica that lacks the
+ * predecessor gets it, and is asked again.
  *
  * <p>If a proposal rests on the rows of the proposer alone, the proposer accepts it only after
  * another replica has confirmed the rows. Otherwise its acceptance would remain after all others
@@ -24,6 +29,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Then it gives the third replica as much time as the second one took. Normally that one answers
  * too, and decides the proposal without a sync of the proposer.
+ *
+ * <p>A larger majority needs more <em>witnesses</em> than the proposer: replicas that have
+ * confirmed the rows before, and are a majority with any other one. They, too, accept after that
+ * other one.
  *
  * <p>Owned by the shard of the proposer.
  */
@@ -57,14 +66,15 @@ final class PaxosRound extends TimeoutWheel.Entry {
   private final RequestQuorum quorum;
   private final PaxosRequest request;
   private final @Nullable Proposal predecessor;
-  private final long deadlineNanos;
+  private final List<NodeInfo> witnesses;
+  private final long patienceNanos;
   private final Listener listener;
   private final Map<NodeInfo, PaxosReply> granted = new LinkedHashMap<>();
   private Ballot higher = Ballot.NONE;
   private boolean rowsDiffer;
 
-  /** This node, if it is asked only after another replica has granted the request; else null. */
-  private @Nullable NodeInfo last;
+  /** The replicas that are asked only after another one has granted the request. */
+  private List<NodeInfo> last = List.of();
 
   /** Asks {@link #last}; null if that is not planned. */
   private @Nullable Timer ownRequest;
@@ -79,6 +89,9 @@ final class PaxosRound extends TimeoutWheel.Entry {
    * @param shard the calling one
    * @param predecessor the latest chosen proposal, for replicas that lack it; null if the request
    *     needs none
+   * @param witnesses the replicas that are known to have the rows of the request's evidence. For a
+   *     polite prepare, all replicas but the rival
+   * @param patienceNanos the time after which a message counts as lost
    */
   PaxosRound(
       Replicas replicas,
@@ -87,7 +100,8 @@ final class PaxosRound extends TimeoutWheel.Entry {
       RequestQuorum quorum,
       PaxosRequest request,
       @Nullable Proposal predecessor,
-      long deadlineNanos,
+      List<NodeInfo> witnesses,
+      long patienceNanos,
       Listener listener) {
     this.replicas = replicas;
     this.acceptor = acceptor;
@@ -95,32 +109,62 @@ final class PaxosRound extends TimeoutWheel.Entry {
     this.quorum = quorum;
     this.request = request;
     this.predecessor = predecessor;
-    this.deadlineNanos = deadlineNanos;
+    this.witnesses = witnesses;
+    this.patienceNanos = patienceNanos;
     this.listener = listener;
   }
 
   void start() {
     beganNanos = replicas.nowNanos();
-    replicas.internode().timeouts().enter(this, deadlineNanos);
+    long deadlineNanos = prolong();
+    last = request.isStaggered() ? witnesses : List.of();
+    Fanout distant = null;
     for (NodeInfo replica : quorum.targets()) {
-      if (quorum.weight(replica) == 0) {
-        continue;
-      }
-      if (replicas.isLocal(replica) && request.needsWitness()) {
-        last = replica;
+      if (quorum.weight(replica) == 0 || (request.isStaggered() && witnesses.contains(replica))) {
         continue;
       }
       unheard++;
-      if (replicas.canAnswer(replica, quorum)) {
-        ask(replica);
-      } else {
+      if (!replicas.canAnswer(replica, quorum)) {
         refused(replica);
+      } else if (request instanceof PaxosRequest.Accept && Fanout.reaches(replicas, replica)) {
+        distant =
+            distant == null
+                ? fanout(replicas, request, quorum.epoch(), deadlineNanos, () -> !ended)
+                : distant;
+        distant.add(replica, Internode.pending(PaxosReply::read, new Reply(replica, false)));
+      } else {
+        ask(replica);
       }
+    }
+    if (distant != null) {
+      distant.send();
     }
   }
 
+  /** Begins a request with rows to the replicas of other data centres. */
+  static Fanout fanout(
+      Replicas replicas,
+      PaxosRequest request,
+      long epoch,
+      long deadlineNanos,
+      BooleanSupplier isAwaited) {
+    return new Fanout(
+        replicas,
+        new SharedRequest(Verb.PAXOS, request.encoded(), epoch, deadlineNanos, false),
+        isAwaited);
+  }
+
+  /** Gives a further message its time, and returns the end of that time. */
+  private long prolong() {
+    long deadlineNanos = replicas.nowNanos() + patienceNanos;
+    if (!ended) {
+      replicas.internode().timeouts().enter(this, deadlineNanos);
+    }
+    return deadlineNanos;
+  }
+
   private void ask(NodeInfo replica) {
-    ask(replica, replicas.isLocal(replica) ? request.withoutEvidence() : request, false);
+    ask(replica, witnesses.contains(replica) ? request.withoutEvidence() : request, false);
   }
 
   /**
@@ -133,7 +177,7 @@ final class PaxosRound extends TimeoutWheel.Entry {
         replica,
         asked,
         quorum.epoch(),
-        deadlineNanos,
+        prolong(),
         new Reply(replica, prepares));
   }
 
@@ -202,6 +246,7 @@ final class PaxosRound extends TimeoutWheel.Entry {
             ask(replica, new PaxosRequest.Commit(request.partition(), predecessor, true), true);
           }
         }
+        case PaxosReply.Quiet ofAnotherRequest -> refused(replica);
         case PaxosReply.Promised promised -> granted(reply);
         case PaxosReply.Rows rows -> granted(reply);
         case PaxosReply.Accepted accepted -> {
@@ -241,31 +286,39 @@ final class PaxosRound extends TimeoutWheel.Entry {
     }
   }
 
-  /** Asks this node after another replica has granted the request. */
+  /** Asks the witnesses after another replica has granted the request. */
   private void planOwn() {
-    if (unheard == 0) {
+    if (unheard == 0 || last.size() > 1) {
       askOwn();
-    } else if (last != null && ownRequest == null) {
+    } else if (!last.isEmpty() && ownRequest == null) {
       ownRequest = shard.schedule(replicas.nowNanos() - beganNanos, this::askOwn);
     }
   }
 
   private void askOwn() {
-    NodeInfo own = last;
-    if (own != null && !ended) {
-      last = null;
-      unheard++;
-      ask(own);
+    List<NodeInfo> own = ended ? List.of() : last;
+    last = List.of();
+    unheard += own.size();
+    for (NodeInfo replica : own) {
+      if (replicas.canAnswer(replica, quorum)) {
+        ask(replica);
+      } else if (!ended) {
+        refused(replica);
+      }
     }
   }
 
   private void refused(NodeInfo replica) {
     unheard--;
-    if (quorum.refused(replica)) {
+    if (quorum.refused(replica) || (isPolite() && granted.isEmpty())) {
       fail();
     } else if (!granted.isEmpty()) {
       planOwn();
     }
+  }
+
+  private boolean isPolite() {
+    return request instanceof PaxosRequest.Prepare prepare && prepare.isPolite();
   }
 
   private void end() {

@@ -1,6 +1,7 @@
 package io.quorate.coordinator.paxos;
 
 import io.quorate.coordinator.internode.ClusterClock;
+import io.quorate.coordinator.lock.LockTable;
 import io.quorate.coordinator.lock.LockedPartition;
 import io.quorate.coordinator.lock.Step;
 import io.quorate.coordinator.lock.StepReply;
@@ -8,10 +9,7 @@ import io.quorate.coordinator.lock.TransactionMetrics;
 import io.quorate.coordinator.paxos.PaxosRequest.Partition;
 import io.quorate.coordinator.quorum.Replicas;
 import io.quorate.coordinator.request.MetadataRing;
-import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.coordinator.request.SerialStatement;
-import io.quorate.coordinator.request.SerialStatement.Outcome;
-import io.quorate.environment.Answer;
 import io.quorate.environment.Clock;
 import io.quorate.environment.Randomness;
 import io.quorate.environment.Shard;
@@ -27,10 +25,12 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
- * This node as the proposer of conditional updates. All coordinators send the statements of a
- * partition to its first live replica, which keeps a {@link PaxosQueue} for each partition.
+ * This node as the proposer of conditional updates. The coordinators of a data centre send the
+ * statements of a partition to its first healthy replica there, which keeps a {@link PaxosQueue}
+ * for each partition.
  *
  * <p>Example: 50 clients increment a number at once. The first batch of the queue has one
  * statement. The other 49 arrive meanwhile, and are decided together in the second batch.
@@ -96,45 +96,23 @@ final class Proposer {
     }
   }
 
-  /**
-   * Decides a statement. Called on any shard, and answers on it.
-   *
-   * @param id identifies the statement; the same when it is sent again
-   * @param isRepetition whether the statement was sent to another proposer before, or may be sent
-   *     again later. Then its outcome is recorded also if it is not applied
-   * @param serial SERIAL or LOCAL_SERIAL
-   * @param commit the level at which the update must be applied before the answer
-   * @param datacenter the data centre of the coordinator
-   */
-  void submit(
-      UUID id,
-      boolean isRepetition,
-      SerialStatement statement,
-      long token,
-      ConsistencyLevel serial,
-      ConsistencyLevel commit,
-      String datacenter,
-      long deadlineNanos,
-      Answer<Outcome, RequestFailure> answer) {
-    String scope = serial == ConsistencyLevel.LOCAL_SERIAL ? node.replicas().localDatacenter() : "";
+  /** Decides a statement. Called on the shard that gets the answer. */
+  void submit(long token, Submission submission) {
+    SerialStatement statement = submission.statement;
+    String scope =
+        submission.serial == ConsistencyLevel.LOCAL_SERIAL ? node.replicas().localDatacenter() : "";
     Partition partition = new Partition(statement.table().id(), token, statement.key(), scope);
     Shard owner = shards.owner(token);
-    Submission submission =
-        new Submission(
-            id,
-            isRepetition,
-            statement,
-            serial,
-            commit,
-            datacenter,
-            deadlineNanos,
-            shards.currentOrFirst(),
-            answer);
     if (owner.isCurrent()) {
       enqueue(owner, partition, submission);
     } else {
       owner.execute(() -> enqueue(owner, partition, submission));
     }
+  }
+
+  /** Returns the shard for the answer to a {@link Submission} that is created now. */
+  Shard caller() {
+    return shards.currentOrFirst();
   }
 
   private void enqueue(Shard owner, Partition partition, Submission submission) {
@@ -146,18 +124,35 @@ final class Proposer {
   }
 
   /** Decides a step of a transaction. Called on any shard, and answers in a later task of it. */
-  void submit(Partition partition, Step step, Consumer<StepReply> receiver) {
+  void submit(
+      Partition partition, Step step, LockTable.Sender sender, Consumer<StepReply> receiver) {
     Shard caller = shards.currentOrFirst();
     Shard owner = shards.owner(partition.token());
     Consumer<StepReply> back = reply -> caller.execute(() -> receiver.accept(reply));
-    owner.execute(() -> use(owner, partition, queue -> queue.add(step, back)));
+    owner.execute(() -> use(owner, partition, queue -> queue.add(step, sender, back)));
   }
 
   /** Returns whether a request waits for the rows of a partition. Called on its shard. */
   boolean hasWaiting(Partition partition) {
-    PaxosQueue queue = queues.get(shards.owner(partition.token()).index()).get(partition);
+    PaxosQueue queue = find(partition);
     LockedPartition locks = queue == null ? null : queue.describeLocks();
     return locks != null && locks.waiting() > 0;
+  }
+
+  /** See {@link Acceptor.Proposing#restsAfter}. */
+  boolean restsAfter(Partition partition, Ballot ballot, ProposalNumber chosen) {
+    PaxosQueue queue = find(partition);
+    return queue != null && queue.restsAfter(ballot, chosen);
+  }
+
+  /** See {@link Acceptor.Proposing#isAtWork}. */
+  boolean isAtWork(Partition partition) {
+    PaxosQueue queue = find(partition);
+    return queue != null && queue.isAtWork();
+  }
+
+  private @Nullable PaxosQueue find(Partition partition) {
+    return queues.get(shards.owner(partition.token()).index()).get(partition);
   }
 
   /** Describes the partitions with locks or waiting requests. Called on their shard. */
@@ -184,7 +179,7 @@ final class Proposer {
       removeIfLarge(owner, queue);
     } else if (queue.idleBytes() > MAX_IDLE_BYTES && lingering.add(queue)) {
       owner.schedule(
-          LINGER_NANOS,
+          LINGER_NANOS + 4 * queue.roundNanos(),
           () -> {
             lingering.remove(queue);
             removeIfLarge(owner, queue);

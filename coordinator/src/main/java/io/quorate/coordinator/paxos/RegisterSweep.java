@@ -241,19 +241,21 @@ final class RegisterSweep {
         || !(replicas.isLocal(owners.getFirst()) || isVeryOld)) {
       return;
     }
-    long deadlineNanos = clock.nanos() + ROUND_NANOS;
+    long patienceNanos = replicas.roundPatienceNanos(all, ROUND_NANOS);
     new PaxosRound(
             replicas,
             acceptor,
             shard,
             all,
-            new Forget(partition, register.committedNumber(), false),
+            new Forget(partition, register.committedNumber(), false, register.promised()),
             register.committed(),
-            deadlineNanos,
+            List.of(),
+            patienceNanos,
             new PaxosRound.Listener() {
               @Override
               public void granted(Map<NodeInfo, PaxosReply> replies) {
-                Forget last = new Forget(partition, register.committedNumber(), true);
+                Forget last =
+                    new Forget(partition, register.committedNumber(), true, register.promised());
                 for (NodeInfo owner : owners) {
                   PaxosRound.send(
                       replicas,
@@ -261,7 +263,7 @@ final class RegisterSweep {
                       owner,
                       last,
                       metadata.epoch(),
-                      deadlineNanos,
+                      clock.nanos() + patienceNanos,
                       Answer.ended(() -> {})); // the next sweep tries again
                 }
               }

@@ -2,6 +2,7 @@ package io.quorate.coordinator.paxos;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
+import io.quorate.coordinator.lock.Hop;
 import io.quorate.coordinator.replica.ReadCodec;
 import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.coordinator.request.SerialStatement;
@@ -16,6 +17,7 @@ import io.quorate.sstable.row.ReadResult;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.UUID;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -23,8 +25,9 @@ import org.jspecify.annotations.Nullable;
  * Encoding of conditional updates and SERIAL reads between nodes.
  *
  * <pre>
- *   request := statement id 16 bytes | is repetition u8 | serial level u16 | commit level u16
+ *   request := statement id 16 bytes | flags u8 | serial level u16 | commit level u16
  *            | table 16 bytes | bytes key | kind u8 | body
+ *   flags   := 2 * ordinal of the hop + is repetition
  *   body    := limits                     kind 1, a read
  *            | statement to the end       kind 2, an update, encoded by the query language
  *   reply   := 0 | result                 not applied, or read
@@ -37,6 +40,7 @@ import org.jspecify.annotations.Nullable;
  *            | 7 | count u16 | name keyspace | name function | name argument type* | message
  *                                         a function has failed
  *            | 8 | applied u8 | result of a transaction, to the end
+ *            | 9 | host id | was proposed u8                 another proposer decides
  *   name    := length u32 | text
  * </pre>
  */
@@ -56,6 +60,7 @@ final class SerialCodec {
   record Request(
       UUID id,
       boolean isRepetition,
+      Hop hop,
       ConsistencyLevel serial,
       ConsistencyLevel commit,
       UUID table,
@@ -73,11 +78,12 @@ final class SerialCodec {
       ByteBuf out,
       UUID id,
       boolean isRepetition,
+      Hop hop,
       SerialStatement statement,
       ConsistencyLevel serial,
       ConsistencyLevel commit) {
     ReadCodec.writeUuid(out, id);
-    out.writeBoolean(isRepetition);
+    out.writeByte(2 * hop.ordinal() + (isRepetition ? 1 : 0));
     out.writeShort(serial.code());
     out.writeShort(commit.code());
     ReadCodec.writeUuid(out, statement.table().id());
@@ -93,7 +99,7 @@ final class SerialCodec {
 
   static Request readRequest(ByteBuf in) {
     UUID id = ReadCodec.readUuid(in);
-    boolean isRepetition = in.readBoolean();
+    int flags = in.readUnsignedByte();
     ConsistencyLevel serial = ConsistencyLevel.ofCode(in.readUnsignedShort());
     ConsistencyLevel commit = ConsistencyLevel.ofCode(in.readUnsignedShort());
     if (!serial.isSerial() || (commit.isSerial() && commit != serial)) {
@@ -107,7 +113,8 @@ final class SerialCodec {
     }
     return new Request(
         id,
-        isRepetition,
+        flags % 2 == 1,
+        Hop.values()[flags / 2],
         serial,
         commit,
         table,
@@ -166,6 +173,11 @@ final class SerialCodec {
     }
   }
 
+  static void writeRedirect(ByteBuf out, Submission.Redirect redirect) {
+    ReadCodec.writeUuid(out.writeByte(9), redirect.proposer());
+    out.writeBoolean(redirect.wasProposed());
+  }
+
   private static void writeUnknown(
       ByteBuf out, ConsistencyLevel level, int received, int required) {
     out.writeByte(5).writeShort(level.code()).writeInt(received).writeInt(required);
@@ -186,7 +198,7 @@ final class SerialCodec {
 
   /** A reply as it arrives. */
   interface Reply {
-    void tell(Answer<Outcome, RequestFailure> answer);
+    void tell(Answer<Outcome, RequestFailure> answer, Consumer<Submission.Redirect> redirected);
   }
 
   static Reply readReply(ByteBuf in) {
@@ -212,6 +224,10 @@ final class SerialCodec {
       case 8 ->
           succeeded(
               new Outcome(in.readBoolean(), new ReadResult(ByteBufUtil.getBytes(in), 0, null)));
+      case 9 -> {
+        var redirect = new Submission.Redirect(ReadCodec.readUuid(in), in.readBoolean());
+        yield (answer, redirected) -> redirected.accept(redirect);
+      }
       default -> throw new IllegalArgumentException("unknown kind of reply " + kind);
     };
   }
@@ -227,10 +243,10 @@ final class SerialCodec {
   }
 
   private static Reply succeeded(Outcome outcome) {
-    return answer -> answer.succeeded(outcome);
+    return (answer, redirected) -> answer.succeeded(outcome);
   }
 
   private static Reply failed(RequestFailure failure) {
-    return answer -> answer.failed(failure);
+    return (answer, redirected) -> answer.failed(failure);
   }
 }

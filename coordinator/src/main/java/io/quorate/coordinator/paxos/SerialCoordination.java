@@ -3,7 +3,9 @@ package io.quorate.coordinator.paxos;
 import io.quorate.coordinator.internode.ReplicaRefusal;
 import io.quorate.coordinator.internode.TimeoutWheel;
 import io.quorate.coordinator.internode.Verb;
+import io.quorate.coordinator.lock.Hop;
 import io.quorate.coordinator.quorum.CoordinationTrace;
+import io.quorate.coordinator.quorum.ReplicaOrder;
 import io.quorate.coordinator.quorum.Replicas;
 import io.quorate.coordinator.quorum.RequestQuorum;
 import io.quorate.coordinator.request.RequestContext;
@@ -11,6 +13,7 @@ import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.coordinator.request.SerialStatement;
 import io.quorate.coordinator.request.SerialStatement.Outcome;
 import io.quorate.environment.Answer;
+import io.quorate.metadata.Feature;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.ErrorDetails;
@@ -21,9 +24,10 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One conditional update or SERIAL read. Sends it to the proposer of its partition: the first live
- * replica. If that does not answer, sends it to the next one, with the same identifier, so that the
- * statement is applied once at most.
+ * One conditional update or SERIAL read. Sends it to the proposer of its partition: the first one
+ * of {@link ReplicaOrder#ofProposers}, or the {@link Rivalry rival} that this one names. If that
+ * does not answer, sends it to the next one, with the same identifier, so that the statement is
+ * applied once at most.
  *
  * <p>An answer "not applied" counts only if it comes from the node that was asked last. An earlier
  * one has decided without knowing that the statement was sent again, and the next one may still
@@ -33,6 +37,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class SerialCoordination extends TimeoutWheel.Entry {
   private static final long PAUSE_NANOS = 10_000_000;
+
+  /** The rounds that a proposer gets for a statement, beyond half of the time that is left. */
+  private static final int PATIENT_ROUNDS = 6;
 
   private final Replicas replicas;
   private final CoordinationTrace trace;
@@ -47,6 +54,13 @@ final class SerialCoordination extends TimeoutWheel.Entry {
   private final long deadlineNanos;
   private final Answer<Outcome, RequestFailure> answer;
   private int attempts;
+
+  /** The number of candidates that were asked. The other attempts have followed a redirection. */
+  private int tried;
+
+  /** True if an earlier attempt may have decided the statement, or may still do so. */
+  private boolean mayHaveEffect;
+
   private boolean answered;
 
   /** The timeout of the proposer that has had most answers; null if none has had any. */
@@ -107,34 +121,41 @@ final class SerialCoordination extends TimeoutWheel.Entry {
         replicas.localDatacenter());
   }
 
+  /** Asks the next candidate. */
   private void send(RequestQuorum quorum) {
-    List<NodeInfo> candidates =
-        quorum.targets().stream()
-            .filter(replica -> quorum.weight(replica) > 0 && replicas.canAnswer(replica, quorum))
-            .toList();
-    long left = deadlineNanos - replicas.nowNanos();
-    if (candidates.isEmpty() || left <= 0) {
+    mayHaveEffect |= attempts > 0;
+    List<NodeInfo> candidates = ReplicaOrder.ofProposers(replicas, quorum);
+    Hop hop = attempts == 0 && replicas.has(Feature.REGIONS) ? Hop.FIRST : Hop.LAST;
+    send(quorum, candidates.isEmpty() ? null : candidates.get(tried++ % candidates.size()), hop);
+  }
+
+  private void send(RequestQuorum quorum, @Nullable NodeInfo next, Hop hop) {
+    long now = replicas.nowNanos();
+    long left = deadlineNanos - now;
+    if (next == null || left <= 0) {
       fail(timeout(quorum));
       return;
     }
-    int attempt = ++attempts;
-    // Half of the time that is left, so that there is time to ask another one.
-    replicas.internode().timeouts().enter(this, deadlineNanos - left / 2);
-    NodeInfo next = candidates.get((attempt - 1) % candidates.size());
-    Attempt waiting = new Attempt(attempt);
-    boolean isRepetition = isRepeatable || attempt > 1;
+    Attempt waiting = new Attempt(++attempts, hop);
+    // Half of the time is left for another proposer, unless that would only disturb a slow one.
+    long patienceNanos = Math.max(left / 2, PATIENT_ROUNDS * replicas.roundNanos(quorum));
+    replicas.internode().timeouts().enter(this, now + Math.min(left, patienceNanos));
+    boolean isRepetition = isRepeatable || attempts > 1;
     trace.asksProposer(next);
     if (replicas.isLocal(next)) {
       proposer.submit(
-          id,
-          isRepetition,
-          statement,
           token,
-          serial,
-          commit,
-          replicas.localDatacenter(),
-          deadlineNanos,
-          waiting);
+          new Submission(
+                  id,
+                  isRepetition,
+                  statement,
+                  serial,
+                  commit,
+                  replicas.localDatacenter(),
+                  deadlineNanos,
+                  proposer.caller(),
+                  waiting)
+              .arrivingBy(hop, waiting::redirected));
       return;
     }
     replicas
@@ -142,11 +163,11 @@ final class SerialCoordination extends TimeoutWheel.Entry {
         .ask(
             next.internode(),
             Verb.SERIAL_STATEMENT,
-            out -> SerialCodec.writeRequest(out, id, isRepetition, statement, serial, commit),
+            out -> SerialCodec.writeRequest(out, id, isRepetition, hop, statement, serial, commit),
             quorum.epoch(),
             deadlineNanos,
             SerialCodec::readReply,
-            Answer.of(reply -> reply.tell(waiting), waiting::refused));
+            Answer.of(reply -> reply.tell(waiting, waiting::redirected), waiting::refused));
   }
 
   private RequestFailure timeout(RequestQuorum quorum) {
@@ -175,8 +196,19 @@ final class SerialCoordination extends TimeoutWheel.Entry {
   private final class Attempt implements Answer<Outcome, RequestFailure> {
     private final int number;
 
-    Attempt(int number) {
+    private final Hop hop;
+
+    Attempt(int number, Hop hop) {
       this.number = number;
+      this.hop = hop;
+    }
+
+    void redirected(Submission.Redirect redirect) {
+      if (!answered && number == attempts) {
+        mayHaveEffect |= redirect.wasProposed();
+        RequestQuorum quorum = quorum(serial);
+        send(quorum, ReplicaOrder.proposer(replicas, quorum, redirect.proposer()), hop.next());
+      }
     }
 
     @Override
@@ -198,7 +230,7 @@ final class SerialCoordination extends TimeoutWheel.Entry {
         return;
       }
       // Another proposer may still have decided the statement, if it was sent again.
-      boolean isFinal = number == 1 && failure.hasNoEffect();
+      boolean isFinal = !mayHaveEffect && failure.hasNoEffect();
       if (isFinal) {
         fail(failure);
       } else {

@@ -11,6 +11,7 @@ import io.quorate.coordinator.lock.LockedPartition;
 import io.quorate.coordinator.lock.TransactionMetrics;
 import io.quorate.coordinator.paxos.PaxosRequest.Partition;
 import io.quorate.coordinator.quorum.Replicas;
+import io.quorate.coordinator.quorum.RequestQuorum;
 import io.quorate.coordinator.replica.GainGuard;
 import io.quorate.coordinator.replica.ReadCodec;
 import io.quorate.coordinator.replica.ReplicaService;
@@ -37,7 +38,9 @@ import io.quorate.sstable.row.ReadLimits;
 import io.quorate.sstable.row.ReadResult;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
@@ -50,6 +53,9 @@ import java.util.function.Consumer;
 public final class SerialService {
   private static final long SETTLE_NANOS = 1_000_000_000;
 
+  /** A new ballot completes the open proposal, makes an empty one, and may have to wait first. */
+  private static final int SETTLE_ROUNDS = 8;
+
   private final Environment environment;
   private final MetadataRing ring;
   private final Replicas replicas;
@@ -58,6 +64,10 @@ public final class SerialService {
   private final RegisterSweep sweep;
   private final ForwardedSteps steps;
   private final TransactionMetrics metrics = new TransactionMetrics();
+
+  /** The partitions that this node is settling. */
+  private final Set<Partition> settling = ConcurrentHashMap.newKeySet();
+
   private volatile BiConsumer<Partition, HeldIntent> recovery = (partition, old) -> {};
 
   /**
@@ -88,7 +98,7 @@ public final class SerialService {
             partition ->
                 isKnownReplica(ring.metadata(), hostId, partition)
                     && !guard.mayHaveOutdatedRegisters(partition.table(), partition.token()),
-            this::settle,
+            new OwnProposer(),
             new OwnIntents());
     this.proposer =
         new Proposer(
@@ -288,20 +298,44 @@ public final class SerialService {
         : failure;
   }
 
-  /**
-   * Completes the open proposals of a partition, so that its outcome is known although no client
-   * asks for it. This is a SERIAL read without rows: its answer needs all earlier updates.
-   */
-  private void settle(Partition partition) {
-    TableMetadata table = ring.metadata().table(partition.table());
-    if (table != null && isDecidedHere(partition)) {
+  private final class OwnProposer implements Acceptor.Proposing {
+    @Override
+    public boolean restsAfter(Partition partition, Ballot ballot, ProposalNumber chosen) {
+      return proposer.restsAfter(partition, ballot, chosen);
+    }
+
+    @Override
+    public boolean isAtWork(Partition partition) {
+      return proposer.isAtWork(partition);
+    }
+
+    @Override
+    public long roundNanos(Partition partition) {
+      RequestQuorum majority = partition.deciding(replicas);
+      return majority == null ? 0 : replicas.roundNanos(majority);
+    }
+
+    /**
+     * Completes the open proposals of a partition, so that its outcome is known although no client
+     * asks for it. This is a SERIAL read without rows: its answer needs all earlier updates.
+     */
+    @Override
+    public void settle(Partition partition) {
+      TableMetadata table = ring.metadata().table(partition.table());
+      RequestQuorum majority = partition.deciding(replicas);
+      if (table == null
+          || majority == null
+          || !isDecidedHere(partition)
+          || !settling.add(partition)) {
+        return;
+      }
+      long limitNanos =
+          Math.max(SETTLE_NANOS, SETTLE_ROUNDS / 2 * replicas.roundPatienceNanos(majority, 0));
       ReadLimits nothing = new ReadLimits(List.of(), false, false, 1, 0);
       read(
           new PartitionRead(table, partition.token(), partition.key(), nothing),
-          new RequestContext(
-              partition.scope().isEmpty() ? ConsistencyLevel.SERIAL : ConsistencyLevel.LOCAL_SERIAL,
-              replicas.nowNanos() + SETTLE_NANOS),
-          Answer.ended(() -> {})); // if it fails, the replica asks again
+          new RequestContext(majority.level(), replicas.nowNanos() + limitNanos),
+          Answer.ended(() -> settling.remove(partition))); // if it fails, the replica asks again
     }
   }
 

@@ -110,6 +110,10 @@ final class StatementBatch {
     return rows;
   }
 
+  boolean onlyReads() {
+    return statements.getFirst().isRead();
+  }
+
   List<UUID> ids() {
     return statements.stream().map(each -> each.id).toList();
   }

@@ -2,6 +2,7 @@ package io.quorate.coordinator.paxos;
 
 import io.quorate.coordinator.internode.TimeoutWheel;
 import io.quorate.coordinator.lock.Claim;
+import io.quorate.coordinator.lock.Hop;
 import io.quorate.coordinator.lock.LockTable;
 import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.coordinator.request.SerialStatement;
@@ -11,6 +12,7 @@ import io.quorate.environment.Shard;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.WriteType;
 import java.util.UUID;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -46,6 +48,25 @@ final class Submission extends TimeoutWheel.Entry implements LockTable.Claimant 
   /** Describes a timeout at the present step: the replicas that are needed and have answered. */
   Supplier<RequestFailure> onTimeout;
 
+  /** True once it was part of a proposal here. */
+  boolean wasProposed;
+
+  /** True once a {@link QuietRead} was tried for it. */
+  boolean wasPeeked;
+
+  Hop hop = Hop.LAST;
+
+  /** Null if the hop is the last one. */
+  private @Nullable Consumer<Redirect> redirect;
+
+  /**
+   * The answer of a proposer that leaves a statement to another one.
+   *
+   * @param proposer its host ID. If it is no replica, the coordinator chooses one
+   * @param wasProposed true if the statement may be decided all the same
+   */
+  record Redirect(UUID proposer, boolean wasProposed) {}
+
   /** Its place among the statements and locks of its partition. */
   long arrival;
 
@@ -56,6 +77,10 @@ final class Submission extends TimeoutWheel.Entry implements LockTable.Claimant 
   private final Shard caller;
   private @Nullable Answer<Outcome, RequestFailure> answer;
 
+  /**
+   * @param id identifies the statement; the same when it is sent again
+   * @param serial SERIAL or LOCAL_SERIAL
+   */
   Submission(
       UUID id,
       boolean isRepetition,
@@ -76,6 +101,29 @@ final class Submission extends TimeoutWheel.Entry implements LockTable.Claimant 
     this.deadlineNanos = deadlineNanos;
     this.caller = caller;
     this.answer = answer;
+  }
+
+  /** Permits the proposer to send this statement on, unless the hop is the last one. */
+  Submission arrivingBy(Hop way, Consumer<Redirect> receiver) {
+    hop = way;
+    redirect = way == Hop.LAST ? null : receiver;
+    return this;
+  }
+
+  /** Sends the statement on to another proposer. Returns false if it has to be decided here. */
+  boolean redirect(UUID proposer) {
+    Consumer<Redirect> receiver = redirect;
+    if (receiver != null && answer != null) {
+      answer = null;
+      leaveWheel();
+      Redirect reply = new Redirect(proposer, wasProposed);
+      caller.execute(() -> receiver.accept(reply));
+    }
+    return receiver != null;
+  }
+
+  boolean isAnswered() {
+    return answer == null;
   }
 
   @Override

@@ -16,6 +16,8 @@
  *   <li>{@code PaxosRound}: sends one {@code PaxosRequest} to all acceptors, and counts each {@code
  *       PaxosReply}. {@code PaxosRepair}: makes sure that a majority has the rows. {@code
  *       PaxosCommit}: applies an update everywhere.
+ *   <li>{@code QuietRead}: a SERIAL read without a ballot. {@code Rivalry}: the rules between the
+ *       proposers of two data centres.
  *   <li>{@code Acceptor}: answers proposers. {@code HeldRegisters}: its registers in memory.
  *   <li>{@code HeldRows}: accounts for large rows while a proposer or an acceptor waits.
  * </ul>

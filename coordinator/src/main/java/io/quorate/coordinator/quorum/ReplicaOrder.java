@@ -1,23 +1,83 @@
 package io.quorate.coordinator.quorum;
 
+import io.quorate.coordinator.internode.Peers;
 import io.quorate.coordinator.internode.SlowReplicas;
+import io.quorate.metadata.Feature;
 import io.quorate.metadata.NodeInfo;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.UUID;
+import java.util.function.ToIntFunction;
+import org.jspecify.annotations.Nullable;
 
-/** Sorts the replicas of a read by preference. */
+/** Sorts the live replicas of a request by their health and their distance ({@link Peers}). */
 public final class ReplicaOrder {
+  private static final int SLOW = 2;
+  private static final int PER_DISTANCE = 4;
+  private static final int SICK = 1 << 10;
+  private static final int IN_ONE_SET = 1 << 11;
+
   private ReplicaOrder() {}
 
   /**
-   * Returns the live replicas that count: this node first, then its data centre, then the others.
-   * In each data centre, {@link SlowReplicas} come last. Nodes whose answers count in several sets
-   * come first unless they are slow. While ownership changes, these are both old and new owners.
+   * Returns the replicas for a read: this node, its rack, its data centre, and then the nearest
+   * other ones. In each data centre, {@link SlowReplicas} come last. Sick nodes follow all others.
+   * Nodes whose answers count in several sets come first unless they are slow. While ownership
+   * changes, these are both old and new owners.
    */
   public static List<NodeInfo> forRead(Replicas replicas, RequestQuorum quorum) {
+    Peers peers = replicas.internode().peers();
     SlowReplicas slow = replicas.internode().slowReplicas();
     long now = replicas.nowNanos();
+    return sorted(
+        replicas,
+        quorum,
+        replica -> {
+          int rank = 0;
+          if (!replicas.isLocal(replica)) {
+            int distance = peers.distance(replica);
+            rank += PER_DISTANCE * Math.max(distance, Peers.IN_DATACENTER);
+            rank += distance == Peers.IN_RACK ? 0 : 1;
+            rank += slow.contains(replica, now) ? SLOW : 0;
+            rank += peers.isSick(replica) ? SICK : 0;
+          }
+          boolean isFastInSeveralSets = quorum.weight(replica) > 1 && (rank & (SLOW | SICK)) == 0;
+          return isFastInSeveralSets ? rank : rank + IN_ONE_SET;
+        });
+  }
+
+  /**
+   * Returns the replicas that may propose the updates of a partition: the healthy ones of this data
+   * centre first, in the order of their tokens. So all coordinators of a data centre choose the
+   * same one. Nodes of release 0.1.0 know only the order of the tokens.
+   */
+  public static List<NodeInfo> ofProposers(Replicas replicas, RequestQuorum quorum) {
+    Peers peers = replicas.internode().peers();
+    return sorted(
+        replicas,
+        quorum,
+        replicas.has(Feature.REGIONS)
+            ? replica ->
+                Math.max(peers.distance(replica), Peers.IN_DATACENTER)
+                    + (peers.isSick(replica) ? SICK : 0)
+            : replica -> 0);
+  }
+
+  /** Returns a proposer if it is a live replica, else the first one; null if there is none. */
+  public static @Nullable NodeInfo proposer(Replicas replicas, RequestQuorum quorum, UUID wanted) {
+    List<NodeInfo> all = ofProposers(replicas, quorum);
+    return all.stream()
+        .filter(each -> each.hostId().equals(wanted))
+        .findFirst()
+        .orElse(all.isEmpty() ? null : all.getFirst());
+  }
+
+  /**
+   * @param rank is lower for a better replica
+   */
+  private static List<NodeInfo> sorted(
+      Replicas replicas, RequestQuorum quorum, ToIntFunction<NodeInfo> rank) {
     List<NodeInfo> targets = quorum.targets();
     int count = targets.size();
     // Each number is a rank and, for replicas of the same rank, the position in the targets.
@@ -25,10 +85,8 @@ public final class ReplicaOrder {
     int live = 0;
     for (int i = 0; i < count; i++) {
       NodeInfo replica = targets.get(i);
-      int weight = quorum.weight(replica);
-      if (weight > 0 && replicas.canAnswer(replica, quorum)) {
-        int rank = rank(distance(replicas, replica), weight, slow.contains(replica, now));
-        order[live++] = rank * count + i;
+      if (quorum.weight(replica) > 0 && replicas.canAnswer(replica, quorum)) {
+        order[live++] = rank.applyAsInt(replica) * count + i;
       }
     }
     Arrays.sort(order, 0, live);
@@ -37,18 +95,5 @@ public final class ReplicaOrder {
       sorted.add(targets.get(order[i] % count));
     }
     return sorted;
-  }
-
-  /** Returns a number that is lower for a better replica. */
-  private static int rank(int distance, int weight, boolean isSlow) {
-    boolean isFastInSeveralSets = weight > 1 && !isSlow;
-    return (isFastInSeveralSets ? 0 : 100) + 10 * distance + (isSlow ? 1 : 0);
-  }
-
-  private static int distance(Replicas replicas, NodeInfo replica) {
-    if (replicas.isLocal(replica)) {
-      return 0;
-    }
-    return replica.datacenter().equals(replicas.localDatacenter()) ? 1 : 2;
   }
 }

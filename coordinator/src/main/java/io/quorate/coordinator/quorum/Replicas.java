@@ -16,6 +16,7 @@ import io.quorate.environment.Clock;
 import io.quorate.environment.Done;
 import io.quorate.environment.MemoryBudget;
 import io.quorate.metadata.ClusterMetadata;
+import io.quorate.metadata.Feature;
 import io.quorate.metadata.InternalTable;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.metadata.RowCopies;
@@ -24,10 +25,13 @@ import io.quorate.sstable.RangeCommand;
 import io.quorate.sstable.ReadCommand;
 import io.quorate.sstable.row.Mutation;
 import io.quorate.sstable.row.ReadResult;
+import java.util.Arrays;
 import java.util.Iterator;
+import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Predicate;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -141,6 +145,65 @@ public final class Replicas {
    */
   public long overdueAfterNanos(long minNanos) {
     return Math.clamp(internode.readTimes().percentile95Nanos(), minNanos, MAX_OVERDUE_NANOS);
+  }
+
+  /**
+   * As {@link #overdueAfterNanos(long)}, with the time for the way to the most distant of some
+   * replicas.
+   */
+  public long overdueAfterNanos(long minNanos, List<NodeInfo> asked) {
+    long travelNanos = 0;
+    for (int i = 0; i < asked.size(); i++) {
+      travelNanos = Math.max(travelNanos, travelNanos(asked.get(i)));
+    }
+    return overdueAfterNanos(minNanos) + travelNanos + travelNanos / 4;
+  }
+
+  /** The same for a scan or a lookup, which is much more work than the measured reads. */
+  public long bulkOverdueAfterNanos(List<NodeInfo> asked) {
+    return 3 * overdueAfterNanos(MIN_OVERDUE_NANOS) + overdueAfterNanos(MIN_OVERDUE_NANOS, asked);
+  }
+
+  /** Returns the round trip to a replica in another data centre; 0 for the other replicas. */
+  public long travelNanos(NodeInfo replica) {
+    return replica.datacenter().equals(datacenter) ? 0 : internode.peers().roundTripNanos(replica);
+  }
+
+  /** Returns the usual time of a round of Paxos: until a majority has stored a request. */
+  public long roundNanos(RequestQuorum majority) {
+    return ofLastNeeded(
+        majority,
+        replica ->
+            Math.max(
+                internode.peers().writeNanos(replica), internode.usualNanos(replica, Verb.PAXOS)));
+  }
+
+  /** Returns the time after which the messages of such a round count as lost. */
+  public long roundPatienceNanos(RequestQuorum majority, long leastNanos) {
+    return Math.max(
+        leastNanos,
+        ofLastNeeded(majority, replica -> internode.patienceNanos(replica, Verb.PAXOS, 0)));
+  }
+
+  /** Returns the time of the slowest replica that a request needs. */
+  private long ofLastNeeded(RequestQuorum quorum, ToLongFunction<NodeInfo> nanos) {
+    List<NodeInfo> targets = quorum.targets();
+    long[] times = new long[targets.size()];
+    int live = 0;
+    for (int i = 0; i < targets.size(); i++) {
+      NodeInfo replica = targets.get(i);
+      if (quorum.weight(replica) > 0 && canAnswer(replica, quorum)) {
+        times[live++] = nanos.applyAsLong(replica);
+      }
+    }
+    Arrays.sort(times, 0, live);
+    int needed = Math.min(quorum.required() + (quorum.hasTwoSets() ? 1 : 0), live);
+    return needed == 0 ? 0 : times[needed - 1];
+  }
+
+  /** Returns whether all nodes have a {@link Feature}. */
+  public boolean has(String feature) {
+    return ring.metadata().features().contains(feature);
   }
 
   /**

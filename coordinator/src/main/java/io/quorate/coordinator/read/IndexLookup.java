@@ -115,7 +115,7 @@ final class IndexLookup extends RingLookup<Candidates, Candidates> {
         Verb.SEARCH_INDEX,
         ofNode::write,
         IndexRequest::readCandidates,
-        taker -> replicas.local().search(ofNode, taker));
+        taker -> replicas.local().search(metadata, ofNode, taker));
   }
 
   @Override

@@ -320,9 +320,7 @@ public final class RangeCoordination extends TimeoutWheel.Entry {
         replicas
             .internode()
             .timeouts()
-            .enter(
-                speculation,
-                replicas.nowNanos() + 4 * replicas.overdueAfterNanos(Replicas.MIN_OVERDUE_NANOS));
+            .enter(speculation, replicas.nowNanos() + replicas.bulkOverdueAfterNanos(asked));
       }
     }
 

@@ -219,8 +219,7 @@ public final class ReadCoordination extends TimeoutWheel.Entry {
    * Waits until the answers are overdue, and then asks further replicas. The wait begins again with
    * each request, so that every replica has the same time to answer. Only some reads may ask early
    * ({@code ResponseTimes.takePermit}). The others wait for at least {@link
-   * Replicas#MIN_OVERDUE_NANOS}, and so do reads from another data centre, because most response
-   * times are those of near replicas.
+   * Replicas#MIN_OVERDUE_NANOS}, and so do reads from another data centre, beyond the round trip.
    */
   private final class Speculation extends TimeoutWheel.Entry {
     private long beganNanos;
@@ -230,20 +229,10 @@ public final class ReadCoordination extends TimeoutWheel.Entry {
 
     void begin() {
       beganNanos = replicas.nowNanos();
-      long minNanos = awaitsOtherDatacenter() ? Replicas.MIN_OVERDUE_NANOS : MIN_EARLY_NANOS;
-      waitFor(replicas.overdueAfterNanos(minNanos));
-    }
-
-    private boolean awaitsOtherDatacenter() {
-      for (int i = 0; i < contacts.size(); i++) {
-        Contact contact = contacts.get(i);
-        if (contact.mayCount()
-            && !contact.hasAnswered()
-            && !contact.replica.datacenter().equals(replicas.localDatacenter())) {
-          return true;
-        }
-      }
-      return false;
+      List<NodeInfo> distant = contacted(Contact::isAwaitedFromAfar);
+      waitFor(
+          replicas.overdueAfterNanos(
+              distant.isEmpty() ? MIN_EARLY_NANOS : Replicas.MIN_OVERDUE_NANOS, distant));
     }
 
     private void waitFor(long nanos) {
@@ -332,12 +321,10 @@ public final class ReadCoordination extends TimeoutWheel.Entry {
   }
 
   private List<NodeInfo> contacted(Predicate<Contact> which) {
-    if (contacts.isEmpty()) {
-      return List.of();
-    }
-    List<NodeInfo> replicas = new ArrayList<>(contacts.size());
+    List<NodeInfo> replicas = List.of();
     for (int i = 0; i < contacts.size(); i++) {
       if (which.test(contacts.get(i))) {
+        replicas = replicas.isEmpty() ? new ArrayList<>(contacts.size()) : replicas;
         replicas.add(contacts.get(i).replica);
       }
     }
@@ -587,6 +574,12 @@ public final class ReadCoordination extends TimeoutWheel.Entry {
       return !refused && (!slow || hasAnswered());
     }
 
+    boolean isAwaitedFromAfar() {
+      return mayCount()
+          && !hasAnswered()
+          && !replica.datacenter().equals(replicas.localDatacenter());
+    }
+
     Digest digest() {
       Digest known = digest;
       if (known == null) {
@@ -664,7 +657,8 @@ public final class ReadCoordination extends TimeoutWheel.Entry {
           return;
         }
         long now = replicas.nowNanos();
-        replicas.internode().readTimes().add(now, now - sentNanos());
+        long workNanos = Math.max(0, now - sentNanos() - replicas.travelNanos(replica));
+        replicas.internode().readTimes().add(now, workNanos);
         replicas.internode().slowReplicas().answered(replica, now, now - sentNanos());
         if (rows) {
           succeeded(Internode.decode(payload, ReadCodec::readResult));

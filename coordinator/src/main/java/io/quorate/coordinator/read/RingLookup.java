@@ -38,9 +38,6 @@ import org.jspecify.annotations.Nullable;
  * @param <R> the result of the lookup
  */
 abstract class RingLookup<A, R> extends TimeoutWheel.Entry {
-  /** A lookup is much more work than the reads by which {@code ResponseTimes} judges a node. */
-  private static final int OVERDUE_FACTOR = 4;
-
   final Replicas replicas;
   final ClusterMetadata metadata;
   final RequestContext context;
@@ -148,8 +145,8 @@ abstract class RingLookup<A, R> extends TimeoutWheel.Entry {
     timeouts.enter(this, context.deadlineNanos());
     ask();
     if (!isDone && pieces.stream().anyMatch(piece -> !piece.spare.isEmpty())) {
-      long overdueNanos = OVERDUE_FACTOR * replicas.overdueAfterNanos(Replicas.MIN_OVERDUE_NANOS);
-      timeouts.enter(speculation, replicas.nowNanos() + overdueNanos);
+      List<NodeInfo> asked = pieces.stream().flatMap(piece -> piece.asked.stream()).toList();
+      timeouts.enter(speculation, replicas.nowNanos() + replicas.bulkOverdueAfterNanos(asked));
     }
   }
 

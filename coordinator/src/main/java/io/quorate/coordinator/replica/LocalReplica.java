@@ -1,5 +1,6 @@
 package io.quorate.coordinator.replica;
 
+import io.quorate.coordinator.index.ColumnIndex;
 import io.quorate.coordinator.internode.ReplicaRefusal;
 import io.quorate.coordinator.request.Coordinator.RangeRows;
 import io.quorate.coordinator.request.Neighbours;
@@ -9,6 +10,7 @@ import io.quorate.environment.Done;
 import io.quorate.environment.MemoryBudget;
 import io.quorate.environment.Shard;
 import io.quorate.environment.Shards;
+import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.TableMetadata;
 import io.quorate.metadata.ViewKeys;
 import io.quorate.sstable.IndexCommand;
@@ -32,6 +34,7 @@ import java.util.List;
 import java.util.UUID;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Access to the data of this node from any shard. A request is forwarded to the shard that owns its
@@ -189,7 +192,12 @@ public final class LocalReplica {
       readEngine(command, answer);
     } else {
       barrier.await(
-          new AwaitedRange(updates, command.tableId(), command.token(), command.token()),
+          new AwaitedRange(
+              updates,
+              command.tableId(),
+              command.token(),
+              command.token(),
+              ChangeFilters.ofRows(command.limits())),
           answer,
           () -> readEngine(command, answer));
     }
@@ -356,10 +364,11 @@ public final class LocalReplica {
    * Searches a secondary index in any part of the ring, shard by shard, once the rows have the
    * conditional updates that this node has accepted.
    */
-  public void search(IndexRequest request, Answer<Candidates, ReplicaRefusal> answer) {
+  public void search(
+      ClusterMetadata metadata, IndexRequest request, Answer<Candidates, ReplicaRefusal> answer) {
     Answer<Candidates, ReplicaRefusal> back =
         new Back<>(shards.currentOrFirst(), answer, found -> 0);
-    new IndexWalk(request, back).search();
+    new IndexWalk(metadata.table(request.command().tableId()), request, back).search();
   }
 
   /** Searches a vector index in any part of the ring. */
@@ -369,12 +378,17 @@ public final class LocalReplica {
   }
 
   private final class IndexWalk implements Answer<Candidates, ReadFailure> {
+    private final @Nullable TableMetadata table;
     private final AwaitedUpdates updates;
     private final Answer<Candidates, ReplicaRefusal> answer;
     private final List<RangePosition> found = new ArrayList<>();
     private IndexCommand rest;
 
-    IndexWalk(IndexRequest request, Answer<Candidates, ReplicaRefusal> answer) {
+    IndexWalk(
+        @Nullable TableMetadata table,
+        IndexRequest request,
+        Answer<Candidates, ReplicaRefusal> answer) {
+      this.table = table;
       this.updates = request.updates();
       this.answer = answer;
       this.rest = request.command();
@@ -383,10 +397,22 @@ public final class LocalReplica {
     void search() {
       Runnable search = () -> engine.search(rest, this);
       long first = rest.from().token();
-      AwaitedRange awaited = new AwaitedRange(updates, rest.tableId(), first, lastTokenOfShard());
+      AwaitedRange awaited =
+          new AwaitedRange(
+              updates, rest.tableId(), first, lastTokenOfShard(), this::mayAddCandidate);
       shards
           .owner(first)
           .execute(updates.isNone() ? search : () -> barrier.await(awaited, answer, search));
+    }
+
+    private boolean mayAddCandidate(Mutation change) {
+      Predicate<byte[]> isWanted = term -> rest.terms().contains(term, 0, term.length);
+      return table == null
+          || ColumnIndex.of(table).stream()
+              .filter(index -> index.signature().equals(rest.signature()))
+              .findFirst()
+              .map(index -> ChangeFilters.ofTerms(index, isWanted).test(change))
+              .orElse(true);
     }
 
     private long lastTokenOfShard() {
@@ -436,6 +462,11 @@ public final class LocalReplica {
     private int rowsLeft;
     private RangePosition from;
 
+    /** The last token of the present step. */
+    private long end;
+
+    private boolean hasStoppedEarly;
+
     RangeWalk(
         RangeCommand whole, AwaitedUpdates updates, Answer<RangeRows, ReplicaRefusal> answer) {
       this.whole = whole;
@@ -447,19 +478,29 @@ public final class LocalReplica {
 
     void read() {
       Shard owner = shards.owner(from.token());
-      if (!updates.isNone()) {
-        long last = Math.min(whole.endToken(), engine.lastToken(owner.index()));
-        Runnable page = () -> runWithinBudget(owner, this::readPage);
-        AwaitedRange awaited = new AwaitedRange(updates, whole.tableId(), from.token(), last);
-        owner.execute(() -> barrier.await(awaited, answer, page));
-      } else {
-        owner.execute(() -> runWithinBudget(owner, this::readPage));
+      end = Math.min(whole.endToken(), engine.lastToken(owner.index()));
+      Runnable page = () -> runWithinBudget(owner, this::readPage);
+      owner.execute(updates.isNone() ? page : () -> awaitUpdates(page));
+    }
+
+    /** The rows before a blocked one are read first, because they may fill the page. */
+    private void awaitUpdates(Runnable page) {
+      if (!hasStoppedEarly) {
+        long before = barrier.endBeforeBlocked(awaited());
+        hasStoppedEarly = before < end;
+        end = before;
       }
+      barrier.await(awaited(), answer, page);
+    }
+
+    private AwaitedRange awaited() {
+      return new AwaitedRange(
+          updates, whole.tableId(), from.token(), end, ChangeFilters.ofRows(whole.limits()));
     }
 
     private void readPage() {
       ReadLimits limits = Reconciliation.withLiveRows(whole.limits(), rowsLeft);
-      engine.readRange(whole.within(from, whole.endToken(), limits), this);
+      engine.readRange(whole.within(from, end, limits), this);
     }
 
     @Override
@@ -476,7 +517,6 @@ public final class LocalReplica {
         answer.succeeded(new RangeRows(found, resume));
         return;
       }
-      long end = engine.lastToken(shards.owner(from.token()).index());
       if (end >= whole.endToken()) {
         answer.succeeded(new RangeRows(found, null));
       } else if (rowsLeft <= 0) {

@@ -12,6 +12,14 @@ public interface ReadBarrier {
   boolean isClear(long token);
 
   /**
+   * Returns the last token up to which a range has no update that has been pending for long. This
+   * is the last one of the range if the first token has such an update.
+   */
+  default long endBeforeBlocked(AwaitedRange range) {
+    return range.lastToken();
+  }
+
+  /**
    * Runs a read once the updates that are pending in its range have been applied.
    *
    * @param answer gets a refusal if that takes too long

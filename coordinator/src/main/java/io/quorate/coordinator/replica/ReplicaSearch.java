@@ -104,7 +104,12 @@ final class ReplicaSearch {
     long last = Math.min(lastRange.last(), local.engine().lastToken(owner.index()));
     owner.execute(() ->
         barrier.await(
-            new AwaitedRange(request.updates(), command.tableId(), first, last),
+            new AwaitedRange(
+                request.updates(),
+                command.tableId(),
+                first,
+                last,
+                ChangeFilters.ofColumn(command.space().columnId())),
             Answer.of(_ -> {}, refusal -> home.execute(() -> fail(refusal))),
             last == lastRange.last() ? this::searchIndex : () -> awaitUpdates(barrier, last + 1)));
   }

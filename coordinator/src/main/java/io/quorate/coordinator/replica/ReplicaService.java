@@ -173,7 +173,9 @@ public final class ReplicaService {
 
   private void search(long epoch, long deadline, IndexRequest request, Reply reply) {
     Runnable search =
-        () -> local.search(request, new Encoded<>(reply, IndexRequest::writeCandidates));
+        () ->
+            local.search(
+                ring.metadata(), request, new Encoded<>(reply, IndexRequest::writeCandidates));
     runWhenOwned(request.command().tableId(), request.owned(), epoch, deadline, reply, search);
   }
 

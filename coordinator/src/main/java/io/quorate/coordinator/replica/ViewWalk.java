@@ -1,5 +1,6 @@
 package io.quorate.coordinator.replica;
 
+import io.quorate.coordinator.index.ViewIndex;
 import io.quorate.coordinator.internode.ReplicaRefusal;
 import io.quorate.environment.Answer;
 import io.quorate.environment.MemoryBudget;
@@ -150,7 +151,12 @@ final class ViewWalk {
       }
       long first = tokens.getFirst().first();
       barrier.await(
-          new AwaitedRange(request.updates(), request.table(), first, tokens.getLast().last()),
+          new AwaitedRange(
+              request.updates(),
+              request.table(),
+              first,
+              tokens.getLast().last(),
+              ChangeFilters.ofTerms(new ViewIndex(keys), key -> range.contains(key, null))),
           Answer.of(nothing -> {}, this::fail),
           () -> search(range));
     }
@@ -234,6 +240,7 @@ final class ViewWalk {
               token,
               key,
               ViewRow.limits(candidate, nowSeconds, request.limits().cells())),
+          request.updates(),
           Answer.of(
               result -> {
                 openReads--;

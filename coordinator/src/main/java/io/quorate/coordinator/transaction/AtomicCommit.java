@@ -50,7 +50,8 @@ final class AtomicCommit extends TimeoutWheel.Entry {
    * Starts the timer of the links.
    *
    * @param scope the data centre whose replicas decide; empty if all decide
-   * @param deadlineNanos then the rest is left to a recovery
+   * @param retries the number of earlier attempts of the transaction
+   * @param deadlineNanos then the rest is left to a recovery, unless a proposer works on it
    * @param ended called when nothing more is sent
    */
   AtomicCommit(
@@ -58,6 +59,7 @@ final class AtomicCommit extends TimeoutWheel.Entry {
       ForwardedSteps steps,
       Attempt attempt,
       String scope,
+      int retries,
       long deadlineNanos,
       Runnable ended) {
     this.replicas = replicas;
@@ -66,7 +68,7 @@ final class AtomicCommit extends TimeoutWheel.Entry {
     this.ended = ended;
     for (Participant each : attempt.participants()) {
       Partition partition = new Partition(each.table(), each.token(), each.key(), scope);
-      links.add(new ProposerLink(replicas, steps, attempt, partition, deadlineNanos, links));
+      links.add(new ProposerLink(replicas, steps, attempt, partition, retries, links));
     }
     planTick();
   }
@@ -74,6 +76,11 @@ final class AtomicCommit extends TimeoutWheel.Entry {
   /** Returns a link for each participant, in their order. */
   List<ProposerLink> links() {
     return links;
+  }
+
+  /** Returns the usual time of a step at all participants, once each has had one. */
+  long stepNanos() {
+    return links.stream().mapToLong(ProposerLink::stepNanos).max().orElse(0);
   }
 
   /** Reserves memory until the end of the attempt. Returns false if there is not enough. */
@@ -91,7 +98,8 @@ final class AtomicCommit extends TimeoutWheel.Entry {
 
   @Override
   public void timedOut() {
-    if (replicas.nowNanos() - deadlineNanos >= 0) {
+    if (replicas.nowNanos() - deadlineNanos >= 0
+        && links.stream().noneMatch(ProposerLink::makesProgress)) {
       end();
     } else {
       planTick();

@@ -2,26 +2,27 @@ package io.quorate.coordinator.transaction;
 
 import io.quorate.coordinator.internode.ReplicaRefusal;
 import io.quorate.coordinator.lock.Attempt;
+import io.quorate.coordinator.lock.Hop;
+import io.quorate.coordinator.lock.LockTable;
 import io.quorate.coordinator.lock.Step;
 import io.quorate.coordinator.lock.StepReply;
 import io.quorate.coordinator.lock.StepReply.State;
 import io.quorate.coordinator.paxos.ForwardedSteps;
 import io.quorate.coordinator.paxos.PaxosRequest.Partition;
+import io.quorate.coordinator.quorum.ReplicaOrder;
 import io.quorate.coordinator.quorum.Replicas;
 import io.quorate.coordinator.quorum.RequestQuorum;
 import io.quorate.environment.Answer;
 import io.quorate.environment.Invariant;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.NodeInfo;
-import io.quorate.metadata.TableMetadata;
-import io.quorate.protocol.ConsistencyLevel;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The way from one attempt to the proposer of one partition, which is its first live replica. Has
- * at most one step under way.
+ * The way from one attempt to the proposer of one partition, the first one of {@link
+ * ReplicaOrder#ofProposers} unless that names another. Has at most one step under way.
  *
  * <p>A step may wait for long. So at each {@link #tick} the link sends a renewal, which the
  * proposer answers at once. If the proposer does not know the step, the link sends it again. If the
@@ -35,19 +36,23 @@ import org.jspecify.annotations.Nullable;
 final class ProposerLink {
   static final long TICK_NANOS = 100_000_000;
 
-  /** The silence after which the next replica is asked. It doubles each time. */
+  /** The least silence after which the next replica is asked. It doubles each time. */
   private static final long PATIENCE_NANOS = 400_000_000;
 
-  /** The factor for all times if replicas are in other data centres. */
-  private static final int DISTANCE_FACTOR = 3;
+  private static final int MAX_DOUBLINGS = 6;
 
-  private static final int MAX_DOUBLINGS = 3;
+  /** A step that a proposer has not answered for this long, or for some rounds, is sent again. */
+  private static final long STEP_NANOS = 5_000_000_000L;
+
+  private static final int STEP_ROUNDS = 16;
 
   private final Replicas replicas;
   private final ForwardedSteps steps;
   private final Attempt attempt;
   private final Partition partition;
-  private final long deadlineNanos;
+
+  /** The number of earlier attempts of the transaction. Each one doubles the lease. */
+  private final int retries;
 
   /** The links of the attempt in the order of their locks, including this link. */
   private final List<ProposerLink> all;
@@ -65,42 +70,49 @@ final class ProposerLink {
   private boolean isRenewing;
   private boolean holdsLock;
   private boolean isResolved;
+  private boolean isCrowded;
   private int changes;
   private long heardNanos;
   private long patienceNanos = PATIENCE_NANOS;
+  private long roundNanos;
+  private Hop hop = Hop.FIRST;
+
+  /** When the proposer has last answered a step, or confirmed that one waits. */
+  private long progressNanos;
 
   ProposerLink(
       Replicas replicas,
       ForwardedSteps steps,
       Attempt attempt,
       Partition partition,
-      long deadlineNanos,
+      int retries,
       List<ProposerLink> all) {
     this.replicas = replicas;
     this.steps = steps;
     this.attempt = attempt;
     this.partition = partition;
-    this.deadlineNanos = deadlineNanos;
+    this.retries = retries;
     this.all = all;
+    this.progressNanos = replicas.nowNanos() - STEP_NANOS;
   }
 
-  /** Returns the replicas that decide on a partition; null if its table is unknown. */
-  static @Nullable RequestQuorum deciding(Replicas replicas, Partition partition) {
-    ClusterMetadata metadata = replicas.ring().metadata();
-    TableMetadata table = metadata.table(partition.table());
-    ConsistencyLevel level =
-        partition.scope().isEmpty() ? ConsistencyLevel.SERIAL : ConsistencyLevel.LOCAL_SERIAL;
-    return table == null
-        ? null
-        : RequestQuorum.ofWrite(
-            metadata, table.keyspace(), partition.token(), level, replicas.localDatacenter());
+  /** Returns the usual time from a step to its answer, if the proposer makes one proposal. */
+  long stepNanos() {
+    return roundNanos + travelNanos();
   }
 
-  /** Returns whether a deciding replica is in another data centre. */
-  static boolean isDistant(Replicas replicas, RequestQuorum quorum) {
-    return quorum.targets().stream()
-        .anyMatch(each ->
-            quorum.weight(each) > 0 && !each.datacenter().equals(replicas.localDatacenter()));
+  private long travelNanos() {
+    return proposer == null ? 0 : replicas.internode().peers().roundTripNanos(proposer);
+  }
+
+  /** Returns whether the step waits among several other requests. */
+  boolean isCrowded() {
+    return isCrowded;
+  }
+
+  /** Returns whether a proposer is known to work on a step. */
+  boolean makesProgress() {
+    return step != null && replicas.nowNanos() - progressNanos < 2 * patienceNanos;
   }
 
   /** Sends a step instead of the one before. The receiver gets its answer in a later task. */
@@ -109,6 +121,7 @@ final class ProposerLink {
     step = next;
     receiver = nextReceiver;
     holdsLock = false;
+    hop = hop == Hop.LAST ? Hop.SECOND : hop; // each step may follow a proposer that has taken over
     send(next);
   }
 
@@ -141,6 +154,7 @@ final class ProposerLink {
   void stop() {
     step = null;
     holdsLock = false;
+    isCrowded = false;
     copies++;
   }
 
@@ -157,24 +171,31 @@ final class ProposerLink {
 
   /** Returns the proposer that was asked last, if it is still possible; null if none is. */
   private @Nullable NodeInfo choose() {
-    RequestQuorum quorum = deciding(replicas, partition);
+    RequestQuorum quorum = partition.deciding(replicas);
     if (quorum == null) {
       return null;
     }
-    List<NodeInfo> candidates =
-        quorum.targets().stream()
-            .filter(each -> quorum.weight(each) > 0 && replicas.canAnswer(each, quorum))
-            .toList();
+    roundNanos = replicas.roundNanos(quorum);
+    List<NodeInfo> candidates = ReplicaOrder.ofProposers(replicas, quorum);
     if (proposer == null || !candidates.contains(proposer)) {
       proposer = candidates.isEmpty() ? null : candidates.get(changes % candidates.size());
-      int factor = isDistant(replicas, quorum) ? DISTANCE_FACTOR : 1;
-      patienceNanos = (factor * PATIENCE_NANOS) << Math.min(changes, MAX_DOUBLINGS);
     }
+    patienceNanos = Math.max(PATIENCE_NANOS, 4 * travelNanos()) << Math.min(changes, MAX_DOUBLINGS);
     return proposer;
   }
 
   private void ask(NodeInfo to, Step sent, Answer<StepReply, ReplicaRefusal> answer) {
-    steps.send(to, partition, sent, replicas.ring().metadata().epoch(), deadlineNanos, answer);
+    // A renewal follows the answer to the last one, at the next tick.
+    long leaseNanos = Math.max(LockTable.LEASE_NANOS, 3 * (travelNanos() + TICK_NANOS));
+    leaseNanos <<= Math.min(retries, MAX_DOUBLINGS);
+    steps.send(
+        to,
+        partition,
+        sent,
+        new LockTable.Sender(hop, Math.min(leaseNanos, ForwardedSteps.MAX_LEASE_NANOS)),
+        replicas.ring().metadata().epoch(),
+        replicas.nowNanos() + Math.max(STEP_NANOS + patienceNanos, STEP_ROUNDS * roundNanos),
+        answer);
   }
 
   private void answered(int copy, StepReply reply) {
@@ -183,6 +204,12 @@ final class ProposerLink {
     }
     if (reply.is(State.UNKNOWN)) {
       isSent = false;
+    } else if (step != null && reply instanceof StepReply.Redirect redirect && hop != Hop.LAST) {
+      RequestQuorum quorum = partition.deciding(replicas);
+      proposer =
+          quorum == null ? null : ReplicaOrder.proposer(replicas, quorum, redirect.proposer());
+      hop = hop.next();
+      send(step);
     } else if (step != null && step.isAnsweredBy(reply)) {
       finish(reply);
     } else {
@@ -192,13 +219,15 @@ final class ProposerLink {
 
   private void finish(StepReply reply) {
     isResolved |= step instanceof Step.Resolve;
+    progressNanos = replicas.nowNanos();
     stop();
     holdsLock = reply instanceof StepReply.Locked;
     receiver.accept(reply);
   }
 
   private void refused(int copy, ReplicaRefusal refusal) {
-    if (copy == copies && refusal.isStale()) {
+    boolean isStillWaiting = refusal.kind() == ReplicaRefusal.Kind.TIMEOUT && makesProgress();
+    if (copy == copies && (refusal.isStale() || isStillWaiting)) {
       isSent = false; // by the next tick, this node may have newer metadata
     } else if (copy == copies) {
       changeProposer();
@@ -207,6 +236,7 @@ final class ProposerLink {
 
   private void changeProposer() {
     changes++;
+    hop = Hop.FIRST;
     proposer = null;
     isSent = false;
   }
@@ -223,6 +253,7 @@ final class ProposerLink {
       isRenewing = false; // the renewal may be lost
       if (step != null && isSent && !steps.hasAnsweredSince(proposer, now - patienceNanos)) {
         changeProposer();
+        hop = Hop.LAST; // the next one must not send the step back
       }
     }
     if (step != null && !isSent) {
@@ -246,7 +277,9 @@ final class ProposerLink {
     isRenewing = false;
     if (copy == copies) {
       heardNanos = replicas.nowNanos();
-      isSent &= reply.is(State.WAITING);
+      isCrowded = reply.is(State.CROWDED);
+      isSent &= isCrowded || reply.is(State.WAITING);
+      progressNanos = isSent ? heardNanos : progressNanos;
     }
   }
 

@@ -54,6 +54,10 @@ import org.jspecify.annotations.Nullable;
  * then stages its changes or validates its reads. An attempt that has lost a lock is aborted, and
  * the next one begins while there is time.
  *
+ * <p>A transaction stops waiting for its locks when too little time is left for its commit. It is
+ * then refused as not applied. Otherwise each transaction of a long queue would get the locks just
+ * before its time limit, and end with an unknown outcome.
+ *
  * <p>The outcome is stored with the changes of the <em>homes</em>: in each table, the first
  * partition that may be written. Each lock looks it up. So a transaction is applied once, also if
  * the client repeats it after one table was dropped and created again, or if a recovery has
@@ -70,6 +74,12 @@ final class TransactionCoordination extends TimeoutWheel.Entry {
   private static final RequestFailure NO_MEMORY =
       RequestFailure.overloaded(
           "There is no memory for the rows of this transaction now: send fewer large ones at once");
+
+  private static final RequestFailure TOO_LATE =
+      RequestFailure.overloaded(
+          "The transaction was not applied, because too little time was left for its commit. It"
+              + " waited for other transactions on its rows, for a backup or for replicas; see"
+              + " 'nodetool transactions'");
 
   private final TransactionService.Services node;
   private final Replicas replicas;
@@ -96,6 +106,7 @@ final class TransactionCoordination extends TimeoutWheel.Entry {
 
   private boolean hasStaged;
   private boolean isAnswered;
+  private long beganNanos;
 
   /**
    * @param index its place in {@link Transaction#parts}
@@ -136,6 +147,7 @@ final class TransactionCoordination extends TimeoutWheel.Entry {
   }
 
   void start() {
+    beganNanos = replicas.nowNanos();
     replicas.internode().timeouts().enter(this, context.deadlineNanos());
     begin();
   }
@@ -175,6 +187,7 @@ final class TransactionCoordination extends TimeoutWheel.Entry {
               Run run = new Run(metadata, attempt, List.copyOf(found.values()));
               locking = run;
               run.locks.start();
+              planTimeout();
             }
           });
     }
@@ -229,7 +242,29 @@ final class TransactionCoordination extends TimeoutWheel.Entry {
 
   @Override
   public void timedOut() {
-    fail(timeout());
+    if (replicas.nowNanos() - endNanos() < 0) {
+      planTimeout();
+    } else {
+      fail(mayWrite() ? TOO_LATE : timeout());
+    }
+  }
+
+  /** The time of a commit changes with the proposers, so it is looked at again before the end. */
+  private void planTimeout() {
+    long nextNanos = Math.max(earliestEndNanos(), replicas.nowNanos() + ProposerLink.TICK_NANOS);
+    replicas.internode().timeouts().enter(this, Math.min(nextNanos, endNanos()));
+  }
+
+  /** Returns the time at which the client gets an error. */
+  private long endNanos() {
+    return locking == null || !mayWrite() || hasStaged
+        ? context.deadlineNanos()
+        : Math.max(earliestEndNanos(), context.deadlineNanos() - locking.commitNanos());
+  }
+
+  /** The locks get at least a third of the time. */
+  private long earliestEndNanos() {
+    return beganNanos + (context.deadlineNanos() - beganNanos) / 3;
   }
 
   private RequestFailure timeout() {
@@ -302,9 +337,22 @@ final class TransactionCoordination extends TimeoutWheel.Entry {
       String scope = serial == ConsistencyLevel.LOCAL_SERIAL ? replicas.localDatacenter() : "";
       long deadlineNanos = context.deadlineNanos() + TransactionService.RESOLUTION_NANOS;
       this.commit =
-          new AtomicCommit(replicas, node.steps(), attempt, scope, deadlineNanos, () -> {});
+          new AtomicCommit(
+              replicas, node.steps(), attempt, scope, attempts - 1, deadlineNanos, () -> {});
       this.locks = new Locking(commit, this);
       trace.locksPartitions(members.size(), attempts);
+    }
+
+    /** Returns the time that the attempt may need once it has its locks. */
+    long commitNanos() {
+      // At some levels the client also waits for the resolution. A proposal may be under way.
+      boolean awaitsResolution =
+          context.level() == ConsistencyLevel.ALL
+              || (serial == ConsistencyLevel.SERIAL
+                  && context.level() == ConsistencyLevel.LOCAL_QUORUM);
+      // In a crowd, no attempt takes its first lock unless it also has the time for the others.
+      boolean isCrowded = commit.links().stream().anyMatch(ProposerLink::isCrowded);
+      return commit.stepNanos() * (5 + (awaitsResolution ? 4 : 0) + (isCrowded ? 5 : 0)) / 4;
     }
 
     void abandon() {

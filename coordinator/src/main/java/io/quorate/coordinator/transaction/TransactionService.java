@@ -29,11 +29,14 @@ import java.util.concurrent.ConcurrentHashMap;
  * <p>Safe for use from every shard.
  */
 public final class TransactionService {
-  /** The time for which one node tries to resolve the intents of an attempt. */
+  /** The time for which one node tries to resolve the intents of an attempt without progress. */
   static final long RESOLUTION_NANOS = 5_000_000_000L;
 
-  /** The least age of an intent that is recovered, if replicas are in other data centres. */
-  private static final long DISTANT_AGE_NANOS = 1_200_000_000;
+  /**
+   * The least age of an intent that is recovered. Its coordinator needs nearly as many rounds, and
+   * twice as many for a commit record.
+   */
+  private static final int AGE_ROUNDS = 6;
 
   private static final int MAX_RECOVERIES = 1_000;
 
@@ -78,9 +81,9 @@ public final class TransactionService {
   private void recover(Partition partition, HeldIntent old) {
     Replicas replicas = node.replicas();
     Attempt attempt = old.attempt();
-    RequestQuorum quorum = ProposerLink.deciding(replicas, partition);
+    RequestQuorum quorum = partition.deciding(replicas);
     if (quorum == null
-        || (ProposerLink.isDistant(replicas, quorum) && old.ageNanos() < DISTANT_AGE_NANOS)
+        || old.ageNanos() < (old.isCommitted() ? 2 : 1) * AGE_ROUNDS * replicas.roundNanos(quorum)
         || recovering.size() >= MAX_RECOVERIES
         || !recovering.add(attempt.id())) {
       return;
@@ -91,6 +94,7 @@ public final class TransactionService {
             node.steps(),
             attempt,
             partition.scope(),
+            0,
             replicas.nowNanos() + RESOLUTION_NANOS,
             () -> recovering.remove(attempt.id()))
         .decide(index -> new Step.Query(attempt.id()), (commits, votes) -> {});

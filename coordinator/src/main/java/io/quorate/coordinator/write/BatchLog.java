@@ -205,6 +205,7 @@ public final class BatchLog {
       some.sort(Comparator.comparing(node -> internode.slowReplicas().contains(node, now)));
     }
     elsewhere.addAll(sameRack);
+    elsewhere.sort(Comparator.comparing(internode.peers()::isSick));
     return elsewhere;
   }
 

@@ -2,11 +2,13 @@ package io.quorate.coordinator.write;
 
 import io.netty.buffer.ByteBuf;
 import io.quorate.coordinator.internode.Internode;
+import io.quorate.coordinator.internode.Internode.SharedRequest;
 import io.quorate.coordinator.internode.Internode.Status;
 import io.quorate.coordinator.internode.ReplicaRefusal;
 import io.quorate.coordinator.internode.TimeoutWheel;
 import io.quorate.coordinator.internode.Verb;
 import io.quorate.coordinator.quorum.CoordinationTrace;
+import io.quorate.coordinator.quorum.Fanout;
 import io.quorate.coordinator.quorum.QuorumTracker;
 import io.quorate.coordinator.quorum.Replicas;
 import io.quorate.coordinator.quorum.RequestQuorum;
@@ -41,6 +43,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Owned by the calling shard.
  */
 public final class WriteCoordination extends TimeoutWheel.Entry {
+  private static final long BACKLOG_NANOS = 500_000_000;
+
   private final Replicas replicas;
   private final CoordinationTrace trace;
   private final Mutation mutation;
@@ -101,6 +105,7 @@ public final class WriteCoordination extends TimeoutWheel.Entry {
 
   private void send(boolean hasOwnCopy) {
     replicas.internode().timeouts().enter(this, deadlineNanos);
+    Fanout distant = null;
     for (NodeInfo replica : quorum.targets()) {
       if (replicas.isLocal(replica) && hasOwnCopy) {
         acknowledged(replica);
@@ -112,6 +117,12 @@ public final class WriteCoordination extends TimeoutWheel.Entry {
       } else if (replicas.isLocal(replica)) {
         trace.asksToStore(replica, mutation.sizeBytes());
         replicas.local().write(mutation, quorum.epoch(), new OwnCopy(replica));
+      } else if (isBehindCongestion(replica)) {
+        keepHint(replica);
+      } else if (Fanout.reaches(replicas, replica)) {
+        trace.asksToStore(replica, mutation.sizeBytes());
+        distant = distant == null ? fanout() : distant;
+        distant.add(replica, new RemoteCopy(replica));
       } else {
         Internode internode = replicas.internode();
         byte[] bytes = mutation.bytes();
@@ -129,6 +140,25 @@ public final class WriteCoordination extends TimeoutWheel.Entry {
                 .writeBytes(bytes));
       }
     }
+    if (distant != null) {
+      distant.send();
+    }
+  }
+
+  /**
+   * Returns whether a replica that the level does not need has a long queue of writes. This write
+   * would expire there, and then cross the link again as a hint.
+   */
+  private boolean isBehindCongestion(NodeInfo replica) {
+    return quorum.weight(replica) == 0
+        && replicas.internode().isBacklogged(replica, Verb.MUTATION, BACKLOG_NANOS);
+  }
+
+  private Fanout fanout() {
+    return new Fanout(
+        replicas,
+        new SharedRequest(Verb.MUTATION, mutation.bytes(), quorum.epoch(), deadlineNanos, false),
+        () -> waiting != null);
   }
 
   private void keepHint(NodeInfo replica) {

@@ -46,8 +46,11 @@ class MalformedStepsTest {
   /** Decides steps in one batch, and returns the resulting intents. */
   private List<Intent> decide(Step... steps) {
     List<StepReply> replies = new ArrayList<>();
-    Stream.of(steps).forEach(step -> table.add(step, 0, 0, replies::add));
-    LockTable.Steps admitted = table.admit(List.of(), List.of(), 0).steps();
+    Stream.of(steps)
+        .forEach(step ->
+            table.add(
+                step, new LockTable.Sender(Hop.LAST, LockTable.LEASE_NANOS), 0, 0, replies::add));
+    LockTable.Steps admitted = table.admit(List.of(), List.of(), 0, 0).steps();
     StepBatch batch = new StepBatch(table, PARTITION, List.of(), admitted, steps.length, 0);
     ReadResult noRows = new ReadResult(new byte[] {0}, 0, null);
     batch.evaluate(

@@ -9,6 +9,7 @@ import io.quorate.coordinator.SimulatedReplicas.Peer;
 import io.quorate.coordinator.internode.Internode;
 import io.quorate.coordinator.internode.ReplicaRefusal;
 import io.quorate.coordinator.internode.Verb;
+import io.quorate.coordinator.lock.Hop;
 import io.quorate.coordinator.lock.SerialRows;
 import io.quorate.coordinator.paxos.SerialSimulation.Bug;
 import io.quorate.coordinator.quorum.RequestQuorum;
@@ -162,7 +163,13 @@ public class ConditionalUpdatesTest {
               from.deadline(),
               from.ring.metadata().epoch());
       SerialCodec.writeRequest(
-          request, id, isRepetition, swap, ConsistencyLevel.SERIAL, ConsistencyLevel.QUORUM);
+          request,
+          id,
+          isRepetition,
+          Hop.LAST,
+          swap,
+          ConsistencyLevel.SERIAL,
+          ConsistencyLevel.QUORUM);
       from.internode.send(proposer.info.internode(), request);
     });
     return answers;

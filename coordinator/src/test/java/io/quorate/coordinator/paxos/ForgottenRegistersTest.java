@@ -147,7 +147,9 @@ class ForgottenRegistersTest {
     RecordedAnswer<PaxosReply, ReplicaRefusal> forgotten = new RecordedAnswer<>();
     ProposalNumber last = register(old).committedNumber();
     old.onShard(() ->
-        old.serial.acceptor().handle(new PaxosRequest.Forget(PARTITION, last, true), forgotten));
+        old.serial
+            .acceptor()
+            .handle(new PaxosRequest.Forget(PARTITION, last, true, null), forgotten));
     nodes.run(SimulatedReplicas.TIMEOUT_NANOS);
     assertThat(forgotten.value()).isInstanceOf(PaxosReply.Accepted.class);
 
@@ -157,7 +159,7 @@ class ForgottenRegistersTest {
         new Partition(PARTITION.table(), SimulatedReplicas.token(2), SimulatedReplicas.key(2), "");
     RecordedAnswer<PaxosReply, ReplicaRefusal> reply = new RecordedAnswer<>();
     next.onShard(
-        () -> next.serial.acceptor().handle(new PaxosRequest.Prepare(other, ballot), reply));
+        () -> next.serial.acceptor().handle(new PaxosRequest.Prepare(other, ballot, false), reply));
     nodes.run(SimulatedReplicas.TIMEOUT_NANOS);
     assertThat(reply.value()).isInstanceOf(PaxosReply.Higher.class);
   }
@@ -213,7 +215,7 @@ class ForgottenRegistersTest {
     for (UUID table : tables) {
       PaxosRequest prepare =
           new PaxosRequest.Prepare(
-              new Partition(table, PARTITION.token(), PARTITION.key(), ""), ballot);
+              new Partition(table, PARTITION.token(), PARTITION.key(), ""), ballot, false);
       old.onShard(() -> old.serial.acceptor().handle(prepare, new RecordedAnswer<>()));
     }
     nodes.run(SimulatedReplicas.TIMEOUT_NANOS / 2);

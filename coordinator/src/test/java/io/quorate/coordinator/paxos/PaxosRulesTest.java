@@ -63,15 +63,17 @@ class PaxosRulesTest {
             .serial
             .proposer()
             .submit(
-                id,
-                isRepetition,
-                statement,
                 SimulatedReplicas.token(1),
-                ConsistencyLevel.SERIAL,
-                ConsistencyLevel.ANY,
-                "dc1",
-                nodes.world.nowNanos() + timeoutNanos,
-                answer));
+                new Submission(
+                    id,
+                    isRepetition,
+                    statement,
+                    ConsistencyLevel.SERIAL,
+                    ConsistencyLevel.ANY,
+                    "dc1",
+                    nodes.world.nowNanos() + timeoutNanos,
+                    proposer.serial.proposer().caller(),
+                    answer)));
   }
 
   /** Decides {@code SET row = next IF row = expected} at a proposer. */
@@ -142,7 +144,7 @@ class PaxosRulesTest {
     if (!rule) {
       nodes.alteration =
           (from, to, request) -> {
-            if (request.needsWitness()) {
+            if (request.isStaggered()) {
               tell(from, request.withoutEvidence());
             }
             return request;
@@ -211,8 +213,8 @@ class PaxosRulesTest {
           Objects.requireNonNull(
                   a.registers().get(new RegisterRows.Key(SimulatedReplicas.TABLE_ID, "")))
               .committedNumber();
-      tell(a, new Forget(partition, last, true));
-      tell(b, new Forget(partition, last, true));
+      tell(a, new Forget(partition, last, true, null));
+      tell(b, new Forget(partition, last, true, null));
     }
     nodes.run(LONG_NANOS);
     nodes.world.links().heal();

@@ -22,7 +22,7 @@ class SerialCodecTest {
     ByteBuf message = Unpooled.buffer();
     SerialCodec.writeFailure(message, failure);
     List<Object> told = new ArrayList<>();
-    SerialCodec.readReply(message).tell(Answer.of(told::add, told::add));
+    SerialCodec.readReply(message).tell(Answer.of(told::add, told::add), told::add);
     assertThat(told).containsExactly(failure);
   }
 }

@@ -65,15 +65,17 @@ class SkippedProposalsTest {
             .serial
             .proposer()
             .submit(
-                new UUID(1, next),
-                false,
-                new SwapStatement(key, row, expected, next, 0),
                 SimulatedReplicas.token(key),
-                ConsistencyLevel.SERIAL,
-                ConsistencyLevel.QUORUM,
-                "dc1",
-                proposer.deadline(),
-                outcome));
+                new Submission(
+                    new UUID(1, next),
+                    false,
+                    new SwapStatement(key, row, expected, next, 0),
+                    ConsistencyLevel.SERIAL,
+                    ConsistencyLevel.QUORUM,
+                    "dc1",
+                    proposer.deadline(),
+                    proposer.serial.proposer().caller(),
+                    outcome)));
     nodes.world.runUntil(() -> !outcome.isOpen(), SimulatedReplicas.TIMEOUT_NANOS);
     assertThat(outcome.value().applied()).isTrue();
     nodes.run(SHORT_NANOS);
@@ -176,7 +178,7 @@ class SkippedProposalsTest {
             "");
     swap(a, Y, 0, 7);
     ProposalNumber last = held.getLast().proposal().number();
-    tellB(new Prepare(partition, new Ballot(last.ballot().micros() + 1, c.info.hostId())));
+    tellB(new Prepare(partition, new Ballot(last.ballot().micros() + 1, c.info.hostId()), false));
     nodes.alteration = (from, to, request) -> request;
     nodes.run(TimeUnit.SECONDS.toNanos(3));
     assertThat(refuses(key, 2_000)).isFalse();

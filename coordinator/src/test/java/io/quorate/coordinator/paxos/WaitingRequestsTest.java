@@ -7,6 +7,7 @@ import io.quorate.coordinator.SimulatedReplicas;
 import io.quorate.coordinator.SimulatedReplicas.Peer;
 import io.quorate.coordinator.internode.Internode;
 import io.quorate.coordinator.internode.Verb;
+import io.quorate.coordinator.lock.Hop;
 import io.quorate.coordinator.replica.AwaitedUpdates;
 import io.quorate.coordinator.replica.ReadCodec;
 import io.quorate.coordinator.request.PartitionRead;
@@ -87,6 +88,7 @@ public class WaitingRequestsTest {
         out,
         new UUID(1, statement),
         false,
+        Hop.LAST,
         new SerialRead(read),
         ConsistencyLevel.SERIAL,
         ConsistencyLevel.SERIAL);

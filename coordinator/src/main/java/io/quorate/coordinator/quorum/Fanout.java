@@ -1,0 +1,97 @@
+package io.quorate.coordinator.quorum;
+
+import io.quorate.coordinator.internode.Internode;
+import io.quorate.coordinator.internode.Internode.Pending;
+import io.quorate.coordinator.internode.Internode.SharedRequest;
+import io.quorate.coordinator.internode.TimeoutWheel;
+import io.quorate.metadata.NodeInfo;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+
+/**
+ * One request to replicas in other data centres. It crosses to each of them once: the first healthy
+ * replica there is the <em>relay</em>, and passes it on to the others.
+ *
+ * <p>Example: a write at EACH_QUORUM goes to D, E and F in another data centre. D is the relay, and
+ * has just died. When the answers are overdue, the write is sent straight to each replica. At
+ * LOCAL_QUORUM nobody waits for these answers, so all three get hints instead.
+ *
+ * <p>Owned by the calling shard.
+ */
+public final class Fanout extends TimeoutWheel.Entry {
+  private final Replicas replicas;
+  private final SharedRequest request;
+  private final BooleanSupplier isAwaited;
+  private final List<Target> targets = new ArrayList<>();
+
+  private record Target(NodeInfo replica, Pending answer) {}
+
+  /**
+   * @param isAwaited returns whether further answers are needed
+   */
+  public Fanout(Replicas replicas, SharedRequest request, BooleanSupplier isAwaited) {
+    this.replicas = replicas;
+    this.request = request;
+    this.isAwaited = isAwaited;
+  }
+
+  /** Returns whether a replica is reached through a relay. */
+  public static boolean reaches(Replicas replicas, NodeInfo replica) {
+    return !replica.datacenter().equals(replicas.localDatacenter())
+        && replicas.internode().peers().isInOtherRegion(replica.internode());
+  }
+
+  /** Adds a replica for which {@link #reaches} holds. */
+  public void add(NodeInfo replica, Pending answer) {
+    targets.add(new Target(replica, answer));
+  }
+
+  public void send() {
+    Internode internode = replicas.internode();
+    targets.sort(
+        Comparator.comparing((Target each) -> each.replica.datacenter())
+            .thenComparing(each -> internode.peers().isSick(each.replica)));
+    long writeNanos = 0;
+    for (int first = 0, end = 1; first < targets.size(); end++) {
+      if (end == targets.size()
+          || end - first == Internode.MAX_RELAYED
+          || !datacenter(end).equals(datacenter(first))) {
+        List<Target> group = targets.subList(first, end);
+        internode.relay(
+            group.stream().map(each -> each.replica.internode()).toList(),
+            request,
+            group.stream().map(Target::answer).toList());
+        writeNanos = Math.max(writeNanos, usualNanos(group.getFirst().replica));
+        first = end;
+      }
+    }
+    if (targets.size() > 1 && isAwaited.getAsBoolean()) {
+      long now = replicas.nowNanos();
+      long overdueNanos = 2 * writeNanos + Replicas.MIN_OVERDUE_NANOS;
+      internode
+          .timeouts()
+          .enter(this, now + Math.min(overdueNanos, (request.deadlineNanos() - now) / 2));
+    }
+  }
+
+  private String datacenter(int index) {
+    return targets.get(index).replica.datacenter();
+  }
+
+  private long usualNanos(NodeInfo relay) {
+    Internode internode = replicas.internode();
+    return Math.max(
+        internode.peers().writeNanos(relay), internode.usualNanos(relay, request.verb()));
+  }
+
+  @Override
+  public void timedOut() {
+    for (Target each : targets) {
+      if (each.answer.isOpen() && isAwaited.getAsBoolean()) {
+        replicas.internode().repeat(request, each.answer);
+      }
+    }
+  }
+}
