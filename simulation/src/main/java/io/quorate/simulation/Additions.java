@@ -161,7 +161,7 @@ public final class Additions {
             ConsistencyLevel.ALL,
             read -> found[0] = read.outcome() == Outcome.OK ? read.value() : -1);
       }
-      world.runUntil(() -> found[0] >= 0, TimeUnit.SECONDS.toNanos(3));
+      world.runUntil(() -> found[0] >= 0, cluster.limit(TimeUnit.SECONDS.toNanos(3)));
     }
     return found[0];
   }

@@ -136,6 +136,11 @@ final class Combinations {
       case Fault.IMPORTS, Setting.NO_COMMIT_LOG, Setting.EXPIRY, Setting.LAZY_NODE ->
           List.of(Workload.DELETES);
       case Setting.THREE_RACKS, Setting.TWO_DATACENTERS -> List.of(Setting.NETWORK_TOPOLOGY);
+      case Setting.EQUAL_DATACENTERS, Setting.THREE_DATACENTERS, Fault.CONGESTION ->
+          List.of(Setting.TWO_DATACENTERS);
+      case Fault.DISTANCE -> List.of(Setting.TWO_DATACENTERS, Setting.LONG_TIME_LIMITS);
+      case Fault.SLOW_SYNCS, Fault.SICK_NODE, Fault.SLOW_PROCESSORS ->
+          List.of(Setting.LONG_TIME_LIMITS);
       case Setting.LOCAL_SERIAL -> List.of(Setting.TWO_DATACENTERS, Workload.LISTS);
       case Setting.LOG_ARCHIVE -> List.of(Workload.RESTORES);
       case Fault.CLOCK_EXCURSIONS -> List.of(Workload.RESTORES, Setting.LOG_ARCHIVE);

@@ -160,7 +160,7 @@ final class ConditionalRegisters implements Actor {
               attempt.end(new Action.Read(value));
             },
             failure -> attempt.end(null)));
-    world.after(PATIENCE_NANOS, () -> attempt.end(null));
+    world.after(cluster.limit(PATIENCE_NANOS), () -> attempt.end(null));
   }
 
   /** Reads a register at a node. */
@@ -180,7 +180,7 @@ final class ConditionalRegisters implements Actor {
         .execute(() ->
             coordinator.read(
                 read,
-                new RequestContext(level, world.nowNanos() + REQUEST_NANOS),
+                new RequestContext(level, world.nowNanos() + cluster.limit(REQUEST_NANOS)),
                 Answer.of(
                     result -> answer.succeeded(Registers.value(result.fragment())),
                     answer::failed)));
@@ -211,7 +211,7 @@ final class ConditionalRegisters implements Actor {
               }
               attempt.endUnknown(swap);
             }));
-    world.after(PATIENCE_NANOS, () -> attempt.endUnknown(swap));
+    world.after(cluster.limit(PATIENCE_NANOS), () -> attempt.endUnknown(swap));
   }
 
   /** Sends a conditional update to a node. */
@@ -231,7 +231,8 @@ final class ConditionalRegisters implements Actor {
                 false,
                 statement,
                 ConsistencyLevel.SERIAL,
-                new RequestContext(ConsistencyLevel.QUORUM, world.nowNanos() + REQUEST_NANOS),
+                new RequestContext(
+                    ConsistencyLevel.QUORUM, world.nowNanos() + cluster.limit(REQUEST_NANOS)),
                 answer));
   }
 

@@ -141,7 +141,8 @@ final class Counters implements Actor {
         .execute(() ->
             coordinator.writeCounters(
                 List.of(new TableMutation(TABLE, increment, true)),
-                new RequestContext(level, world.nowNanos() + TimeUnit.SECONDS.toNanos(1)),
+                new RequestContext(
+                    level, world.nowNanos() + cluster.limit(TimeUnit.SECONDS.toNanos(1))),
                 answer));
   }
 
@@ -197,9 +198,10 @@ final class Counters implements Actor {
                   .read(
                       read,
                       new RequestContext(
-                          ConsistencyLevel.ALL, world.nowNanos() + TimeUnit.SECONDS.toNanos(2)),
+                          ConsistencyLevel.ALL,
+                          world.nowNanos() + cluster.limit(TimeUnit.SECONDS.toNanos(2))),
                       Answer.of(result -> found[0] = value(result), failure -> {})));
-      world.runUntil(() -> found[0] >= 0, TimeUnit.SECONDS.toNanos(3));
+      world.runUntil(() -> found[0] >= 0, cluster.limit(TimeUnit.SECONDS.toNanos(3)));
     }
     return found[0];
   }

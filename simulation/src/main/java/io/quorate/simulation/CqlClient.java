@@ -56,7 +56,7 @@ final class CqlClient {
             then.accept(response);
           }
         };
-    world.after(PATIENCE_NANOS * cluster.timeFactor(), () -> once.accept(NO_ANSWER));
+    world.after(cluster.limit(PATIENCE_NANOS), () -> once.accept(NO_ANSWER));
     QueryProcessor processor = cluster.node(host).queries().processor();
     ClientState client = new ClientState(new MemoryBudget(MEMORY_BYTES).open(), null);
     cluster

@@ -11,6 +11,14 @@ public enum Fault implements Ingredient {
   UNRELIABLE_LINKS,
   /** Messages take 1 to 12 ms, so that changes of the metadata overtake requests. */
   SLOW_LINKS,
+  /** A round trip between data centres takes 20 to 300 ms. */
+  DISTANCE,
+  /** A link between data centres carries only 10 to 80 kB/s, for up to 10 s. */
+  CONGESTION(5_000),
+  /** The messages of one node take up to 250 ms more, its syncs up to 1 s, or its tasks 2 ms. */
+  SICK_NODE,
+  /** Each task of each node waits up to 0.5 ms for a processor. */
+  SLOW_PROCESSORS,
   /** Every second write, and one of 50 other messages, is sent again up to 100 s later. */
   LATE_COPIES,
   /** A node or a group of nodes is cut off, in one or both directions. */
@@ -53,6 +61,10 @@ public enum Fault implements Ingredient {
 
   /** All disks are slow, so that requests meet flushes and builds of indexes. */
   SLOW_DISKS,
+  /** Each sync of each node takes the same time, up to 0.6 s. */
+  SLOW_SYNCS,
+  /** No sync of a disk ends for up to 8 s. */
+  HUNG_DISKS(9_600),
   /** A disk is up to 200 times as slow for up to 3 s. */
   DISK_STALLS(9_600),
   /** Several nodes flush or compact a table. */

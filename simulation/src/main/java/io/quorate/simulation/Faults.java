@@ -88,6 +88,12 @@ final class Faults {
       case LOSSY_LINKS -> run.world.links().unreliable(0.01, 0.01, 0.02);
       case UNRELIABLE_LINKS -> run.world.links().unreliable(0.002, 0.01, 0.02);
       case SLOW_LINKS -> run.world.links().latency(1_000_000, 12_000_000);
+      case DISTANCE -> network.moveApart(random);
+      case CONGESTION -> network.congest(random);
+      case SICK_NODE -> nodes.sicken(victim, random);
+      case SLOW_PROCESSORS -> nodes.slowProcessors(random);
+      case SLOW_SYNCS -> nodes.slowSyncs(random);
+      case HUNG_DISKS -> nodes.hangDisk(victim, random.nextInt(8_000));
       case LATE_COPIES -> network.sendLateCopies(random);
       case CUTS -> network.partition(victim, random);
       case BROKEN_LINKS -> network.breakLink(victim, 12_000, random);
@@ -158,7 +164,8 @@ final class Faults {
   }
 
   /**
-   * Ends the faults. Clocks stay wrong, links and disks stay slow, and late copies still arrive.
+   * Ends the faults. Clocks stay wrong, links, disks and processors stay slow, and late copies
+   * still arrive.
    */
   void end() {
     areOver = true;

@@ -121,11 +121,11 @@ final class MetadataRegister implements Actor {
           node.parts()
               .ring()
               .catchUp(
-                  world.nowNanos() + PATIENCE_NANOS,
+                  world.nowNanos() + cluster.limit(PATIENCE_NANOS),
                   () -> attempt.end(new Action.Read(value(node))),
                   failure -> attempt.end(null));
         });
-    world.after(PATIENCE_NANOS, () -> attempt.end(null));
+    world.after(cluster.limit(PATIENCE_NANOS), () -> attempt.end(null));
   }
 
   private static long value(RunningNode node) {
@@ -147,7 +147,7 @@ final class MetadataRegister implements Actor {
             node.coordinator()
                 .change(
                     new MetadataChange.AlterTable(before, after),
-                    world.nowNanos() + PATIENCE_NANOS,
+                    world.nowNanos() + cluster.limit(PATIENCE_NANOS),
                     Answer.of(
                         outcome -> {
                           boolean isApplied = outcome instanceof ChangeOutcome.Applied;
@@ -161,6 +161,6 @@ final class MetadataRegister implements Actor {
                             attempt.endUnknown(swap);
                           }
                         })));
-    world.after(PATIENCE_NANOS, () -> attempt.endUnknown(swap));
+    world.after(cluster.limit(PATIENCE_NANOS), () -> attempt.endUnknown(swap));
   }
 }

@@ -7,6 +7,7 @@ import io.quorate.environment.Endpoint;
 import io.quorate.environment.Messaging;
 import io.quorate.environment.Randomness;
 import io.quorate.environment.simulated.SimulatedHost;
+import io.quorate.environment.simulated.SimulatedPipe;
 import io.quorate.node.RunningNode;
 import java.util.ArrayList;
 import java.util.List;
@@ -98,6 +99,21 @@ final class NetworkFaults {
     } else {
       cut.from.forEach(from -> cut.to.forEach(to -> run.world.links().cutOneWay(from, to)));
     }
+  }
+
+  void moveApart(Randomness random) {
+    int millis = 20 + random.nextInt(281);
+    run.story.tell("a round trip between data centres takes " + millis + " ms");
+    run.world.links().pipes().forEach(pipe -> pipe.setDelay(millis * 500_000L));
+  }
+
+  void congest(Randomness random) {
+    SimulatedPipe pipe = RandomQuery.any(run.world.links().pipes(), random);
+    int rate = 10_000 << random.nextInt(4);
+    int millis = random.nextInt(10_000);
+    run.story.tell("a link carries " + rate + " bytes a second for " + millis + " ms");
+    pipe.setRate(rate);
+    run.faults.endAfter(millis, () -> pipe.setRate(0));
   }
 
   void loseWrites(SimulatedHost victim, Randomness random) {

@@ -129,6 +129,43 @@ final class NodeFaults {
         Math.max(pausedUntilNanos, run.world.nowNanos() + TimeUnit.MILLISECONDS.toNanos(millis));
   }
 
+  void sicken(SimulatedHost victim, Randomness random) {
+    int share = 1 + random.nextInt(1_000);
+    switch (random.nextInt(3)) {
+      case 0 -> {
+        story.tell("each message of " + victim.name() + " takes " + share / 4 + " ms more");
+        run.world.links().delay(victim.name(), share * 250_000L);
+      }
+      case 1 -> {
+        story.tell("each sync of " + victim.name() + " takes " + share + " ms");
+        victim.slowSyncs(share * 1_000_000L);
+      }
+      default -> {
+        story.tell("each task of " + victim.name() + " takes " + 2 * share + " µs");
+        victim.slowProcessor(share * 2_000L);
+      }
+    }
+  }
+
+  void slowProcessors(Randomness random) {
+    int micros = random.nextInt(500);
+    story.tell("each task takes " + micros + " µs");
+    cluster.hosts().forEach(host -> host.slowProcessor(micros * 1_000L));
+  }
+
+  void slowSyncs(Randomness random) {
+    int millis = 600 >> random.nextInt(4);
+    story.tell("each sync takes " + millis + " ms");
+    cluster.hosts().forEach(host -> host.slowSyncs(millis * 1_000_000L));
+  }
+
+  void hangDisk(SimulatedHost victim, int millis) {
+    story.tell("the disk of " + victim.name() + " hangs for " + millis + " ms");
+    victim.hangDisk(TimeUnit.MILLISECONDS.toNanos(millis));
+    pausedUntilNanos =
+        Math.max(pausedUntilNanos, run.world.nowNanos() + TimeUnit.MILLISECONDS.toNanos(millis));
+  }
+
   /** A pause cannot be ended early. */
   long longPauseLeftNanos() {
     return Math.max(0, pausedUntilNanos - run.world.nowNanos());

@@ -688,7 +688,7 @@ final class Operator {
         .execute(() ->
             coordinator.change(
                 change,
-                world.nowNanos() + PATIENCE_NANOS,
+                world.nowNanos() + cluster.limit(PATIENCE_NANOS),
                 Answer.of(
                     outcome -> {
                       if (outcome instanceof ChangeOutcome.Invalid invalid) {

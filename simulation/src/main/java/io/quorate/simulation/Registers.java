@@ -84,7 +84,7 @@ final class Registers {
                 cluster.hosts().stream()
                     .allMatch(host ->
                         cluster.node(host).coordinator().metadata().table(TABLE_ID) != null),
-            TimeUnit.SECONDS.toNanos(10));
+            cluster.limit(TimeUnit.SECONDS.toNanos(10)));
     if (!everywhere) {
       throw new IllegalStateException("seed " + world.seed() + ": not all nodes have the table");
     }
@@ -95,7 +95,7 @@ final class Registers {
     boolean[] done = new boolean[1];
     SimulatedHost host = cluster.hosts().getFirst();
     attempt(host, change, outcome -> done[0] = outcome == Outcome.OK);
-    if (!world.runUntil(() -> done[0], TimeUnit.SECONDS.toNanos(30))) {
+    if (!world.runUntil(() -> done[0], cluster.limit(TimeUnit.SECONDS.toNanos(30)))) {
       throw new IllegalStateException("seed " + world.seed() + ": " + change + " failed");
     }
   }
@@ -109,7 +109,7 @@ final class Registers {
         .execute(() ->
             coordinator.change(
                 change,
-                world.nowNanos() + CLIENT_TIMEOUT_NANOS,
+                world.nowNanos() + cluster.limit(CLIENT_TIMEOUT_NANOS),
                 Answer.of(
                     outcome ->
                         once.end(
@@ -118,7 +118,7 @@ final class Registers {
                                 ? Outcome.OK
                                 : Outcome.REFUSED),
                     failure -> once.end(outcome(failure)))));
-    world.after(CLIENT_TIMEOUT_NANOS, () -> once.end(Outcome.UNKNOWN));
+    world.after(cluster.limit(CLIENT_TIMEOUT_NANOS), () -> once.end(Outcome.UNKNOWN));
   }
 
   /** Truncates the table through one node. */
@@ -130,9 +130,9 @@ final class Registers {
         .execute(() ->
             coordinator.truncate(
                 table,
-                world.nowNanos() + CLIENT_TIMEOUT_NANOS,
+                world.nowNanos() + cluster.limit(CLIENT_TIMEOUT_NANOS),
                 Answer.of(applied -> once.end(Outcome.OK), failure -> once.end(outcome(failure)))));
-    world.after(CLIENT_TIMEOUT_NANOS, () -> once.end(Outcome.UNKNOWN));
+    world.after(cluster.limit(CLIENT_TIMEOUT_NANOS), () -> once.end(Outcome.UNKNOWN));
   }
 
   private static byte[] key(int register) {
@@ -197,9 +197,12 @@ final class Registers {
                 table,
                 mutation,
                 new RequestContext(
-                    level, world.nowNanos() + TimeUnit.SECONDS.toNanos(1), null, session),
+                    level,
+                    world.nowNanos() + cluster.limit(TimeUnit.SECONDS.toNanos(1)),
+                    null,
+                    session),
                 Answer.of(applied -> once.end(Outcome.OK), failure -> once.end(outcome(failure)))));
-    world.after(CLIENT_TIMEOUT_NANOS, () -> once.end(Outcome.UNKNOWN));
+    world.after(cluster.limit(CLIENT_TIMEOUT_NANOS), () -> once.end(Outcome.UNKNOWN));
   }
 
   private static byte[] mutation(int register, long value, long micros) {
@@ -265,14 +268,17 @@ final class Registers {
             coordinator.read(
                 read,
                 new RequestContext(
-                    level, world.nowNanos() + TimeUnit.SECONDS.toNanos(2), null, session),
+                    level,
+                    world.nowNanos() + cluster.limit(TimeUnit.SECONDS.toNanos(2)),
+                    null,
+                    session),
                 Answer.of(
                     result -> {
                       value[0] = value(result.fragment());
                       once.end(Outcome.OK);
                     },
                     failure -> once.end(outcome(failure)))));
-    world.after(CLIENT_TIMEOUT_NANOS, () -> once.end(Outcome.UNKNOWN));
+    world.after(cluster.limit(CLIENT_TIMEOUT_NANOS), () -> once.end(Outcome.UNKNOWN));
   }
 
   /** Reads a register from all its replicas. Returns -1 if twenty attempts fail. */
@@ -291,7 +297,7 @@ final class Registers {
               found[0] = operation.value();
             }
           });
-      world.runUntil(() -> ended[0], TimeUnit.SECONDS.toNanos(10));
+      world.runUntil(() -> ended[0], cluster.limit(TimeUnit.SECONDS.toNanos(10)));
     }
     return found[0];
   }

@@ -21,6 +21,8 @@ public enum Scenario {
   /** The last digit of the seed chooses the events that transactions meet. */
   TRANSACTIONS,
   BACKUPS,
+  /** One to three data centres, with distance, congestion, slow disks and sick nodes. */
+  SLOW_WORLD,
   /**
    * A random subset of all workloads, faults and settings (Groce et al., Swarm Testing, 2012). With
    * all of them at once, the repair of one fault would often hide that another was overlooked.
@@ -65,6 +67,7 @@ public enum Scenario {
               .add(Fault.STORE_FAILURES, Fault.LONG_PAUSES, Fault.HANDOVERS)
               .percent(50, Fault.OPERATOR)
               .recipe(70, 1, 4);
+      case SLOW_WORLD -> slowWorld(draw);
       case SWARM -> swarm(draw);
     };
   }
@@ -159,6 +162,26 @@ public enum Scenario {
         .percent(20, Fault.SLOW_LINKS)
         .percent(50, Fault.FINAL_DEATH)
         .recipe(seconds, draw.below(2), 1 << draw.below(hasCommonFaults ? 3 : 4));
+  }
+
+  private static Recipe slowWorld(Draw draw) {
+    draw.add(Setting.NETWORK_TOPOLOGY, Setting.LONG_TIME_LIMITS)
+        .some(1, Workload.LISTS, Workload.BANK, Workload.CONDITIONAL_UPDATES)
+        .percent(20, Workload.REGISTERS, Workload.COUNTERS, Workload.LISTS, Workload.VIEWS);
+    if (draw.below(4) > 0) {
+      draw.add(Fault.DISTANCE)
+          .percent(70, Setting.EQUAL_DATACENTERS)
+          .percent(15, Setting.THREE_DATACENTERS, Setting.LOCAL_SERIAL)
+          .percent(30, Fault.CONGESTION)
+          .percent(20, Fault.SLOW_SYNCS);
+    } else {
+      draw.percent(70, Fault.SLOW_SYNCS).percent(25, Fault.OPERATOR);
+    }
+    return draw.percent(30, Fault.SICK_NODE, Fault.HUNG_DISKS, Fault.UNRELIABLE_LINKS)
+        .percent(15, Fault.SLOW_PROCESSORS, Fault.MISSED_WRITES, Fault.FINAL_DEATH)
+        .percent(25, SHORT_FAULTS)
+        .percent(25, COMMON_FAULTS)
+        .recipe(15, 0, 2 << draw.below(3));
   }
 
   /** Lost disks get a chance of their own, because many other faults exclude them. */

@@ -113,7 +113,8 @@ final class SchemaClient implements Actor {
     cluster
         .shard(host, 0)
         .execute(() ->
-            node.coordinator().change(change, world.nowNanos() + PATIENCE_NANOS, new Counted<>()));
+            node.coordinator()
+                .change(change, world.nowNanos() + cluster.limit(PATIENCE_NANOS), new Counted<>()));
   }
 
   private void truncate(SimulatedHost host, TableMetadata table) {
@@ -121,7 +122,9 @@ final class SchemaClient implements Actor {
     cluster
         .shard(host, 0)
         .execute(() ->
-            node.coordinator().truncate(table, world.nowNanos() + PATIENCE_NANOS, new Counted<>()));
+            node.coordinator()
+                .truncate(
+                    table, world.nowNanos() + cluster.limit(PATIENCE_NANOS), new Counted<>()));
   }
 
   private final class Counted<T> implements Answer<T, RequestFailure> {

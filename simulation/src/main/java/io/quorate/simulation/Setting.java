@@ -21,6 +21,12 @@ public enum Setting implements Ingredient {
   THREE_RACKS,
   /** Two more nodes in a second data centre have all rows. */
   TWO_DATACENTERS,
+  /** The second data centre has three nodes, so a majority of all replicas needs both. */
+  EQUAL_DATACENTERS,
+  /** One more node in a third data centre has all rows. */
+  THREE_DATACENTERS,
+  /** The time limits of requests and of the checks are ten times as long. */
+  LONG_TIME_LIMITS,
   /** Keyspaces have NetworkTopologyStrategy, and not SimpleStrategy. */
   NETWORK_TOPOLOGY,
   /** One token a node, so that many changes of ownership do not overlap. */
@@ -74,7 +80,7 @@ public enum Setting implements Ingredient {
   BUSY_HEALING;
 
   static final String REMOTE = "remote";
-  static final int REMOTE_NODES = 2;
+  static final String THIRD = "third";
   private static final Path KEYS = Path.of("/keys");
 
   /** Configures a cluster whose nodes have not started. */
@@ -85,8 +91,11 @@ public enum Setting implements Ingredient {
           hosts.forEach(host -> cluster.setRack(host, "rack" + (hosts.indexOf(host) % 3 + 1)));
       case TWO_DATACENTERS ->
           Stream.generate(cluster::addHost)
-              .limit(REMOTE_NODES)
+              .limit(2)
               .forEach(host -> cluster.setDatacenter(host, REMOTE));
+      case EQUAL_DATACENTERS -> cluster.setDatacenter(cluster.addHost(), REMOTE);
+      case THREE_DATACENTERS -> cluster.setDatacenter(cluster.addHost(), THIRD);
+      case LONG_TIME_LIMITS -> cluster.stretchTimeLimits(10);
       case SPARSE_RING -> cluster.setTokensPerNode(1);
       case NODE_NAMES -> hosts.forEach(cluster::giveName);
       case METADATA_SNAPSHOTS -> cluster.setSnapshotInterval(10 + random.nextInt(40));

@@ -244,6 +244,11 @@ public final class SimulatedCluster {
     timeFactor = factor;
   }
 
+  /** Returns a time limit of a client or a check, which is longer in a slow world. */
+  long limit(long usualNanos) {
+    return usualNanos * timeFactor;
+  }
+
   int timeFactor() {
     return timeFactor;
   }

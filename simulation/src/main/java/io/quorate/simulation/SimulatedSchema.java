@@ -38,7 +38,10 @@ final class SimulatedSchema {
   Replication replication(int factor) {
     SortedMap<String, Integer> factors = new TreeMap<>(Map.of("datacenter1", factor));
     if (run.has(Setting.TWO_DATACENTERS)) {
-      factors.put(Setting.REMOTE, Setting.REMOTE_NODES);
+      factors.put(Setting.REMOTE, run.has(Setting.EQUAL_DATACENTERS) ? 3 : 2);
+    }
+    if (run.has(Setting.THREE_DATACENTERS)) {
+      factors.put(Setting.THIRD, 1);
     }
     return run.has(Setting.NETWORK_TOPOLOGY)
         ? new Replication.NetworkTopology(factors)

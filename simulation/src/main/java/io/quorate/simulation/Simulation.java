@@ -60,7 +60,7 @@ public final class Simulation {
         new TransactionClients(
             cluster,
             isLocal ? ConsistencyLevel.LOCAL_SERIAL : ConsistencyLevel.SERIAL,
-            host -> !isLocal || !cluster.datacenter(host).equals(Setting.REMOTE));
+            host -> !isLocal || cluster.datacenter(host).equals("datacenter1"));
     metadataChecker = new MetadataChecker(cluster);
     schema = new SimulatedSchema(this);
     faults = new Faults(this);
@@ -152,7 +152,7 @@ public final class Simulation {
         SETTLE_SECONDS,
         () -> actors.stream().allMatch(Actor::isIdle),
         () -> "a write does not succeed");
-    runSeconds(6); // the last requests end or time out
+    runSeconds(6 * cluster.timeFactor()); // the last requests end or time out
     liveness.awaitRepairs();
   }
 
@@ -263,7 +263,7 @@ public final class Simulation {
   long await(int limitSeconds, BooleanSupplier condition, Supplier<String> violation) {
     long beginNanos = world.nowNanos();
     while (!condition.getAsBoolean()) {
-      if (world.nowNanos() - beginNanos >= TimeUnit.SECONDS.toNanos(limitSeconds)) {
+      if (world.nowNanos() - beginNanos >= limitNanos(limitSeconds)) {
         throw new Stuck(violation.get());
       }
       world.runFor(TimeUnit.MILLISECONDS.toNanos(20));
@@ -271,11 +271,16 @@ public final class Simulation {
     return TimeUnit.NANOSECONDS.toMillis(world.nowNanos() - beginNanos);
   }
 
+  /** Returns a time limit of the checks, which is longer in a slow world. */
+  private long limitNanos(int seconds) {
+    return cluster.limit(TimeUnit.SECONDS.toNanos(seconds));
+  }
+
   /** Starts an operation, and runs until it has a result. */
   <T> T result(int limitSeconds, String name, Consumer<Consumer<T>> operation) {
     List<T> results = new ArrayList<>();
     operation.accept(results::add);
-    if (!world.runUntil(() -> !results.isEmpty(), TimeUnit.SECONDS.toNanos(limitSeconds))) {
+    if (!world.runUntil(() -> !results.isEmpty(), limitNanos(limitSeconds))) {
       throw new Stuck("an operation does not end: " + name);
     }
     return results.getFirst();

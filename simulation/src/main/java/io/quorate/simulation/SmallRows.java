@@ -82,7 +82,7 @@ final class SmallRows {
             then.accept(result);
           }
         };
-    world.after(3 * TIMEOUT_NANOS, () -> first.accept(-1));
+    world.after(3 * cluster.limit(TIMEOUT_NANOS), () -> first.accept(-1));
     return first;
   }
 
@@ -144,7 +144,7 @@ final class SmallRows {
             coordinator.write(
                 table,
                 bytes,
-                new RequestContext(level, world.nowNanos() + TIMEOUT_NANOS),
+                new RequestContext(level, world.nowNanos() + cluster.limit(TIMEOUT_NANOS)),
                 Answer.of(done -> once.accept(0), failure -> once.accept(-1))));
   }
 
@@ -166,7 +166,7 @@ final class SmallRows {
                     Murmur3.token(partition),
                     partition,
                     ReadLimits.all(cluster.wallSeconds(host))),
-                new RequestContext(level, world.nowNanos() + TIMEOUT_NANOS),
+                new RequestContext(level, world.nowNanos() + cluster.limit(TIMEOUT_NANOS)),
                 Answer.of(
                     result -> once.accept(Registers.value(result.fragment())),
                     failure -> once.accept(-1))));
@@ -213,7 +213,7 @@ final class SmallRows {
         cluster
             .shard(host, Shards.ownerIndex(token, 2))
             .execute(() -> node.engine().read(read, answer));
-        world.runUntil(() -> values.containsKey(host.name()), TIMEOUT_NANOS);
+        world.runUntil(() -> values.containsKey(host.name()), cluster.limit(TIMEOUT_NANOS));
         values.putIfAbsent(host.name(), -1L);
       }
     }

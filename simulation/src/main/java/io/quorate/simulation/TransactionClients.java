@@ -236,11 +236,11 @@ final class TransactionClients {
 
   /** Runs the simulation until a statement succeeds, and returns its rows. */
   List<List<String>> execute(String cql, ConsistencyLevel level) {
-    long limitNanos = world.nowNanos() + LIMIT_NANOS;
+    long limitNanos = world.nowNanos() + cluster.limit(LIMIT_NANOS);
     while (true) {
       List<Response> responses = new ArrayList<>();
       send(cql, level, responses::add);
-      world.runUntil(() -> !responses.isEmpty(), LIMIT_NANOS);
+      world.runUntil(() -> !responses.isEmpty(), cluster.limit(LIMIT_NANOS));
       if (!(responses.getFirst() instanceof Response.Failure failure)) {
         return rows(responses.getFirst());
       }

@@ -2,6 +2,9 @@ package io.quorate.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.coordinator.internode.ReplicaRefusal;
+import io.quorate.coordinator.lock.HeldIntent;
+import io.quorate.environment.simulated.RecordedAnswer;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.environment.simulated.SimulatedPipe;
 import io.quorate.environment.simulated.SimulatedWorld;
@@ -193,6 +196,20 @@ final class RegionsCluster {
     return ("BEGIN TRANSACTION LET a = (SELECT v FROM ks.t WHERE k = %d);"
             + " LET b = (SELECT v FROM ks.t WHERE k = %d); SELECT a.v, b.v; COMMIT TRANSACTION")
         .formatted(one, other);
+  }
+
+  /** Returns the number of intents and commit records at the nodes that serve. */
+  int intents() {
+    int count = 0;
+    for (SimulatedHost host : cluster.serving()) {
+      RecordedAnswer<List<HeldIntent>, ReplicaRefusal> answer = new RecordedAnswer<>();
+      cluster
+          .shard(host, 0)
+          .execute(() -> cluster.node(host).coordinator().serial().intents(answer));
+      world.runUntil(() -> !answer.isOpen(), TimeUnit.MINUTES.toNanos(1));
+      count += answer.value().size();
+    }
+    return count;
   }
 
   /** Writes the rows from 0 up to a key, with {@code v = 0}. */
