@@ -25,7 +25,8 @@
  * later, with typed failures. {@link io.quorate.environment.PersistentMap} and {@link
  * io.quorate.environment.PersistentSet} are for immutable state that changes in small steps. All
  * retries pause by a {@link io.quorate.environment.Backoff}, and all limits of bytes a second are a
- * {@link io.quorate.environment.Throttle}.
+ * {@link io.quorate.environment.Throttle}. Background work over long distances keeps a {@link
+ * io.quorate.environment.CongestionWindow} of requests in flight.
  *
  * <p>There are two implementations, and the same node runs on both. {@code environment.real} uses
  * Netty and NIO. {@code environment.simulated} runs any number of hosts in one thread, on virtual

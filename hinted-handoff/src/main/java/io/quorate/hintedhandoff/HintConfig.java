@@ -10,11 +10,10 @@ package io.quorate.hintedhandoff;
  * @param maxBufferedBytes the largest size of hints that wait to be written to disk
  * @param fileBytes the size at which a file is closed and the next one started
  * @param syncIntervalNanos the longest time before a written hint is synced
- * @param maxInflight the largest number of unanswered hints to one target
+ * @param maxInflight the largest number of unanswered hints to one target that is near
  * @param maxTargets the largest number of simultaneous deliveries
  * @param bytesPerSecond the throttle of the delivery to one target
- * @param batchBytes the size of one read from a file
- * @param deliveryTimeoutNanos the time after which a batch without answer is aborted
+ * @param batchBytes the size of one read from a file, for a target that is near
  * @param retryNanos the pause after a failed delivery, and between checks for new hints
  */
 public record HintConfig(
@@ -29,7 +28,6 @@ public record HintConfig(
     int maxTargets,
     long bytesPerSecond,
     int batchBytes,
-    long deliveryTimeoutNanos,
     long retryNanos) {
 
   private static final long SECOND = 1_000_000_000L;
@@ -48,7 +46,6 @@ public record HintConfig(
           4,
           32L << 20,
           256 << 10,
-          30 * SECOND,
           5 * SECOND);
 
   public HintConfig {
@@ -78,7 +75,6 @@ public record HintConfig(
         maxTargets,
         bytesPerSecond,
         batchBytes,
-        deliveryTimeoutNanos,
         retryNanos);
   }
 
@@ -96,7 +92,6 @@ public record HintConfig(
         maxTargets,
         bytesPerSecond,
         batchBytes,
-        deliveryTimeoutNanos,
         retryNanos);
   }
 
@@ -114,7 +109,6 @@ public record HintConfig(
         maxTargets,
         throttleBytesPerSecond,
         batch,
-        deliveryTimeoutNanos,
         retryNanos);
   }
 }

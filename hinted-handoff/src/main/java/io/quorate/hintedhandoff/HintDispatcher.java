@@ -1,5 +1,6 @@
 package io.quorate.hintedhandoff;
 
+import io.quorate.environment.CongestionWindow;
 import io.quorate.environment.Shard;
 import io.quorate.environment.Throttle;
 import io.quorate.environment.Timer;
@@ -25,6 +26,9 @@ import org.slf4j.LoggerFactory;
  * repeated later. Hints that fail many times move to the end of the queue, so that they do not hold
  * up the others.
  *
+ * <p>For a distant or slow target, the number of hints in flight and the size of a batch grow
+ * together, by a {@link CongestionWindow}. Each delivery begins with the smallest one.
+ *
  * <p>All work happens on one shard. The public methods may be called from any thread.
  */
 public final class HintDispatcher {
@@ -34,6 +38,15 @@ public final class HintDispatcher {
 
   /** The number of deliveries in a row whose first hint may fail before it is postponed. */
   private static final int MAX_FAILURES = 6;
+
+  /** A target that acknowledges a write in this time is near: its window does not grow. */
+  private static final long NEAR_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+
+  /** The greatest factor by which a window grows. Up to there, it is one for each millisecond. */
+  private static final int MAX_GROWTH = 256;
+
+  /** The limit of a batch that has grown. It is well below the queue of a connection. */
+  private static final int MAX_BATCH_BYTES = 4 << 20;
 
   private enum Answer {
     NONE,
@@ -134,6 +147,7 @@ public final class HintDispatcher {
       alive.remove(target);
       Delivery delivery = deliveries.get(target);
       if (delivery != null) {
+        delivery.inflight = 0; // the time limit of a large hint can be minutes
         delivery.abort();
       }
     });
@@ -161,12 +175,14 @@ public final class HintDispatcher {
     if (isRunning && hasRoom && isDue && !deliveries.containsKey(target)) {
       Delivery delivery = new Delivery(target);
       deliveries.put(target, delivery);
+      sender.began(target);
       delivery.readNext();
     }
   }
 
   private void ended(Delivery delivery) {
     deliveries.remove(delivery.target);
+    sender.ended(delivery.target);
     if (delivery.arrived > 0) {
       log.info("delivered {} hints to node {}", delivery.arrived, delivery.target);
     }
@@ -180,6 +196,7 @@ public final class HintDispatcher {
   /** The delivery to one target, until no hint is left or it is aborted. */
   private final class Delivery {
     private final Throttle throttle = new Throttle(store.clock(), bytesPerSecond);
+    private final CongestionWindow window = new CongestionWindow(config.maxInflight());
     final UUID target;
     long arrived;
 
@@ -190,7 +207,6 @@ public final class HintDispatcher {
     private long batchSequence;
     private boolean isAborted;
     private boolean isSending;
-    private @Nullable Timer timeout;
 
     Delivery(UUID target) {
       this.target = target;
@@ -201,7 +217,9 @@ public final class HintDispatcher {
         finish();
         return;
       }
-      store.next(target, shard, this::take);
+      long bytes = (long) config.batchBytes() * window.size() / config.maxInflight();
+      int maxBytes = Math.max(config.batchBytes(), (int) Math.min(bytes, MAX_BATCH_BYTES));
+      store.next(target, maxBytes, shard, this::take);
     }
 
     private void take(TargetHints.@Nullable Batch taken) {
@@ -214,21 +232,6 @@ public final class HintDispatcher {
       answers = new Answer[taken.hints().size()];
       Arrays.fill(answers, Answer.NONE);
       next = 0;
-      long sequence = batchSequence;
-      timeout =
-          shard.schedule(
-              config.deliveryTimeoutNanos(),
-              () -> {
-                if (sequence == batchSequence) {
-                  log.warn(
-                      "{} hints to node {} were not acknowledged in time; they are sent again"
-                          + " later",
-                      inflight,
-                      target);
-                  inflight = 0;
-                  abort();
-                }
-              });
       sendNext();
     }
 
@@ -238,14 +241,15 @@ public final class HintDispatcher {
         return;
       }
       isSending = true; // an answer that comes at once must not lead to a recursion
-      while (!isAborted && inflight < config.maxInflight() && next < current.hints().size()) {
+      while (!isAborted && inflight < window.size() && next < current.hints().size()) {
         int place = next++;
         long sequence = batchSequence;
+        long sentNanos = store.clock().nanos();
         inflight++;
         sender.send(
             target,
             current.hints().get(place).mutation(),
-            isApplied -> onShard(() -> answered(sequence, place, isApplied)));
+            isApplied -> onShard(() -> answered(sequence, place, sentNanos, isApplied)));
       }
       isSending = false;
       if (inflight == 0 && (isAborted || next == current.hints().size())) {
@@ -253,22 +257,31 @@ public final class HintDispatcher {
       }
     }
 
-    private void answered(long sequence, int place, boolean isApplied) {
+    private void answered(long sequence, int place, long sentNanos, boolean isApplied) {
       if (sequence != batchSequence || batch == null || answers[place] != Answer.NONE) {
         return; // a late or duplicate answer
       }
       inflight--;
       answers[place] = isApplied ? Answer.APPLIED : Answer.FAILED;
       isAborted |= !isApplied;
+      if (!isSending) { // an answer without a message says nothing about the link
+        adaptWindow(batch.hints().get(place).mutation().length, store.clock().nanos() - sentNanos);
+      }
       sendNext();
+    }
+
+    /** A large hint counts as several, so that the batches of any hints double in a round trip. */
+    private void adaptWindow(int hintBytes, long tookNanos) {
+      long usualNanos = sender.writeNanos(target);
+      long millis = usualNanos < NEAR_NANOS ? 1 : TimeUnit.NANOSECONDS.toMillis(usualNanos);
+      int most = config.maxInflight() * (int) Math.min(millis, MAX_GROWTH);
+      long count = 1 + (long) hintBytes * config.maxInflight() / config.batchBytes();
+      window.answered((int) Math.min(count, most), tookNanos, usualNanos, most);
     }
 
     private void completed(TargetHints.Batch current) {
       batch = null;
       batchSequence++;
-      if (timeout != null) {
-        timeout.cancel();
-      }
       int prefix = 0;
       while (prefix < answers.length && answers[prefix] == Answer.APPLIED) {
         prefix++;

@@ -328,14 +328,12 @@ public final class HintStore {
   /**
    * Passes the next hints for a target to {@code hand} on the shard, or null when there are none.
    */
-  void next(UUID target, Shard shard, Consumer<TargetHints.@Nullable Batch> hand) {
+  void next(UUID target, int maxBytes, Shard shard, Consumer<TargetHints.@Nullable Batch> hand) {
     onThread(
         target,
         () -> {
           TargetHints hints = targets.get(target);
-          return hints == null
-              ? null
-              : hints.next(config.batchBytes(), environment.clock().wallSeconds());
+          return hints == null ? null : hints.next(maxBytes, environment.clock().wallSeconds());
         },
         batch -> shard.execute(() -> hand.accept(batch)));
   }

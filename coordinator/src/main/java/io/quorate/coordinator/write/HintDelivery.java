@@ -3,6 +3,7 @@ package io.quorate.coordinator.write;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.quorate.coordinator.internode.Internode;
+import io.quorate.coordinator.internode.Peers;
 import io.quorate.coordinator.internode.ReplicaRefusal;
 import io.quorate.coordinator.internode.Verb;
 import io.quorate.coordinator.quorum.HintedMutation;
@@ -17,7 +18,9 @@ import io.quorate.environment.Done;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.metadata.TableMetadata;
+import io.quorate.sstable.row.Digest;
 import io.quorate.sstable.row.Mutation;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -40,6 +43,8 @@ import java.util.function.Predicate;
  *       current owners. A write at ANY may exist only as a hint.
  *   <li>When this node leaves the cluster, it hands the hints for nodes that are down over to
  *       another replica, which stores them from then on.
+ *   <li>A hint crosses to another data centre once for all its targets there: see {@link
+ *       SharedHints}.
  * </ul>
  *
  * <pre>
@@ -49,12 +54,16 @@ import java.util.function.Predicate;
 public final class HintDelivery {
   private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(5);
 
+  /** The time limit of a large hint allows for this rate, so that it is rarely sent twice. */
+  private static final long SLOW_BYTES_PER_SECOND = 32 << 10;
+
   private final UUID hostId;
   private final Clock clock;
   private final MetadataRing ring;
   private final Internode internode;
   private final LocalReplica local;
   private final Predicate<UUID> alive;
+  private final SharedHints shared = new SharedHints();
 
   /** True while this node leaves the cluster. Owned by the shard that delivers. */
   private boolean isLeaving;
@@ -113,6 +122,21 @@ public final class HintDelivery {
     isLeaving = true;
   }
 
+  /** Records that this node delivers the hints of a target, until {@link #ended}. */
+  public void began(UUID target) {
+    shared.began(target);
+  }
+
+  public void ended(UUID target) {
+    shared.ended(target);
+  }
+
+  /** Returns the time in which a target should acknowledge a write; 0 while it is unknown. */
+  public long writeNanos(UUID target) {
+    NodeInfo node = ring.metadata().member(target);
+    return node == null ? 0 : internode.peers().writeNanos(node);
+  }
+
   /**
    * @param acknowledged receives true when the hint can be deleted
    */
@@ -164,15 +188,67 @@ public final class HintDelivery {
     for (NodeInfo recipient : recipients) {
       if (recipient.hostId().equals(hostId)) {
         local.apply(mutation, epoch, all);
+      } else if (recipient.hostId().equals(target) && mayShare(metadata, recipient)) {
+        SharedHints.Key key = new SharedHints.Key(Digest.of(bytes), metadata.ownershipEpoch());
+        if (!shared.take(target, key, all)) {
+          List<NodeInfo> replicas = metadata.replicas(table.keyspace(), mutation.token());
+          relay(recipient, replicas, key, mutation, epoch, all);
+        }
       } else {
-        ask(recipient, Verb.MUTATION, out -> out.writeBytes(mutation.bytes()), epoch, all);
+        byte[] payload = mutation.bytes();
+        ask(recipient, Verb.MUTATION, out -> out.writeBytes(payload), payload.length, epoch, all);
       }
     }
   }
 
-  private void ask(NodeInfo to, Verb verb, Consumer<ByteBuf> payload, long epoch, AllOf all) {
-    internode.ask(
-        to.internode(), verb, payload, epoch, clock.nanos() + TIMEOUT_NANOS, Internode.EMPTY, all);
+  /** A sick node would hold the others up, or get more hints than it can take. */
+  private boolean mayShare(ClusterMetadata metadata, NodeInfo node) {
+    Peers peers = internode.peers();
+    return !metadata.isChanging() && peers.isInOtherRegion(node.internode()) && !peers.isSick(node);
+  }
+
+  /** Sends a hint to its target, which passes it on to its neighbours that get hints too. */
+  private void relay(
+      NodeInfo target,
+      List<NodeInfo> replicas,
+      SharedHints.Key key,
+      Mutation mutation,
+      long epoch,
+      AllOf all) {
+    List<NodeInfo> nodes = new ArrayList<>(List.of(target));
+    List<Internode.Pending> answers = new ArrayList<>();
+    answers.add(Internode.pending(Internode.EMPTY, all));
+    for (NodeInfo other : replicas) {
+      boolean isNeighbour =
+          other.datacenter().equals(target.datacenter())
+              && !other.hostId().equals(target.hostId())
+              && !internode.peers().isSick(other)
+              && nodes.size() < Internode.MAX_RELAYED;
+      Answer<Done, ReplicaRefusal> copy = isNeighbour ? shared.add(other.hostId(), key) : null;
+      if (copy != null) {
+        nodes.add(other);
+        answers.add(Internode.pending(Internode.EMPTY, copy));
+      }
+    }
+    long patienceNanos = leastPatienceNanos(mutation.sizeBytes());
+    for (NodeInfo node : nodes) {
+      patienceNanos = internode.backgroundPatienceNanos(node, Verb.MUTATION, patienceNanos);
+    }
+    internode.relay(
+        nodes.stream().map(NodeInfo::internode).toList(),
+        new Internode.SharedRequest(
+            Verb.MUTATION, mutation.bytes(), epoch, clock.nanos() + patienceNanos, true),
+        answers);
+  }
+
+  private void ask(
+      NodeInfo to, Verb verb, Consumer<ByteBuf> payload, int bytes, long epoch, AllOf all) {
+    internode.askInBackground(
+        to, verb, payload, epoch, leastPatienceNanos(bytes), Internode.EMPTY, all);
+  }
+
+  private static long leastPatienceNanos(int bytes) {
+    return TIMEOUT_NANOS + TimeUnit.SECONDS.toNanos(bytes) / SLOW_BYTES_PER_SECOND;
   }
 
   /**
@@ -242,7 +318,8 @@ public final class HintDelivery {
           ReadCodec.writeUuid(out, target);
           out.writeBytes(hint.encode());
         };
-    ask(keeper, Verb.HINT, payload, metadata.epoch(), new AllOf(1, acknowledged));
+    int bytes = hint.mutation().sizeBytes();
+    ask(keeper, Verb.HINT, payload, bytes, metadata.epoch(), new AllOf(1, acknowledged));
   }
 
   /** Acknowledges when all nodes have acknowledged. */

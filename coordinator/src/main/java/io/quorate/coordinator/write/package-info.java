@@ -6,7 +6,9 @@
  *   <li>{@code BatchLog}: completes logged batches after a crash. {@code LoggedBatch}: one batch at
  *       its coordinator. {@code BatchEntry}: its form on disk and in messages. {@code ReplayNeed}:
  *       decides when the log is read.
- *   <li>{@code HintDelivery}: sends a stored hint to the present owners of its row.
+ *   <li>{@code HintDelivery}: sends a stored hint to the present owners of its row. {@code
+ *       SharedHints}: the hints that have crossed to a data centre together with those of another
+ *       target.
  * </ul>
  *
  * <p>Invariant: a write is never undone. Each replica that did not acknowledge it gets a hint,

@@ -7,6 +7,7 @@ import io.quorate.environment.Shard;
 import io.quorate.hintedhandoff.HintConfig;
 import io.quorate.hintedhandoff.HintDispatcher;
 import io.quorate.hintedhandoff.HintOutcome;
+import io.quorate.hintedhandoff.HintSender;
 import io.quorate.hintedhandoff.HintStats;
 import io.quorate.hintedhandoff.HintStore;
 import java.io.IOException;
@@ -47,7 +48,29 @@ public final class HintedHandoff implements Hints {
       Consumer<UUID> lost) {
     this.delivery = delivery;
     this.store = new HintStore(environment, directory, config, lost);
-    this.dispatcher = new HintDispatcher(shard, store, config, delivery::send);
+    this.dispatcher = new HintDispatcher(shard, store, config, new Sender(delivery));
+  }
+
+  private record Sender(HintDelivery delivery) implements HintSender {
+    @Override
+    public void send(UUID target, byte[] mutation, Consumer<Boolean> acknowledged) {
+      delivery.send(target, mutation, acknowledged);
+    }
+
+    @Override
+    public long writeNanos(UUID target) {
+      return delivery.writeNanos(target);
+    }
+
+    @Override
+    public void began(UUID target) {
+      delivery.began(target);
+    }
+
+    @Override
+    public void ended(UUID target) {
+      delivery.ended(target);
+    }
   }
 
   /**
