@@ -31,7 +31,16 @@ public final class Receivers {
       long lastToken,
       UUID receiver,
       List<NodeInfo> sources,
-      boolean onlyMissing) {}
+      boolean onlyMissing) {
+    public TokenRange tokens() {
+      return new TokenRange(firstToken, lastToken);
+    }
+
+    /** Returns the same fetch from another source. */
+    public Fetch from(NodeInfo source) {
+      return new Fetch(keyspace, firstToken, lastToken, receiver, List.of(source), onlyMissing);
+    }
+  }
 
   private Receivers(Transition transition) {
     this.transition = transition;

@@ -33,6 +33,7 @@ public enum Verb {
   OFFER_FILES(32),
   READ_FILES(33),
   RELEASE_FILES(34),
+  FETCHED_RANGES(39),
   ADMIN_QUESTION(40);
 
   private static final @Nullable Verb[] BY_CODE = new Verb[64];

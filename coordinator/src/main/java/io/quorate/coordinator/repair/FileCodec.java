@@ -15,7 +15,7 @@ import java.util.UUID;
  * <pre>
  *   OFFER_FILES    table 16 | range count u16 | (first token i64 | last token i64)*
  *     answer       id i64 | last token i64 | bytes i64
- *   READ_FILES     id i64 | number of the chunk i64
+ *   READ_FILES     id i64 | number of the chunk i64 | [first chunk that is needed i64]
  *     answer       pause in ns i64 | crc32c u32 | level u8 | ends file u8 | ends part u8 | bytes
  *   RELEASE_FILES  id i64                                                       one way
  * </pre>
@@ -60,14 +60,24 @@ final class FileCodec {
     }
   }
 
-  /** A request for a chunk. */
-  record Read(long id, long number) {
+  /**
+   * A request for a chunk.
+   *
+   * @param firstNeeded the receiver has the chunks before this one. It differs from {@code number}
+   *     only with {@code Feature.REGIONS}, and is not sent otherwise
+   */
+  record Read(long id, long number, long firstNeeded) {
     void write(ByteBuf out) {
       out.writeLong(id).writeLong(number);
+      if (firstNeeded != number) {
+        out.writeLong(firstNeeded);
+      }
     }
 
     static Read read(ByteBuf in) {
-      return new Read(in.readLong(), in.readLong());
+      long id = in.readLong();
+      long number = in.readLong();
+      return new Read(id, number, in.isReadable() ? in.readLong() : number);
     }
   }
 

@@ -7,16 +7,22 @@ import io.quorate.coordinator.repair.FileCodec.Arrived;
 import io.quorate.coordinator.repair.FileCodec.Read;
 import io.quorate.coordinator.repair.FileCodec.Wanted;
 import io.quorate.environment.Answer;
+import io.quorate.environment.CongestionWindow;
 import io.quorate.environment.Done;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.sstable.row.TokenRange;
 import io.quorate.sstable.transfer.Chunk;
+import io.quorate.sstable.transfer.FileTransfers;
 import io.quorate.sstable.transfer.IncomingFiles;
 import io.quorate.sstable.transfer.Offer;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -25,7 +31,8 @@ import org.jspecify.annotations.Nullable;
  * Copies the next <em>part</em> of some token ranges from another node to this one, as SSTables
  * ({@code FileTransfers}). The source chooses where the part ends. Its chunks are requested one
  * after the other, each while the one before is written, and within the rate limits of both nodes.
- * A fetch that fails or is stopped leaves nothing behind.
+ * From a distant source, a {@link CongestionWindow} of chunks is in flight. They are written in
+ * order. A fetch that fails or is stopped leaves nothing behind.
  *
  * <p>Owned by the shard on which it was started.
  */
@@ -35,13 +42,16 @@ public final class FileFetch {
   /** A chunk is requested this many times before the part is given up. */
   private static final int READ_ATTEMPTS = 3;
 
-  /** The most chunks that wait for the disk. */
-  private static final int MAX_UNWRITTEN = 2;
+  /** The time limit of a chunk from another data centre allows for this rate. */
+  private static final long SLOW_BYTES_PER_SECOND = 32 << 10;
 
   /** Receives the progress. Called on the shard. */
   public interface Listener {
     /** Bytes have arrived. They are not in the table yet. */
     void received(long bytes);
+
+    /** Returns the most chunks in flight. Other fetches may use the same connection. */
+    int maxWindow();
 
     /** The table has the ranges up to a token, durably. */
     void installed(long lastToken);
@@ -63,12 +73,28 @@ public final class FileFetch {
   private final Listener listener;
   private @Nullable IncomingFiles incoming;
   private @Nullable Offer offer;
+  private final CongestionWindow window = new CongestionWindow(1);
+
+  /** The numbers of the chunks that are in flight. */
+  private final Set<Long> requested = new TreeSet<>();
+
+  /** The chunks that wait for an earlier one, by number. Their messages are retained. */
+  private final Map<Long, Arrived> early = new TreeMap<>();
+
+  /** The first chunk that was not passed to the disk. */
   private long nextChunk;
+
+  /** The last chunk of the part, once it is known. */
+  private long lastChunk = Long.MAX_VALUE;
+
+  /** The timeouts of {@link #nextChunk}. */
+  private int timeouts;
+
   private long receivedBytes;
   private int unwritten;
 
-  /** True if the next chunk is requested as soon as the disk has taken one. */
-  private boolean awaitsDisk;
+  /** The chunks whose pause for the rate limits has not ended. */
+  private int pausing;
 
   private boolean isStopped;
 
@@ -104,12 +130,12 @@ public final class FileFetch {
       return;
     }
     node.internode()
-        .ask(
-            source.internode(),
+        .askInBackground(
+            source,
             Verb.OFFER_FILES,
             wanted::write,
             epoch,
-            node.clock().nanos() + TIMEOUT_NANOS * Math.clamp(failures, 1, 3),
+            TIMEOUT_NANOS * Math.clamp(failures, 1, 3),
             wanted::readOffer,
             Answer.of(this::offered, this::refused));
   }
@@ -119,40 +145,77 @@ public final class FileFetch {
     if (isStopped) {
       release();
     } else if (part.hasFiles()) {
-      read(1);
+      fillWindow();
     } else {
       stop();
       listener.needsRows(part.lastToken());
     }
   }
 
-  private void read(int attempt) {
-    if (isStopped) {
-      return;
+  /** Requests chunks, as far as the window, the rate limits and the disk allow. */
+  private void fillWindow() {
+    int size = Math.min(window.size(), listener.maxWindow());
+    for (long number = nextChunk; number < nextChunk + size && number <= lastChunk; number++) {
+      if (isStopped || requested.size() + Math.max(pausing, unwritten - 1) >= size) {
+        return;
+      } else if (!early.containsKey(number) && requested.add(number)) {
+        read(number);
+      }
     }
-    node.internode()
-        .ask(
-            source.internode(),
-            Verb.READ_FILES,
-            new Read(Objects.requireNonNull(offer).id(), nextChunk)::write,
-            node.internode().epoch(),
-            node.clock().nanos() + attempt * TIMEOUT_NANOS / 4,
-            FileCodec::readChunk,
-            Answer.of(
-                this::received,
-                refusal -> {
-                  if (refusal.kind() == ReplicaRefusal.Kind.TIMEOUT && attempt < READ_ATTEMPTS) {
-                    read(attempt + 1);
-                  } else {
-                    refused(refusal);
-                  }
-                }));
   }
 
-  private void received(Arrived arrived) {
+  private void read(long number) {
+    long sentNanos = node.clock().nanos();
+    boolean isAhead = number > nextChunk;
+    long chunkBytes = node.isDistant(source) ? node.local().engine().transfers().chunkBytes() : 0;
+    node.internode()
+        .askInBackground(
+            source,
+            Verb.READ_FILES,
+            new Read(Objects.requireNonNull(offer).id(), number, nextChunk)::write,
+            node.internode().epoch(),
+            (timeouts + 1) * TIMEOUT_NANOS / 4
+                + TimeUnit.SECONDS.toNanos(chunkBytes) / SLOW_BYTES_PER_SECOND,
+            FileCodec::readChunk,
+            Answer.of(
+                arrived -> arrived(number, sentNanos, arrived),
+                refusal -> notRead(number, isAhead, refusal)));
+  }
+
+  /**
+   * @param wasAhead true if earlier chunks were in flight. Then the source may have had no memory
+   *     for this one, or the part has ended before it
+   */
+  private void notRead(long number, boolean wasAhead, ReplicaRefusal refusal) {
+    requested.remove(number);
+    if (wasAhead || (refusal.kind() == ReplicaRefusal.Kind.TIMEOUT && ++timeouts < READ_ATTEMPTS)) {
+      window.restart();
+      fillWindow();
+    } else {
+      refused(refusal);
+    }
+  }
+
+  private void arrived(long number, long sentNanos, Arrived arrived) {
+    requested.remove(number);
     if (isStopped) {
       return;
     }
+    window.answered(
+        1,
+        node.clock().nanos() - sentNanos,
+        node.internode().peers().roundTripNanos(source),
+        node.isDistant(source) ? FileTransfers.MAX_WINDOW : 1);
+    lastChunk = arrived.chunk().endsPart() ? Math.min(lastChunk, number) : lastChunk;
+    arrived.message().retain();
+    early.put(number, arrived);
+    while (nextChunk <= lastChunk && early.containsKey(nextChunk)) {
+      write(Objects.requireNonNull(early.remove(nextChunk)));
+    }
+    fillWindow();
+  }
+
+  private void write(Arrived arrived) {
     Offer part = Objects.requireNonNull(offer);
     Chunk chunk = arrived.chunk();
     int bytes = chunk.sizeBytes();
@@ -160,7 +223,7 @@ public final class FileFetch {
         Math.max(node.pauseNanos(bytes), Math.min(arrived.pauseNanos(), TIMEOUT_NANOS));
     // The last chunk is paid for, too. Otherwise many small parts would have no limit.
     Runnable written = chunk.endsPart() ? () -> after(pauseNanos, () -> end(part)) : this::written;
-    ByteBuf message = arrived.message().retain();
+    ByteBuf message = arrived.message();
     Answer<Done, IOException> answer =
         Answer.of(
             done -> {
@@ -174,11 +237,13 @@ public final class FileFetch {
     Objects.requireNonNull(incoming)
         .write(chunk, part.bytes() - receivedBytes, answer.on(node.shard()));
     nextChunk++;
+    timeouts = 0;
     unwritten++;
     receivedBytes += bytes;
     listener.received(bytes);
-    if (!chunk.endsPart()) {
-      after(pauseNanos, this::readIfDiskKeepsUp);
+    if (pauseNanos > 0) {
+      pausing++;
+      node.shard().schedule(pauseNanos, this::paused);
     }
   }
 
@@ -190,18 +255,14 @@ public final class FileFetch {
     }
   }
 
-  private void readIfDiskKeepsUp() {
-    awaitsDisk = unwritten >= MAX_UNWRITTEN;
-    if (!awaitsDisk) {
-      read(1);
-    }
+  private void paused() {
+    pausing--;
+    fillWindow();
   }
 
   private void written() {
     unwritten--;
-    if (awaitsDisk) {
-      readIfDiskKeepsUp();
-    }
+    fillWindow();
   }
 
   private void end(Offer part) {
@@ -226,6 +287,8 @@ public final class FileFetch {
   public void stop() {
     if (!isStopped) {
       isStopped = true;
+      early.values().forEach(arrived -> arrived.message().release());
+      early.clear();
       if (incoming != null) {
         incoming.abandon();
       }

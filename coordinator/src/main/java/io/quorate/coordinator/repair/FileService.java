@@ -9,6 +9,7 @@ import io.quorate.coordinator.repair.FileCodec.Read;
 import io.quorate.coordinator.repair.FileCodec.Wanted;
 import io.quorate.coordinator.replica.ReplicaService;
 import io.quorate.environment.Answer;
+import io.quorate.environment.Clock;
 import io.quorate.environment.Shards;
 import io.quorate.metadata.InternalTable;
 import io.quorate.sstable.transfer.Chunk;
@@ -18,11 +19,13 @@ import java.util.function.Function;
 
 /** Answers the requests of a {@link FileFetch} on another node. Safe for use from every shard. */
 public final class FileService {
+  private final Clock clock;
   private final Shards shards;
   private final FileTransfers transfers;
   private final StreamPace pace;
 
-  private FileService(Shards shards, FileTransfers transfers, StreamPace pace) {
+  private FileService(Clock clock, Shards shards, FileTransfers transfers, StreamPace pace) {
+    this.clock = clock;
     this.shards = shards;
     this.transfers = transfers;
     this.pace = pace;
@@ -31,7 +34,7 @@ public final class FileService {
   /** Registers the message handlers. To be called before the messaging starts. */
   public static void serve(Shards shards, RangeFetch.Services node, ReplicaService requests) {
     FileTransfers transfers = node.local().engine().transfers();
-    FileService service = new FileService(shards, transfers, node.pace());
+    FileService service = new FileService(node.clock(), shards, transfers, node.pace());
     Internode internode = node.internode();
     internode.onRequest(
         Verb.OFFER_FILES,
@@ -43,15 +46,15 @@ public final class FileService {
                 epoch,
                 deadline,
                 reply,
-                () -> service.offer(wanted, reply)));
+                () -> service.offer(wanted, deadline, reply)));
     internode.onRequest(
         Verb.READ_FILES,
         Read::read,
-        (from, epoch, deadline, read, reply) -> service.read(read, reply));
+        (from, epoch, deadline, read, reply) -> service.read(read, deadline, reply));
     internode.onOneWay(Verb.RELEASE_FILES, ByteBuf::readLong, (from, id) -> transfers.release(id));
   }
 
-  private void offer(Wanted wanted, Reply reply) {
+  private void offer(Wanted wanted, long deadlineNanos, Reply reply) {
     if (InternalTable.of(wanted.table()) != null) {
       reply.failed("the files of an internal table are not sent");
       return;
@@ -60,11 +63,22 @@ public final class FileService {
         wanted.table(),
         wanted.ranges(),
         answer(
-            reply, offer -> FileCodec.writeOffer(reply.begin(Status.OK, 3 * Long.BYTES), offer)));
+            reply,
+            offer -> {
+              keepForNextRequest(offer.id(), deadlineNanos);
+              return FileCodec.writeOffer(reply.begin(Status.OK, 3 * Long.BYTES), offer);
+            }));
   }
 
-  private void read(Read read, Reply reply) {
-    transfers.read(read.id(), read.number(), answer(reply, chunk -> encode(chunk, reply)));
+  private void read(Read read, long deadlineNanos, Reply reply) {
+    keepForNextRequest(read.id(), deadlineNanos);
+    transfers.read(
+        read.id(), read.number(), read.firstNeeded(), answer(reply, chunk -> encode(chunk, reply)));
+  }
+
+  /** On a slow link the answer may take until the deadline, and the next request as long again. */
+  private void keepForNextRequest(long id, long deadlineNanos) {
+    transfers.extendLease(id, 2 * (deadlineNanos - clock.nanos()));
   }
 
   private ByteBuf encode(Chunk chunk, Reply reply) {

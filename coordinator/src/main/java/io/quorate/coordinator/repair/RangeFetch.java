@@ -52,6 +52,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RangeFetch {
   private static final long PAGE_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(10);
+  private static final long DISTANT_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
   private static final int FIRST_ROW_LIMIT = 1_024;
 
   /** At least the bytes that a mutation has beside its key and its rows. */
@@ -106,6 +107,12 @@ public final class RangeFetch {
       Acceptor acceptor,
       Throttle throttle,
       StreamPace pace) {
+    /** Returns whether a source is so far away that several requests have to be in flight. */
+    public boolean isDistant(NodeInfo source) {
+      return internode.peers().isInOtherRegion(source.internode())
+          && internode.peers().roundTripNanos(source) >= DISTANT_NANOS;
+    }
+
     /** Pays for fetched bytes. Returns the pause before the next request. */
     long pauseNanos(long bytes) {
       return Math.max(throttle.pauseNanos(bytes), pace.pauseNanos(bytes));
@@ -232,12 +239,12 @@ public final class RangeFetch {
           ReadCodec.writeLimits(request, limits);
           request.writeLong(Long.MIN_VALUE).writeBoolean(acceptsDamage);
         };
-    internode.ask(
-        source.internode(),
+    internode.askInBackground(
+        source,
         ofRegisters ? Verb.READ_REGISTERS : Verb.READ_RANGE,
         payload,
         epoch,
-        clock.nanos() + PAGE_TIMEOUT_NANOS,
+        PAGE_TIMEOUT_NANOS,
         in -> new Page(in.readableBytes(), ReadCodec.readRows(in)),
         Answer.of(received, this::refused));
   }

@@ -1,6 +1,7 @@
 package io.quorate.coordinator.repair;
 
 import io.netty.buffer.ByteBuf;
+import io.quorate.coordinator.internode.Internode;
 import io.quorate.coordinator.internode.Internode.Reply;
 import io.quorate.coordinator.internode.Internode.Status;
 import io.quorate.coordinator.internode.ReplicaRefusal;
@@ -93,26 +94,31 @@ public final class RepairService {
    * Asks a replica for its checksums.
    *
    * @param epoch epoch of the metadata in which the node is a replica
+   * @param leastNanos the least time limit. It grows for a replica in another data centre, whose
+   *     answer may wait for the link. A replica that is near gets a smaller piece instead
    */
   void ask(
       NodeInfo replica,
       Request request,
       long epoch,
-      long deadlineNanos,
+      long leastNanos,
       Answer<Result, ReplicaRefusal> answer) {
+    long deadlineNanos = environment.clock().nanos() + leastNanos;
+    Internode internode = replicas.internode();
     if (replicas.isLocal(replica)) {
       sum(request, deadlineNanos, answer);
-      return;
+    } else if (internode.peers().isInOtherRegion(replica.internode())) {
+      internode.askInBackground(
+          replica, Verb.SUM_RANGE, request::write, epoch, leastNanos, Result::read, answer);
+    } else {
+      internode.ask(
+          replica.internode(),
+          Verb.SUM_RANGE,
+          request::write,
+          epoch,
+          deadlineNanos,
+          Result::read,
+          answer);
     }
-    replicas
-        .internode()
-        .ask(
-            replica.internode(),
-            Verb.SUM_RANGE,
-            request::write,
-            epoch,
-            deadlineNanos,
-            Result::read,
-            answer);
   }
 }

@@ -1,6 +1,7 @@
 package io.quorate.coordinator.repair;
 
 import io.quorate.coordinator.internode.ReplicaRefusal;
+import io.quorate.coordinator.internode.Verb;
 import io.quorate.coordinator.quorum.Replicas;
 import io.quorate.coordinator.read.RangeCoordination;
 import io.quorate.coordinator.repair.RangeChecksum.Request;
@@ -385,14 +386,13 @@ public final class TableRepair {
       Purge leftOut = new Purge(purged.beforeSeconds(), purged.belowTimestampMicros(), since);
       Request request =
           new Request(scope.table, tokens, now, leftOut, scope.bytesPerSecond.getAsLong());
-      long deadline = clock.nanos() + TIMEOUT_NANOS;
       open = replicas.size();
       for (NodeInfo replica : replicas) {
         service.ask(
             replica,
             request,
             metadata.epoch(),
-            deadline,
+            TIMEOUT_NANOS,
             Answer.of(
                 result -> {
                   results.add(result);
@@ -519,11 +519,17 @@ public final class TableRepair {
       }
 
       ReadLimits all = ReadLimits.allInParts(clock.wallSeconds());
+      // Rows wait in the same queues as checksums, whose time limits follow the link.
+      long limitNanos = TIMEOUT_NANOS;
+      for (NodeInfo replica : replicas) {
+        limitNanos =
+            cluster.internode().backgroundPatienceNanos(replica, Verb.SUM_RANGE, limitNanos);
+      }
       RangeCoordination.startRepair(
           cluster,
           new RangeRead(table, from, last, all, PAGE_ROWS, sinceMicros),
           without(),
-          clock.nanos() + TIMEOUT_NANOS,
+          clock.nanos() + limitNanos,
           Answer.of(
               rows -> {
                 RangePosition next = rows.next();

@@ -9,10 +9,13 @@ import io.quorate.node.metadata.RaftMetadataRing;
 import io.quorate.sstable.table.StorageTask;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -120,7 +123,7 @@ public final class Rebuild {
     if (metadata.isChanging()) {
       throw new IllegalArgumentException("ownership is changing: wait until that is complete");
     }
-    List<Streaming.Piece> pieces = pieces(metadata, hostId, datacenter, keyspace, alive);
+    List<Streaming.Piece> pieces = pieces(metadata, datacenter, keyspace);
     runningFor = metadata.ownershipEpoch();
     Streaming begun =
         streamingFactory.of(
@@ -150,17 +153,13 @@ public final class Rebuild {
     return now == null ? null : now.progress();
   }
 
-  /** Returns the ranges that a node has to fetch from another data centre. Pure. */
-  static List<Streaming.Piece> pieces(
-      ClusterMetadata metadata,
-      UUID self,
-      String datacenter,
-      @Nullable String only,
-      Predicate<UUID> alive) {
+  /** Returns the ranges that this node has to fetch from another data centre. */
+  private List<Streaming.Piece> pieces(
+      ClusterMetadata metadata, String datacenter, @Nullable String only) {
     if (metadata.nodes().stream().noneMatch(node -> node.datacenter().equals(datacenter))) {
       throw new IllegalArgumentException("there is no data centre '" + datacenter + "'");
     }
-    NodeInfo here = metadata.node(self);
+    NodeInfo here = metadata.node(hostId);
     if (here != null && here.datacenter().equals(datacenter)) {
       throw new IllegalArgumentException(
           "this node is in " + datacenter + " itself: name the data centre that has the rows");
@@ -172,7 +171,7 @@ public final class Rebuild {
     for (KeyspaceMetadata keyspace : metadata.keyspaces()) {
       boolean isWanted = only == null || keyspace.name().equals(only);
       if (isWanted && keyspace.replication() instanceof Replication.NetworkTopology) {
-        addPieces(pieces, metadata, keyspace, self, datacenter, alive);
+        addPieces(pieces, metadata, keyspace, datacenter);
       }
     }
     if (pieces.isEmpty()) {
@@ -184,21 +183,19 @@ public final class Rebuild {
     return pieces;
   }
 
-  private static void addPieces(
+  private void addPieces(
       List<Streaming.Piece> pieces,
       ClusterMetadata metadata,
       KeyspaceMetadata keyspace,
-      UUID self,
-      String datacenter,
-      Predicate<UUID> alive) {
+      String datacenter) {
     long first = Long.MIN_VALUE;
     while (true) {
       long last = metadata.lastTokenOfRange(first);
       List<UUID> lacking = metadata.missed().gainedBy(keyspace.name(), first);
       List<NodeInfo> replicas = metadata.replicas(keyspace.name(), first);
-      if (replicas.stream().anyMatch(replica -> replica.hostId().equals(self))) {
+      if (replicas.stream().anyMatch(replica -> replica.hostId().equals(hostId))) {
         for (NodeInfo source :
-            sources(replicas, datacenter, self, alive.and(node -> !lacking.contains(node)))) {
+            sources(replicas, datacenter, alive.and(node -> !lacking.contains(node)))) {
           pieces.addAll(Streaming.pieces(metadata, source, keyspace, first, last, false));
         }
       }
@@ -209,15 +206,18 @@ public final class Rebuild {
     }
   }
 
-  /** Returns a majority of a range's replicas in a data centre, all of them alive. */
-  private static List<NodeInfo> sources(
-      List<NodeInfo> replicas, String datacenter, UUID self, Predicate<UUID> alive) {
+  /**
+   * Returns a majority of a range's replicas in a data centre, all alive, and healthy if possible.
+   */
+  private List<NodeInfo> sources(
+      List<NodeInfo> replicas, String datacenter, Predicate<UUID> isUsable) {
     List<NodeInfo> there =
         replicas.stream()
             .filter(replica -> replica.datacenter().equals(datacenter))
-            .filter(replica -> !replica.hostId().equals(self))
+            .filter(replica -> !replica.hostId().equals(hostId))
             .toList();
-    List<NodeInfo> living = there.stream().filter(replica -> alive.test(replica.hostId())).toList();
+    List<NodeInfo> living =
+        there.stream().filter(replica -> isUsable.test(replica.hostId())).toList();
     int wanted = there.isEmpty() ? 0 : there.size() / 2 + 1;
     if (living.size() < wanted) {
       throw new IllegalArgumentException(
@@ -225,6 +225,13 @@ public final class Rebuild {
               + there.stream().map(NodeInfo::internode).toList()
               + " fewer than a majority is alive: rows might be missing");
     }
-    return living.subList(0, wanted);
+    Map<Boolean, List<NodeInfo>> bySickness =
+        living.stream()
+            .collect(
+                Collectors.partitioningBy(streamingFactory.fetches().internode().peers()::isSick));
+    return Stream.of(false, true)
+        .flatMap(isSick -> bySickness.getOrDefault(isSick, List.of()).stream())
+        .limit(wanted)
+        .toList();
   }
 }

@@ -4,6 +4,8 @@ import io.quorate.coordinator.repair.FileFetch;
 import io.quorate.coordinator.repair.RangeFetch;
 import io.quorate.environment.Answer;
 import io.quorate.environment.Backoff;
+import io.quorate.environment.Clock;
+import io.quorate.environment.CongestionWindow;
 import io.quorate.environment.Done;
 import io.quorate.environment.Randomness;
 import io.quorate.environment.Shard;
@@ -16,6 +18,7 @@ import io.quorate.metadata.Transition;
 import io.quorate.sstable.row.RangePosition;
 import io.quorate.sstable.row.TokenRange;
 import io.quorate.sstable.table.StorageTask;
+import io.quorate.sstable.transfer.FileTransfers;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -27,6 +30,7 @@ import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -38,6 +42,9 @@ import org.slf4j.LoggerFactory;
  * are fetched together, as files, part by part ({@link FileFetch}). A few such fetches run
  * concurrently, and one that fails continues after a pause. The fetched tokens are recorded in a
  * {@link StreamingLog}, so a restart repeats only the parts that were on their way.
+ *
+ * <p>A fetch from a distant source mostly waits for the link. So more of these run concurrently, by
+ * a {@link CongestionWindow}. All fetches from one source have about 8 MiB in flight at most.
  *
  * <p>Some pieces are fetched as rows instead ({@link RangeFetch}), and recorded when their rows are
  * durable. Some tables do not use the commit log, or sync it only periodically. Such a table is
@@ -53,8 +60,17 @@ import org.slf4j.LoggerFactory;
 public final class Streaming {
   private static final Logger log = LoggerFactory.getLogger(Streaming.class);
 
-  /** Number of fetches that run concurrently. */
+  /** Number of fetches that run concurrently, unless their sources are distant. */
   static final int CONCURRENCY = 2;
+
+  /** The most fetches from distant sources. Each has one page of rows in memory. */
+  private static final int MAX_DISTANT = 24;
+
+  /** The most of these that fetch files. Each has a window of chunks in memory. */
+  private static final int MAX_DISTANT_FILES = 4;
+
+  /** The most pages and chunks in flight from one source. */
+  private static final int MAX_PER_SOURCE = FileTransfers.MAX_WINDOW;
 
   /** Time between two flushes of a table. A restart repeats at most the pieces of this time. */
   static final long FLUSH_EVERY_NANOS = TimeUnit.MINUTES.toNanos(1);
@@ -134,6 +150,11 @@ public final class Streaming {
      * @param failures see {@link FileFetch#start}
      */
     Runnable files(List<Piece> pieces, int failures, FileFetch.Listener listener);
+
+    /** Returns the time of a round trip to a distant source and a local write; 0 if it is near. */
+    default long distantNanos(NodeInfo source) {
+      return 0;
+    }
   }
 
   /** The tables of this node, which receive the rows. */
@@ -160,6 +181,7 @@ public final class Streaming {
     void finish(Answer<Done, IOException> answer);
   }
 
+  private final Clock clock;
   private final Shard shard;
   private final Tables tables;
   private final Fetches fetches;
@@ -168,6 +190,7 @@ public final class Streaming {
   private final StorageTask task;
   private final ArrayDeque<Fetching> waiting = new ArrayDeque<>();
   private final List<Fetching> running = new ArrayList<>();
+  private final CongestionWindow window = new CongestionWindow(CONCURRENCY);
   private final Backoff backoff;
 
   /** The completed pieces whose rows may not be durable yet, by table. */
@@ -187,6 +210,7 @@ public final class Streaming {
    * @param task receives the progress
    */
   Streaming(
+      Clock clock,
       Shard shard,
       Randomness random,
       List<Piece> all,
@@ -195,6 +219,7 @@ public final class Streaming {
       StreamingLog doneLog,
       Runnable finished,
       StorageTask task) {
+    this.clock = clock;
     this.shard = shard;
     this.tables = tables;
     this.fetches = fetches;
@@ -206,11 +231,12 @@ public final class Streaming {
     Map<List<UUID>, Fetching> byTableAndSource = new HashMap<>();
     for (Piece piece : left.stream().sorted(ORDER).toList()) {
       if (piece.ofRegisters() || piece.onlyMissing()) {
-        newFetching(false).left.add(piece);
+        newFetching(piece.source(), false).left.add(piece);
       } else {
         byTableAndSource
             .computeIfAbsent(
-                List.of(piece.table(), piece.source().hostId()), key -> newFetching(true))
+                List.of(piece.table(), piece.source().hostId()),
+                key -> newFetching(piece.source(), true))
             .left
             .add(piece);
       }
@@ -231,18 +257,26 @@ public final class Streaming {
         .map(first -> piece.within(first.first(), piece.lastToken()));
   }
 
-  private Fetching newFetching(boolean takesFiles) {
-    Fetching added = new Fetching(takesFiles);
+  private Fetching newFetching(NodeInfo source, boolean takesFiles) {
+    Fetching added = new Fetching(source, takesFiles);
     waiting.add(added);
     return added;
   }
 
   /** Returns the pieces that a node has to fetch for a transition. */
   static List<Piece> pieces(ClusterMetadata metadata, Transition transition, UUID receiver) {
+    return pieces(
+        metadata,
+        metadata.fetches(transition).stream()
+            .filter(fetch -> fetch.receiver().equals(receiver))
+            .toList());
+  }
+
+  static List<Piece> pieces(ClusterMetadata metadata, List<Fetch> fetches) {
     List<Piece> pieces = new ArrayList<>();
-    for (Fetch fetch : metadata.fetches(transition)) {
+    for (Fetch fetch : fetches) {
       KeyspaceMetadata keyspace = metadata.keyspace(fetch.keyspace());
-      if (keyspace == null || !fetch.receiver().equals(receiver)) {
+      if (keyspace == null) {
         continue;
       }
       for (NodeInfo source : fetch.sources()) {
@@ -311,8 +345,8 @@ public final class Streaming {
 
   private void startNext() {
     while (!stopped
-        && running.size() < CONCURRENCY
         && !waiting.isEmpty()
+        && hasRoomFor(waiting.getFirst())
         && (openRegisters == 0 || waiting.getFirst().left.getFirst().ofRegisters())) {
       Fetching next = waiting.removeFirst();
       running.add(next);
@@ -323,8 +357,24 @@ public final class Streaming {
     }
   }
 
+  private boolean hasRoomFor(Fetching next) {
+    if (running.size() < CONCURRENCY) {
+      return true;
+    }
+    return running.size() < window.size()
+        && fetches.distantNanos(next.source) > 0
+        && countRunning(next::hasSameSource) < MAX_PER_SOURCE
+        && (!next.takesFiles() || countRunning(Fetching::takesFiles) < MAX_DISTANT_FILES);
+  }
+
+  private int countRunning(Predicate<Fetching> condition) {
+    return (int) running.stream().filter(condition).count();
+  }
+
   /** The fetch of a piece as rows, or that of the pieces of one table from one source. */
   private final class Fetching implements RangeFetch.Listener, FileFetch.Listener {
+    private final NodeInfo source;
+
     /** The pieces that are not complete. The first one has lost the tokens that were fetched. */
     private final ArrayDeque<Piece> left = new ArrayDeque<>();
 
@@ -341,12 +391,25 @@ public final class Streaming {
 
     private Runnable stop = () -> {};
 
-    Fetching(boolean takesFiles) {
-      lastRowToken = takesFiles ? null : Long.MAX_VALUE;
+    /** The time of its start, or of its last page or chunk. */
+    private long heardNanos;
+
+    Fetching(NodeInfo source, boolean takesFiles) {
+      this.source = source;
+      this.lastRowToken = takesFiles ? null : Long.MAX_VALUE;
+    }
+
+    boolean takesFiles() {
+      return lastRowToken == null || lastRowToken < Long.MAX_VALUE;
+    }
+
+    boolean hasSameSource(Fetching other) {
+      return source.hostId().equals(other.source.hostId());
     }
 
     /** Starts the next request, or leaves the running fetches if nothing is left. */
     void proceed() {
+      heardNanos = clock.nanos();
       while (!left.isEmpty() && left.getFirst().tables().stream().noneMatch(tables::exists)) {
         countDone(left.removeFirst());
       }
@@ -400,6 +463,17 @@ public final class Streaming {
     public void received(long bytes) {
       task.advance(bytes);
       publish(bytes);
+      long usualNanos = fetches.distantNanos(source);
+      if (usualNanos > 0) {
+        window.answered(1, clock.nanos() - heardNanos, usualNanos, MAX_DISTANT);
+        heardNanos = clock.nanos();
+        startNext();
+      }
+    }
+
+    @Override
+    public int maxWindow() {
+      return Math.max(1, MAX_PER_SOURCE / Math.max(1, countRunning(this::hasSameSource)));
     }
 
     @Override
@@ -410,6 +484,12 @@ public final class Streaming {
     @Override
     public void needsRows(long lastToken) {
       lastRowToken = lastToken;
+      // One after the other, small pieces would each wait for a round trip.
+      while (fetches.distantNanos(source) > 0
+          && !left.isEmpty()
+          && left.getFirst().lastToken() <= lastToken) {
+        newFetching(source, false).left.add(left.removeFirst());
+      }
       resume();
     }
 
@@ -432,12 +512,25 @@ public final class Streaming {
       trouble = why;
       publish(0);
       long longerNanos = Math.min(failures * PAUSE_STEP_NANOS, MAX_LONGER_PAUSE_NANOS);
-      shard.schedule(backoff.nextNanos() + longerNanos, this::resume);
+      window.restart();
+      shard.schedule(backoff.nextNanos() + longerNanos, this::retry);
+    }
+
+    /** Waits for its turn if the window has shrunk. Otherwise the retries would fill the link. */
+    private void retry() {
+      if (running.size() > window.size()) {
+        running.remove(this);
+        waiting.addFirst(this);
+      } else {
+        resume();
+      }
     }
   }
 
   private void countDone(Piece piece) {
-    openRegisters -= piece.ofRegisters() ? 1 : 0;
+    if (piece.ofRegisters() && --openRegisters == 0) {
+      window.restart(); // registers are few, so they have not tested the link
+    }
     donePieces++;
     publish(0);
   }

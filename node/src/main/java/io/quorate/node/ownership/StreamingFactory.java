@@ -1,5 +1,6 @@
 package io.quorate.node.ownership;
 
+import io.quorate.coordinator.internode.Peers;
 import io.quorate.coordinator.repair.FileFetch;
 import io.quorate.coordinator.repair.RangeFetch;
 import io.quorate.environment.Answer;
@@ -7,6 +8,7 @@ import io.quorate.environment.Done;
 import io.quorate.environment.Environment;
 import io.quorate.environment.Shard;
 import io.quorate.metadata.ClusterMetadata;
+import io.quorate.metadata.NodeInfo;
 import io.quorate.metadata.Transition;
 import io.quorate.sstable.StorageEngine;
 import io.quorate.sstable.row.RangePosition;
@@ -89,6 +91,14 @@ public record StreamingFactory(
       fetch.start(failures);
       return fetch::stop;
     }
+
+    @Override
+    public long distantNanos(NodeInfo source) {
+      Peers peers = fetches.internode().peers();
+      Peers.Link own = peers.own();
+      long writeNanos = own == null ? 0 : peers.writeNanos(own.node());
+      return fetches.isDistant(source) ? peers.roundTripNanos(source) + writeNanos : 0;
+    }
   }
 
   private final class NodeTables implements Streaming.Tables {
@@ -135,6 +145,7 @@ public record StreamingFactory(
     StorageTask task = new StorageTask(StorageTask.Kind.STREAM, what);
     tasks.accept(task);
     return new Streaming(
+        environment.clock(),
         shard,
         environment.random(),
         pieces,

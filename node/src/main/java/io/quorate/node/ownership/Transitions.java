@@ -1,12 +1,17 @@
 package io.quorate.node.ownership;
 
+import io.netty.buffer.ByteBuf;
+import io.quorate.coordinator.internode.Internode;
+import io.quorate.coordinator.internode.Verb;
 import io.quorate.environment.Environment;
 import io.quorate.environment.Shard;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.MetadataChange;
+import io.quorate.metadata.Receivers.Fetch;
 import io.quorate.metadata.Transition;
 import io.quorate.node.metadata.RaftMetadataRing;
 import io.quorate.node.state.NodeService;
+import io.quorate.sstable.row.TokenRange;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -39,7 +44,7 @@ public final class Transitions implements NodeService {
   private final Map<Long, Transition.Step> acknowledging = new TreeMap<>();
 
   /** Running fetches by transition. Written by the shard, read by any thread. */
-  private final Map<Long, Streaming> streaming = new ConcurrentSkipListMap<>();
+  private final Map<Long, SharedFetch> streaming = new ConcurrentSkipListMap<>();
 
   /** For each running fetch, the number of absent nodes for which it was planned. */
   private final Map<Long, Integer> plannedFor = new TreeMap<>();
@@ -63,6 +68,7 @@ public final class Transitions implements NodeService {
     void left();
   }
 
+  /** Registers a message handler, so it must be created before the messaging starts. */
   public Transitions(
       Environment environment,
       Shard shard,
@@ -78,6 +84,30 @@ public final class Transitions implements NodeService {
     this.streamings = streamings;
     this.outdatedRows = outdatedRows;
     this.owner = owner;
+    streamings
+        .fetches()
+        .internode()
+        .onRequest(
+            Verb.FETCHED_RANGES,
+            ByteBuf::readLong,
+            (from, epoch, deadline, number, reply) -> shard.execute(() -> answer(number, reply)));
+  }
+
+  private void answer(long number, Internode.Reply reply) {
+    reply.send(SharedFetch.writeRanges(reply.begin(Internode.Status.OK, 0), fetched(number)));
+  }
+
+  /** Returns the ranges that the neighbours of this node may copy from it, if they are its own. */
+  private List<TokenRange> fetched(long number) {
+    ClusterMetadata metadata = ring.metadata();
+    Transition transition = metadata.transition(number);
+    SharedFetch running = streaming.get(number);
+    if (transition == null || !SharedFetch.isPossible(metadata, transition)) {
+      return List.of();
+    } else if (!transition.receivers().contains(hostId)) {
+      return List.of(TokenRange.ALL);
+    }
+    return running == null ? List.of() : running.fetched();
   }
 
   /** Starts to follow the metadata. */
@@ -147,7 +177,7 @@ public final class Transitions implements NodeService {
     acknowledging.keySet().retainAll(underWay);
     plannedFor.keySet().retainAll(underWay);
     for (long transition : new ArrayList<>(streaming.keySet())) {
-      Streaming over = underWay.contains(transition) ? null : streaming.remove(transition);
+      SharedFetch over = underWay.contains(transition) ? null : streaming.remove(transition);
       if (over != null) {
         over.stop("the change of ownership ended");
         streamings.deleteObsoleteLogs(metadata);
@@ -197,27 +227,34 @@ public final class Transitions implements NodeService {
     long number = transition.number();
     int absentCount = transition.absent().size();
     if (!Objects.equals(plannedFor.put(number, absentCount), absentCount)) {
-      Streaming outdated = streaming.remove(number);
+      SharedFetch outdated = streaming.remove(number);
       if (outdated != null) {
         outdated.stop("a node was left out, so the sources have changed");
       }
       log.info("fetching the rows that this node will own, for the {}", transition.describe());
-      List<Streaming.Piece> pieces =
-          new ArrayList<>(Streaming.pieces(metadata, transition, hostId));
-      if (transition.kind() == Transition.Kind.CATCH_UP) {
-        // A node that was left out has decided no conditional update since.
-        pieces.removeIf(piece -> piece.ofRegisters() && transition.isOf(piece.source().hostId()));
-      }
-      Streaming begun =
-          streamings.of(
-              pieces,
-              StreamingLog.name(number),
-              number,
-              () -> proposeFetched(number, absentCount),
-              transition.describe());
+      SharedFetch begun =
+          new SharedFetch(
+              streamings,
+              metadata,
+              transition,
+              hostId,
+              (fetches, then) -> streamingOf(metadata, transition, fetches, then),
+              () -> proposeFetched(number, absentCount));
       streaming.put(number, begun);
       begun.start();
     }
+  }
+
+  private Streaming streamingOf(
+      ClusterMetadata metadata, Transition transition, List<Fetch> fetches, Runnable finished) {
+    List<Streaming.Piece> pieces = Streaming.pieces(metadata, fetches);
+    if (transition.kind() == Transition.Kind.CATCH_UP) {
+      // A node that was left out has decided no conditional update since.
+      pieces.removeIf(piece -> piece.ofRegisters() && transition.isOf(piece.source().hostId()));
+    }
+    long number = transition.number();
+    return streamings.of(
+        pieces, StreamingLog.name(number), number, finished, transition.describe());
   }
 
   private void proposeFetched(long number, int absentCount) {

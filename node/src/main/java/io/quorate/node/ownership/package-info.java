@@ -5,6 +5,8 @@
  *   <li>{@link io.quorate.node.ownership.Joining}: the join of this node, step by step.
  *   <li>{@link io.quorate.node.ownership.Transitions}: follows the changes of ownership in the
  *       metadata. Acknowledges their steps, and fetches the rows that this node will own.
+ *   <li>{@code SharedFetch}: the fetches for one change. The new replicas of a data centre divide
+ *       the ranges of distant sources among them.
  *   <li>{@link io.quorate.node.ownership.OwnershipLeader}: on the leader of the metadata ring,
  *       proposes the changes that need no operator. {@link io.quorate.node.ownership.NextChange}
  *       chooses them by the {@link io.quorate.node.ownership.OwnershipPolicy}.

@@ -125,6 +125,7 @@ class StreamingTest {
     environment.files().createDirectories(DATA);
     Streaming streaming =
         new Streaming(
+            environment.clock(),
             environment.shards().get(0),
             environment.random(),
             List.of(pieces),

@@ -15,4 +15,10 @@ public record Chunk(ByteBuffer bytes, int crc, int level, boolean endsFile, bool
   public int sizeBytes() {
     return bytes.remaining();
   }
+
+  /** Returns this chunk with bytes of its own. */
+  Chunk copy() {
+    ByteBuffer own = ByteBuffer.allocate(sizeBytes()).put(bytes.duplicate()).flip();
+    return new Chunk(own, crc, level, endsFile, endsPart);
+  }
 }

@@ -37,6 +37,12 @@ import org.jspecify.annotations.Nullable;
  * <p>Safe for concurrent use. Answers are called on any thread.
  */
 public final class FileTransfers {
+  /** The most chunks of a part that are in flight. */
+  public static final int MAX_WINDOW = 8;
+
+  /** The most chunks that this node keeps for all receivers, besides one for each part. */
+  private static final int MAX_KEPT_CHUNKS = 24;
+
   /** The most parts that this node offers at once. Each takes a few megabytes of memory. */
   private static final int MAX_OFFERS = 16;
 
@@ -73,6 +79,11 @@ public final class FileTransfers {
     this.flushes = flushes;
     this.compaction = compaction;
     this.thread = environment.background().serial("file-transfer");
+  }
+
+  /** Returns the most bytes of a chunk. */
+  public int chunkBytes() {
+    return sizes.chunkBytes();
   }
 
   public void configure(TransferSizes next) {
@@ -175,7 +186,7 @@ public final class FileTransfers {
     long id = environment.random().nextLong() | 1;
     sstables.forEach(SSTable::retain);
     OutgoingFiles offered = new OutgoingFiles(files, table, sstables, part, sizes.chunkBytes());
-    offered.usedNanos = environment.clock().nanos();
+    offered.leaseEndNanos = environment.clock().nanos() + LEASE_NANOS;
     outgoing.put(id, offered);
     expire(id);
     return new Offer(id, lastToken, bytes);
@@ -225,7 +236,7 @@ public final class FileTransfers {
     if (offered == null) {
       return;
     }
-    long leftNanos = offered.usedNanos + LEASE_NANOS - environment.clock().nanos();
+    long leftNanos = offered.leaseEndNanos - environment.clock().nanos();
     if (leftNanos > 0) {
       environment.shards().get(0).schedule(leftNanos, () -> thread.execute(() -> expire(id)));
     } else {
@@ -233,23 +244,39 @@ public final class FileTransfers {
     }
   }
 
+  /** Keeps an offered part for at least some time, because its receiver is slow to reach. */
+  public void extendLease(long id, long nanos) {
+    thread.execute(() -> {
+      OutgoingFiles offered = outgoing.get(id);
+      if (offered != null) {
+        extendLease(offered, nanos);
+      }
+    });
+  }
+
+  private void extendLease(OutgoingFiles offered, long nanos) {
+    offered.leaseEndNanos = Math.max(offered.leaseEndNanos, environment.clock().nanos() + nanos);
+  }
+
   /**
    * Reads a chunk of an offered part.
    *
-   * @param number counts from 0. The last chunk can be read again
+   * @param number counts from 0
+   * @param firstNeeded the first chunk that the receiver lacks. It can be read again, and so can
+   *     the later ones. A later one is refused if this node has no memory for it
    * @param answer gets a chunk that is valid during the call only
    */
-  public void read(long id, long number, Answer<Chunk, IOException> answer) {
+  public void read(long id, long number, long firstNeeded, Answer<Chunk, IOException> answer) {
     thread.execute(() -> {
       OutgoingFiles offered = outgoing.get(id);
       if (offered == null) {
         answer.failed(new IOException("it has restarted, or has given up the files"));
         return;
       }
-      offered.usedNanos = environment.clock().nanos();
+      extendLease(offered, LEASE_NANOS);
       Chunk chunk;
       try {
-        chunk = readOrSetAside(offered, number);
+        chunk = readOrSetAside(offered, number, firstNeeded);
       } catch (IOException e) {
         close(id);
         failed(offered.table, e, answer);
@@ -263,9 +290,11 @@ public final class FileTransfers {
     });
   }
 
-  private @Nullable Chunk readOrSetAside(OutgoingFiles offered, long number) throws IOException {
+  private @Nullable Chunk readOrSetAside(OutgoingFiles offered, long number, long firstNeeded)
+      throws IOException {
+    int kept = outgoing.values().stream().mapToInt(OutgoingFiles::keptChunks).sum();
     try {
-      return offered.chunk(number);
+      return offered.chunk(number, firstNeeded, MAX_KEPT_CHUNKS + outgoing.size() - kept);
     } catch (RuntimeException bug) {
       throw setAside(offered.table, offered.currentFileNumber(), bug);
     }

@@ -10,6 +10,8 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.List;
+import java.util.NavigableMap;
+import java.util.TreeMap;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
@@ -21,8 +23,8 @@ import org.jspecify.annotations.Nullable;
 final class OutgoingFiles {
   final Table table;
 
-  /** The time of the last request of the receiver. */
-  long usedNanos;
+  /** The time at which the part is given up, unless the receiver asks for it again. */
+  long leaseEndNanos;
 
   private final TableFiles files;
   private final List<TokenRange> ranges;
@@ -40,8 +42,11 @@ final class OutgoingFiles {
 
   private int sentBytes;
 
-  /** The last chunk, in case its message was lost. */
-  private @Nullable Chunk last;
+  /**
+   * The chunks that the receiver may not have, by number. Its requests can be reordered, and the
+   * answers lost. The last chunk borrows the bytes of {@link #made}.
+   */
+  private final NavigableMap<Long, Chunk> kept = new TreeMap<>();
 
   private long chunkCount;
 
@@ -61,13 +66,33 @@ final class OutgoingFiles {
     this.chunkBytes = chunkBytes;
   }
 
-  /** Returns the next chunk, or the last one again; null for any other number. */
-  @Nullable Chunk chunk(long number) throws IOException {
-    if (number == chunkCount) {
-      last = next();
+  /**
+   * Returns a chunk; null if it was forgotten, or is too far ahead.
+   *
+   * @param firstNeeded the receiver has the chunks before this one
+   * @param room the number of chunks that may be kept besides the present ones
+   */
+  @Nullable Chunk chunk(long number, long firstNeeded, int room) throws IOException {
+    if (firstNeeded < 0 || firstNeeded > Math.min(number, chunkCount)) {
+      return null;
+    }
+    int most = Math.clamp(kept.size() + room, 1, FileTransfers.MAX_WINDOW);
+    kept.headMap(firstNeeded).clear();
+    while (chunkCount <= number && kept.size() < most) {
+      Chunk last = kept.get(chunkCount - 1);
+      if (last != null && last.endsPart()) {
+        break;
+      } else if (last != null) {
+        kept.put(chunkCount - 1, last.copy());
+      }
+      kept.put(chunkCount, next());
       chunkCount++;
     }
-    return number == chunkCount - 1 ? last : null;
+    return kept.get(number);
+  }
+
+  int keptChunks() {
+    return kept.size();
   }
 
   private Chunk next() throws IOException {

@@ -59,7 +59,13 @@ class FileTransfersTest {
     }
 
     RecordedAnswer<Chunk, IOException> read() {
-      return source.run(answer -> source.engine.transfers().read(offer.id(), number++, answer));
+      long next = number++;
+      return read(next, next);
+    }
+
+    RecordedAnswer<Chunk, IOException> read(long chunk, long firstNeeded) {
+      return source.run(
+          answer -> source.engine.transfers().read(offer.id(), chunk, firstNeeded, answer));
     }
 
     RecordedAnswer<Done, IOException> write(Chunk chunk) {
@@ -175,6 +181,19 @@ class FileTransfersTest {
     part.number = 0;
     assertThat(part.read().failure()).hasMessageContaining("out of order");
     assertThat(part.read().value()).isSameAs(second);
+  }
+
+  @Test
+  void theChunksOfAWindowCanBeReadInAnyOrderAndAgain() {
+    Part part = new Part(ALL);
+    part.read(2, 0).value();
+    for (int chunk = 0; chunk <= 2; chunk++) {
+      part.write(part.read(chunk, 0).value()).value();
+    }
+    assertThat(part.read(Long.MAX_VALUE, 3).failure()).hasMessageContaining("out of order");
+    part.number = 3;
+    part.copy();
+    assertReceiverHas(ALL);
   }
 
   @Test

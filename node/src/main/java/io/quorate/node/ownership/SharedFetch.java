@@ -1,0 +1,273 @@
+package io.quorate.node.ownership;
+
+import io.netty.buffer.ByteBuf;
+import io.quorate.coordinator.internode.Internode;
+import io.quorate.coordinator.internode.Verb;
+import io.quorate.environment.Answer;
+import io.quorate.environment.Clock;
+import io.quorate.environment.Shard;
+import io.quorate.metadata.ClusterMetadata;
+import io.quorate.metadata.Feature;
+import io.quorate.metadata.NodeInfo;
+import io.quorate.metadata.Receivers.Fetch;
+import io.quorate.metadata.Transition;
+import io.quorate.sstable.row.TokenRange;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiFunction;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The fetches of this node for one change of ownership. If several nodes of a data centre need a
+ * range from the same nodes of another one, only one of them fetches it from there. The others copy
+ * it from that <em>neighbour</em>. Example: D, E and F become replicas beside the distant A, B and
+ * C.
+ *
+ * <pre>
+ *   1. D fetches its share of the ranges from A and B. So do E and F
+ *   2. D asks E and F each second, until they have their shares on disk
+ *   3. D copies these shares from E and F
+ * </pre>
+ *
+ * <p>The first step waits for no neighbour, so the nodes cannot wait in a cycle. A neighbour that
+ * has its share has all registers and rows that this node would have got from the sources. The
+ * metadata know nothing of this, and do not leave out a neighbour that has finished. So this node
+ * turns to the sources by itself if a neighbour fails.
+ *
+ * <pre>
+ *   FETCHED_RANGES  number of the transition i64
+ *     answer        (first token i64 | last token i64)*           none while the node fetches
+ * </pre>
+ *
+ * <p>Owned by the metadata ring's shard.
+ */
+final class SharedFetch {
+  private static final Logger log = LoggerFactory.getLogger(SharedFetch.class);
+  private static final long LOOK_EVERY_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+  /** The neighbours are given up when they have failed for so long. */
+  private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(30);
+
+  private final Clock clock;
+  private final Shard shard;
+  private final Internode internode;
+  private final long number;
+  private final BiFunction<List<Fetch>, Runnable, Streaming> streamings;
+  private final Runnable finished;
+
+  /** The share of this node. */
+  private final List<Fetch> own = new ArrayList<>();
+
+  /** The shares of the neighbours, with their sources. */
+  private final List<Fetch> shared = new ArrayList<>();
+
+  /** The same ranges, with a neighbour as the source. */
+  private final List<Fetch> copies = new ArrayList<>();
+
+  /** The neighbours that may not have their shares yet. */
+  private final Map<UUID, Neighbour> awaited = new TreeMap<>();
+
+  private volatile Streaming current;
+  private List<TokenRange> fetched = List.of();
+  private boolean isStopped;
+
+  private record Neighbour(NodeInfo node, List<TokenRange> share) {}
+
+  /** The fetches of one data centre that have the same result. */
+  private record Group(long firstToken, long lastToken, List<NodeInfo> sources) {
+    Group(Fetch fetch) {
+      this(fetch.firstToken(), fetch.lastToken(), fetch.sources());
+    }
+  }
+
+  /**
+   * @param streamings creates the streaming of some fetches, which runs an action at its end
+   * @param finished called once, when this node has all its ranges
+   */
+  SharedFetch(
+      StreamingFactory node,
+      ClusterMetadata metadata,
+      Transition transition,
+      UUID hostId,
+      BiFunction<List<Fetch>, Runnable, Streaming> streamings,
+      Runnable finished) {
+    this.clock = node.environment().clock();
+    this.shard = node.shard();
+    this.internode = node.fetches().internode();
+    this.number = transition.number();
+    this.streamings = streamings;
+    this.finished = finished;
+    divide(metadata, transition, hostId);
+    this.current = streamings.apply(own, this::fetchedOwn);
+  }
+
+  /**
+   * Returns whether the receivers share their work. Only an altered replication gives a data centre
+   * several new replicas of a range. After a node was left out, a finished share may lack rows.
+   */
+  static boolean isPossible(ClusterMetadata metadata, Transition transition) {
+    return transition.kind() == Transition.Kind.REPLICATION
+        && transition.absent().isEmpty()
+        && metadata.features().contains(Feature.REGIONS);
+  }
+
+  private void divide(ClusterMetadata metadata, Transition transition, UUID hostId) {
+    List<Fetch> all = metadata.fetches(transition);
+    NodeInfo self = metadata.member(hostId);
+    Map<Group, List<NodeInfo>> groups = new HashMap<>();
+    for (Fetch fetch : isPossible(metadata, transition) ? all : List.<Fetch>of()) {
+      NodeInfo receiver = metadata.member(fetch.receiver());
+      if (self != null
+          && receiver != null
+          && receiver.datacenter().equals(self.datacenter())
+          && fetch.sources().stream()
+              .anyMatch(far -> !far.datacenter().equals(self.datacenter()))) {
+        groups.computeIfAbsent(new Group(fetch), group -> new ArrayList<>()).add(receiver);
+      }
+    }
+    for (Fetch fetch : all.stream().filter(each -> each.receiver().equals(hostId)).toList()) {
+      List<NodeInfo> group = groups.get(new Group(fetch));
+      // The first replica differs from range to range, which spreads the work.
+      if (group == null || group.getFirst().hostId().equals(hostId)) {
+        own.add(fetch);
+      } else {
+        NodeInfo first = group.getFirst();
+        shared.add(fetch);
+        copies.add(fetch.from(first));
+        awaited
+            .computeIfAbsent(first.hostId(), id -> new Neighbour(first, new ArrayList<>()))
+            .share()
+            .add(fetch.tokens());
+      }
+    }
+  }
+
+  void start() {
+    current.start();
+  }
+
+  /** Returns the progress of the present step. Safe for concurrent use. */
+  Streaming.Progress progress() {
+    return current.progress();
+  }
+
+  /** Returns the share of this node once it is on disk; no ranges before that. */
+  List<TokenRange> fetched() {
+    return fetched;
+  }
+
+  void stop(String why) {
+    isStopped = true;
+    current.stop(why);
+  }
+
+  private void fetchedOwn() {
+    fetched = TokenRange.union(own.stream().map(Fetch::tokens).toList());
+    if (shared.isEmpty()) {
+      finished.run();
+    } else {
+      awaitNeighbours();
+    }
+  }
+
+  private void awaitNeighbours() {
+    if (isStopped) {
+      return;
+    }
+    Neighbour next = awaited.values().stream().findFirst().orElse(null);
+    if (next == null) {
+      begin(copies);
+      watch(current.progress(), clock.nanos());
+    } else {
+      ask(next, clock.nanos());
+    }
+  }
+
+  /**
+   * @param heardNanos the time of its last answer
+   */
+  private void ask(Neighbour neighbour, long heardNanos) {
+    if (isStopped) {
+      return;
+    }
+    internode.ask(
+        neighbour.node().internode(),
+        Verb.FETCHED_RANGES,
+        request -> request.writeLong(number),
+        internode.epoch(),
+        clock.nanos() + PATIENCE_NANOS / 10,
+        SharedFetch::readRanges,
+        Answer.of(
+            ranges -> answered(neighbour, ranges),
+            refusal -> {
+              if (clock.nanos() - heardNanos < PATIENCE_NANOS) {
+                shard.schedule(LOOK_EVERY_NANOS, () -> ask(neighbour, heardNanos));
+              } else {
+                turnToSources(neighbour.node().internode() + ": " + refusal.why());
+              }
+            }));
+  }
+
+  private void answered(Neighbour neighbour, List<TokenRange> ranges) {
+    List<TokenRange> share = TokenRange.union(neighbour.share());
+    if (ranges.isEmpty()) {
+      shard.schedule(LOOK_EVERY_NANOS, this::awaitNeighbours);
+    } else if (TokenRange.intersection(share, TokenRange.complement(ranges)).isEmpty()) {
+      awaited.remove(neighbour.node().hostId());
+      awaitNeighbours();
+    } else {
+      turnToSources(neighbour.node().internode() + " has fetched other ranges");
+    }
+  }
+
+  /**
+   * Gives the neighbours up if the copies fail and make no progress.
+   *
+   * @param sinceNanos the time of the last progress
+   */
+  private void watch(Streaming.Progress before, long sinceNanos) {
+    Streaming.Progress now = current.progress();
+    if (isStopped || now.donePieces() == now.pieces()) {
+      return;
+    }
+    String trouble = now.bytes() == before.bytes() ? now.trouble() : null;
+    if (trouble != null && clock.nanos() - sinceNanos >= PATIENCE_NANOS) {
+      turnToSources(trouble);
+    } else {
+      long progressNanos = trouble == null ? clock.nanos() : sinceNanos;
+      shard.schedule(LOOK_EVERY_NANOS, () -> watch(now, progressNanos));
+    }
+  }
+
+  private void turnToSources(String why) {
+    if (!isStopped) {
+      log.warn("cannot copy rows within this data centre; fetching them from the others: {}", why);
+      current.stop(why);
+      begin(shared);
+    }
+  }
+
+  private void begin(List<Fetch> fetches) {
+    current = streamings.apply(fetches, finished);
+    current.start();
+  }
+
+  static ByteBuf writeRanges(ByteBuf out, List<TokenRange> ranges) {
+    ranges.forEach(range -> out.writeLong(range.first()).writeLong(range.last()));
+    return out;
+  }
+
+  private static List<TokenRange> readRanges(ByteBuf in) {
+    List<TokenRange> ranges = new ArrayList<>();
+    while (in.isReadable()) {
+      ranges.add(new TokenRange(in.readLong(), in.readLong()));
+    }
+    return TokenRange.union(ranges);
+  }
+}
