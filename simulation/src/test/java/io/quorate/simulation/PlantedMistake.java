@@ -61,6 +61,7 @@ record PlantedMistake(String name, Trial trial, List<Edit> edits) {
             BackupMistakes.ALL,
             RareCasesTest.mistakes(),
             AbsentNodesTest.mistakes(),
+            DistantStreamingTest.mistakes(),
             List.of(ReplicaScansTest.mistake()),
             QueryMistakes.ALL)
         .flatMap(List::stream)
