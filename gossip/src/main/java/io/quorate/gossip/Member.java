@@ -23,6 +23,8 @@ import org.jspecify.annotations.Nullable;
  * @param schemaVersion the version of its schema; null if it has none yet, or if its release does
  *     not report it
  * @param builtViews the hash codes of the IDs of the materialized views that it has built
+ * @param health {@link #HEALTHY}, or the name of the trouble that it has found in itself. A later
+ *     release may send other names
  */
 public record Member(
     UUID hostId,
@@ -35,7 +37,10 @@ public record Member(
     long metadataEpoch,
     @Nullable UUID schemaVersion,
     Set<Integer> builtViews,
+    String health,
     Status status) {
+
+  public static final String HEALTHY = "OK";
 
   /** More views would not fit into an attribute. */
   private static final int MAX_BUILT_VIEWS = 8_000;
@@ -60,6 +65,7 @@ public record Member(
   private static final String METADATA_EPOCH = "EPOCH";
   private static final String SCHEMA_VERSION = "SCHEMA";
   private static final String BUILT_VIEWS = "VIEWS";
+  private static final String HEALTH = "HEALTH";
   static final String STATUS = "STATUS";
 
   /** Returns a copy with another load. */
@@ -75,6 +81,7 @@ public record Member(
         metadataEpoch,
         schemaVersion,
         builtViews,
+        health,
         status);
   }
 
@@ -91,6 +98,7 @@ public record Member(
         epoch,
         schemaVersion,
         builtViews,
+        health,
         status);
   }
 
@@ -107,6 +115,7 @@ public record Member(
         metadataEpoch,
         version,
         builtViews,
+        health,
         status);
   }
 
@@ -123,11 +132,17 @@ public record Member(
         metadataEpoch,
         schemaVersion,
         views.stream().limit(MAX_BUILT_VIEWS).map(UUID::hashCode).collect(Collectors.toSet()),
+        health,
         status);
   }
 
   public boolean hasBuilt(UUID view) {
     return builtViews.contains(view.hashCode());
+  }
+
+  /** Returns a copy with another health. */
+  public Member withHealth(String newHealth) {
+    return new Member(hostId, endpoint, cqlAddress, datacenter, rack, releaseVersion, loadBytes, metadataEpoch, schemaVersion, builtViews, newHealth, status);
   }
 
   /** Returns a copy with another status. */
@@ -143,6 +158,7 @@ public record Member(
         metadataEpoch,
         schemaVersion,
         builtViews,
+        health,
         newStatus);
   }
 
@@ -167,6 +183,7 @@ public record Member(
               .map(HexFormat.of()::toHexDigits)
               .collect(Collectors.joining()));
     }
+    attributes.put(HEALTH, health); // always, because gossip cannot remove an attribute
     attributes.put(STATUS, status.name());
     return attributes;
   }
@@ -189,6 +206,7 @@ public record Member(
         Long.parseLong(required(attributes, METADATA_EPOCH)),
         schemaVersion == null ? null : UUID.fromString(schemaVersion),
         hashes(attributes.getOrDefault(BUILT_VIEWS, "")),
+        attributes.getOrDefault(HEALTH, HEALTHY),
         Status.valueOf(required(attributes, STATUS)));
   }
 

@@ -59,6 +59,7 @@ class MembershipTest {
                   0,
                   null,
                   Set.of(),
+                  Member.HEALTHY,
                   Member.Status.RUNNING),
               ++generation,
               (to, bytes) -> messaging.send(to, Unpooled.wrappedBuffer(bytes)));
@@ -299,6 +300,7 @@ class MembershipTest {
             0,
             null,
             Set.of(),
+            Member.HEALTHY,
             Member.Status.RUNNING);
     return new GossipCore(GossipConfig.DEFAULT, world.random(), self, 100, 0);
   }

@@ -313,7 +313,9 @@ final class Assembly {
         new Clients(environment, settings, self.nativeTransport(), queries, requestMemory, tracing);
     activity.show(clients);
     ring.onMetadata(clients::metadataChanged);
-    membership.addListener(new PeerEvents(ring, membership, hints, clock, clients));
+    membership.addListener(new PeerEvents(ring, membership, hints, clock, internode.peers(), clients));
+    clock.onOwnTrouble(trouble ->
+        membership.updateSelf(own -> own.withHealth(trouble == null ? Member.HEALTHY : trouble.name())));
 
     // Background services
     ObjectStore backupStore =
@@ -697,6 +699,7 @@ final class Assembly {
             0,
             null,
             Set.of(),
+            Member.HEALTHY,
             Member.Status.RUNNING);
     Membership gossip =
         new Membership(

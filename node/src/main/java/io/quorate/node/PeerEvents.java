@@ -1,5 +1,7 @@
 package io.quorate.node;
 
+import java.util.Arrays;
+import io.quorate.coordinator.internode.Peers;
 import io.quorate.coordinator.internode.ClusterClock;
 import io.quorate.gossip.Member;
 import io.quorate.gossip.Membership;
@@ -9,14 +11,15 @@ import io.quorate.node.metadata.RaftMetadataRing;
 import io.quorate.node.repair.HintedHandoff;
 
 /**
- * Tells hints, clock and clients when gossip finds that another node is up or down. Owned by the
- * shard of gossip.
+ * Tells hints, clock, {@link Peers} and clients when gossip finds that another node is up, down or
+ * sick. Owned by the shard of gossip.
  */
 final class PeerEvents implements Membership.Listener {
   private final RaftMetadataRing ring;
   private final Membership membership;
   private final HintedHandoff hints;
   private final ClusterClock clock;
+  private final Peers peers;
   private final Clients clients;
 
   PeerEvents(
@@ -24,11 +27,13 @@ final class PeerEvents implements Membership.Listener {
       Membership membership,
       HintedHandoff hints,
       ClusterClock clock,
+      Peers peers,
       Clients clients) {
     this.ring = ring;
     this.membership = membership;
     this.hints = hints;
     this.clock = clock;
+    this.peers = peers;
     this.clients = clients;
   }
 
@@ -36,6 +41,7 @@ final class PeerEvents implements Membership.Listener {
   public void onAlive(Member member) {
     hints.targetAlive(member.hostId());
     clock.nodeUp(member.hostId());
+    reportHealth(member);
     if (servesClients(member)) {
       clients.nodeUp(member);
     }
@@ -45,6 +51,7 @@ final class PeerEvents implements Membership.Listener {
   public void onDown(Member member) {
     hints.targetDown(member.hostId());
     clock.nodeDown(member.hostId());
+    peers.report(member.hostId(), null);
     // Drivers coalesce the events of a second and keep the last one, which must not be a removed
     // node's.
     if (servesClients(member)
@@ -56,7 +63,19 @@ final class PeerEvents implements Membership.Listener {
 
   @Override
   public void onChange(Member member) {
-    // The relevant attributes are in the metadata.
+    if (membership.isAlive(member.hostId())) {
+      reportHealth(member);
+    }
+  }
+
+  /** A trouble that only a later release knows counts as none. */
+  private void reportHealth(Member member) {
+    peers.report(
+        member.hostId(),
+        Arrays.stream(Peers.Trouble.values())
+            .filter(trouble -> trouble.name().equals(member.health()))
+            .findAny()
+            .orElse(null));
   }
 
   /**
