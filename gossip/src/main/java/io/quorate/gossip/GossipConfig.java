@@ -9,7 +9,7 @@ package io.quorate.gossip;
  * @param phiThreshold the suspicion level at which a member is probed. At 8, the chance is one in
  *     10^8 that a live member is silent for so long, judged by its past heartbeats
  * @param minDeviationNanos the smallest standard deviation that is assumed for heartbeat intervals
- * @param probeTimeoutNanos the time that a suspect and the helpers have to answer
+ * @param probeTimeoutNanos the time that a near suspect and the helpers have to answer
  * @param probeHelpers the number of other members that are asked to probe a suspect
  * @param pauseNanos the time between two ticks that shows that this node itself was paused
  */
@@ -23,7 +23,7 @@ public record GossipConfig(
     int probeHelpers,
     long pauseNanos) {
 
-  /** A round every 500 ms. A killed node is marked down after 2 to 4 s. */
+  /** A round every 500 ms. A killed node nearby is marked down after 2 to 4 s. */
   public static final GossipConfig DEFAULT =
       new GossipConfig(
           500_000_000L, 100_000_000L, 2, 8.0, 250_000_000L, 700_000_000L, 3, 1_500_000_000L);

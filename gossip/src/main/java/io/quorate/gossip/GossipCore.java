@@ -24,6 +24,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -62,6 +63,9 @@ final class GossipCore {
   /** The contacts that a node without a live peer asks in one round, besides the seeds. */
   private static final int MAX_ASKED_CONTACTS = 8;
 
+  /** The queue of a congested link holds many round trips, but rarely more than this. */
+  private static final long MAX_QUEUE_NANOS = 3_000_000_000L;
+
   record Envelope(Endpoint to, GossipMessage message) {}
 
   enum Change {
@@ -87,6 +91,8 @@ final class GossipCore {
   private List<Endpoint> contacts = List.of();
 
   private final Map<UUID, PeerState> peers = new LinkedHashMap<>();
+
+  private ToLongFunction<UUID> roundTripNanos = hostId -> 0;
 
   /** The peers with a valid description, by its address. Only for lookups, never iterated. */
   private final Map<Endpoint, List<PeerState>> byAddress = new HashMap<>();
@@ -156,6 +162,10 @@ final class GossipCore {
     contacts = endpoints;
   }
 
+  void roundTrips(ToLongFunction<UUID> nanos) {
+    roundTripNanos = nanos;
+  }
+
   /** Updates this node's description of itself. */
   void updateSelf(Member description) {
     self.describe(description);
@@ -195,7 +205,9 @@ final class GossipCore {
       round();
     }
     peers.values().forEach(this::checkLiveness);
-    relays.values().removeIf(relay -> now - relay.sinceNanos() > 2 * config.probeTimeoutNanos());
+    relays
+        .values()
+        .removeIf(relay -> now - relay.sinceNanos() > 2 * probeTimeoutNanos(relay.target()));
   }
 
   /**
@@ -511,11 +523,21 @@ final class GossipCore {
         }
       }
       case SUSPECT -> {
-        if (nowNanos - peer.suspectSinceNanos >= config.probeTimeoutNanos()) {
+        if (nowNanos - peer.suspectSinceNanos >= probeTimeoutNanos(peer.hostId)) {
           down(peer);
         }
       }
     }
+  }
+
+  /**
+   * Returns the time that a suspect has to answer. A probe through a helper takes two round trips.
+   * A sudden congestion delays messages before it can be measured, so a far node gets time for
+   * that.
+   */
+  private long probeTimeoutNanos(UUID suspect) {
+    long nanos = roundTripNanos.applyAsLong(suspect);
+    return config.probeTimeoutNanos() + 2 * nanos + Math.min(10 * nanos, MAX_QUEUE_NANOS);
   }
 
   /** Pings a suspect, and asks other members to ping it too (SWIM, section 3.1). */

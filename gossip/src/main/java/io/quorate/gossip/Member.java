@@ -142,7 +142,19 @@ public record Member(
 
   /** Returns a copy with another health. */
   public Member withHealth(String newHealth) {
-    return new Member(hostId, endpoint, cqlAddress, datacenter, rack, releaseVersion, loadBytes, metadataEpoch, schemaVersion, builtViews, newHealth, status);
+    return new Member(
+        hostId,
+        endpoint,
+        cqlAddress,
+        datacenter,
+        rack,
+        releaseVersion,
+        loadBytes,
+        metadataEpoch,
+        schemaVersion,
+        builtViews,
+        newHealth,
+        status);
   }
 
   /** Returns a copy with another status. */

@@ -18,6 +18,7 @@ import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Consumer;
+import java.util.function.ToLongFunction;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -110,6 +111,15 @@ public final class Membership {
   /** Adds a listener. To be called before {@link #start}. */
   public void addListener(Listener listener) {
     listeners.add(listener);
+  }
+
+  /**
+   * Sets the source of the measured round trips, by host id. To be called before {@link #start}.
+   *
+   * @param nanos called on the shard; returns 0 for an unknown round trip
+   */
+  public void roundTrips(ToLongFunction<UUID> nanos) {
+    core.roundTrips(nanos);
   }
 
   /** Starts to gossip, first with the seeds. This node's own endpoint may be among them. */
