@@ -66,7 +66,11 @@ final class Leadership {
   /** True if entries were appended and not yet sent to the peers. */
   private boolean appendsDue;
 
-  Leadership(RaftCore core, RaftConfig config, RaftLog log) {
+  /**
+   * @param graceTicks delays the first quorum check
+   */
+  Leadership(RaftCore core, RaftConfig config, RaftLog log, int graceTicks) {
+    this.quorumElapsedTicks = -graceTicks;
     this.core = core;
     this.config = config;
     this.log = log;
@@ -471,7 +475,7 @@ final class Leadership {
     return true;
   }
 
-  private long match(PeerId peer) {
+  long match(PeerId peer) {
     Progress progress = peers.get(peer);
     return progress == null ? 0 : progress.match();
   }

@@ -119,6 +119,10 @@ final class Outbox {
     }
   }
 
+  boolean hasPersisted(long term, @Nullable PeerId vote) {
+    return persisted.term() == term && Objects.equals(vote, persisted.vote());
+  }
+
   /** The term on disk. The vote of that term is on disk with it. */
   long persistedTerm() {
     return persisted.term();

@@ -80,15 +80,16 @@ final class PendingReads {
     }
   }
 
-  /** Marks reads as new again if an earlier leader was asked, or the request is too old. */
-  void askAgain(long term, long askedBeforeTick) {
-    for (Iterator<Asked> at = asked.values().iterator(); at.hasNext(); ) {
-      Asked old = at.next();
-      if (old.term() != term || old.atTick() < askedBeforeTick) {
-        at.remove();
-        fresh.addAll(old.reads());
-      }
-    }
+  /**
+   * Repeats the requests that went to an earlier leader, or are too old. A request keeps its
+   * context, so that a late answer still counts.
+   */
+  void askAgain(RaftCore core, long askedBeforeTick, long tick) {
+    asked.values().removeIf(old -> old.reads().isEmpty());
+    asked.replaceAll((context, old) -> {
+      boolean isDue = old.term() != core.term() || old.atTick() < askedBeforeTick;
+      return isDue && core.readIndex(context) ? new Asked(core.term(), tick, old.reads()) : old;
+    });
   }
 
   void expire(long nowNanos) {

@@ -45,6 +45,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <ul>
  *   <li>Pre-vote (section 9.6).
+ *   <li>No election fails only because it is slow. The timeout grows while a member writes its
+ *       vote, late votes count until the next term, and each lost election doubles the random wait.
  *   <li>A leader that hears from no majority for an election timeout steps down (section 6.2).
  *   <li>Voters that hear from a leader refuse elections (section 4.2.3).
  *   <li>The leader sends entries before they are on its own disk, and counts itself only once they
@@ -75,6 +77,12 @@ public class RaftCore {
   /** The contacts that a member without a leader asks at a time. */
   private static final int MAX_ASKED_CONTACTS = 8;
 
+  /** Limits the random wait to 32 election timeouts. */
+  private static final int MAX_DOUBLINGS = 5;
+
+  /** The longest wait for the disks of the other voters, in election timeouts. */
+  private static final int MAX_VOTE_TIMEOUTS = 10;
+
   private final RaftConfig config;
   private final PeerId self;
   private final Randomness random;
@@ -84,15 +92,32 @@ public class RaftCore {
   private long term;
   private @Nullable PeerId vote;
   private @Nullable PeerId leader;
+
+  /** Negative while this member waits for the slow disks of other voters. */
   private int electionElapsedTicks;
+
   private long electionCount;
   private int electionTimeoutTicks;
 
   /** True if the last heartbeat has said that the next ones come at longer intervals. */
   private boolean isPaced;
 
-  /** The votes received in this election, as a candidate or pre-candidate. */
+  /** The elections that this member has started since it last knew a leader. */
+  private int electionsWithoutLeader;
+
+  /** The ticks since this member has started its last election. */
+  private long campaignTicks;
+
+  /** The time that the last answer to a request for votes has taken. */
+  private int voteTicks;
+
+  /**
+   * The votes for this member in this term, from the moment at which its own vote is on disk. They
+   * are kept when it times out and asks for pre-votes.
+   */
   private final Map<PeerId, Boolean> votes = new TreeMap<>();
+
+  private final Map<PeerId, Boolean> preVotes = new TreeMap<>();
 
   /** The state of a leader; null in every other role. */
   private @Nullable Leadership leadership;
@@ -185,6 +210,11 @@ public class RaftCore {
     return log.last();
   }
 
+  /** The index of the last entry on this member's disk. */
+  long persistedIndex() {
+    return log.persisted();
+  }
+
   /** The index of the last entry that {@link #takeCommitted} has returned. */
   public long appliedIndex() {
     return log.applied();
@@ -252,6 +282,11 @@ public class RaftCore {
       leadership.peers().forEach((peer, progress) -> matches.put(peer, progress.match()));
     }
     return matches;
+  }
+
+  /** One entry of {@link #matchIndexes}; 0 if there is none. */
+  long matchIndex(PeerId peer) {
+    return leadership == null ? 0 : leadership.match(peer);
   }
 
   /** For a leader: returns whether the peer answered since the previous quorum check began. */
@@ -373,6 +408,14 @@ public class RaftCore {
   /** Advances the time by one {@link RaftConfig#tickNanos}. */
   public void tick() {
     outbox.tick(log.commit());
+    campaignTicks++;
+    if (leader == null && role != RaftRole.LEARNER && !outbox.hasPersisted(term, vote)) {
+      // The others hear of this vote only when it is on disk. Then each of them may need two such
+      // writes for its own vote, so the timer runs backwards.
+      electionElapsedTicks =
+          Math.max(electionElapsedTicks - 2, -MAX_VOTE_TIMEOUTS * config.electionTicks());
+      return;
+    }
     electionElapsedTicks++;
     switch (role) {
       case LEADER -> {
@@ -634,12 +677,22 @@ public class RaftCore {
     leader = null;
     leadership = null;
     votes.clear();
+    preVotes.clear();
     electionElapsedTicks = 0;
     drawElectionTimeout();
   }
 
   private void drawElectionTimeout() {
-    electionTimeoutTicks = config.electionTicks() + random.nextInt(config.electionTicks());
+    // Votes split until the candidates begin further apart than a request for votes takes.
+    int doublings = Math.clamp(electionsWithoutLeader - 1, 0, MAX_DOUBLINGS);
+    int measuredTicks = electionsWithoutLeader == 0 ? 0 : 4 * voteTicks;
+    int spreadTicks =
+        Math.clamp(measuredTicks, config.electionTicks() << doublings, maxSpreadTicks());
+    electionTimeoutTicks = config.electionTicks() + random.nextInt(spreadTicks);
+  }
+
+  private int maxSpreadTicks() {
+    return config.electionTicks() << MAX_DOUBLINGS;
   }
 
   // ---------------------------------------------------------------------------------------------
@@ -647,18 +700,22 @@ public class RaftCore {
 
   private void preCampaign() {
     // A pre-candidate changes neither its term nor its vote.
+    Map<PeerId, Boolean> earlier = new TreeMap<>(votes);
     reset(term);
+    votes.putAll(earlier);
     role = RaftRole.PRE_CANDIDATE;
     for (PeerId voter : electorate().members()) {
       if (!voter.equals(self)) {
         send(voter, new PreVoteRequest(term + 1, log.last(), log.lastTerm()));
       }
     }
-    countVote(self, true);
+    countPreVote(self, true);
   }
 
   private void campaign(boolean transfer) {
     electionCount++;
+    electionsWithoutLeader++;
+    campaignTicks = 0;
     reset(term + 1);
     role = RaftRole.CANDIDATE;
     vote = self;
@@ -671,14 +728,18 @@ public class RaftCore {
   }
 
   private void countVote(PeerId from, boolean granted) {
-    votes.putIfAbsent(from, granted);
-    if (electorate().isMajority(voter -> votes.getOrDefault(voter, false))) {
-      if (role == RaftRole.PRE_CANDIDATE) {
-        campaign(false);
-      } else {
-        becomeLeader();
-      }
-    } else if (!electorate().isMajority(voter -> votes.getOrDefault(voter, true))) {
+    count(votes, from, granted, this::becomeLeader);
+  }
+
+  private void countPreVote(PeerId from, boolean granted) {
+    count(preVotes, from, granted, () -> campaign(false));
+  }
+
+  private void count(Map<PeerId, Boolean> answers, PeerId from, boolean granted, Runnable won) {
+    answers.putIfAbsent(from, granted);
+    if (electorate().isMajority(voter -> answers.getOrDefault(voter, false))) {
+      won.run();
+    } else if (!electorate().isMajority(voter -> answers.getOrDefault(voter, true))) {
       becomeFollower(term, null);
     }
   }
@@ -693,6 +754,9 @@ public class RaftCore {
       }
       return;
     }
+    if (electionElapsedTicks < 0) {
+      return; // the votes of this term are still being written
+    }
     boolean granted =
         m.term() > term && !mustRefuseVote(from) && log.isUpToDate(m.lastIndex(), m.lastTerm());
     send(from, new PreVoteReply(granted ? m.term() : term, granted));
@@ -700,7 +764,7 @@ public class RaftCore {
 
   private void onPreVoteReply(PeerId from, PreVoteReply m) {
     if (role == RaftRole.PRE_CANDIDATE && (!m.granted() || m.term() == term + 1)) {
-      countVote(from, m.granted());
+      countPreVote(from, m.granted());
     }
   }
 
@@ -743,17 +807,26 @@ public class RaftCore {
   }
 
   private void onVoteReply(PeerId from, VoteReply m) {
-    if (role == RaftRole.CANDIDATE) {
+    if (isStanding()) {
+      voteTicks = (int) Math.min(campaignTicks, maxSpreadTicks());
       countVote(from, m.granted());
     }
   }
 
+  /** Returns whether this member has asked for votes in this term, and may still win. */
+  private boolean isStanding() {
+    return role == RaftRole.CANDIDATE || votes.containsKey(self);
+  }
+
   private void becomeLeader() {
-    Invariant.check(role == RaftRole.CANDIDATE, "only a candidate is elected");
+    Invariant.check(isStanding(), "only a candidate is elected");
+    electionsWithoutLeader = 0;
     reset(term);
     role = RaftRole.LEADER;
     leader = self;
-    leadership = new Leadership(this, config, log);
+    // The first answers to a leader may take as long as its votes.
+    leadership =
+        new Leadership(this, config, log, voteTicks < config.electionTicks() ? 0 : voteTicks);
   }
 
   /**
@@ -769,6 +842,10 @@ public class RaftCore {
 
   private void follow(PeerId from) {
     Invariant.check(!isLeader(), "one leader a term");
+    electionsWithoutLeader = 0;
+    if (electionTimeoutTicks >= 2 * config.electionTicks()) {
+      drawElectionTimeout();
+    }
     if (role == RaftRole.FOLLOWER || role == RaftRole.LEARNER) {
       electionElapsedTicks = 0;
       leader = from;

@@ -10,6 +10,7 @@ import io.quorate.raft.Ready.Envelope;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -44,6 +45,12 @@ import org.slf4j.LoggerFactory;
 public final class RaftNode {
   private static final Logger log = LoggerFactory.getLogger(RaftNode.class);
 
+  /** A state machine that needs the time of more syncs for a command counts as stalled. */
+  private static final int MAX_SYNCS_OF_A_COMMAND = 20;
+
+  /** The election timeouts for which a sick leader keeps its role. Short troubles pass. */
+  private static final int PATIENCE_SICK_CHECKS = 20;
+
   private enum Life {
     NEW,
     STARTING,
@@ -67,9 +74,13 @@ public final class RaftNode {
   private final StateReports reports;
   private final OtherRings otherRings;
   private final StallWatch applyWatch = new StallWatch();
+  private final StallWatch successorWatch = new StallWatch();
 
   /** Further members that may know the leader. Called on the shard. */
   private Supplier<Collection<PeerId>> contacts = List::of;
+
+  private Supplier<Collection<PeerId>> sickMembers = List::of;
+  private int sickChecks;
 
   private Life life = Life.NEW;
   private Ring ring = Ring.FIRST;
@@ -86,6 +97,8 @@ public final class RaftNode {
   private boolean pumpDue;
   private boolean isPersisting;
   private long persistingSinceTick;
+  private long lastWriteTicks;
+  private volatile long writeTicks;
   private boolean isSnapshotting;
   private int leaderlessTicks;
   private long knownTerm;
@@ -138,6 +151,16 @@ public final class RaftNode {
    */
   public void contacts(Supplier<Collection<PeerId>> others) {
     contacts = others;
+  }
+
+  /**
+   * Sets the members that should not lead, because their network or their disk is slow. Call this
+   * before {@link #start}.
+   *
+   * @param sick called on the shard
+   */
+  public void sickMembers(Supplier<Collection<PeerId>> sick) {
+    sickMembers = sick;
   }
 
   /** Reads the log and then joins the ring. The listener is told when it has. */
@@ -373,7 +396,7 @@ public final class RaftNode {
   public void handOver() {
     onShard(() -> {
       RaftCore running = running();
-      PeerId to = running == null || !running.isLeader() ? null : successor(running);
+      PeerId to = running == null || !running.isLeader() ? null : successor(running, List.of());
       if (to != null) {
         transferLeadership(to);
       }
@@ -490,6 +513,11 @@ public final class RaftNode {
     return state.hash();
   }
 
+  /** The time of the shorter one of the last two writes to the log. Safe from any thread. */
+  public long writeNanos() {
+    return writeTicks * config.tickNanos();
+  }
+
   /** The status at the last tick or leader change. Safe from any thread. */
   public RaftStatus status() {
     return status;
@@ -601,6 +629,8 @@ public final class RaftNode {
 
   private void persisted(RaftCore running, Ready ready) {
     isPersisting = false;
+    writeTicks = Math.min(lastWriteTicks, tick - persistingSinceTick);
+    lastWriteTicks = tick - persistingSinceTick;
     if (move != null) {
       moveOn();
       return;
@@ -700,7 +730,7 @@ public final class RaftNode {
         running.invite(contacts.get());
       }
       proposals.offerAgain(running, tick);
-      reads.askAgain(running.term(), tick);
+      reads.askAgain(running, tick, tick);
       pumpSoon();
     }
   }
@@ -725,9 +755,12 @@ public final class RaftNode {
         proposals.failAll(Refusal.NO_LEADER);
       } else if (running.leader() != null) {
         proposals.offerAgain(running, tick);
-        reads.askAgain(running.term(), tick - config.electionTicks());
+        reads.askAgain(running, tick - config.electionTicks(), tick);
       }
       leaveWhenStalled(running);
+      if (tick % config.electionTicks() == 0) {
+        leaveWhenSick(running);
+      }
     } catch (RuntimeException e) {
       fail(e);
       return;
@@ -737,42 +770,54 @@ public final class RaftNode {
   }
 
   /** The active voter that has most of the log, or null when none is active. */
-  private static @Nullable PeerId successor(RaftCore leader) {
-    PeerId best = null;
-    long bestMatch = -1;
-    for (var peer : leader.matchIndexes().entrySet()) {
-      boolean fits =
-          leader.configuration().voters().contains(peer.getKey()) && leader.isActive(peer.getKey());
-      if (fits && peer.getValue() > bestMatch) {
-        best = peer.getKey();
-        bestMatch = peer.getValue();
-      }
-    }
-    return best;
+  private static @Nullable PeerId successor(RaftCore leader, Collection<PeerId> excluded) {
+    return leader.configuration().voters().stream()
+        .filter(voter -> leader.isActive(voter) && !excluded.contains(voter))
+        .max(Comparator.comparingLong(leader::matchIndex))
+        .orElse(null);
   }
 
   /**
-   * Transfers leadership when this leader's disk or state machine makes no progress. One command,
-   * such as a truncation, can keep the state machines of all members busy. So a new leader keeps
-   * its role for some seconds before it gives it away for that reason.
+   * Transfers leadership when this leader's disk or state machine makes no progress. Both are
+   * compared with the time in which the best other voter stores an entry, because all disks may be
+   * slow. One command, such as a truncation, can keep the state machines of all members busy. So a
+   * new leader keeps its role for some seconds before it gives it away for that reason.
    */
   private void leaveWhenStalled(RaftCore running) {
-    long diskTicks = isPersisting ? tick - persistingSinceTick : 0;
     long applyTicks = applyWatch.stalledTicks(running.commitIndex(), state.settledIndex(), tick);
-    boolean isNewLeader = tick - leaderSinceTick < 10L * config.electionTicks();
-    boolean isDiskSlow = diskTicks >= config.electionTicks();
-    boolean isMachineSlow = applyTicks >= config.electionTicks() && !isNewLeader;
-    if (!(isDiskSlow || isMachineSlow) || !running.isLeader() || running.transferTarget() != null) {
+    PeerId best = successor(running, List.of());
+    if (best == null) {
+      successorWatch.stalledTicks(0, Long.MAX_VALUE, tick);
       return;
     }
-    PeerId best = successor(running);
+    long match = running.matchIndex(best);
+    long waitingTicks = successorWatch.stalledTicks(running.lastIndex(), match, tick);
+    long writeTicks = Math.max(waitingTicks, successorWatch.lastWaitTicks());
+    long diskTicks = isPersisting ? tick - persistingSinceTick : 0;
+    boolean isNewLeader = tick - leaderSinceTick < 10L * config.electionTicks();
+    if (match > running.persistedIndex() && diskTicks >= config.electionTicks() + 3 * writeTicks) {
+      leave(running, "has a slow disk", best);
+    } else if (!isNewLeader
+        && applyTicks >= config.electionTicks() + MAX_SYNCS_OF_A_COMMAND * writeTicks) {
+      leave(running, "has a slow state machine", best);
+    }
+  }
+
+  /** Transfers leadership to a healthy voter when this leader has been sick for some time. */
+  private void leaveWhenSick(RaftCore running) {
+    Collection<PeerId> sick = running.isLeader() ? sickMembers.get() : List.of();
+    sickChecks = sick.contains(config.self()) ? sickChecks + 1 : 0;
+    PeerId best = sickChecks < PATIENCE_SICK_CHECKS ? null : successor(running, sick);
     if (best != null) {
-      log.warn(
-          "raft leader {} has a slow {} and transfers leadership to {}",
-          config.self(),
-          isDiskSlow ? "disk" : "state machine",
-          best);
-      running.transferLeadership(best);
+      sickChecks = 0;
+      leave(running, "is sick", best);
+    }
+  }
+
+  private void leave(RaftCore running, String why, PeerId to) {
+    if (running.transferTarget() == null) {
+      log.warn("raft leader {} {} and transfers leadership to {}", config.self(), why, to);
+      running.transferLeadership(to);
     }
   }
 

@@ -8,6 +8,8 @@ package io.quorate.raft;
 final class StallWatch {
   private long waitedFor;
   private long sinceTick;
+  private long lastReached;
+  private long lastWaitTicks;
 
   /**
    * Records the progress. Call this at each tick.
@@ -18,9 +20,16 @@ final class StallWatch {
    */
   long stalledTicks(long wanted, long reached, long tick) {
     if (reached >= waitedFor) {
+      lastWaitTicks = reached == lastReached ? lastWaitTicks : tick - sinceTick - 1;
+      lastReached = reached;
       waitedFor = wanted;
       sinceTick = tick;
     }
     return reached >= wanted ? 0 : tick - sinceTick;
+  }
+
+  /** Returns the whole ticks for which the last index that was reached has waited. */
+  long lastWaitTicks() {
+    return lastWaitTicks;
   }
 }

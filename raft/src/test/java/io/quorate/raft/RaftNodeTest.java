@@ -14,7 +14,10 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
+import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** If this fails, a schema change hangs, is lost after it was acknowledged, or is applied twice. */
 class RaftNodeTest {
@@ -343,6 +346,44 @@ class RaftNodeTest {
 
     assertThat(propose(ring, leader, "slow")).isInstanceOf(Committed.class);
     assertThat(ring.awaitLeader()).isNotEqualTo(leader);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"3, 600, 0", "3, 2000, 0", "5, 2000, 0", "3, 0, 2000", "5, 0, 2000", "5, 2000, 2000"})
+  void aRingWithSlowDisksOrLinksElectsALeaderAndKeepsIt(
+      int voters, int syncMillis, int roundTripMillis) {
+    for (int seed = 0; seed < 2; seed++) {
+      SimulatedRing ring = new SimulatedRing(seed, voters, 1, config -> config);
+      for (Member member : ring.members()) {
+        member.host.slowSyncs(syncMillis * MILLI);
+        ring.world.links().delay(member.id.name(), roundTripMillis * MILLI / 4);
+      }
+      ring.bootAll();
+      Member learner = ring.member("l1");
+      for (int election = 0; election < 2; election++) {
+        BooleanSupplier isLed =
+            () ->
+                learner.status().leader() instanceof PeerId known
+                    && ring.member(known.name()).host.isUp();
+        assertThat(ring.world.runUntil(isLed, 120 * SECOND)).as("seed %d elects", seed).isTrue();
+        Member leader = ring.awaitLeader();
+        long term = leader.status().term();
+
+        outcomes.clear();
+        reads.clear();
+        for (int i = 0; i < 10; i++) {
+          learner.propose("w" + i, 20 * SECOND, outcomes::add);
+          learner.node().readIndex(ring.world.nowNanos() + 20 * SECOND, reads::add);
+          ring.world.runFor(i * 300 * MILLI);
+        }
+        ring.world.runUntil(() -> outcomes.size() + reads.size() == 20, 30 * SECOND);
+
+        assertThat(outcomes).hasSize(10).hasOnlyElementsOfType(Committed.class);
+        assertThat(reads).hasSize(10).hasOnlyElementsOfType(ReadOutcome.Confirmed.class);
+        assertThat(leader.status().term()).as("seed %d keeps its leader", seed).isEqualTo(term);
+        leader.host.crash();
+      }
+    }
   }
 
   @Test
