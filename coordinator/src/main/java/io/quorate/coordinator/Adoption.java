@@ -71,7 +71,8 @@ final class Adoption extends TimeoutWheel.Entry {
           .ask(
               node.internode(),
               Verb.ADOPTED,
-              replicas.nowNanos() + PATIENCE_NANOS,
+              replicas.nowNanos()
+                  + replicas.internode().patienceNanos(node, Verb.ADOPTED, PATIENCE_NANOS),
               Internode.EMPTY,
               Answer.of(
                   confirmed -> stopAwaiting(node),

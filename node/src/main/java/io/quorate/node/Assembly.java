@@ -313,9 +313,11 @@ final class Assembly {
         new Clients(environment, settings, self.nativeTransport(), queries, requestMemory, tracing);
     activity.show(clients);
     ring.onMetadata(clients::metadataChanged);
-    membership.addListener(new PeerEvents(ring, membership, hints, clock, internode.peers(), clients));
+    membership.addListener(
+        new PeerEvents(ring, membership, hints, clock, internode.peers(), clients));
     clock.onOwnTrouble(trouble ->
-        membership.updateSelf(own -> own.withHealth(trouble == null ? Member.HEALTHY : trouble.name())));
+        membership.updateSelf(
+            own -> own.withHealth(trouble == null ? Member.HEALTHY : trouble.name())));
 
     // Background services
     ObjectStore backupStore =
@@ -629,8 +631,13 @@ final class Assembly {
             ring,
             this::send,
             new RingEvents(events::metadataLogRead, events::ringFailed, events::elected));
-    ring.setRaft(raft, membership::isAlive);
+    ring.setRaft(raft, membership::isAlive, internode.peers()::longestWriteNanos);
     raft.contacts(this::contacts);
+    raft.sickMembers(() ->
+        ring.metadata().members().stream()
+            .filter(internode.peers()::isSick)
+            .map(RaftMetadataRing::peer)
+            .toList());
     internode.onOneWay(
         Verb.RAFT,
         ByteBufUtil::getBytes,
@@ -709,6 +716,10 @@ final class Assembly {
             member,
             identity.generation(),
             (to, message) -> internode.sendOneWay(to, Verb.GOSSIP, message));
+    gossip.roundTrips(hostId -> {
+      NodeInfo node = ring.metadata().member(hostId);
+      return node == null ? 0 : internode.peers().roundTripNanos(node);
+    });
     internode.onOneWay(
         Verb.GOSSIP,
         ByteBufUtil::getBytes,

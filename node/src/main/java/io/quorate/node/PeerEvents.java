@@ -1,14 +1,14 @@
 package io.quorate.node;
 
-import java.util.Arrays;
-import io.quorate.coordinator.internode.Peers;
 import io.quorate.coordinator.internode.ClusterClock;
+import io.quorate.coordinator.internode.Peers;
 import io.quorate.gossip.Member;
 import io.quorate.gossip.Membership;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.node.clients.Clients;
 import io.quorate.node.metadata.RaftMetadataRing;
 import io.quorate.node.repair.HintedHandoff;
+import java.util.Arrays;
 
 /**
  * Tells hints, clock, {@link Peers} and clients when gossip finds that another node is up, down or

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.environment.Randomness;
 import io.quorate.environment.simulated.SimulatedHost;
+import io.quorate.metadata.NodeInfo;
 import io.quorate.node.RunningNode;
 import io.quorate.simulation.RegionsCluster.Client;
 import java.util.ArrayList;
@@ -66,5 +67,19 @@ class CongestedLinkTest {
           assertThat(client.results).hasSizeGreaterThan(200);
           assertThat(client.failures()).isEmpty();
         });
+  }
+
+  @Test
+  void aSuddenDelayMakesNoNodeSeemDown() {
+    regions.pipes().forEach(pipe -> pipe.setDelay(2_500_000_000L));
+
+    assertThat(regions.world.runUntil(this::isANodeDown, 10_000_000_000L)).isFalse();
+  }
+
+  private boolean isANodeDown() {
+    return regions.cluster.hosts().stream()
+        .map(host -> regions.cluster.node(host).parts())
+        .anyMatch(node ->
+            !node.metadata().members().stream().map(NodeInfo::hostId).allMatch(node::isAlive));
   }
 }

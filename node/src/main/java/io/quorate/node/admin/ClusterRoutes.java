@@ -69,7 +69,7 @@ final class ClusterRoutes {
 
   private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-  /** Enough for an answer from another continent. */
+  /** The wait for a node that has been silent. The round trip is added to both waits. */
   private static final long SHORT_PATIENCE_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
   /** A single slow answer is no problem. */
@@ -247,7 +247,7 @@ final class ClusterRoutes {
             Verb.ADMIN_QUESTION,
             out -> out.writeCharSequence(Json.write(question), StandardCharsets.UTF_8),
             node.internode().epoch(),
-            clock.nanos() + PATIENCE_NANOS,
+            clock.nanos() + PATIENCE_NANOS + node.internode().peers().roundTripNanos(to),
             ClusterRoutes::text,
             Answer.of(
                 answer::succeeded,
@@ -388,7 +388,8 @@ final class ClusterRoutes {
               body -> thread.execute(() -> heard(next, () -> add(next, body))),
               why -> thread.execute(() -> heard(next, () -> refused(next, why))));
       long patienceNanos =
-          topic.silentRounds.containsKey(next.hostId()) ? SHORT_PATIENCE_NANOS : PATIENCE_NANOS;
+          (topic.silentRounds.containsKey(next.hostId()) ? SHORT_PATIENCE_NANOS : PATIENCE_NANOS)
+              + Math.min(node.internode().peers().roundTripNanos(next), PATIENCE_NANOS);
       shard.execute(() -> {
         ask(next, question, answer);
         shard.schedule(patienceNanos, () -> thread.execute(() -> expired(next)));

@@ -62,7 +62,7 @@ final class SettingsApi {
     node.ring()
         .change(
             new ChangeSetting(key, text == null ? null : node.settings().checked(key, text)),
-            clock.nanos() + PATIENCE_NANOS,
+            clock.nanos() + node.ring().patienceNanos(PATIENCE_NANOS),
             Answer.of(
                 outcome -> {
                   if (outcome instanceof ChangeOutcome.Invalid invalid) {
@@ -82,7 +82,7 @@ final class SettingsApi {
   private void awaitNodes(String key, Consumer<Reply> reply) {
     node.coordinator()
         .awaitAdoption(
-            clock.nanos() + PATIENCE_NANOS,
+            clock.nanos() + node.ring().patienceNanos(PATIENCE_NANOS),
             Answer.of(
                 down -> reply.accept(changed(key, down.isEmpty() ? null : later(down))),
                 failure -> reply.accept(changed(key, failure.message()))));

@@ -224,7 +224,7 @@ final class SnapshotApi {
     Shard shard = environment.shards().currentOrFirst();
     node.ring()
         .catchUp(
-            environment.clock().nanos() + CATCH_UP_NANOS,
+            environment.clock().nanos() + node.ring().patienceNanos(CATCH_UP_NANOS),
             () -> shard.execute(() -> attempt(reply, then)),
             why -> reply.accept(Reply.error(503, "the metadata ring does not answer: " + why)));
   }

@@ -66,7 +66,7 @@ final class UpgradeApi {
   private void catchUpAndFinalize(Consumer<Reply> reply) {
     node.ring()
         .catchUp(
-            clock.nanos() + PATIENCE_NANOS,
+            clock.nanos() + node.ring().patienceNanos(PATIENCE_NANOS),
             () -> enablePending(reply),
             why -> reply.accept(Reply.error(503, "the metadata ring does not answer: " + why)));
   }
@@ -85,7 +85,7 @@ final class UpgradeApi {
     node.ring()
         .change(
             new MetadataChange.EnableFeatures(new TreeSet<>(before.pendingFeatures())),
-            clock.nanos() + PATIENCE_NANOS,
+            clock.nanos() + node.ring().patienceNanos(PATIENCE_NANOS),
             Answer.of(
                 outcome ->
                     reply.accept(

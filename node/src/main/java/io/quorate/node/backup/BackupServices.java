@@ -55,7 +55,7 @@ public record BackupServices(
 
   /** Returns the deadline for a request to the metadata ring. */
   long deadlineNanos() {
-    return environment.clock().nanos() + RING_NANOS;
+    return environment.clock().nanos() + ring.patienceNanos(RING_NANOS);
   }
 
   /** Waits for the latest metadata, which needs a majority of the ring. Answers on the shard. */

@@ -35,6 +35,7 @@ import org.slf4j.LoggerFactory;
 public final class PauseMember implements NodeService {
   private static final Logger log = LoggerFactory.getLogger(PauseMember.class);
 
+  /** The limit with fast disks and links; see {@link RaftMetadataRing#patienceNanos}. */
   private static final long MAX_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(10);
 
   /** The limit while a snapshot of a node that is down is awaited. It may just have started. */
@@ -148,11 +149,12 @@ public final class PauseMember implements NodeService {
 
   /** Fails with the reason if a pause would not drain, and would hold up clients in vain. */
   public void checkUnblocked(TransactionPause pause, Answer<Done, String> answer) {
+    long blockedNanos = Math.max(BLOCKED_NANOS, ring.patienceNanos(0) / 3);
     intents(
         pause,
         Answer.of(
             held -> {
-              if (held.stream().anyMatch(each -> each.ageNanos() > BLOCKED_NANOS)) {
+              if (held.stream().anyMatch(each -> each.ageNanos() > blockedNanos)) {
                 answer.failed("a transaction is blocked; see 'nodetool transactions'");
               } else {
                 answer.succeeded(Done.DONE);
@@ -191,7 +193,10 @@ public final class PauseMember implements NodeService {
     SortedSet<UUID> down = new TreeSet<>(pause.awaited());
     down.removeIf(isAlive);
     boolean leavesOut = pause.step() == TransactionPause.Step.DRAINING && !down.isEmpty();
-    long limitNanos = down.isEmpty() || leavesOut ? MAX_PAUSE_NANOS : MAX_PAUSE_FOR_DOWN_NANOS;
+    long limitNanos =
+        down.isEmpty() || leavesOut
+            ? ring.patienceNanos(MAX_PAUSE_NANOS)
+            : MAX_PAUSE_FOR_DOWN_NANOS;
     boolean isOverdue = nowNanos - seenNanos >= limitNanos;
     if (!isLeader.getAsBoolean() || !(isOverdue || leavesOut)) {
       again.run();

@@ -6,6 +6,7 @@ import io.quorate.environment.Answer;
 import io.quorate.environment.Backoff;
 import io.quorate.environment.Environment;
 import io.quorate.environment.Invariant;
+import io.quorate.environment.RetryTimeout;
 import io.quorate.environment.Shard;
 import io.quorate.environment.Timer;
 import io.quorate.metadata.ChangeOutcome;
@@ -34,6 +35,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -57,6 +59,9 @@ public final class RaftMetadataRing implements MetadataRing, StateMachine {
 
   /** The time after which {@link #proposeWhile} gives an attempt up. */
   private static final long PROPOSAL_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+  /** An operation on the metadata may take as long as this many writes. */
+  private static final int PATIENCE_WRITES = 20;
 
   private final Environment environment;
   private final Shard shard;
@@ -84,6 +89,7 @@ public final class RaftMetadataRing implements MetadataRing, StateMachine {
   private ChangeListener changeListener = (epoch, command) -> {};
   private @Nullable RaftNode raft;
   private volatile Predicate<UUID> isAlive = hostId -> false;
+  private volatile LongSupplier writeNanos = () -> 0;
 
   /** Receives each command that has taken effect, on the ring's shard. */
   public interface ChangeListener {
@@ -116,10 +122,22 @@ public final class RaftMetadataRing implements MetadataRing, StateMachine {
    * Sets the Raft node. Called before it starts.
    *
    * @param isAlive tells whether another node is up, for the error when there is no leader
+   * @param writeNanos returns the measured time of a write at the slowest healthy node
    */
-  public void setRaft(RaftNode node, Predicate<UUID> isAlive) {
+  public void setRaft(RaftNode node, Predicate<UUID> isAlive, LongSupplier writeNanos) {
+    this.writeNanos = writeNanos;
     this.isAlive = isAlive;
     raft = node;
+  }
+
+  /**
+   * Returns the time limit of an operation that waits for the ring and for the disks of the nodes.
+   * It exceeds {@code leastNanos} if the disks or the links are slow.
+   */
+  public long patienceNanos(long leastNanos) {
+    // The commit logs of an idle cluster measure nothing. A write may wait for another one.
+    long nanos = Math.max(writeNanos.getAsLong(), 2 * raft().writeNanos());
+    return Math.max(leastNanos, Math.min(PATIENCE_WRITES * nanos, RetryTimeout.MAX_NANOS));
   }
 
   private RaftNode raft() {
@@ -238,7 +256,7 @@ public final class RaftMetadataRing implements MetadataRing, StateMachine {
       Runnable again = () -> proposeWhile(isWanted, change, caller, backoff);
       change(
           change,
-          environment.clock().nanos() + PROPOSAL_NANOS,
+          environment.clock().nanos() + patienceNanos(PROPOSAL_NANOS),
           Answer.ended(() -> caller.schedule(backoff.nextNanos(), again)));
     }
   }

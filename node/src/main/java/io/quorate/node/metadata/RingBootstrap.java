@@ -42,6 +42,12 @@ final class RingBootstrap {
   private static final long LISTEN_NANOS = TimeUnit.SECONDS.toNanos(2);
 
   private static final long PATIENCE_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
+
+  /** A node that seems silent may be far away, so some questions stay open for this long. */
+  private static final long LONG_PATIENCE_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+  private static final int ROUNDS_PER_LONG_QUESTION = 5;
+
   private static final int ROUNDS_PER_LOG_LINE = 25;
 
   private final Shard shard;
@@ -51,6 +57,7 @@ final class RingBootstrap {
   private final Runnable founded;
   private final Backoff backoff;
   private int rounds;
+  private boolean isDecided;
 
   /** Nodes that have not answered while this node waits to form the ring. Read by any thread. */
   private volatile Set<PeerId> missing = Set.of();
@@ -94,12 +101,34 @@ final class RingBootstrap {
 
   private void ask() {
     Set<PeerId> asked = others.isEmpty() ? liveMembers.get() : others;
-    recovery.ask(asked, PATIENCE_NANOS, answers -> answered(asked, answers));
+    recovery.ask(
+        asked,
+        PATIENCE_NANOS,
+        answers -> {
+          decide(asked, answers);
+          if (!isDecided) {
+            askAgain(asked);
+          }
+        });
   }
 
-  private void answered(Set<PeerId> asked, Map<PeerId, RingEvidence> answers) {
+  private void askAgain(Set<PeerId> asked) {
+    if (rounds % ROUNDS_PER_LONG_QUESTION == 0) {
+      recovery.ask(asked, LONG_PATIENCE_NANOS, answers -> decide(asked, answers));
+    }
+    if (++rounds % ROUNDS_PER_LOG_LINE == 0) {
+      log.info("waiting for all configured voters to form the metadata ring; missing: {}", missing);
+    }
+    shard.schedule(backoff.nextNanos(), this::ask);
+  }
+
+  private void decide(Set<PeerId> asked, Map<PeerId, RingEvidence> answers) {
+    if (isDecided) {
+      return;
+    }
     if (answers.values().stream().anyMatch(evidence -> !hasNothing(evidence))) {
       log.info("the metadata ring exists already: this node votes once it has joined");
+      isDecided = true;
       missing = Set.of();
       return;
     }
@@ -111,13 +140,9 @@ final class RingBootstrap {
     });
     missing = silent;
     if (silent.isEmpty()) {
+      isDecided = true;
       founded.run();
-      return;
     }
-    if (++rounds % ROUNDS_PER_LOG_LINE == 0) {
-      log.info("waiting for all configured voters to form the metadata ring; missing: {}", silent);
-    }
-    shard.schedule(backoff.nextNanos(), this::ask);
   }
 
   /** Returns whether a node has no entries of any ring. */

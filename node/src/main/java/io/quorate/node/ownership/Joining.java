@@ -3,6 +3,7 @@ package io.quorate.node.ownership;
 import io.quorate.environment.Answer;
 import io.quorate.environment.Backoff;
 import io.quorate.environment.Environment;
+import io.quorate.environment.RetryTimeout;
 import io.quorate.environment.Shard;
 import io.quorate.metadata.ChangeOutcome;
 import io.quorate.metadata.ClusterMetadata;
@@ -123,8 +124,10 @@ public final class Joining {
 
   private void joinWithNewestMetadata() {
     attempts++;
+    // Raft repeats a lost request, and refuses at once without a leader. So only a slow ring is
+    // awaited.
     ring.catchUp(
-        environment.clock().nanos() + ATTEMPT_NANOS,
+        environment.clock().nanos() + RetryTimeout.MAX_NANOS,
         this::join,
         failure -> {
           if (attempts % 50 == 0 && !isJoined) {

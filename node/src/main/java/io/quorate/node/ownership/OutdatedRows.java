@@ -241,7 +241,7 @@ public final class OutdatedRows implements GainGuard {
      */
     void catchUp() {
       ring.catchUp(
-          clock.nanos() + CATCH_UP_NANOS,
+          clock.nanos() + ring.patienceNanos(CATCH_UP_NANOS),
           () -> proceed(this::flush),
           why -> retry(why, this::catchUp));
     }

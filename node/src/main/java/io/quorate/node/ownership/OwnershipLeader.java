@@ -212,7 +212,7 @@ public final class OwnershipLeader implements NodeService, Membership.Listener {
     isProposing = true;
     ring.change(
         change,
-        clock.nanos() + PROPOSAL_NANOS,
+        clock.nanos() + ring.patienceNanos(PROPOSAL_NANOS),
         Answer.of(
             outcome -> {
               isProposing = false;

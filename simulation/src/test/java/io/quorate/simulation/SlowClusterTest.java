@@ -1,0 +1,73 @@
+package io.quorate.simulation;
+
+import static io.quorate.protocol.ConsistencyLevel.ALL;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.environment.Answer;
+import io.quorate.environment.simulated.SimulatedHost;
+import io.quorate.metadata.BackupOrder;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** If this fails, an operation never ends when all disks or all links are slow. */
+class SlowClusterTest {
+  @ParameterizedTest
+  @CsvSource({"2000, 0", "0, 1000"})
+  void eachOperationEnds(int syncMillis, int roundTripMillis) {
+    RegionsCluster regions =
+        new RegionsCluster(
+            2,
+            1,
+            cluster -> {
+              cluster.stretchTimeLimits(15);
+              cluster.setBackups(SimulatedBackups.config(0));
+              cluster.setRepairInterval(TimeUnit.MINUTES.toMillis(2));
+              cluster.beforeStart(host -> {
+                host.slowSyncs(TimeUnit.MILLISECONDS.toNanos(syncMillis));
+                cluster
+                    .world()
+                    .links()
+                    .delay(host.name(), TimeUnit.MILLISECONDS.toNanos(roundTripMillis) / 4);
+              });
+            });
+    SimulatedCluster cluster = regions.cluster;
+    SimulatedHost first = regions.host(0, 0);
+    regions.fill(2);
+    regions.change("TRUNCATE ks.t");
+    regions.fill(2);
+    // After a transaction, a backup and a DROP need a pause of transactions.
+    cluster.hosts().forEach(host -> host.slowSyncs(0));
+    assertThat(regions.execute(first, RegionsCluster.transfer(0, 1), ALL).isFailure()).isFalse();
+    regions.runSeconds(5);
+    cluster.hosts().forEach(host -> host.slowSyncs(TimeUnit.MILLISECONDS.toNanos(syncMillis)));
+
+    BackupOrder order = new BackupOrder("first", "", "", false, false);
+    cluster
+        .shard(first, 0)
+        .execute(() -> cluster.node(first).parts().backups().begin(order, Answer.ended(() -> {})));
+    await(regions, "backup", () -> !cluster.metadata().backups().kept().isEmpty());
+
+    SimulatedHost restarted = regions.host(0, 1);
+    restarted.crash();
+    cluster.start(restarted);
+    await(regions, "restart", () -> cluster.serves(restarted));
+
+    SimulatedHost added = cluster.addHost();
+    cluster.setDatacenter(added, RegionsCluster.name(0));
+    cluster.start(added);
+    await(regions, "join", () -> cluster.serves(added) && !cluster.metadata().isChanging());
+
+    long compared = cluster.metadata().repairRounds().compared();
+    await(regions, "repair round", () -> cluster.metadata().repairRounds().compared() > compared);
+    regions.change("DROP TABLE ks.t");
+  }
+
+  private static void await(RegionsCluster regions, String operation, BooleanSupplier hasEnded) {
+    for (int second = 0; second < 900 && !hasEnded.getAsBoolean(); second++) {
+      regions.runSeconds(1);
+    }
+    assertThat(hasEnded.getAsBoolean()).as(operation).isTrue();
+  }
+}
