@@ -124,6 +124,35 @@ groups:
           summary: "{{ $value }} nodes are down, or cannot be reached"
           description: >-
             Run 'nodetool status' to see which nodes are down, and start them.
+      - alert: QuorateNodeSick
+        expr: quorate_problems{problem="QuorateNodeSick"} > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: >-
+            {{ $labels.instance }} reports a node that is much slower than the others
+          description: >-
+            Run 'nodetool status' to see the node and the reason. Check its disk, its network and
+            its CPU, or stop it: requests avoid it where they can.
+      - alert: QuorateLinkSlow
+        expr: quorate_problems{problem="QuorateLinkSlow"} > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: >-
+            {{ $labels.instance }} has a slow link to another node
+          description: >-
+            Run 'nodetool status' to see the two nodes, and check the network between them.
+      - alert: QuorateLinkBroken
+        expr: quorate_problems{problem="QuorateLinkBroken"} > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: >-
+            Messages between {{ $labels.instance }} and another node that is up do not arrive
+          description: >-
+            Run 'nodetool status' to see the two nodes, and check the firewalls and the routes
+            between them.
       - alert: QuorateClockWrong
         expr: abs(quorate_clock_offset_seconds) > 0.5
         for: 1m

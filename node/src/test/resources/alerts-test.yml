@@ -32,6 +32,9 @@ tests:
       - {series: 'quorate_problems{instance="a", problem="QuorateCanaryLate"}', values: '0x10 1x120'}
       - {series: 'quorate_problems{instance="a", problem="QuorateTransactionBlocked"}', values: '0x10 1x120'}
       - {series: 'quorate_problems{instance="a", problem="QuorateTombstones"}', values: '0x10 1x120'}
+      - {series: 'quorate_problems{instance="a", problem="QuorateNodeSick"}', values: '0x10 1x120'}
+      - {series: 'quorate_problems{instance="a", problem="QuorateLinkSlow"}', values: '0x10 1x120'}
+      - {series: 'quorate_problems{instance="a", problem="QuorateLinkBroken"}', values: '0x10 1x120'}
       - {series: 'quorate_problems{instance="a", problem="QuorateLargeData"}', values: '0x10 1x120'}
       - {series: 'quorate_problems{instance="a", problem="QuorateFutureTimestamps"}', values: '0x10 1x120'}
       - {series: 'quorate_problems{instance="a", problem="QuorateWorkSetAside"}', values: '0x10 1x120'}
@@ -84,6 +87,9 @@ tests:
           - {labels: '{alertname="QuorateFilesDamaged"}', value: 1}
           - {labels: '{alertname="QuorateHintsRefused"}', value: 1}
           - {labels: '{alertname="QuorateHotPartition"}', value: 1}
+          - {labels: '{alertname="QuorateNodeSick"}', value: 1}
+          - {labels: '{alertname="QuorateLinkSlow"}', value: 1}
+          - {labels: '{alertname="QuorateLinkBroken"}', value: 1}
           - {labels: '{alertname="QuorateMetadataMemberFailed"}', value: 1}
           - {labels: '{alertname="QuorateNoMetadataLeader"}', value: 1}
           - {labels: '{alertname="QuorateNodeDown"}', value: 1}

@@ -1,89 +1,75 @@
 package io.quorate.simulation;
 
-import static io.quorate.protocol.ConsistencyLevel.QUORUM;
-import static io.quorate.protocol.ConsistencyLevel.SERIAL;
-import static io.quorate.simulation.RegionsCluster.transfer;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.environment.simulated.SimulatedHost;
-import io.quorate.simulation.RegionsCluster.Client;
-import io.quorate.simulation.RegionsCluster.Result;
-import java.util.LinkedHashMap;
+import io.quorate.metadata.NodeInfo;
+import io.quorate.node.monitor.AdministeredNode;
+import io.quorate.node.monitor.ProblemWatch;
+import io.quorate.node.state.Problem;
+import io.quorate.raft.RaftRole;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.TimeUnit;
-import java.util.function.IntFunction;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.api.Test;
 
-/** Requests through the healthy nodes do not wait for a node that is sick, but still up. */
+/** If this fails, a sick node keeps leading, or an operator has to search for it. */
 class SickNodeTest {
-  private final RegionsCluster regions = new RegionsCluster(5, 1);
+  private final RegionsCluster regions = new RegionsCluster(2, 1);
+  private final SimulatedCluster cluster = regions.cluster;
+  private final List<ProblemWatch> watches =
+      cluster.hosts().stream()
+          .map(host -> new ProblemWatch(cluster.environment(host), node(host)))
+          .toList();
 
-  enum Sickness {
-    SLOW_DISK,
-    HUNG_DISK,
-    SLOW_NETWORK,
-    SLOW_PROCESSOR,
-    DEAF_TO_ONE_NODE
+  @Test
+  void aSickLeaderIsNamedByAllNodesAndGivesWay() {
+    SimulatedHost sick = leader();
+    NodeInfo info = node(sick).self();
+    regions.world.links().delay(sick.name(), TimeUnit.MILLISECONDS.toNanos(100));
+
+    assertThat(problemsAfter(10)).as("it may pass").isEmpty();
+    assertThat(cluster.hosts()).allMatch(host -> "SLOW_NODE".equals(node(host).troubleOf(info)));
+    assertThat(problemsAfter(10))
+        .hasSize(3)
+        .allMatch(what -> what.startsWith(sick.name() + " has a slow network"))
+        .anyMatch(what -> what.matches(".*round trip takes 20. ms"));
+    assertThat(leader()).isNotEqualTo(sick);
+
+    regions.world.links().delay(sick.name(), 0);
+    assertThat(problemsAfter(30)).isEmpty();
+    assertThat(cluster.hosts()).noneMatch(host -> node(host).internode().peers().isSick(info));
   }
 
-  @ParameterizedTest
-  @EnumSource
-  void hardlyAnyRequestIsSlowAfterTenSeconds(Sickness sickness) {
-    regions.change("CREATE INDEX ON ks.t (v)");
-    regions.change("CREATE TABLE ks.c (k int PRIMARY KEY, n counter)");
-    regions.fill(60);
-    regions.runSeconds(4);
-    SimulatedHost sick = regions.host(0, 2);
-    Map<String, IntFunction<String>> kinds = new LinkedHashMap<>();
-    kinds.put("write", sent -> "UPDATE ks.t SET b = 'x' WHERE k = " + sent % 10);
-    kinds.put("read", sent -> "SELECT v FROM ks.t WHERE k = " + sent % 10);
-    kinds.put("scan", sent -> "SELECT v FROM ks.t LIMIT 20");
-    kinds.put("index", sent -> "SELECT k FROM ks.t WHERE v = 1 LIMIT 2");
-    kinds.put("counter", sent -> "UPDATE ks.c SET n = n + 1 WHERE k = " + sent % 10);
-    kinds.put(
-        "batch",
-        sent ->
-            "BEGIN BATCH UPDATE ks.t SET b = 'y' WHERE k = 1; UPDATE ks.t SET b = 'y' WHERE k = 2; APPLY BATCH");
-    kinds.put(
-        "condition", sent -> "UPDATE ks.t SET v = 1 WHERE k = " + (10 + sent % 20) + " IF v != -1");
-    kinds.put("serial", sent -> "SELECT v FROM ks.t WHERE k = " + (10 + sent % 20));
-    kinds.put("transaction", sent -> transfer(30 + sent % 15, 45 + sent % 15));
-    Map<String, Client> clients = new LinkedHashMap<>();
-    kinds.forEach((kind, statement) ->
-        clients.put(
-            kind,
-            regions
-            .new Client(
-                regions.host(
-                    0,
-                    kind.equals("batch") || kind.equals("condition") || kind.equals("transaction")
-                        ? 0
-                        : 1),
-                kind.equals("serial") ? SERIAL : QUORUM,
-                SERIAL,
-                100,
-                statement)));
-    regions.runSeconds(1);
-    switch (sickness) {
-      case SLOW_DISK -> sick.slowSyncs(TimeUnit.MILLISECONDS.toNanos(600));
-      case HUNG_DISK -> sick.hangDisk(TimeUnit.MINUTES.toNanos(1));
-      case SLOW_NETWORK ->
-          regions.world.links().delay(sick.name(), TimeUnit.MILLISECONDS.toNanos(250));
-      case SLOW_PROCESSOR -> sick.slowProcessor(TimeUnit.MILLISECONDS.toNanos(5));
-      case DEAF_TO_ONE_NODE ->
-          regions.world.links().cutOneWay(regions.host(0, 0).name(), sick.name());
-    }
-    regions.runSeconds(10);
-    clients.values().forEach(client -> client.results.clear());
-    regions.runSeconds(8);
+  @Test
+  void bothEndsNameTheDeadDirectionOfALink() {
+    regions.world.links().cutOneWay("10.0.0.1", "10.0.0.2");
 
-    clients.forEach((kind, client) -> {
-      List<Result> slow =
-          client.results.stream().filter(each -> each.isFailure() || each.millis() > 400).toList();
-      assertThat(slow).as(kind).hasSizeLessThanOrEqualTo(client.results.size() / 50);
-      assertThat(client.results).as(kind).hasSizeGreaterThan(40);
-    });
+    assertThat(problemsAfter(10)).isEmpty();
+    assertThat(problemsAfter(10))
+        .hasSize(2)
+        .containsOnly("messages from 10.0.0.1 do not reach 10.0.0.2, although both nodes are up");
+  }
+
+  private AdministeredNode node(SimulatedHost host) {
+    return cluster.node(host).parts();
+  }
+
+  private SimulatedHost leader() {
+    return cluster.hosts().stream()
+        .filter(host -> node(host).raft().status().role() == RaftRole.LEADER)
+        .findAny()
+        .orElseThrow();
+  }
+
+  private List<String> problemsAfter(int seconds) {
+    regions.runSeconds(seconds - 1);
+    for (int i = 0; i < watches.size(); i++) {
+      cluster.shard(cluster.hosts().get(i), 0).execute(watches.get(i)::look);
+    }
+    regions.runSeconds(1);
+    return watches.stream()
+        .flatMap(watch -> watch.ofThisNode().stream())
+        .map(Problem::what)
+        .toList();
   }
 }

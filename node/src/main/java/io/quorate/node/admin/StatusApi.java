@@ -190,7 +190,8 @@ final class StatusApi {
               member == null ? 0 : member.metadataEpoch(),
               info.tokens().size(),
               owned.getOrDefault(info.hostId(), 0.0),
-              info.releaseVersion()));
+              info.releaseVersion(),
+              node.troubleOf(info)));
     }
     return new Status(
         node.config().clusterName(),

@@ -21,6 +21,7 @@ public interface ClusterAnswers {
       Repair repair,
       List<String> problems) {}
 
+  /** A sick node has a trouble: {@code SLOW_DISK} or {@code SLOW_NODE}. */
   record NodeStatus(
       UUID hostId,
       Endpoint address,
@@ -34,7 +35,8 @@ public interface ClusterAnswers {
       long metadataEpoch,
       int tokens,
       double owns,
-      String releaseVersion) {
+      String releaseVersion,
+      @Nullable String trouble) {
     public boolean isUp() {
       return status.equals("UP");
     }

@@ -78,7 +78,9 @@ public interface OverviewAnswers {
     }
   }
 
-  /** If the node has refused to send metrics, the note has the reason. */
+  /**
+   * If the node has refused to send metrics, the note has the reason. A sick node has a trouble.
+   */
   record NodeOverview(
       UUID hostId,
       Endpoint address,
@@ -88,7 +90,8 @@ public interface OverviewAnswers {
       String state,
       @Nullable String note,
       @Inline @Nullable Reported reported,
-      double owns) {}
+      double owns,
+      @Nullable String trouble) {}
 
   record Reported(@Inline NodeLoad load, int problems, int tasks, long metadataLag) {}
 

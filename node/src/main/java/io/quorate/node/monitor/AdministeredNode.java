@@ -3,6 +3,7 @@ package io.quorate.node.monitor;
 import io.quorate.coordinator.RingCoordinator;
 import io.quorate.coordinator.internode.ClusterClock;
 import io.quorate.coordinator.internode.Internode;
+import io.quorate.coordinator.internode.Peers;
 import io.quorate.coordinator.tracing.Tracing;
 import io.quorate.cql.request.BackdatedWrites;
 import io.quorate.cql.request.LargeData;
@@ -121,6 +122,14 @@ public record AdministeredNode(
   /** Returns {@code UP} or {@code DOWN}. */
   public String statusOf(NodeInfo other) {
     return isAlive(other.hostId()) ? "UP" : "DOWN";
+  }
+
+  /** Returns the trouble that a node has found in itself, such as {@code SLOW_DISK}; else null. */
+  public @Nullable String troubleOf(NodeInfo info) {
+    Peers peers = internode.peers();
+    Peers.Link own = info.hostId().equals(hostId()) ? peers.own() : null;
+    Peers.Trouble trouble = own == null ? peers.reportOf(info.hostId()) : own.trouble();
+    return trouble == null ? null : trouble.name();
   }
 
   public Work describe(StorageTask task) {

@@ -5,6 +5,7 @@ import io.micrometer.core.instrument.FunctionTimer;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
+import io.quorate.coordinator.internode.Peers;
 import io.quorate.coordinator.lock.TransactionMetrics;
 import io.quorate.environment.Environment;
 import io.quorate.environment.FileSystem.Operation;
@@ -118,6 +119,19 @@ public final class Metrics {
         "quorate.clock.offset.seconds",
         "Difference of the wall clock from the median of all nodes; positive if it is ahead",
         n -> n.clock().offsetSeconds());
+    gauge(
+        "quorate.peers.sick",
+        "Nodes that the requests of this node avoid although they are up; it may be one of them",
+        n -> n.metadata().members().stream().filter(n.internode().peers()::isSick).count());
+    gauge(
+        "quorate.peers.round.trip.max.seconds",
+        "Longest of the measured round trips to other nodes",
+        n ->
+            n.internode().peers().links().stream()
+                    .mapToLong(Peers.Link::roundTripNanos)
+                    .max()
+                    .orElse(0)
+                / 1e9);
     gauge(
         "quorate.certificate.expiry.timestamp.seconds",
         "Time at which the certificate of the node or of an issuer expires; 0 if there is none",

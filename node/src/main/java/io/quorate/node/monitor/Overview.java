@@ -95,7 +95,8 @@ public record Overview(AdministeredNode node, CollectedAnswers<ReportedMetrics> 
                 metrics.problems().size(),
                 metrics.tasks().size(),
                 newestIndex - metrics.appliedIndex()),
-        owned.getOrDefault(info.hostId(), 0.0));
+        owned.getOrDefault(info.hostId(), 0.0),
+        node.troubleOf(info));
   }
 
   /** Returns {@code UP}, {@code DOWN}, {@code SILENT}, or a state such as {@code JOINING}. */

@@ -59,6 +59,7 @@ public final class ProblemWatch {
 
   // Owned by the thread.
   private final RecentLoad recentLoad;
+  private final PeerProblems peerProblems;
   private LoadTotals last;
   private Map<UUID, UUID> lastVersions = Map.of();
   private long lastDiskErrors;
@@ -82,6 +83,7 @@ public final class ProblemWatch {
     this.node = node;
     long now = environment.clock().nanos();
     this.recentLoad = new RecentLoad(environment.clock(), node);
+    this.peerProblems = new PeerProblems(node);
     this.last = recentLoad.now().to();
     this.noCompactionNanos = now;
     this.transactions = TransactionStatus.none(node);
@@ -117,6 +119,9 @@ public final class ProblemWatch {
     List<Problem> seen = new LoadProblems(new Load(last, totals), used, node.metadata()).find();
     last = totals;
     addSchemaDisagreement(seen);
+    if (!node.life().isDraining()) {
+      seen.addAll(peerProblems.find());
+    }
     addLongCompaction(seen, now);
     addLargeData(seen, now);
     node.backdatedWrites().retain(table -> node.metadata().table(table) != null);

@@ -8,7 +8,7 @@
  *       (with {@code ResidentMemory}) are its parts.
  *   <li>{@link io.quorate.node.monitor.ProblemWatch}: finds the problems. {@code LoadProblems}
  *       finds some of them in the {@code Load} between two {@code LoadTotals}. {@code RecentLoad}
- *       is the load of the last seconds.
+ *       is the load of the last seconds. {@code PeerProblems} finds sick nodes and bad links.
  *   <li>{@link io.quorate.node.monitor.Overview}: the metrics of all nodes. Each node answers with
  *       its {@code ReportedMetrics}, which {@code OwnMetrics} collects. {@code CollectedAnswers}
  *       has the answers of all nodes.

@@ -49,6 +49,19 @@ public enum Alert {
       "QuorateNodeDown",
       true,
       "Run 'nodetool status' to see which nodes are down, and start them."),
+  NODE_SICK(
+      "QuorateNodeSick",
+      false,
+      "Run 'nodetool status' to see the node and the reason."
+          + " Check its disk, its network and its CPU, or stop it: requests avoid it where they can."),
+  LINK_SLOW(
+      "QuorateLinkSlow",
+      false,
+      "Run 'nodetool status' to see the two nodes, and check the network between them."),
+  LINK_BROKEN(
+      "QuorateLinkBroken",
+      false,
+      "Run 'nodetool status' to see the two nodes, and check the firewalls and the routes between them."),
   CLOCK_WRONG(
       "QuorateClockWrong", false, "Synchronise the clock of the machine, for example with chrony."),
   CERTIFICATE_EXPIRES(
@@ -196,6 +209,7 @@ public enum Alert {
               HINTS_WAITING,
               HINTS_REFUSED,
               REPAIR_LATE);
+      case NODE_SICK -> List.of(CANARY_LATE, DISK_SLOW);
       case WRITES_REFUSED, COMMIT_LOG_FAILED -> List.of(REQUESTS_FAIL, CANARY_LATE);
       default -> List.of();
     };

@@ -41,7 +41,11 @@ final class StatusReport {
         .append(status.epoch())
         .append(leader == null ? ", no leader\n" : ", leader " + leader + "\n")
         .append(RepairReport.summary(status))
-        .append(silent.isEmpty() ? "" : "* does not answer at its admin port\n");
+        .append(silent.isEmpty() ? "" : "* does not answer at its admin port\n")
+        .append(
+            nodes.stream().allMatch(node -> node.trouble() == null)
+                ? ""
+                : "! is much slower than the other nodes\n");
     nodes.forEach(node -> out.append(disagreement(node, cluster.answers())));
     cluster.answers().forEach(answer -> out.append(condition(answer)));
     return out.toString();
@@ -58,7 +62,9 @@ final class StatusReport {
               node.datacenter(),
               d -> new TextTable("--", "Address", "Load", "Owns", "Host ID", "Rack"))
           .row(
-              letters(node) + (silent.contains(node.hostId()) ? "*" : ""),
+              letters(node)
+                  + (silent.contains(node.hostId()) ? "*" : "")
+                  + (node.trouble() == null ? "" : "!"),
               (sharesHosts ? node.address() : node.nativeAddress()).host(),
               Amounts.bytes(node.loadBytes()),
               node.role().equals("witness") ? "witness" : Amounts.percent(node.owns()),

@@ -59,8 +59,9 @@ export const hasMetrics = node => 'reads' in node;
 export const datacenters = nodes => new Set(nodes.map(node => node.datacenter));
 
 export function nodeState(node) {
-  const style = isDown(node) ? 'no' : node.state === 'UP' ? 'yes' : 'partly';
-  return h('span', {class: 'state ' + style}, words(node.state));
+  const state = node.state === 'UP' && node.trouble ? node.trouble : node.state;
+  const style = isDown(node) ? 'no' : state === 'UP' ? 'yes' : 'partly';
+  return h('span', {class: 'state ' + style}, words(state));
 }
 
 /** Says that sums lack the nodes that have sent no metrics. */
