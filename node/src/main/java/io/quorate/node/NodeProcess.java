@@ -1,9 +1,12 @@
 package io.quorate.node;
 
 import com.sun.management.UnixOperatingSystemMXBean;
+import io.quorate.environment.Environment;
 import io.quorate.environment.FileFailure;
 import io.quorate.environment.FileSystem;
 import io.quorate.environment.Invariant;
+import io.quorate.environment.real.ImpairedEnvironment;
+import io.quorate.environment.real.Impairment;
 import io.quorate.environment.real.PrivateFiles;
 import io.quorate.environment.real.RealEnvironment;
 import io.quorate.node.config.ConfigFile;
@@ -125,7 +128,7 @@ public final class NodeProcess {
     RealEnvironment world = new RealEnvironment(config.shards(), NodeProcess::taskFailed);
     Node node =
         new Node(
-            world.environment(),
+            impairIfAsked(world.environment()),
             config,
             new Lifecycle.Listener() {
               @Override
@@ -147,6 +150,18 @@ public final class NodeProcess {
     Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(node, world), "stop"));
     node.start();
     waitForever();
+  }
+
+  /** Adds the artificial delays of {@code up --latency} and of the drills. */
+  private static Environment impairIfAsked(Environment real) {
+    String file = System.getProperty(Impairment.PROPERTY);
+    try {
+      return file == null ? real : new ImpairedEnvironment(real, Path.of(file)).environment();
+    } catch (IOException e) {
+      System.err.println(e.getMessage());
+      System.exit(1);
+      return real;
+    }
   }
 
   /** The output of a node ends up in logs, which many people can read. */

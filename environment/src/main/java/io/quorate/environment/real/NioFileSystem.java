@@ -28,6 +28,19 @@ final class NioFileSystem implements FileSystem {
   private static final @Nullable OpenOption DIRECT = directOption();
   private static final int ZEROS_BYTES = 1 << 20;
 
+  private final Runnable beforeSync;
+
+  NioFileSystem() {
+    this(() -> {});
+  }
+
+  /**
+   * @param beforeSync runs in each sync of a file or a directory, and may block
+   */
+  NioFileSystem(Runnable beforeSync) {
+    this.beforeSync = beforeSync;
+  }
+
   @Override
   public StoredFile open(Path path, Mode mode) throws IOException {
     return new ChannelFile(
@@ -132,6 +145,7 @@ final class NioFileSystem implements FileSystem {
 
   @Override
   public void syncDirectory(Path directory) throws IOException {
+    beforeSync.run();
     try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
       channel.force(true);
     }
@@ -183,7 +197,7 @@ final class NioFileSystem implements FileSystem {
         path + ": " + (failure.getMessage() == null ? failure.toString() : reason), failure);
   }
 
-  private static final class ChannelFile implements StoredFile {
+  private final class ChannelFile implements StoredFile {
     private final Path path;
     private final FileChannel channel;
     private final @Nullable CachedReads cached;
@@ -228,6 +242,7 @@ final class NioFileSystem implements FileSystem {
 
     @Override
     public void sync() throws IOException {
+      beforeSync.run();
       try {
         behind.await();
         channel.force(false);

@@ -13,6 +13,8 @@
  *       io.quorate.environment.real.CertifiedKey}. {@link io.quorate.environment.real.PemFiles}
  *       reads and writes them.
  *   <li>{@code NioFileSystem}: files.
+ *   <li>{@link io.quorate.environment.real.ImpairedEnvironment}: delays messages and syncs for
+ *       experiments, as an {@link io.quorate.environment.real.Impairment} says.
  *   <li>{@code S3Store}: object storage, with {@code S3Upload} and {@code S3Download}.
  *   <li>{@code ExternalCommand}: commands of the operator.
  * </ul>
