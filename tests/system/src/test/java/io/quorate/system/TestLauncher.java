@@ -50,9 +50,11 @@ public final class TestLauncher {
 
   /** Replaces the launcher that commands such as {@code up} call by one in the given directory. */
   public static void install(Path directory) throws IOException {
-    String command = String.join("' '", java(NodeProcess.class.getName()));
+    String command =
+        "'%s' $QUORATE_JAVA_OPTS %s"
+            .formatted(String.join("' '", java()), NodeProcess.class.getName());
     Path launcher = directory.resolve("quorate");
-    Files.writeString(launcher, "#!/bin/sh\nexec '" + command + "' \"$3\"\n");
+    Files.writeString(launcher, "#!/bin/sh\nexec " + command + " \"$3\"\n");
     Files.setPosixFilePermissions(launcher, PosixFilePermissions.fromString("rwxr-xr-x"));
     System.setProperty("quorate.home", directory.toString());
   }

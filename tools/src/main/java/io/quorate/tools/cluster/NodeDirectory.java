@@ -1,6 +1,7 @@
 package io.quorate.tools.cluster;
 
 import io.quorate.environment.TlsMode;
+import io.quorate.environment.real.Impairment;
 import io.quorate.environment.real.PrivateFiles;
 import io.quorate.node.config.AccessConfig;
 import io.quorate.node.config.ConfigFile;
@@ -29,12 +30,18 @@ import java.util.Optional;
  * <pre>
  *   quorate.yaml   configuration
  *   pid            process ID of the last start
+ *   impairment     artificial delays, if there are any
  *   data/          data directory
  *   logs/          output of the process: quorate.log
  * </pre>
  */
 public final class NodeDirectory {
   private static final Duration ADMIN_LIMIT = Duration.ofSeconds(2);
+  private static final String IMPAIRMENT_FILE = "impairment";
+
+  /** The path is relative, because the launcher splits its options at spaces. */
+  private static final String IMPAIRMENT_OPTION =
+      "-D" + Impairment.PROPERTY + "=" + IMPAIRMENT_FILE;
 
   /** Decides defaults that do not matter here. */
   private static final Machine CHECKED_MACHINE = new Machine(512L << 20, 1L << 30, 1);
@@ -130,6 +137,40 @@ public final class NodeDirectory {
     } catch (ConfigException e) {
       throw new CommandFailed(String.valueOf(e.getMessage()), e);
     }
+  }
+
+  Impairment impairment() {
+    try {
+      return Impairment.read(path.resolve(IMPAIRMENT_FILE));
+    } catch (IOException e) {
+      throw new CommandFailed(String.valueOf(e.getMessage()), e);
+    }
+  }
+
+  /** Sets the artificial delays. A running node follows if it had such a file at its start. */
+  public void impair(Impairment impairment) {
+    try {
+      impairment.write(path.resolve(IMPAIRMENT_FILE));
+    } catch (IOException e) {
+      throw new CommandFailed("cannot set the delays of " + name() + ": " + e, e);
+    }
+  }
+
+  void removeImpairment() {
+    try {
+      Files.deleteIfExists(path.resolve(IMPAIRMENT_FILE));
+    } catch (IOException e) {
+      throw new CommandFailed("cannot remove the delays of " + name() + ": " + e, e);
+    }
+  }
+
+  /** Returns whether the node is running without the delays that it should have. */
+  boolean ignoresImpairment() {
+    return !impairment().equals(Impairment.NONE)
+        && process()
+            .flatMap(process -> process.info().arguments())
+            .filter(arguments -> !List.of(arguments).contains(IMPAIRMENT_OPTION))
+            .isPresent();
   }
 
   private static String read(Path file) {
@@ -230,6 +271,9 @@ public final class NodeDirectory {
     command.addAll(List.of(launcher.toString(), "node", "--config", config));
     ProcessBuilder builder = new ProcessBuilder(command);
     builder.environment().put("QUORATE_HEAP", heap);
+    if (Files.exists(path.resolve(IMPAIRMENT_FILE))) {
+      builder.environment().merge("QUORATE_JAVA_OPTS", IMPAIRMENT_OPTION, (a, b) -> a + " " + b);
+    }
     builder.directory(path.toFile());
     builder.redirectInput(ProcessBuilder.Redirect.from(Path.of("/dev/null").toFile()));
     builder.redirectOutput(ProcessBuilder.Redirect.appendTo(log().toFile()));

@@ -70,6 +70,13 @@ public final class UpCommand implements Callable<Integer> {
   private List<Integer> dcs = new ArrayList<>();
 
   @Option(
+      names = "--latency",
+      paramLabel = "TIME",
+      converter = Latency.Converter.class,
+      description = "round trip between the data centres, such as 100ms; stays until --latency 0")
+  private @Nullable Latency latency;
+
+  @Option(
       names = "--cql-port",
       paramLabel = "PORT",
       description = "port for CQL (default: ${DEFAULT-VALUE})")
@@ -128,6 +135,11 @@ public final class UpCommand implements Callable<Integer> {
   }
 
   private int start(LocalCluster cluster, PrintWriter out, long begin) {
+    if (latency != null
+        && dcs.size() < 2
+        && cluster.nodes().stream().map(n -> n.config().datacenter()).distinct().count() < 2) {
+      throw misuse("--latency is the round trip between data centres; add --dcs 3,3");
+    }
     ClusterSecrets secrets = new ClusterSecrets(cluster.directory());
     if (secure && !secrets.exist()) {
       secureExisting(cluster.nodes());
@@ -136,6 +148,8 @@ public final class UpCommand implements Callable<Integer> {
     List<NodeDirectory> wanted = wanted(cluster, isSecure ? ClusterSecrets.SETTINGS : Map.of());
     List<NodeDirectory> down = wanted.stream().filter(n -> n.process().isEmpty()).toList();
     down.forEach(n -> n.reconfigure(overrides));
+    // Also without the option: new nodes need the latency, and the others need their addresses.
+    (latency == null ? Latency.of(cluster.nodes()) : latency).applyTo(cluster.nodes());
     if (isSecure) {
       secrets.provide(down);
     }
@@ -170,6 +184,9 @@ public final class UpCommand implements Callable<Integer> {
     }
     if (heap != null) {
       options.add("--heap");
+    }
+    if (running.stream().anyMatch(NodeDirectory::ignoresImpairment)) {
+      options.add("--latency");
     }
     if (running.isEmpty() || options.isEmpty()) {
       return "";
@@ -258,8 +275,22 @@ public final class UpCommand implements Callable<Integer> {
             members.size(),
             datacenters.size() == 1 ? "" : "s",
             String.join(", ", datacenters))
+        + latency(nodes)
         + access(nodes.getFirst().config().security().access())
         + next(directory);
+  }
+
+  private static String latency(List<NodeDirectory> nodes) {
+    int millis = Latency.of(nodes).roundTripMillis();
+    if (millis == 0) {
+      return "";
+    }
+    return "a round trip between data centres takes %d ms (%s)\n"
+        .formatted(
+            millis,
+            nodes.stream().anyMatch(NodeDirectory::ignoresImpairment)
+                ? "after a restart of the nodes"
+                : "--latency 0 removes that");
   }
 
   private static String access(AccessConfig access) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import com.sun.net.httpserver.HttpServer;
+import io.quorate.environment.real.Impairment;
 import io.quorate.tools.CommandFailed;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -21,6 +22,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
@@ -71,7 +73,11 @@ class LocalClusterTest {
   }
 
   private static ClusterLayout layout() {
-    return new ClusterLayout(List.of(2), "127.0.0.1", PORT, PORT + 1, PORT + 2, Map.of());
+    return layout(2);
+  }
+
+  private static ClusterLayout layout(Integer... nodes) {
+    return new ClusterLayout(List.of(nodes), "127.0.0.1", PORT, PORT + 1, PORT + 2, Map.of());
   }
 
   private static ServerSocket taken(String address) throws Exception {
@@ -161,6 +167,41 @@ class LocalClusterTest {
           .contains("to apply: ./quorate down --dir " + dir + " --node 2, then repeat");
     } finally {
       running.destroyForcibly();
+    }
+  }
+
+  @Test
+  void upKeepsTheLatencyAndGivesItToNewNodes() throws Exception {
+    cluster().create(layout(1, 1));
+    Path dir = directory.resolve("c");
+    Process running = new ProcessBuilder("tail", "-f", dir + "/node2/quorate.yaml").start();
+    try {
+      Files.writeString(dir.resolve("node2/pid"), running.pid() + "\n");
+      assertThat(up(dir, "--latency", "1s")).contains("not applied to running nodes: --latency");
+      cluster().create(layout(1, 2));
+      up(dir);
+      assertThat(cluster().nodes())
+          .map(NodeDirectory::impairment)
+          .containsExactly(
+              new Impairment(1_000, Set.of("127.0.0.2", "127.0.0.3"), 0),
+              new Impairment(1_000, Set.of("127.0.0.1"), 0),
+              new Impairment(1_000, Set.of("127.0.0.1"), 0));
+      assertThat(up(dir, "--latency", "0")).doesNotContain("not applied");
+      assertThat(dir.resolve("node1/impairment")).doesNotExist();
+    } finally {
+      running.destroyForcibly();
+    }
+  }
+
+  @Test
+  void aLatencyNeedsAUnitAndTwoDatacenters() {
+    for (String options : List.of("--latency=100ms --nodes=3", "--latency=100 --dcs=1,1")) {
+      StringWriter err = new StringWriter();
+      CommandLine up = new CommandLine(new UpCommand()).setErr(new PrintWriter(err));
+      assertThat(up.execute((options + " --dir=" + directory.resolve("c")).split(" ")))
+          .isEqualTo(2);
+      assertThat(err.toString()).containsAnyOf("add --dcs 3,3", "a time below 10s is expected");
+      assertThat(cluster().nodes()).isEmpty();
     }
   }
 
