@@ -17,6 +17,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The network in front of one node of a local cluster. The node advertises the address of its
@@ -24,7 +25,8 @@ import java.util.function.Function;
  * the node. Clients connect to the node directly.
  *
  * <p>A connection between nodes carries messages in one direction, and names its sender in the
- * first bytes. While either end is cut off, the proxy holds the bytes back, as TCP does.
+ * first bytes. While either end is cut off, the proxy holds the bytes back, as TCP does. Behind a
+ * {@link Bottleneck} it reads slowly, so the queues of the sender fill up.
  *
  * <p>Safe for concurrent use.
  */
@@ -41,23 +43,45 @@ public final class FaultProxy implements AutoCloseable {
 
   private static final Duration CUT_POLL = Duration.ofMillis(100);
   private static final int BUFFER_BYTES = 64 << 10;
+
+  /**
+   * The receive buffer before a bottleneck, so that the bytes wait at the sender. All connections
+   * begin with it, because TCP cannot take back a window that it has offered.
+   */
+  private static final int SMALL_SOCKET_BYTES = 16 << 10;
+
+  private static final int LARGE_SOCKET_BYTES = 1 << 20;
   private static final int MAGIC_AND_VERSION_BYTES = 5;
 
   private final ServerSocket listener;
   private final InetSocketAddress target;
   private final String host;
   private final Function<String, Link> linkOfHost;
+  private final Function<String, @Nullable Bottleneck> bottleneckOfSender;
   private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
 
   /**
    * @param linkOfHost returns the present state of the node that advertises a host
    */
   public FaultProxy(NodeConfig node, Function<String, Link> linkOfHost) {
+    this(node, linkOfHost, _ -> null);
+  }
+
+  /**
+   * @param bottleneckOfSender returns the link from the node that advertises a host; null if its
+   *     rate has no limit
+   */
+  public FaultProxy(
+      NodeConfig node,
+      Function<String, Link> linkOfHost,
+      Function<String, @Nullable Bottleneck> bottleneckOfSender) {
+    this.bottleneckOfSender = bottleneckOfSender;
     this.host = node.broadcastAddress();
     this.target = new InetSocketAddress(node.listenAddress(), node.internodePort());
     this.linkOfHost = linkOfHost;
     try {
       this.listener = new ServerSocket(node.internodePort(), 0, InetAddress.getByName(host));
+      listener.setReceiveBufferSize(SMALL_SOCKET_BYTES);
     } catch (IOException e) {
       throw new CommandFailed(
           "cannot listen at " + host + " (" + e.getMessage() + "); choose another --address", e);
@@ -113,13 +137,20 @@ public final class FaultProxy implements AutoCloseable {
       out.write(in.readNBytes(MAGIC_AND_VERSION_BYTES));
       forwardText(in, out); // the name of the cluster
       String senderHost = forwardText(in, out);
-      byte[] buffer = new byte[BUFFER_BYTES];
+      Bottleneck bottleneck = bottleneckOfSender.apply(senderHost);
+      if (bottleneck == null) {
+        sender.setReceiveBufferSize(LARGE_SOCKET_BYTES);
+      }
+      byte[] buffer = new byte[bottleneck == null ? BUFFER_BYTES : Bottleneck.PACKET_BYTES];
       for (int length = in.read(buffer); length >= 0; length = in.read(buffer)) {
         while (isEitherEnd(Link.CUT, senderHost)) {
           Thread.sleep(CUT_POLL);
         }
         if (isEitherEnd(Link.SLOW, senderHost)) {
           Thread.sleep(DELAY);
+        }
+        if (bottleneck != null) {
+          bottleneck.carry(length);
         }
         out.write(buffer, 0, length);
       }

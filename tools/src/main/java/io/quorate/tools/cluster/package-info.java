@@ -8,7 +8,8 @@
  *   <li>{@code ClusterSecrets}: the password and the certificates of {@code up --secure}.
  *   <li>{@link io.quorate.tools.cluster.Suspension}: suspends and resumes a process.
  *   <li>{@link io.quorate.tools.cluster.FaultProxy}: delays or holds back the messages between
- *       nodes.
+ *       nodes. A {@link io.quorate.tools.cluster.Bottleneck} limits their rate.
+ *   <li>{@link io.quorate.tools.cluster.Latency}: the round trip of {@code up --latency}.
  *   <li>{@link io.quorate.tools.cluster.LocalCluster}: starts all nodes, waits until they are
  *       healthy, and stops them.
  *   <li>{@link io.quorate.tools.cluster.Contact}: the node that other commands connect to by

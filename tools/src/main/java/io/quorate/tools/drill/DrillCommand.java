@@ -33,7 +33,7 @@ import picocli.CommandLine.Spec;
     description = {
       "Causes faults in a new cluster under load, and measures the effects.",
       "Drills: leader-killed, cut, slow-node, rolling-restart, all-killed, rack-replaced,"
-          + " disk-lost, bank; by default all."
+          + " disk-lost, bank, congested-link, slow-disk; by default all."
           + " Prints a timeline, request metrics and the checked guarantees; fails when one was"
           + " violated, but not for a missed speed goal."
           + " The drill 'cut' needs root and the command 'ip'.",
@@ -65,7 +65,9 @@ public final class DrillCommand implements Callable<Integer> {
   @Option(
       names = "--rate",
       paramLabel = "N",
-      description = "requests a second of each load (default: ${DEFAULT-VALUE})")
+      description =
+          "requests a second of each load; slow-disk sends a tenth, and congested-link has its"
+              + " own rate (default: ${DEFAULT-VALUE})")
   private int rate = 200;
 
   @Option(
@@ -133,7 +135,9 @@ public final class DrillCommand implements Callable<Integer> {
             new AllKilled(),
             new RackReplaced(),
             new DiskLost(times),
-            new Bank());
+            new Bank(),
+            new CongestedLink(),
+            new SlowDisk());
     if (wanted.equals("all")) {
       return drills;
     }

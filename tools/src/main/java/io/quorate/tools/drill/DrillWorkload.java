@@ -5,9 +5,11 @@ import io.quorate.client.RequestError;
 import io.quorate.client.ResultPage;
 import io.quorate.client.Row;
 import io.quorate.client.Session;
+import io.quorate.client.Statement;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.tools.Quorate;
 import io.quorate.tools.drill.EventLog.EventType;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -23,9 +25,8 @@ import org.HdrHistogram.Histogram;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends requests at QUORUM at a fixed rate, independent of how long responses take. Half of the
- * requests write a new row; the others read a row whose write was acknowledged, and check that it
- * is there.
+ * Sends requests at a fixed rate, independent of how long responses take. Half of the requests
+ * write a new row; the others read a row whose write was acknowledged, and check that it is there.
  *
  * <p>A thread of its own sends the requests; responses are counted on the driver's event loops.
  */
@@ -37,10 +38,32 @@ final class DrillWorkload implements AutoCloseable {
 
   private static final long HIGHEST_MICROS = TimeUnit.MINUTES.toMicros(5);
 
+  /** The size of the random bytes in a {@link Write#LARGE} row. */
+  static final int FILLER_BYTES = 10_000;
+
+  private static final String INSERT = "INSERT INTO " + TABLE + " (id, v) VALUES (?, ?)";
+
+  /** The statement that writes a row. Only plain writes have a timestamp of the client. */
+  enum Write {
+    PLAIN(INSERT),
+    LARGE("INSERT INTO " + TABLE + " (id, v, filler) VALUES (?, ?, ?)"),
+    IF(INSERT + " IF NOT EXISTS"),
+    /** Also writes the partition with the negative key. */
+    TRANSACTION("BEGIN TRANSACTION " + INSERT + "; " + INSERT + "; COMMIT TRANSACTION");
+
+    private final String text;
+
+    Write(String text) {
+      this.text = text;
+    }
+  }
+
   private record Target(Session session, PreparedStatement write, PreparedStatement read) {}
 
   private final String name;
   private final List<Target> targets;
+  private final Write kind;
+  private final ConsistencyLevel level;
   private final long firstKey;
   private final long everyNanos;
   private final EventLog eventLog;
@@ -60,10 +83,19 @@ final class DrillWorkload implements AutoCloseable {
 
   /**
    * @param sessions used in turn
+   * @param level with LOCAL_QUORUM, conditions are checked at LOCAL_SERIAL
    * @param firstKey keys from here on are reserved for this load
    */
   DrillWorkload(
-      String name, List<Session> sessions, int perSecond, long firstKey, EventLog eventLog) {
+      String name,
+      List<Session> sessions,
+      Write kind,
+      ConsistencyLevel level,
+      int perSecond,
+      long firstKey,
+      EventLog eventLog) {
+    this.kind = kind;
+    this.level = level;
     this.name = name;
     this.firstKey = firstKey;
     this.everyNanos = TimeUnit.SECONDS.toNanos(1) / perSecond;
@@ -73,7 +105,7 @@ final class DrillWorkload implements AutoCloseable {
             .map(session ->
                 new Target(
                     session,
-                    session.prepare("INSERT INTO " + TABLE + " (id, v) VALUES (?, ?)"),
+                    session.prepare(kind.text),
                     session.prepare("SELECT v FROM " + TABLE + " WHERE id = ?")))
             .toList();
     this.thread = Thread.ofPlatform().name("load " + name).start(this::run);
@@ -94,7 +126,7 @@ final class DrillWorkload implements AutoCloseable {
       Target target = targets.get((int) (number % targets.size()));
       Long known = number / targets.size() % 2 == 0 ? null : anyAcknowledged(random);
       if (known == null) {
-        write(target, firstKey + number);
+        write(target, firstKey + number, random);
       } else {
         read(target, known);
       }
@@ -106,21 +138,38 @@ final class DrillWorkload implements AutoCloseable {
     return acknowledged.isEmpty() ? null : acknowledged.get(random.nextInt(acknowledged.size()));
   }
 
-  private void write(Target target, long key) {
-    send(target, target.write().bind(key, value(key)), key, true);
+  private void write(Target target, long key, SplittableRandom random) {
+    PreparedStatement write = target.write();
+    Statement statement =
+        switch (kind) {
+          case PLAIN -> write.bind(key, value(key)).idempotent();
+          case LARGE -> {
+            byte[] filler = new byte[FILLER_BYTES];
+            random.nextBytes(filler);
+            yield write.bind(key, value(key), ByteBuffer.wrap(filler));
+          }
+          case IF ->
+              write
+                  .bind(key, value(key))
+                  .withSerialConsistency(
+                      level == ConsistencyLevel.LOCAL_QUORUM
+                          ? ConsistencyLevel.LOCAL_SERIAL
+                          : ConsistencyLevel.SERIAL);
+          case TRANSACTION -> write.bind(key, value(key), -key, value(-key));
+        };
+    send(target, statement, key, true);
   }
 
   private void read(Target target, long key) {
-    send(target, target.read().bind(key), key, false);
+    send(target, target.read().bind(key).idempotent(), key, false);
   }
 
-  private void send(
-      Target target, io.quorate.client.Statement statement, long key, boolean isWrite) {
+  private void send(Target target, Statement statement, long key, boolean isWrite) {
     underWay.register();
     long begin = System.nanoTime();
     target
         .session()
-        .executeAsync(statement.withConsistency(ConsistencyLevel.QUORUM).idempotent())
+        .executeAsync(statement.withConsistency(level))
         .whenComplete((page, failure) -> {
           ended(begin, key, isWrite, page, failure);
           underWay.arriveAndDeregister();
@@ -203,10 +252,15 @@ final class DrillWorkload implements AutoCloseable {
     latencyMicros.reset();
   }
 
+  /** Stops sending. */
+  void stop() {
+    stopped = true;
+  }
+
   /** Stops sending, and waits for the requests in flight. */
   @Override
   public void close() {
-    stopped = true;
+    stop();
     try {
       thread.join();
     } catch (InterruptedException e) {

@@ -16,6 +16,7 @@ import io.quorate.tools.AdminClient;
 import io.quorate.tools.CommandFailed;
 import io.quorate.tools.cluster.LocalCluster;
 import io.quorate.tools.cluster.NodeDirectory;
+import io.quorate.tools.drill.DrillWorkload.Write;
 import io.quorate.tools.drill.EventLog.Event;
 import io.quorate.tools.drill.EventLog.EventType;
 import java.net.InetSocketAddress;
@@ -31,6 +32,7 @@ import java.util.Set;
 import java.util.concurrent.Semaphore;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -97,9 +99,16 @@ final class Stage implements AutoCloseable {
     nodes().forEach(node -> builder.contactPoint(cqlAddress(node)));
     this.driver = open(builder);
     driver.execute(
-        "CREATE KEYSPACE drill WITH replication ="
-            + " {'class': 'NetworkTopologyStrategy', 'datacenter1': 3}");
-    driver.execute("CREATE TABLE " + DrillWorkload.TABLE + " (id bigint PRIMARY KEY, v text)");
+        nodes().stream()
+            .map(node -> ", '" + node.config().datacenter() + "': 3")
+            .distinct()
+            .collect(
+                Collectors.joining(
+                    "",
+                    "CREATE KEYSPACE drill WITH replication = {'class': 'NetworkTopologyStrategy'",
+                    "}")));
+    driver.execute(
+        "CREATE TABLE " + DrillWorkload.TABLE + " (id bigint PRIMARY KEY, v text, filler blob)");
     driver.addListener(
         new NodeListener() {
           @Override
@@ -137,6 +146,15 @@ final class Stage implements AutoCloseable {
   /** Opens a session that connects to this node only. */
   Session only(NodeDirectory node) {
     return open(Session.builder().contactPoint(cqlAddress(node)).onlyContactPoints());
+  }
+
+  /** Opens a session that connects to this node only, and waits longer for its answers. */
+  Session only(NodeDirectory node, Duration timeout) {
+    return open(
+        Session.builder()
+            .contactPoint(cqlAddress(node))
+            .onlyContactPoints()
+            .requestTimeout(timeout));
   }
 
   /** Returns a session that connects to all nodes, as an application's does. */
@@ -193,6 +211,11 @@ final class Stage implements AutoCloseable {
     return newestLeader(answers);
   }
 
+  /** Returns the newest term of the metadata ring that a node knows. */
+  long term() {
+    return raftStatus(nodes()).stream().mapToLong(RaftState::term).max().orElseThrow();
+  }
+
   private static List<RaftState> raftStatus(List<NodeDirectory> asked) {
     return asked.stream().map(node -> admin(node).get("/v1/raft", RaftState.class)).toList();
   }
@@ -243,10 +266,21 @@ final class Stage implements AutoCloseable {
 
   /** Starts a load on the given sessions, which are used in turn. */
   DrillWorkload load(String name, List<Session> by) {
+    return load(name, by, Write.PLAIN, ConsistencyLevel.QUORUM, perSecond);
+  }
+
+  /** Starts a load with its own kind of write, consistency level and requests a second. */
+  DrillWorkload load(String name, List<Session> by, Write write, ConsistencyLevel level, int rate) {
     long firstKey = (loads.size() + 1) * 1_000_000_000L;
-    DrillWorkload load = new DrillWorkload(name, by, perSecond, firstKey, eventLog);
+    DrillWorkload load = new DrillWorkload(name, by, write, level, rate, firstKey, eventLog);
     loads.add(load);
     return load;
+  }
+
+  /** Stops all loads at once, and waits for their requests. */
+  void endLoads() {
+    loads.forEach(DrillWorkload::stop);
+    loads.forEach(DrillWorkload::close);
   }
 
   int perSecond() {
@@ -438,7 +472,7 @@ final class Stage implements AutoCloseable {
    * @param sinceNanos end of the last fault
    */
   void verifyWrites(long sinceNanos) {
-    loads.forEach(DrillWorkload::close);
+    endLoads();
     List<Long> keys = new ArrayList<>();
     for (DrillWorkload load : loads) {
       report.load(load.totals());
@@ -452,12 +486,7 @@ final class Stage implements AutoCloseable {
     List<Long> found = keys.stream().filter(key -> !lostKeys.contains(key)).toList();
     List<String> behind = new ArrayList<>();
     for (NodeDirectory node : nodes()) {
-      Session asked = only(node);
-      List<Long> lacking = missing(asked, ConsistencyLevel.ONE, found);
-      for (int attempt = 0; attempt < READ_ATTEMPTS && !lacking.isEmpty(); attempt++) {
-        pause(READ_PAUSE_MILLIS);
-        lacking = missing(asked, ConsistencyLevel.ONE, lacking);
-      }
+      List<Long> lacking = awaitRows(only(node), ConsistencyLevel.ONE, found);
       if (!lacking.isEmpty()) {
         behind.add(lacking.size() + " at " + node.name());
       }
@@ -480,6 +509,16 @@ final class Stage implements AutoCloseable {
     report.promise(
         staleReads == 0,
         String.format(Locale.ROOT, "%,d reads did not return an acknowledged write", staleReads));
+  }
+
+  /** Reads rows until all are found, for some seconds. Returns the keys of the missing rows. */
+  static List<Long> awaitRows(Session session, ConsistencyLevel level, List<Long> keys) {
+    List<Long> lacking = missing(session, level, keys);
+    for (int attempt = 0; attempt < READ_ATTEMPTS && !lacking.isEmpty(); attempt++) {
+      pause(READ_PAUSE_MILLIS);
+      lacking = missing(session, level, lacking);
+    }
+    return lacking;
   }
 
   private static List<Long> missing(Session session, ConsistencyLevel level, List<Long> keys) {
@@ -509,20 +548,25 @@ final class Stage implements AutoCloseable {
 
   /** Adds the guarantee that no request failed. */
   void promiseNoFailure() {
+    promiseNoFailure("at QUORUM");
+  }
+
+  void promiseNoFailure(String kindOfRequests) {
     long failed =
         report.total(DrillWorkload.Totals::failed) + report.total(DrillWorkload.Totals::unknown);
     report.promise(
         failed == 0,
         String.format(
             Locale.ROOT,
-            "%,d of %,d requests at QUORUM failed",
+            "%,d of %,d requests %s failed",
             failed,
-            report.total(DrillWorkload.Totals::requests)));
+            report.total(DrillWorkload.Totals::requests),
+            kindOfRequests));
   }
 
   @Override
   public void close() {
-    loads.forEach(DrillWorkload::close);
+    endLoads();
     observers.forEach(NodeObserver::close);
     sessions.forEach(Session::close);
   }

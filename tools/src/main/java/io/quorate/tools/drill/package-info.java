@@ -6,7 +6,8 @@
  *   <li>{@link io.quorate.tools.drill.DrillCommand}: the command; starts a new cluster for each
  *       drill.
  *   <li>{@code Drill}: {@code LeaderKilled}, {@code Cut}, {@code SlowNode}, {@code RollingRestart},
- *       {@code AllKilled}, {@code RackReplaced}, {@code DiskLost}, {@code Bank}.
+ *       {@code AllKilled}, {@code RackReplaced}, {@code DiskLost}, {@code Bank}, {@code
+ *       CongestedLink}, {@code SlowDisk}.
  *   <li>{@code Stage}: the cluster of a drill, and the steps that several drills share.
  *   <li>{@code DrillWorkload}: sends requests at a steady rate and counts the results. {@code
  *       BankWorkload}: transactions that move money, and that check its total.

@@ -50,6 +50,10 @@ class DrillTest {
    * the machine may be busy.
    */
   private JsonValue drill(String name) throws Exception {
+    return drill(name, 1);
+  }
+
+  private JsonValue drill(String name, int seconds) throws Exception {
     StringWriter out = new StringWriter();
     CommandLine line = Quorate.commandLine();
     line.setOut(new PrintWriter(out));
@@ -57,7 +61,7 @@ class DrillTest {
     line.execute(
         "drill",
         name,
-        "--duration=1",
+        "--duration=" + seconds,
         "--rate=100",
         "--times=2",
         "-o=json",
@@ -117,6 +121,22 @@ class DrillTest {
   @Test
   void aBankKeepsItsTotalUnderFaultsAndInARestoredCluster() throws Exception {
     assertThat(seconds(drill("bank"), "restore")).isPositive();
+  }
+
+  @Test
+  @Tag("soak")
+  void bothDatacentersGoOnWhileTheirLinkIsCongested() throws Exception {
+    JsonValue drill = drill("congested-link", 60);
+    assertThat(drill.number("link_bytes_per_second")).isBetween(150_000L, 210_000L);
+  }
+
+  @Test
+  @Tag("soak")
+  void transactionsSucceedOnSlowDisks() throws Exception {
+    assertThat(drill("slow-disk", 3).at("loads").elements())
+        .filteredOn(load -> load.text("load").startsWith("2.0 s"))
+        .hasSize(2)
+        .allMatch(load -> load.real("max_ms") > 2_000, "has waited for a sync");
   }
 
   /** Negative control: the test deletes a row during the drill, which must report a lost write. */

@@ -1,0 +1,165 @@
+package io.quorate.tools.drill;
+
+import static io.quorate.protocol.ConsistencyLevel.LOCAL_QUORUM;
+
+import io.quorate.client.Session;
+import io.quorate.node.api.OverviewAnswers.SeenProblem;
+import io.quorate.node.config.NodeConfig;
+import io.quorate.node.state.Alert;
+import io.quorate.tools.cluster.Bottleneck;
+import io.quorate.tools.cluster.FaultProxy;
+import io.quorate.tools.cluster.FaultProxy.Link;
+import io.quorate.tools.cluster.Latency;
+import io.quorate.tools.cluster.NodeDirectory;
+import io.quorate.tools.drill.DrillWorkload.Write;
+import io.quorate.tools.drill.EventLog.EventType;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/**
+ * The clients in each of two data centres write more than the link between them carries. Both data
+ * centres must go on by themselves, and must get each other's writes afterwards (K6).
+ */
+final class CongestedLink implements Drill {
+  private static final int NODES_EACH = 3;
+  private static final int VOTERS = 5;
+  private static final int ROUND_TRIP_MILLIS = 200;
+  private static final int LINK_BYTES_PER_SECOND = 200_000;
+  private static final int RELIEVED_BYTES_PER_SECOND = 50 * LINK_BYTES_PER_SECOND;
+  private static final int WRITTEN_BYTES_PER_SECOND = 300_000;
+  private static final int CONDITIONAL_PER_SECOND = 10;
+
+  /** Six new JVMs on few cores compile for seconds, and may miss time limits meanwhile. */
+  private static final long WARM_UP_MILLIS = 20_000;
+
+  /** The direction of the link that leads to each side. */
+  private final List<Bottleneck> towards = List.of(new Bottleneck(), new Bottleneck());
+
+  private final List<FaultProxy> proxies = new ArrayList<>();
+
+  @Override
+  public String name() {
+    return "congested-link";
+  }
+
+  @Override
+  public String title() {
+    return "clients write more than the link between two data centres carries";
+  }
+
+  @Override
+  public List<Map<String, String>> nodes() {
+    return IntStream.range(0, 2 * NODES_EACH)
+        .mapToObj(i -> Map.of("datacenter", "datacenter" + (1 + i / NODES_EACH)))
+        .toList();
+  }
+
+  private static List<NodeDirectory> side(List<NodeDirectory> nodes, int side) {
+    return nodes.subList(side * NODES_EACH, (side + 1) * NODES_EACH);
+  }
+
+  @Override
+  public void prepare(List<NodeDirectory> nodes) {
+    nodes.forEach(node -> FaultProxy.configure(node, nodes.subList(0, VOTERS)));
+    new Latency(ROUND_TRIP_MILLIS).applyTo(nodes);
+    for (int side = 0; side < 2; side++) {
+      Bottleneck link = towards.get(side);
+      List<NodeConfig> near = side(nodes, side).stream().map(NodeDirectory::config).toList();
+      List<String> hosts = near.stream().map(NodeConfig::broadcastAddress).toList();
+      for (NodeConfig node : near) {
+        proxies.add(
+            new FaultProxy(node, _ -> Link.HEALTHY, host -> hosts.contains(host) ? null : link));
+      }
+    }
+  }
+
+  @Override
+  public void run(Stage stage) {
+    Report report = stage.report();
+    List<DrillWorkload> loads = new ArrayList<>();
+    List<Session> readers = new ArrayList<>();
+    // Half of the requests of a load are reads.
+    int perSecond = 2 * WRITTEN_BYTES_PER_SECOND / DrillWorkload.FILLER_BYTES;
+    for (int side = 0; side < 2; side++) {
+      List<Session> by = side(stage.nodes(), side).stream().map(stage::only).toList();
+      String name = "dc" + (side + 1);
+      loads.add(stage.load(name, by, Write.LARGE, LOCAL_QUORUM, perSecond));
+      loads.add(stage.load(name + " IF", by, Write.IF, LOCAL_QUORUM, CONDITIONAL_PER_SECOND));
+      readers.add(by.getFirst());
+    }
+    report.progress(
+        "load at LOCAL_QUORUM and LOCAL_SERIAL: each side writes %d kB/s"
+            .formatted(WRITTEN_BYTES_PER_SECOND / 1_000));
+    Stage.pause(Math.min(WARM_UP_MILLIS, stage.holdNanos() / 1_000_000));
+    loads.forEach(DrillWorkload::measure);
+    long failedBefore = failures(loads);
+    congest(stage);
+    long failed = failures(loads) - failedBefore;
+    report.promise(failed == 0, failed + " requests at LOCAL_ levels failed in the congestion");
+    towards.forEach(link -> link.limit(RELIEVED_BYTES_PER_SECOND));
+    long relieved = System.nanoTime();
+    report.progress("the load has ended, and the link is fast again");
+    stage.stepHints(relieved, "the congestion");
+    // Before the reads at QUORUM, which would repair the rows.
+    List<Long> keys = loads.stream().flatMap(load -> load.acknowledged().stream()).toList();
+    int lacking =
+        readers.stream().mapToInt(by -> Stage.awaitRows(by, LOCAL_QUORUM, keys).size()).sum();
+    report.promise(
+        lacking == 0,
+        String.format(Locale.ROOT, "afterwards %,d writes were missing on one side", lacking));
+    stage.verifyWrites(relieved);
+  }
+
+  private static long failures(List<DrillWorkload> loads) {
+    return loads.stream()
+        .map(DrillWorkload::totals)
+        .mapToLong(totals -> totals.failed() + totals.unknown())
+        .sum();
+  }
+
+  /** Limits the link for the duration of the drill, and then ends the loads. */
+  private void congest(Stage stage) {
+    Report report = stage.report();
+    report.progress(
+        "the link has a round trip of %d ms, and carries %d kB/s each way"
+            .formatted(ROUND_TRIP_MILLIS, LINK_BYTES_PER_SECOND / 1_000));
+    long term = stage.term();
+    Set<String> wrongClocks = new TreeSet<>();
+    long begin = System.nanoTime();
+    towards.forEach(link -> link.limit(LINK_BYTES_PER_SECOND));
+    while (System.nanoTime() - begin < stage.holdNanos()) {
+      Stage.pause(1_000);
+      stage.nodes().stream()
+          .filter(CongestedLink::doubtsItsClock)
+          .forEach(node -> wrongClocks.add(node.name()));
+    }
+    stage.endLoads();
+    long end = System.nanoTime();
+    long carried = towards.stream().mapToLong(Bottleneck::carriedBytes).sum();
+    long rate = Math.round(carried / 2.0 / ((end - begin) / 1e9));
+    report.fact("link_bytes_per_second", rate);
+    report.step(
+        "congested", (end - begin) / 1e9, "the link carried " + rate / 1_000 + " kB/s each way");
+    int downs = stage.eventLog().all(begin, end, event -> event.type() == EventType.DOWN).size();
+    report.promise(downs == 0, "a node was reported DOWN " + downs + " times");
+    report.promise(wrongClocks.isEmpty(), wrongClocks.size() + " nodes reported a wrong clock");
+    long elections = stage.term() - term;
+    report.promise(elections == 0, "the metadata ring had " + elections + " elections");
+  }
+
+  private static boolean doubtsItsClock(NodeDirectory node) {
+    return Stream.of(Stage.admin(node).get("/v1/problems", SeenProblem[].class))
+        .anyMatch(seen -> seen.problem().equals(Alert.CLOCK_WRONG.alert()));
+  }
+
+  @Override
+  public void close() {
+    proxies.forEach(FaultProxy::close);
+  }
+}
