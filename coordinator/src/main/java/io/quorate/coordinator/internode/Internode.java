@@ -227,6 +227,7 @@ public final class Internode {
       this.nextId = environment.random().nextLong();
     }
 
+    @SuppressWarnings("EnumOrdinal")
     RequestTimes times(Endpoint node, Verb verb, boolean isBackground) {
       @Nullable RequestTimes[] ofNode = times.get(node);
       if (ofNode == null) {

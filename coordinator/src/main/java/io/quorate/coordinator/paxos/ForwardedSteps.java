@@ -47,7 +47,7 @@ public final class ForwardedSteps {
   private record Request(Partition partition, Sender sender, Step step) {
     static Request read(ByteBuf in) {
       Partition partition = PaxosRequest.readPartition(in);
-      Hop hop = Hop.values()[in.readUnsignedByte()];
+      Hop hop = Hop.of(in.readUnsignedByte());
       long leaseNanos = Math.min(1_000_000 * in.readUnsignedInt(), MAX_LEASE_NANOS);
       Step step = StepCodec.readStep(in);
       if (step instanceof Step.Stage stage) {
@@ -58,7 +58,7 @@ public final class ForwardedSteps {
 
     void write(ByteBuf out) {
       PaxosRequest.writePartition(out, partition);
-      out.writeByte(sender.hop().ordinal()).writeInt((int) (sender.leaseNanos() / 1_000_000));
+      out.writeByte(sender.hop().code()).writeInt((int) (sender.leaseNanos() / 1_000_000));
       StepCodec.write(out, step);
     }
 

@@ -58,7 +58,7 @@ final class OpenProposals {
   /** A scan reads the rows before a partition first if that has been open for this long. */
   private static final long BLOCKED_NANOS = 100_000_000;
 
-  /** The memory for pending changes. All reads of their partitions wait for further changes. */
+  /** The memory for pending changes. One that does not fit delays every read of its partition. */
   private static final long MAX_CHANGE_BYTES = 4 << 20;
 
   /** By then the coordinator of a read has given up, unless the read has a longer timeout. */

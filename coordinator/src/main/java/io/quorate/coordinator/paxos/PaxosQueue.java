@@ -486,8 +486,8 @@ final class PaxosQueue {
     }
 
     /**
-     * Returns near replicas that are a majority with any other one, this node first; empty if there
-     * are none. They are worth asking only if a majority needs a distant replica.
+     * Returns this node and then its near replicas, if they are exactly one short of a majority;
+     * otherwise none.
      */
     List<NodeInfo> witnesses() {
       RequestQuorum quorum = deciding();
@@ -616,7 +616,8 @@ final class PaxosQueue {
     }
     Submission first = queue.getFirst();
     PaxosRegister own = node.acceptor().recentRegister(partition);
-    // This node cannot vouch for a ballot that it has given up. A read without rows must settle.
+    // If the last ballot was this node's, nobody could vouch for it. A read without rows is a
+    // request to settle the partition, which needs a ballot.
     return !first.wasPeeked
         && (own == null || (!own.isInUse() && !own.promised().node().equals(node.hostId())))
         && queue.stream().allMatch(Submission::isRead)
@@ -713,7 +714,7 @@ final class PaxosQueue {
       // A majority may have accepted it, so it must be completed as it is.
       propose(owners, open.under(nextNumber(), predecessor()), Proof.NONE, List.of());
     } else {
-      choose(owners);
+      batch(); // drops the statements that have timed out during the prepare
     }
   }
 

@@ -89,8 +89,8 @@ final class PaxosRound extends TimeoutWheel.Entry {
    * @param shard the calling one
    * @param predecessor the latest chosen proposal, for replicas that lack it; null if the request
    *     needs none
-   * @param witnesses the replicas that are known to have the rows of the request's evidence. For a
-   *     polite prepare, all replicas but the rival
+   * @param witnesses the replicas that need no evidence, because they are known to have its rows. A
+   *     {@linkplain PaxosRequest#isStaggered staggered} request goes to them last
    * @param patienceNanos the time after which a message counts as lost
    */
   PaxosRound(

@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The second rule makes the answer final. Example: A proposes {@code x = 2}, only B gets that,
  * and the client times out. A read at C, D, E and F returns {@code x = 1}. Then B has the proposal
- * completed, although the client was told that it is gone.
+ * completed, although the read has shown that it was not applied.
  *
  * <p>Owned by the shard of the partition.
  */

@@ -83,7 +83,7 @@ final class SerialCodec {
       ConsistencyLevel serial,
       ConsistencyLevel commit) {
     ReadCodec.writeUuid(out, id);
-    out.writeByte(2 * hop.ordinal() + (isRepetition ? 1 : 0));
+    out.writeByte(2 * hop.code() + (isRepetition ? 1 : 0));
     out.writeShort(serial.code());
     out.writeShort(commit.code());
     ReadCodec.writeUuid(out, statement.table().id());
@@ -114,7 +114,7 @@ final class SerialCodec {
     return new Request(
         id,
         flags % 2 == 1,
-        Hop.values()[flags / 2],
+        Hop.of(flags / 2),
         serial,
         commit,
         table,

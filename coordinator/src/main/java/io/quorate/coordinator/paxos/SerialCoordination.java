@@ -38,7 +38,7 @@ import org.jspecify.annotations.Nullable;
 final class SerialCoordination extends TimeoutWheel.Entry {
   private static final long PAUSE_NANOS = 10_000_000;
 
-  /** The rounds that a proposer gets for a statement, beyond half of the time that is left. */
+  /** A proposer gets half of the time that is left, but at least this many rounds. */
   private static final int PATIENT_ROUNDS = 6;
 
   private final Replicas replicas;

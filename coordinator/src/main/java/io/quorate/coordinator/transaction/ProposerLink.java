@@ -72,6 +72,11 @@ final class ProposerLink {
   private boolean isResolved;
   private boolean isCrowded;
   private int changes;
+
+  /** The proposers that were silent since the last answer. Each one doubles the patience. */
+  private int silences;
+
+  private long calledNanos;
   private long heardNanos;
   private long patienceNanos = PATIENCE_NANOS;
   private long roundNanos;
@@ -110,8 +115,13 @@ final class ProposerLink {
     return isCrowded;
   }
 
-  /** Returns whether a proposer is known to work on a step. */
+  /** Returns whether a proposer works on a step, and has not needed far too long for it. */
   boolean makesProgress() {
+    return isAtProposer()
+        && replicas.nowNanos() - calledNanos < Math.max(STEP_NANOS, STEP_ROUNDS * stepNanos());
+  }
+
+  private boolean isAtProposer() {
     return step != null && replicas.nowNanos() - progressNanos < 2 * patienceNanos;
   }
 
@@ -119,6 +129,7 @@ final class ProposerLink {
   void call(Step next, Consumer<StepReply> nextReceiver) {
     checkOrder(next);
     step = next;
+    calledNanos = replicas.nowNanos();
     receiver = nextReceiver;
     holdsLock = false;
     hop = hop == Hop.LAST ? Hop.SECOND : hop; // each step may follow a proposer that has taken over
@@ -180,7 +191,8 @@ final class ProposerLink {
     if (proposer == null || !candidates.contains(proposer)) {
       proposer = candidates.isEmpty() ? null : candidates.get(changes % candidates.size());
     }
-    patienceNanos = Math.max(PATIENCE_NANOS, 4 * travelNanos()) << Math.min(changes, MAX_DOUBLINGS);
+    patienceNanos =
+        Math.max(PATIENCE_NANOS, 4 * travelNanos()) << Math.min(silences, MAX_DOUBLINGS);
     return proposer;
   }
 
@@ -219,6 +231,7 @@ final class ProposerLink {
 
   private void finish(StepReply reply) {
     isResolved |= step instanceof Step.Resolve;
+    silences = 0;
     progressNanos = replicas.nowNanos();
     stop();
     holdsLock = reply instanceof StepReply.Locked;
@@ -226,7 +239,7 @@ final class ProposerLink {
   }
 
   private void refused(int copy, ReplicaRefusal refusal) {
-    boolean isStillWaiting = refusal.kind() == ReplicaRefusal.Kind.TIMEOUT && makesProgress();
+    boolean isStillWaiting = refusal.kind() == ReplicaRefusal.Kind.TIMEOUT && isAtProposer();
     if (copy == copies && (refusal.isStale() || isStillWaiting)) {
       isSent = false; // by the next tick, this node may have newer metadata
     } else if (copy == copies) {
@@ -252,6 +265,7 @@ final class ProposerLink {
       heardNanos = now;
       isRenewing = false; // the renewal may be lost
       if (step != null && isSent && !steps.hasAnsweredSince(proposer, now - patienceNanos)) {
+        silences++;
         changeProposer();
         hop = Hop.LAST; // the next one must not send the step back
       }

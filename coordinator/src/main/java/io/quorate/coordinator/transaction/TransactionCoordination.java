@@ -245,7 +245,8 @@ final class TransactionCoordination extends TimeoutWheel.Entry {
     if (replicas.nowNanos() - endNanos() < 0) {
       planTimeout();
     } else {
-      fail(mayWrite() ? TOO_LATE : timeout());
+      // The first try of a repeated transaction may have been applied.
+      fail(mayWrite() && !isRepeatable ? TOO_LATE : timeout());
     }
   }
 
@@ -345,14 +346,16 @@ final class TransactionCoordination extends TimeoutWheel.Entry {
 
     /** Returns the time that the attempt may need once it has its locks. */
     long commitNanos() {
-      // At some levels the client also waits for the resolution. A proposal may be under way.
-      boolean awaitsResolution =
-          context.level() == ConsistencyLevel.ALL
-              || (serial == ConsistencyLevel.SERIAL
-                  && context.level() == ConsistencyLevel.LOCAL_QUORUM);
-      // In a crowd, no attempt takes its first lock unless it also has the time for the others.
-      boolean isCrowded = commit.links().stream().anyMatch(ProposerLink::isCrowded);
-      return commit.stepNanos() * (5 + (awaitsResolution ? 4 : 0) + (isCrowded ? 5 : 0)) / 4;
+      double steps = 1.25; // the stage, after the rest of a proposal that is under way
+      if (context.level() == ConsistencyLevel.ALL
+          || (serial == ConsistencyLevel.SERIAL
+              && context.level() == ConsistencyLevel.LOCAL_QUORUM)) {
+        steps += 1; // the resolution, for which the client waits at these levels
+      }
+      if (commit.links().stream().anyMatch(ProposerLink::isCrowded)) {
+        steps += 1.25; // the other locks, without which the first one only delays the crowd
+      }
+      return (long) (steps * commit.stepNanos());
     }
 
     void abandon() {

@@ -33,8 +33,8 @@ public final class TransactionService {
   static final long RESOLUTION_NANOS = 5_000_000_000L;
 
   /**
-   * The least age of an intent that is recovered. Its coordinator needs nearly as many rounds, and
-   * twice as many for a commit record.
+   * An intent is recovered after this many rounds, and a commit record after twice as many. A
+   * healthy coordinator is done by then.
    */
   private static final int AGE_ROUNDS = 6;
 

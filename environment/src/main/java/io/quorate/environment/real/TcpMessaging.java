@@ -232,6 +232,7 @@ final class TcpMessaging implements Messaging {
     send(to, Traffic.REQUESTS, message, true);
   }
 
+  @SuppressWarnings("EnumOrdinal")
   private void send(Endpoint to, Traffic traffic, ByteBuf message, boolean mayWait) {
     for (NettyShard shard : shards) {
       if (shard.isCurrent()) {

@@ -37,7 +37,7 @@ class SimulatedExecutor implements Executor {
   @Override
   public void execute(Runnable task) {
     SimulatedExecutor caller = host.world().current;
-    if (caller != null && caller != this && caller.blockedNanos > 0) {
+    if (caller != null && !caller.equals(this) && caller.blockedNanos > 0) {
       host.world().after(caller.blockedNanos, label, () -> add(task));
     } else {
       add(task);
