@@ -76,6 +76,17 @@ class CongestedLinkTest {
     assertThat(regions.world.runUntil(this::isANodeDown, 10_000_000_000L)).isFalse();
   }
 
+  @Test
+  void aLongDelayMakesNoClockSeemWrong() {
+    regions.pipes().forEach(pipe -> pipe.setDelay(8_000_000_000L));
+
+    for (int second = 0; second < 25; second++) {
+      regions.runSeconds(1);
+      assertThat(regions.cluster.hosts())
+          .allMatch(host -> regions.cluster.node(host).parts().clock().problem() == null);
+    }
+  }
+
   private boolean isANodeDown() {
     return regions.cluster.hosts().stream()
         .map(host -> regions.cluster.node(host).parts())

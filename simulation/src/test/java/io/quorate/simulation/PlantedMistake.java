@@ -59,6 +59,7 @@ record PlantedMistake(String name, Trial trial, List<Edit> edits) {
             TransactionMistakes.ALL,
             RepairMistakes.ALL,
             BackupMistakes.ALL,
+            RegionMistakes.ALL,
             RareCasesTest.mistakes(),
             AbsentNodesTest.mistakes(),
             DistantStreamingTest.mistakes(),

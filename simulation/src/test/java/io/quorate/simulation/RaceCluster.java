@@ -321,6 +321,7 @@ final class RaceCluster {
         table = ReadCodec.readUuid(in.skipBytes(REQUEST_HEADER_BYTES));
         ReadCodec.readKey(in);
         ReadCodec.readBytes(in); // the data centre
+        in.skipBytes(5); // the hop and the lease
         step = StepCodec.readStep(in);
       }
       Runnable send = () -> real.send(to, Unpooled.copiedBuffer(bytes));

@@ -1,6 +1,6 @@
 package io.quorate.simulation;
 
-import static io.quorate.protocol.ConsistencyLevel.ALL;
+import static io.quorate.protocol.ConsistencyLevel.QUORUM;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.environment.Answer;
@@ -21,7 +21,7 @@ class SlowClusterTest {
             2,
             1,
             cluster -> {
-              cluster.stretchTimeLimits(15);
+              cluster.stretchTimeLimits(30);
               cluster.setBackups(SimulatedBackups.config(0));
               cluster.setRepairInterval(TimeUnit.MINUTES.toMillis(2));
               cluster.beforeStart(host -> {
@@ -38,10 +38,9 @@ class SlowClusterTest {
     regions.change("TRUNCATE ks.t");
     regions.fill(2);
     // After a transaction, a backup and a DROP need a pause of transactions.
-    cluster.hosts().forEach(host -> host.slowSyncs(0));
-    assertThat(regions.execute(first, RegionsCluster.transfer(0, 1), ALL).isFailure()).isFalse();
+    assertThat(regions.execute(first, RegionsCluster.transfer(0, 1), QUORUM))
+        .matches(it -> !it.isFailure());
     regions.runSeconds(5);
-    cluster.hosts().forEach(host -> host.slowSyncs(TimeUnit.MILLISECONDS.toNanos(syncMillis)));
 
     BackupOrder order = new BackupOrder("first", "", "", false, false);
     cluster

@@ -1,0 +1,92 @@
+package io.quorate.simulation;
+
+import io.quorate.simulation.Mutant.Edit;
+import io.quorate.simulation.PlantedMistake.Trial;
+import java.util.List;
+
+/** A planted mistake for each rule of distant and slow nodes, with the test that detects it. */
+final class RegionMistakes {
+  private static final String QUEUE = "coordinator.paxos.PaxosQueue";
+  private static final String QUIET = "coordinator.paxos.QuietRead";
+  private static final String FILTERS = "coordinator.replica.ChangeFilters";
+
+  static final List<PlantedMistake> ALL =
+      List.of(
+          mistake(
+              "WITNESSES_ARE_NOT_ASKED",
+              () ->
+                  new RegionRacesTest().anUpdateSeesAWriteThatTheProposerAndOneAcceptorHaveMissed(),
+              new Edit(QUEUE, "witnesses.size() == 1", "true")),
+          mistake(
+              "A_QUIET_READ_NEEDS_NO_MAJORITY",
+              () -> new RegionRacesTest().aQuietReadSeesAWriteThatItsProposerHasMissed(),
+              new Edit(QUEUE, "if (isConfirmed)", "if (ON || isConfirmed)")),
+          mistake(
+              "A_QUIET_READ_NEEDS_NO_VOUCHER",
+              () -> new RegionRacesTest().anUpdateThatAReadHasNotShownIsNeverCompleted(),
+              new Edit(QUIET, "latest.equals(Ballot.NONE)", "true")),
+          mistake(
+              "A_LATE_UPDATE_IS_PROPOSED",
+              () -> new BlockedRowsTest().anUpdateThatTimesOutDuringThePrepareIsNotProposed(),
+              new Edit(
+                  QUEUE,
+                  "batch(); // drops",
+                  "if (ON) { choose(owners); } else { batch(); } // drops")),
+          mistake(
+              "A_REPETITION_IS_REFUSED_AS_NOT_APPLIED",
+              () -> new BlockedRowsTest().onlyATransactionWithoutARequestIdIsRefusedAsNotApplied(),
+              new Edit(
+                  "coordinator.transaction.TransactionCoordination",
+                  "mayWrite() && !isRepeatable",
+                  "mayWrite()")),
+          mistake(
+              "A_SEARCH_IGNORES_PENDING_TERMS",
+              () -> new BlockedRowsTest().onlyTheReadsThatMaySeeTheRowWait(),
+              new Edit(FILTERS, "return terms.hasMatch;", "return !ON && terms.hasMatch;")),
+          mistake(
+              "A_SEARCH_WAITS_FOR_ALL_TERMS",
+              () -> new BlockedRowsTest().onlyTheReadsThatMaySeeTheRowWait(),
+              new Edit(
+                  FILTERS,
+                  "isWanted.test(Arrays.copyOfRange(bytes, offset, offset + length))",
+                  "true")),
+          mistake(
+              "ROUNDS_HAVE_A_FIXED_TIME",
+              () -> new SlowSyncsTest().withSlowSyncs(2_000),
+              new Edit(
+                  QUEUE, "node.replicas().roundPatienceNanos(quorum, ROUND_NANOS)", "ROUND_NANOS")),
+          mistake(
+              "CONTROL_WAITS_BEHIND_ROWS",
+              () ->
+                  new CongestedLinkTest().noLocalRequestFailsAndNoNodeIsDeclaredDownForTwoMinutes(),
+              new Edit("coordinator.internode.Verb", "Traffic.CONTROL", "Traffic.REQUESTS")),
+          mistake(
+              "A_CLOCK_READING_HAS_NO_DELAY",
+              () -> new CongestedLinkTest().aLongDelayMakesNoClockSeemWrong(),
+              new Edit("coordinator.internode.ClockLead", "delay.leastMicros()", "0"),
+              new Edit("coordinator.internode.ClockLead", "delay.mostMicros()", "0")),
+          mistake(
+              "NO_NODE_IS_SICK",
+              () ->
+                  new SickReplicaTest()
+                      .hardlyAnyRequestIsSlowAfterTenSeconds(SickReplicaTest.Sickness.SLOW_NETWORK),
+              new Edit(
+                  "coordinator.internode.Peers",
+                  "public boolean isSick(NodeInfo node) {",
+                  "$ if (ON) { return false; }")));
+
+  private RegionMistakes() {}
+
+  private static PlantedMistake mistake(String name, Runnable test, Edit... edits) {
+    Trial trial =
+        Trial.of(() -> {
+          try {
+            test.run();
+            return List.of();
+          } catch (AssertionError e) {
+            return List.of(e.toString());
+          }
+        });
+    return new PlantedMistake("regions." + name, trial, edits);
+  }
+}
