@@ -83,7 +83,7 @@ public final class TransactionService {
     Attempt attempt = old.attempt();
     RequestQuorum quorum = partition.deciding(replicas);
     if (quorum == null
-        || old.ageNanos() < (old.isCommitted() ? 2 : 1) * AGE_ROUNDS * replicas.roundNanos(quorum)
+        || old.ageNanos() < (old.isCommitted() ? 2L : 1L) * AGE_ROUNDS * replicas.roundNanos(quorum)
         || recovering.size() >= MAX_RECOVERIES
         || !recovering.add(attempt.id())) {
       return;
