@@ -1,6 +1,7 @@
 package io.quorate.simulation;
 
 import static io.quorate.protocol.ConsistencyLevel.QUORUM;
+import static io.quorate.protocol.ConsistencyLevel.SERIAL;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.environment.Answer;
@@ -8,11 +9,44 @@ import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.metadata.BackupOrder;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** If this fails, an operation never ends when all disks or all links are slow. */
 class SlowClusterTest {
+  /** Each snapshot has to flush twenty tables, which takes longer than the usual limit. */
+  @Test
+  void aBackupEndsAlthoughItsSnapshotsOutlastAPause() {
+    RegionsCluster regions =
+        new RegionsCluster(
+            2,
+            1,
+            cluster -> {
+              cluster.setBackups(SimulatedBackups.config(0));
+              cluster.setMemtableMaxAge(1_000_000);
+            });
+    SimulatedCluster cluster = regions.cluster;
+    SimulatedHost first = regions.host(0, 0);
+    for (int i = 0; i < 20; i++) {
+      regions.change("CREATE TABLE ks.t" + i + " (k int PRIMARY KEY, v int)");
+    }
+    regions.fill(2);
+    regions.execute(first, RegionsCluster.transfer(0, 1), QUORUM);
+    cluster.hosts().forEach(host -> host.slowSyncs(TimeUnit.MILLISECONDS.toNanos(200)));
+    for (int i = 0; i < 20; i++) {
+      String insert = "INSERT INTO ks.t" + i + " (k, v) VALUES (%d, 0)";
+      regions.new Client(first, QUORUM, SERIAL, 1_000, insert::formatted);
+    }
+
+    BackupOrder order = new BackupOrder("first", "", "", false, false);
+    cluster
+        .shard(first, 0)
+        .execute(() -> cluster.node(first).parts().backups().begin(order, Answer.ended(() -> {})));
+
+    await(regions, "backup", () -> !cluster.metadata().backups().kept().isEmpty());
+  }
+
   @ParameterizedTest
   @CsvSource({"2000, 0", "0, 1000"})
   void eachOperationEnds(int syncMillis, int roundTripMillis) {

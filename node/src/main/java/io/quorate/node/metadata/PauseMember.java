@@ -41,6 +41,9 @@ public final class PauseMember implements NodeService {
   /** The limit while a snapshot of a node that is down is awaited. It may just have started. */
   private static final long MAX_PAUSE_FOR_DOWN_NANOS = TimeUnit.SECONDS.toNanos(2);
 
+  /** The limit for snapshots doubles this often. Transactions wait meanwhile. */
+  private static final int MAX_DOUBLINGS = 3;
+
   private static final long WATCH_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
   private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
@@ -58,6 +61,12 @@ public final class PauseMember implements NodeService {
 
   /** The pauses in force, by number, with the last step for which this node has begun to drain. */
   private final Map<Long, Long> drainedSteps = new TreeMap<>();
+
+  /** The pauses in a row that this node has ended because live nodes were slow with a snapshot. */
+  private int slowSnapshots;
+
+  /** The number of the last such pause. */
+  private long slowPause = -1;
 
   /**
    * @param isAlive true for this node too
@@ -186,6 +195,7 @@ public final class PauseMember implements NodeService {
             .orElse(null);
     if (pause == null || life.isDraining()) {
       drainedSteps.remove(number);
+      slowSnapshots = number == slowPause ? slowSnapshots + 1 : 0;
       return;
     }
     Runnable again = () -> shard.schedule(WATCH_NANOS, () -> watch(number, seenNanos));
@@ -197,12 +207,15 @@ public final class PauseMember implements NodeService {
         down.isEmpty() || leavesOut
             ? ring.patienceNanos(MAX_PAUSE_NANOS)
             : MAX_PAUSE_FOR_DOWN_NANOS;
+    boolean awaitsSnapshots = pause.step() == TransactionPause.Step.DRAINED && down.isEmpty();
+    limitNanos <<= awaitsSnapshots ? Math.min(slowSnapshots, MAX_DOUBLINGS) : 0;
     boolean isOverdue = nowNanos - seenNanos >= limitNanos;
     if (!isLeader.getAsBoolean() || !(isOverdue || leavesOut)) {
       again.run();
       return;
     }
     if (isOverdue) {
+      slowPause = awaitsSnapshots ? number : slowPause;
       log.warn("a pause of transactions expires; it has waited for {}", pause.awaited());
     }
     ring.change(
