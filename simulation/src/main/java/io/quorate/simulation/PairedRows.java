@@ -60,7 +60,9 @@ final class PairedRows implements Actor {
   public void begin(Simulation run) {
     clients.start(
         run.pauseMillis() / (deletes ? 2 : 4), deletes ? this::insertAndDelete : this::request);
-    run.repeat(2_000, () -> run.cluster.serving().forEach(host -> compact(run.cluster.node(host))));
+    run.repeat(
+        2_000 * run.cluster.timeFactor(),
+        () -> run.cluster.serving().forEach(host -> compact(run.cluster.node(host))));
   }
 
   private static void compact(RunningNode node) {

@@ -186,6 +186,7 @@ public enum Scenario {
 
   /** Lost disks get a chance of their own, because many other faults exclude them. */
   private static Recipe swarm(Draw draw) {
+    draw.allowsSlowness = draw.seed % 8 == 1; // such a run takes several times as long
     return draw.some(2 + draw.below(5), Workload.values())
         .percent(25, Fault.LOST_DISKS)
         .some(1 + draw.below(12), Fault.values())
@@ -198,6 +199,9 @@ public enum Scenario {
     final long seed;
     final Randomness random;
     List<Ingredient> chosen = List.of();
+
+    /** False if {@link #some} draws nothing that needs long time limits. */
+    boolean allowsSlowness = true;
 
     Draw(long seed, Randomness random) {
       this.seed = seed;
@@ -238,7 +242,9 @@ public enum Scenario {
                 || plus(next).stream()
                     .filter(Workload.class::isInstance)
                     .allMatch(chosen::contains);
-        if (fits && Combinations.objection(plus(next)) == null) {
+        if (fits
+            && (allowsSlowness || !plus(next).contains(Setting.LONG_TIME_LIMITS))
+            && Combinations.objection(plus(next)) == null) {
           add(next);
           added++;
         }

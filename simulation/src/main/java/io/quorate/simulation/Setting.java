@@ -25,7 +25,9 @@ public enum Setting implements Ingredient {
   EQUAL_DATACENTERS,
   /** One more node in a third data centre has all rows. */
   THREE_DATACENTERS,
-  /** The time limits of requests and of the checks are ten times as long. */
+  /**
+   * Time limits, and the intervals of flushes, repair rounds and archives, are ten times as long.
+   */
   LONG_TIME_LIMITS,
   /** Keyspaces have NetworkTopologyStrategy, and not SimpleStrategy. */
   NETWORK_TOPOLOGY,
@@ -95,7 +97,10 @@ public enum Setting implements Ingredient {
               .forEach(host -> cluster.setDatacenter(host, REMOTE));
       case EQUAL_DATACENTERS -> cluster.setDatacenter(cluster.addHost(), REMOTE);
       case THREE_DATACENTERS -> cluster.setDatacenter(cluster.addHost(), THIRD);
-      case LONG_TIME_LIMITS -> cluster.stretchTimeLimits(10);
+      case LONG_TIME_LIMITS -> {
+        cluster.stretchTimeLimits(10);
+        cluster.setMemtableMaxAge(100_000);
+      }
       case SPARSE_RING -> cluster.setTokensPerNode(1);
       case NODE_NAMES -> hosts.forEach(cluster::giveName);
       case METADATA_SNAPSHOTS -> cluster.setSnapshotInterval(10 + random.nextInt(40));
@@ -104,12 +109,12 @@ public enum Setting implements Ingredient {
       case IMPATIENT_CHANGES ->
           cluster.setOwnershipPolicy(new OwnershipPolicy(1_000L << random.nextInt(3), 0));
       case ENCRYPTION -> encrypt(cluster, Base64.getEncoder().encode(random.secretBytes(32)));
-      case LOG_ARCHIVE -> cluster.setArchiveInterval(1_000);
-      case ROUNDS -> cluster.setRepairInterval(6_000);
-      case FAST_ROUNDS -> cluster.setRepairInterval(1_000);
+      case LOG_ARCHIVE -> cluster.setArchiveInterval(1_000L * cluster.timeFactor());
+      case ROUNDS -> cluster.setRepairInterval(6_000L * cluster.timeFactor());
+      case FAST_ROUNDS -> cluster.setRepairInterval(1_000L * cluster.timeFactor());
       case SHORT_HINTS -> cluster.setHintWindow(4_000);
       case NO_HINTS -> cluster.setHintWindow(1);
-      case YOUNG_MEMTABLES -> cluster.setMemtableMaxAge(2_000);
+      case YOUNG_MEMTABLES -> cluster.setMemtableMaxAge(2_000L * cluster.timeFactor());
       case OLD_MEMTABLES -> cluster.setMemtableMaxAge(1_000_000);
       default -> {} // the run, its workloads and its faults ask for the other settings
     }

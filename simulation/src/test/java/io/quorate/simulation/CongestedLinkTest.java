@@ -1,5 +1,6 @@
 package io.quorate.simulation;
 
+import static io.quorate.protocol.ConsistencyLevel.ALL;
 import static io.quorate.protocol.ConsistencyLevel.LOCAL_QUORUM;
 import static io.quorate.protocol.ConsistencyLevel.LOCAL_SERIAL;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -67,6 +68,18 @@ class CongestedLinkTest {
           assertThat(client.results).hasSizeGreaterThan(200);
           assertThat(client.failures()).isEmpty();
         });
+  }
+
+  @Test
+  void aBurstOfRowsMakesNoNodeSeemDown() {
+    regions.pipes().forEach(pipe -> pipe.setRate(50_000));
+    for (int key = 0; key < 300; key++) {
+      String text = Base64.getEncoder().encodeToString(regions.world.random().secretBytes(30_000));
+      String cql = "UPDATE ks.t SET b = '" + text + "' WHERE k = " + key;
+      regions.send(regions.host(key % 2, key / 2), cql, ALL, LOCAL_SERIAL, result -> {});
+    }
+
+    assertThat(regions.world.runUntil(this::isANodeDown, 30_000_000_000L)).isFalse();
   }
 
   @Test

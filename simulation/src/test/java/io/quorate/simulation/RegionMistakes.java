@@ -57,14 +57,17 @@ final class RegionMistakes {
                   QUEUE, "node.replicas().roundPatienceNanos(quorum, ROUND_NANOS)", "ROUND_NANOS")),
           mistake(
               "CONTROL_WAITS_BEHIND_ROWS",
-              () ->
-                  new CongestedLinkTest().noLocalRequestFailsAndNoNodeIsDeclaredDownForTwoMinutes(),
+              () -> new CongestedLinkTest().aBurstOfRowsMakesNoNodeSeemDown(),
               new Edit("coordinator.internode.Verb", "Traffic.CONTROL", "Traffic.REQUESTS")),
           mistake(
               "A_CLOCK_READING_HAS_NO_DELAY",
               () -> new CongestedLinkTest().aLongDelayMakesNoClockSeemWrong(),
               new Edit("coordinator.internode.ClockLead", "delay.leastMicros()", "0"),
               new Edit("coordinator.internode.ClockLead", "delay.mostMicros()", "0")),
+          mistake(
+              "A_PAUSE_NEVER_GROWS",
+              () -> new SlowClusterTest().aBackupEndsAlthoughItsSnapshotsOutlastAPause(),
+              new Edit("node.metadata.PauseMember", "Math.min(slowSnapshots, MAX_DOUBLINGS)", "0")),
           mistake(
               "NO_NODE_IS_SICK",
               () ->
