@@ -36,6 +36,7 @@ nav:
       - docs/guide/backup.md
       - docs/guide/encryption.md
       - docs/guide/nodes.md
+      - docs/guide/data-centres.md
       - docs/guide/upgrade.md
       - docs/guide/monitor.md
       - docs/guide/troubleshoot.md
