@@ -63,6 +63,7 @@ record PlantedMistake(String name, Trial trial, List<Edit> edits) {
             RareCasesTest.mistakes(),
             AbsentNodesTest.mistakes(),
             DistantStreamingTest.mistakes(),
+            SharedRegistersTest.mistakes(),
             List.of(ReplicaScansTest.mistake()),
             QueryMistakes.ALL)
         .flatMap(List::stream)

@@ -127,7 +127,10 @@ public final class Rebuild {
     runningFor = metadata.ownershipEpoch();
     Streaming begun =
         streamingFactory.of(
-            pieces, FILE, runningFor, () -> finish(finished), "rebuild from " + datacenter);
+            pieces,
+            streamingFactory.openLog(FILE, runningFor),
+            () -> finish(finished),
+            "rebuild from " + datacenter);
 
     running = begun;
     begun.start();

@@ -11,9 +11,11 @@ import io.quorate.metadata.Feature;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.metadata.Receivers.Fetch;
 import io.quorate.metadata.Transition;
+import io.quorate.node.ownership.Streaming.Piece;
 import io.quorate.sstable.row.TokenRange;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -30,15 +32,21 @@ import org.slf4j.LoggerFactory;
  * C.
  *
  * <pre>
- *   1. D fetches its share of the ranges from A and B. So do E and F
- *   2. D asks E and F each second, until they have their shares on disk
- *   3. D copies these shares from E and F
+ *   1. D fetches all registers, and the rows of its share, from A and B. So do E and F
+ *   2. If other ranges have registers, D fetches their rows from A and B too
+ *   3. D asks E and F each second, until they have their shares on disk
+ *   4. D copies the remaining rows from E and F
  * </pre>
  *
- * <p>The first step waits for no neighbour, so the nodes cannot wait in a cycle. A neighbour that
- * has its share has all registers and rows that this node would have got from the sources. The
- * metadata know nothing of this, and do not leave out a neighbour that has finished. So this node
- * turns to the sources by itself if a neighbour fails.
+ * <p>The first step waits for no neighbour, so the nodes cannot wait in a cycle. The leader does
+ * not know that this node depends on a neighbour, so it never leaves out one that has finished and
+ * then died. This node therefore falls back to the sources by itself.
+ *
+ * <p>Rows must be at least as new as their registers (see {@link Streaming}), so both come from the
+ * same nodes. The registers of a neighbour may have updates that the sources have not applied, and
+ * the neighbour may die before its rows are copied. The registers of the sources may have updates
+ * that the neighbour has missed. After a restart, this node does not know which ranges had
+ * registers, so it copies nothing.
  *
  * <pre>
  *   FETCHED_RANGES  number of the transition i64
@@ -58,13 +66,17 @@ final class SharedFetch {
   private final Shard shard;
   private final Internode internode;
   private final long number;
-  private final BiFunction<List<Fetch>, Runnable, Streaming> streamings;
+  private final ClusterMetadata metadata;
+  private final BiFunction<List<Piece>, Runnable, Streaming> streamings;
   private final Runnable finished;
 
   /** The share of this node. */
   private final List<Fetch> own = new ArrayList<>();
 
-  /** The shares of the neighbours, with their sources. */
+  /** The shares of the neighbours, each with its neighbour. */
+  private final Map<Fetch, NodeInfo> offered = new LinkedHashMap<>();
+
+  /** The shares whose rows are copied, with their sources. */
   private final List<Fetch> shared = new ArrayList<>();
 
   /** The same ranges, with a neighbour as the source. */
@@ -87,7 +99,8 @@ final class SharedFetch {
   }
 
   /**
-   * @param streamings creates the streaming of some fetches, which runs an action at its end
+   * @param isResumed whether this node may have fetched for the transition before a restart
+   * @param streamings creates the streaming of some pieces, which runs an action at its end
    * @param finished called once, when this node has all its ranges
    */
   SharedFetch(
@@ -95,7 +108,8 @@ final class SharedFetch {
       ClusterMetadata metadata,
       Transition transition,
       UUID hostId,
-      BiFunction<List<Fetch>, Runnable, Streaming> streamings,
+      boolean isResumed,
+      BiFunction<List<Piece>, Runnable, Streaming> streamings,
       Runnable finished) {
     this.clock = node.environment().clock();
     this.shard = node.shard();
@@ -103,8 +117,13 @@ final class SharedFetch {
     this.number = transition.number();
     this.streamings = streamings;
     this.finished = finished;
-    divide(metadata, transition, hostId);
-    this.current = streamings.apply(own, this::fetchedOwn);
+    this.metadata = metadata;
+    divide(transition, hostId, !isResumed && isPossible(metadata, transition));
+    List<Piece> first = Streaming.pieces(metadata, own);
+    Streaming.pieces(metadata, List.copyOf(offered.keySet())).stream()
+        .filter(Piece::ofRegisters)
+        .forEach(first::add);
+    this.current = streamings.apply(first, this::fetchedOwn);
   }
 
   /**
@@ -117,11 +136,11 @@ final class SharedFetch {
         && metadata.features().contains(Feature.REGIONS);
   }
 
-  private void divide(ClusterMetadata metadata, Transition transition, UUID hostId) {
+  private void divide(Transition transition, UUID hostId, boolean mayCopy) {
     List<Fetch> all = metadata.fetches(transition);
     NodeInfo self = metadata.member(hostId);
     Map<Group, List<NodeInfo>> groups = new HashMap<>();
-    for (Fetch fetch : isPossible(metadata, transition) ? all : List.<Fetch>of()) {
+    for (Fetch fetch : mayCopy ? all : List.<Fetch>of()) {
       NodeInfo receiver = metadata.member(fetch.receiver());
       if (self != null
           && receiver != null
@@ -137,13 +156,7 @@ final class SharedFetch {
       if (group == null || group.getFirst().hostId().equals(hostId)) {
         own.add(fetch);
       } else {
-        NodeInfo first = group.getFirst();
-        shared.add(fetch);
-        copies.add(fetch.from(first));
-        awaited
-            .computeIfAbsent(first.hostId(), id -> new Neighbour(first, new ArrayList<>()))
-            .share()
-            .add(fetch.tokens());
+        offered.put(fetch, group.getFirst());
       }
     }
   }
@@ -169,11 +182,29 @@ final class SharedFetch {
 
   private void fetchedOwn() {
     fetched = TokenRange.union(own.stream().map(Fetch::tokens).toList());
-    if (shared.isEmpty()) {
-      finished.run();
+    List<Fetch> withRegisters = new ArrayList<>();
+    offered.forEach((fetch, neighbour) -> {
+      if (current.hasReceivedRegisters(fetch)) {
+        withRegisters.add(fetch);
+      } else {
+        planCopy(fetch, neighbour);
+      }
+    });
+    Runnable then = shared.isEmpty() ? finished : this::awaitNeighbours;
+    if (withRegisters.isEmpty()) {
+      then.run();
     } else {
-      awaitNeighbours();
+      fetchRows(withRegisters, then);
     }
+  }
+
+  private void planCopy(Fetch fetch, NodeInfo neighbour) {
+    shared.add(fetch);
+    copies.add(fetch.from(neighbour));
+    awaited
+        .computeIfAbsent(neighbour.hostId(), id -> new Neighbour(neighbour, new ArrayList<>()))
+        .share()
+        .add(fetch.tokens());
   }
 
   private void awaitNeighbours() {
@@ -182,7 +213,7 @@ final class SharedFetch {
     }
     Neighbour next = awaited.values().stream().findFirst().orElse(null);
     if (next == null) {
-      begin(copies);
+      fetchRows(copies, finished);
       watch(current.progress(), clock.nanos());
     } else {
       ask(next, clock.nanos());
@@ -249,12 +280,14 @@ final class SharedFetch {
     if (!isStopped) {
       log.warn("cannot copy rows within this data centre; fetching them from the others: {}", why);
       current.stop(why);
-      begin(shared);
+      fetchRows(shared, finished);
     }
   }
 
-  private void begin(List<Fetch> fetches) {
-    current = streamings.apply(fetches, finished);
+  private void fetchRows(List<Fetch> fetches, Runnable then) {
+    List<Piece> pieces = Streaming.pieces(metadata, fetches);
+    pieces.removeIf(Piece::ofRegisters);
+    current = streamings.apply(pieces, then);
     current.start();
   }
 

@@ -24,9 +24,11 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -196,6 +198,9 @@ public final class Streaming {
   /** The completed pieces whose rows may not be durable yet, by table. */
   private final Map<UUID, List<StreamingLog.Entry>> unflushed = new HashMap<>();
 
+  /** The pieces that have brought at least one register. */
+  private final Set<Piece> withRegisters = new HashSet<>();
+
   private final int pieces;
 
   /** The pieces with registers that are not complete. */
@@ -322,6 +327,15 @@ public final class Streaming {
   /** Safe for concurrent use. */
   Progress progress() {
     return progress;
+  }
+
+  /** Returns whether this object has received registers in the range of a fetch. */
+  boolean hasReceivedRegisters(Fetch fetch) {
+    return withRegisters.stream()
+        .anyMatch(piece ->
+            piece.keyspace().equals(fetch.keyspace())
+                && piece.firstToken() <= fetch.lastToken()
+                && piece.lastToken() >= fetch.firstToken());
   }
 
   /** Returns the task that shows the progress. */
@@ -498,6 +512,11 @@ public final class Streaming {
       reached = position;
       trouble = null;
       received(bytes);
+    }
+
+    @Override
+    public void receivedRegisters(long token) {
+      withRegisters.add(left.getFirst());
     }
 
     @Override

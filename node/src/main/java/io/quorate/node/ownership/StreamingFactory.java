@@ -55,7 +55,12 @@ public record StreamingFactory(
         now.transitions().stream().map(Transition::number).toList());
   }
 
-  /** Reads the log of a fetch; see {@link #of}. */
+  /**
+   * Reads the log of a fetch.
+   *
+   * @param file name of the log, in the data directory
+   * @param number identifies the purpose of the fetch in the log
+   */
   StreamingLog openLog(String file, long number) {
     return StreamingLog.open(environment.files(), notes, dataDirectory.resolve(file), number);
   }
@@ -134,14 +139,10 @@ public record StreamingFactory(
   }
 
   /**
-   * @param file name of the log of fetched pieces, in the data directory
-   * @param number identifies the purpose of the fetch in the log
    * @param finished called once, on the shard
    * @param what name of the task, for administrators
    */
-  Streaming of(
-      List<Streaming.Piece> pieces, String file, long number, Runnable finished, String what) {
-
+  Streaming of(List<Streaming.Piece> pieces, StreamingLog doneLog, Runnable finished, String what) {
     StorageTask task = new StorageTask(StorageTask.Kind.STREAM, what);
     tasks.accept(task);
     return new Streaming(
@@ -151,7 +152,7 @@ public record StreamingFactory(
         pieces,
         new NodeTables(),
         new FromNodes(),
-        openLog(file, number),
+        doneLog,
         finished,
         task);
   }

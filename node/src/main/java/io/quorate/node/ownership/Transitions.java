@@ -7,7 +7,6 @@ import io.quorate.environment.Environment;
 import io.quorate.environment.Shard;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.MetadataChange;
-import io.quorate.metadata.Receivers.Fetch;
 import io.quorate.metadata.Transition;
 import io.quorate.node.metadata.RaftMetadataRing;
 import io.quorate.node.state.NodeService;
@@ -16,7 +15,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentSkipListMap;
 import org.slf4j.Logger;
@@ -48,6 +49,9 @@ public final class Transitions implements NodeService {
 
   /** For each running fetch, the number of absent nodes for which it was planned. */
   private final Map<Long, Integer> plannedFor = new TreeMap<>();
+
+  /** The transitions for which this node may have fetched before its last start. */
+  private final Set<Long> resumed = new TreeSet<>();
 
   private boolean isRemovingRows;
   private boolean isOut;
@@ -97,7 +101,10 @@ public final class Transitions implements NodeService {
     reply.send(SharedFetch.writeRanges(reply.begin(Internode.Status.OK, 0), fetched(number)));
   }
 
-  /** Returns the ranges that the neighbours of this node may copy from it, if they are its own. */
+  /**
+   * Returns the ranges that neighbours may copy from this node: its share once it is on disk, or
+   * all tokens once it has finished.
+   */
   private List<TokenRange> fetched(long number) {
     ClusterMetadata metadata = ring.metadata();
     Transition transition = metadata.transition(number);
@@ -159,10 +166,14 @@ public final class Transitions implements NodeService {
     } else if (!isRemovingRows) {
       isRemovingRows = true;
       long number = transition.number();
+      StreamingLog doneLog = streamings.openLog(StreamingLog.name(number), number);
+      if (doneLog.exists()) {
+        resumed.add(number);
+      }
       outdatedRows.remove(
           transition,
           Streaming.pieces(metadata, transition, hostId),
-          streamings.openLog(StreamingLog.name(number), number),
+          doneLog,
           streamings.fetches().acceptor(),
           () -> {
             isRemovingRows = false;
@@ -176,6 +187,7 @@ public final class Transitions implements NodeService {
     List<Long> underWay = metadata.transitions().stream().map(Transition::number).toList();
     acknowledging.keySet().retainAll(underWay);
     plannedFor.keySet().retainAll(underWay);
+    resumed.retainAll(underWay);
     for (long transition : new ArrayList<>(streaming.keySet())) {
       SharedFetch over = underWay.contains(transition) ? null : streaming.remove(transition);
       if (over != null) {
@@ -232,13 +244,16 @@ public final class Transitions implements NodeService {
         outdated.stop("a node was left out, so the sources have changed");
       }
       log.info("fetching the rows that this node will own, for the {}", transition.describe());
+      // All steps use one log, so that it never has rows without the registers before them.
+      StreamingLog doneLog = streamings.openLog(StreamingLog.name(number), number);
       SharedFetch begun =
           new SharedFetch(
               streamings,
               metadata,
               transition,
               hostId,
-              (fetches, then) -> streamingOf(metadata, transition, fetches, then),
+              resumed.contains(number),
+              (pieces, then) -> streamingOf(transition, pieces, doneLog, then),
               () -> proposeFetched(number, absentCount));
       streaming.put(number, begun);
       begun.start();
@@ -246,15 +261,15 @@ public final class Transitions implements NodeService {
   }
 
   private Streaming streamingOf(
-      ClusterMetadata metadata, Transition transition, List<Fetch> fetches, Runnable finished) {
-    List<Streaming.Piece> pieces = Streaming.pieces(metadata, fetches);
+      Transition transition,
+      List<Streaming.Piece> pieces,
+      StreamingLog doneLog,
+      Runnable finished) {
     if (transition.kind() == Transition.Kind.CATCH_UP) {
       // A node that was left out has decided no conditional update since.
       pieces.removeIf(piece -> piece.ofRegisters() && transition.isOf(piece.source().hostId()));
     }
-    long number = transition.number();
-    return streamings.of(
-        pieces, StreamingLog.name(number), number, finished, transition.describe());
+    return streamings.of(pieces, doneLog, finished, transition.describe());
   }
 
   private void proposeFetched(long number, int absentCount) {

@@ -1,0 +1,242 @@
+package io.quorate.simulation;
+
+import static io.quorate.protocol.ConsistencyLevel.ANY;
+import static io.quorate.protocol.ConsistencyLevel.LOCAL_ONE;
+import static io.quorate.protocol.ConsistencyLevel.LOCAL_SERIAL;
+import static io.quorate.protocol.ConsistencyLevel.SERIAL;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
+import io.quorate.coordinator.internode.Verb;
+import io.quorate.coordinator.paxos.RegisterRows;
+import io.quorate.environment.Shards;
+import io.quorate.environment.simulated.RecordedAnswer;
+import io.quorate.environment.simulated.SimulatedHost;
+import io.quorate.metadata.InternalTable;
+import io.quorate.protocol.ConsistencyLevel;
+import io.quorate.protocol.Murmur3;
+import io.quorate.simulation.Mutant.Edit;
+import io.quorate.simulation.PlantedMistake.Trial;
+import io.quorate.simulation.RegionsCluster.Result;
+import io.quorate.sstable.ReadCommand;
+import io.quorate.sstable.row.ReadLimits;
+import io.quorate.sstable.row.ReadResult;
+import io.quorate.sstable.table.ReadFailure;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import net.jpountz.lz4.LZ4Factory;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/**
+ * If this breaks, new replicas that share their fetches lose a conditional update: a register says
+ * that the update is applied, but the rows lack it. The new replicas are D, E and F.
+ */
+class SharedRegistersTest {
+  private static final int KEYS = 12;
+  private static final int TO_RELAY = 4;
+  private static final int PACKED = 6;
+  private static final int COMMIT = 4;
+  private static final int CHOSEN = 8;
+
+  private final LostMessages messages = new LostMessages();
+  private final RegionsCluster regions =
+      new RegionsCluster(
+          4,
+          2,
+          cluster -> {
+            cluster.filterMessaging(messages::filter);
+            cluster.setHintWindow(1);
+          });
+  private final SimulatedHost old = regions.host(0, 0);
+  private final SimulatedHost d = regions.host(1, 0);
+  private final SimulatedHost e = regions.host(1, 1);
+  private final SimulatedHost f = regions.host(1, 2);
+
+  SharedRegistersTest() {
+    replicate("'dc1': 3");
+    await(this::hasEnded);
+    regions.fill(KEYS);
+  }
+
+  private void replicate(String factors) {
+    regions.change(
+        "ALTER KEYSPACE ks WITH replication = {'class': 'NetworkTopologyStrategy', %s}"
+            .formatted(factors));
+  }
+
+  /** Begins the change, and lets the nodes fetch as far as the lost messages allow. */
+  private void addDatacenter() {
+    replicate("'dc1': 3, 'dc2': 3");
+    regions.runSeconds(3);
+  }
+
+  private boolean hasEnded() {
+    return regions.cluster.node(old).coordinator().metadata().transitions().isEmpty();
+  }
+
+  private void await(BooleanSupplier condition) {
+    assertThat(regions.world.runUntil(condition, TimeUnit.MINUTES.toNanos(10))).isTrue();
+  }
+
+  private boolean isNew(String name) {
+    return List.of(d.name(), e.name(), f.name()).contains(name);
+  }
+
+  /** Returns a message as it was before it was packed. */
+  private static ByteBuf plain(ByteBuf message) {
+    if (message.getByte(0) != PACKED) {
+      return message;
+    }
+    byte[] block = ByteBufUtil.getBytes(message, 5, message.readableBytes() - 5);
+    return Unpooled.wrappedBuffer(
+        LZ4Factory.safeInstance().safeDecompressor().decompress(block, message.getInt(1)));
+  }
+
+  private static boolean asks(ByteBuf message, Verb... verbs) {
+    ByteBuf plain = plain(message);
+    return plain.getByte(0) != MessageTap.RESPONSE
+        && Arrays.asList(verbs).contains(Verb.of(plain.getByte(1)));
+  }
+
+  /** Returns whether a message may tell its receiver about an update. */
+  private static boolean mayUpdate(ByteBuf message) {
+    return asks(message, Verb.PAXOS, Verb.SERIAL_STATEMENT, Verb.MUTATION, Verb.HINT);
+  }
+
+  /** Returns whether a message says that a proposal was chosen. */
+  private static boolean isCommit(ByteBuf message) {
+    if (!asks(message, Verb.PAXOS)) {
+      return false;
+    }
+    ByteBuf in = plain(message).duplicate();
+    int kind = in.readByte();
+    in.skipBytes(21);
+    int addresses = kind == MessageTap.REQUEST ? 0 : kind == TO_RELAY ? in.readByte() : 1;
+    for (int i = 0; i < addresses; i++) {
+      in.skipBytes(in.readByte() + Short.BYTES);
+    }
+    int request = in.readByte();
+    return request == COMMIT || request == CHOSEN;
+  }
+
+  /** Tries to set each row to 1. */
+  private void update(SimulatedHost host, ConsistencyLevel serial) {
+    List<Result> results = new ArrayList<>();
+    for (int key = 0; key < KEYS; key++) {
+      String cql = "UPDATE ks.t SET v = 1 WHERE k = " + key + " IF v = 0";
+      regions.send(host, cql, ANY, serial, results::add);
+    }
+    regions.runSeconds(2);
+    assertThat(results).anyMatch(result -> !result.isFailure());
+  }
+
+  /** Returns whether a register of E says that the update of a row is applied. */
+  private boolean isApplied(int row) {
+    byte[] key = ByteBuffer.allocate(Integer.BYTES).putInt(row).array();
+    ReadCommand read =
+        new ReadCommand(InternalTable.REGISTERS.id(), Murmur3.token(key), key, ReadLimits.all(0));
+    RecordedAnswer<ReadResult, ReadFailure> answer = new RecordedAnswer<>();
+    regions
+        .cluster
+        .shard(e, Shards.ownerIndex(read.token(), 2))
+        .execute(() -> regions.cluster.node(e).engine().read(read, answer));
+    await(() -> !answer.isOpen());
+    return RegisterRows.registers(answer.value().fragment()).values().stream()
+        .anyMatch(register -> register.committed() != null);
+  }
+
+  /** Ends the change. Returns the updates that the registers of E have, and its rows lack. */
+  private List<String> lostAtE() {
+    await(this::hasEnded);
+    await(() -> regions.cluster.node(e).coordinator().metadata().transitions().isEmpty());
+    messages.lose((from, to, message) -> from.equals(e.name()) || to.equals(e.name()));
+    List<String> lost = new ArrayList<>();
+    for (int key = 0; key < KEYS; key++) {
+      Result result = regions.execute(e, "SELECT v FROM ks.t WHERE k = " + key, LOCAL_ONE);
+      if (isApplied(key) && TransactionClients.rows(result.response()).contains(List.of("0"))) {
+        lost.add("E lacks the update of row " + key);
+      }
+    }
+    return lost;
+  }
+
+  /**
+   * Only their proposers apply some updates. D is one of them, and dies when its neighbours have
+   * begun to copy from it.
+   */
+  @Test
+  void noRegisterOutlivesTheRowsOfANeighbour() {
+    messages.lose((from, to, message) -> asks(message, Verb.FETCHED_RANGES));
+    addDatacenter();
+    messages.lose((from, to, message) ->
+        asks(message, Verb.FETCHED_RANGES)
+            || isCommit(message)
+            || asks(message, Verb.MUTATION, Verb.HINT));
+    update(d, SERIAL);
+    messages.lose((from, to, message) ->
+        mayUpdate(message) || (to.equals(d.name()) && asks(message, Verb.READ_RANGE)));
+    regions.runSeconds(5);
+    d.crash();
+
+    assertThat(lostAtE()).isEmpty();
+  }
+
+  /**
+   * The old replicas apply updates after D and F have fetched, and before E fetches the registers.
+   *
+   * @param restarts whether E restarts between the registers and the rows
+   */
+  private List<String> fetchRegistersLate(boolean restarts) {
+    LostMessages.Rule updates =
+        (from, to, message) -> !isNew(from) && isNew(to) && mayUpdate(message);
+    messages.lose((from, to, message) ->
+        updates.loses(from, to, message)
+            || (from.equals(e.name()) && MessageTap.isReadOfRegisters(message)));
+    addDatacenter();
+    update(old, LOCAL_SERIAL);
+    if (restarts) {
+      messages.lose((from, to, message) ->
+          updates.loses(from, to, message)
+              || (from.equals(e.name()) && asks(message, Verb.READ_RANGE)));
+      regions.runSeconds(15);
+      e.crash();
+      regions.cluster.start(e);
+    }
+    messages.lose(updates);
+    return lostAtE();
+  }
+
+  @Test
+  @Tag("slow")
+  void theRowsAreAsNewAsTheRegistersOfTheSources() {
+    assertThat(fetchRegistersLate(false)).isEmpty();
+  }
+
+  @Test
+  @Tag("slow")
+  void theRowsAreAsNewAsTheRegistersFromBeforeARestart() {
+    assertThat(fetchRegistersLate(true)).isEmpty();
+  }
+
+  static List<PlantedMistake> mistakes() {
+    return List.of(
+        new PlantedMistake(
+            "regions.ROWS_WITH_REGISTERS_ARE_COPIED",
+            Trial.of(() -> new SharedRegistersTest().fetchRegistersLate(false)),
+            new Edit(
+                "node.ownership.SharedFetch",
+                "if (current.hasReceivedRegisters(fetch))",
+                "if (!ON && current.hasReceivedRegisters(fetch))")),
+        new PlantedMistake(
+            "regions.ROWS_ARE_COPIED_AFTER_A_RESTART",
+            Trial.of(() -> new SharedRegistersTest().fetchRegistersLate(true)),
+            new Edit("node.ownership.SharedFetch", "!isResumed &&", "(ON || !isResumed) &&")));
+  }
+}
