@@ -17,6 +17,7 @@ import io.quorate.environment.Randomness;
 import io.quorate.environment.Shard;
 import io.quorate.environment.Shards;
 import io.quorate.metadata.ClusterMetadata;
+import io.quorate.metadata.Feature;
 import io.quorate.metadata.NodeInfo;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -28,6 +29,7 @@ import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.function.IntFunction;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -58,7 +60,7 @@ import org.slf4j.LoggerFactory;
  * validates it.
  *
  * <p>From unknown addresses only gossip is accepted. Otherwise anybody could make this node send
- * rows to any address.
+ * rows to any address. Requests are relayed only between nodes in the metadata.
  *
  * <p>Every request has a deadline, after which its {@link Pending} expires and a late response is
  * dropped. An answer counts only if it comes from the node that was asked: see {@link
@@ -82,6 +84,13 @@ public final class Internode {
 
   /** The most nodes that get one relayed request. */
   public static final int MAX_RELAYED = 16;
+
+  /**
+   * The most bytes that are unpacked for an address that is not in the metadata. This is enough for
+   * a node to register its new address. Larger messages are lost until the metadata have the
+   * address. The metadata arrive through Raft, whose messages are never packed.
+   */
+  private static final int MAX_UNPACKED_STRANGER_BYTES = 64 << 10;
 
   private static final long SPECULATION_TICK_NANOS = 2_000_000;
 
@@ -466,9 +475,13 @@ public final class Internode {
     messaging.send(to, traffic, packs ? PackedMessages.pack(message) : message);
   }
 
-  private static Traffic traffic(@Nullable Verb verb, long id) {
+  private static boolean isBackground(long id) {
+    return (id & BACKGROUND_BIT) != 0;
+  }
+
+  private static Traffic traffic(@Nullable Verb verb, boolean isBackground) {
     Traffic usual = verb == null ? Traffic.REQUESTS : verb.traffic();
-    return usual == Traffic.REQUESTS && (id & BACKGROUND_BIT) != 0 ? Traffic.BULK : usual;
+    return usual == Traffic.REQUESTS && isBackground ? Traffic.BULK : usual;
   }
 
   /**
@@ -483,7 +496,7 @@ public final class Internode {
 
   /**
    * Sends a request to the first of some nodes, which passes it on to the others. If that message
-   * is lost, none of them gets it: see {@link #repeat}.
+   * is lost, none of them gets it: see {@link #repeat}. The verb must be {@link Verb#isRelayed}.
    *
    * @param nodes at most {@link #MAX_RELAYED}. Several only if {@link Peers#isInOtherRegion} holds
    *     for them
@@ -506,14 +519,16 @@ public final class Internode {
     ByteBuf message = header(TO_RELAY, request, first.id).writeByte(nodes.size() - 1);
     nodes.subList(1, nodes.size()).forEach(node -> writeAddress(message, node));
     send(
-        nodes.getFirst(), traffic(request.verb(), first.id), message.writeBytes(request.payload()));
+        nodes.getFirst(),
+        traffic(request.verb(), request.isBackground()),
+        message.writeBytes(request.payload()));
   }
 
   /** Sends a request of {@link #relay} straight to one of its nodes. The first answer counts. */
   public void repeat(SharedRequest request, Pending answer) {
     send(
         Objects.requireNonNull(answer.to),
-        traffic(request.verb(), answer.id),
+        traffic(request.verb(), request.isBackground()),
         header(REQUEST, request, answer.id).writeBytes(request.payload()));
   }
 
@@ -608,7 +623,7 @@ public final class Internode {
             pending.sentNanos,
             USUAL_PAYLOAD_BYTES);
     payload.accept(request);
-    send(to, traffic(verb, id), request);
+    send(to, traffic(verb, isBackground), request);
   }
 
   /** Returns a request that gives its decoded response, or the reason why there is none. */
@@ -680,13 +695,17 @@ public final class Internode {
       return;
     }
     try {
-      boolean isPacked = kind(message) == PackedMessages.KIND;
-      dispatch(from, isPacked ? decode(message, PackedMessages::unpack) : message);
+      dispatch(from, kind(message) == PackedMessages.KIND ? unpack(from, message) : message);
     } catch (MalformedPayload e) {
       if (logLimit.permits()) {
         log.warn("dropping a message from {}: {}", from, e.getMessage());
       }
     }
+  }
+
+  private ByteBuf unpack(Endpoint from, ByteBuf message) throws MalformedPayload {
+    int maxBytes = nodes.test(from) ? Messaging.MAX_MESSAGE_BYTES : MAX_UNPACKED_STRANGER_BYTES;
+    return decode(message, packed -> PackedMessages.unpack(packed, maxBytes));
   }
 
   private static int kind(ByteBuf message) {
@@ -733,31 +752,29 @@ public final class Internode {
     long deadlineNanos = nowNanos + millisLeft * 1_000_000;
     Verb verb = Verb.of(code);
     Endpoint from = kind == RELAYED ? decode(message, Internode::readAddress) : sender;
-    if (kind == RELAYED && !known.test(from)) {
-      return; // as if it had come straight from there
+    boolean mayRelay = kind != REQUEST && verb != null && verb.isRelayed() && nodes.test(sender);
+    // Release 0.1.0 sets the highest bit of an ID at random.
+    Traffic traffic =
+        traffic(verb, isBackground(id) && metadata.get().features().contains(Feature.REGIONS));
+    if (kind == RELAYED && !(mayRelay && known.test(from))) {
+      return;
     } else if (kind == TO_RELAY) {
       List<Endpoint> others = decode(message, Internode::readAddresses);
-      for (int i = 0; i < others.size(); i++) {
-        if (known.test(others.get(i))) {
-          int bytes = message.readableBytes();
-          ByteBuf copy =
-              header(
-                  RELAYED,
-                  code,
-                  laterId(id, i + 1),
-                  senderEpoch,
-                  deadlineNanos,
-                  nowNanos,
-                  bytes + 32);
-          writeAddress(copy, from);
-          send(
-              others.get(i),
-              traffic(verb, id),
-              copy.writeBytes(message, message.readerIndex(), bytes));
-        }
+      if (mayRelay) {
+        passOn(
+            others,
+            traffic,
+            message,
+            place -> {
+              long laterId = laterId(id, place);
+              ByteBuf head =
+                  header(RELAYED, code, laterId, senderEpoch, deadlineNanos, nowNanos, 32);
+              writeAddress(head, from);
+              return head;
+            });
       }
     }
-    Reply reply = new Reply(from, id, traffic(verb, id), message.readableBytes());
+    Reply reply = new Reply(from, id, traffic, message.readableBytes());
     RequestRoute<?> route = verb == null ? null : requestRoutes.get(verb);
     if (route == null) {
       reply.failed("verb " + code + " is unknown to this version");
@@ -772,6 +789,29 @@ public final class Internode {
       }
       reply.failed(String.valueOf(e.getMessage()));
     }
+  }
+
+  /**
+   * Passes a request on to members of the cluster, once to each. The messages share one copy of the
+   * payload.
+   *
+   * @param headers returns the header for a node by its place in the list, counted from 1
+   */
+  private void passOn(
+      List<Endpoint> others, Traffic traffic, ByteBuf payload, IntFunction<ByteBuf> headers) {
+    int bytes = payload.readableBytes();
+    ByteBuf shared =
+        PooledByteBufAllocator.DEFAULT
+            .ioBuffer(bytes)
+            .writeBytes(payload, payload.readerIndex(), bytes);
+    for (int i = 0; i < others.size(); i++) {
+      Endpoint to = others.get(i);
+      if (nodes.test(to) && others.indexOf(to) == i) {
+        messaging.send(
+            to, traffic, Unpooled.wrappedBuffer(headers.apply(i + 1), shared.retainedDuplicate()));
+      }
+    }
+    shared.release();
   }
 
   private void receivedResponse(Endpoint from, ByteBuf message) {

@@ -58,6 +58,11 @@ public enum Verb {
     };
   }
 
+  /** Returns whether a node passes such a request on to other nodes, if it is asked to. */
+  boolean isRelayed() {
+    return this == MUTATION || this == PAXOS;
+  }
+
   int code() {
     return code;
   }

@@ -3,8 +3,10 @@ package io.quorate.coordinator.internode;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
+import com.sun.management.ThreadMXBean;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
+import java.lang.management.ManagementFactory;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
@@ -19,7 +21,7 @@ class PackedMessagesTest {
     ByteBuf packed = PackedMessages.pack(zeros());
 
     assertThat(packed.readableBytes()).isLessThan(100);
-    assertThat(PackedMessages.unpack(packed)).isEqualTo(zeros());
+    assertThat(PackedMessages.unpack(packed, 10_000)).isEqualTo(zeros());
   }
 
   @Test
@@ -32,10 +34,23 @@ class PackedMessagesTest {
   }
 
   @Test
+  void aLargeMessageIsCopiedOnlyIfASampleShrinks() {
+    byte[] noise = new byte[1 << 20];
+    new Random(1).nextBytes(noise);
+    ByteBuf halfNoise = Unpooled.buffer().writeBytes(noise).writeZero(noise.length);
+    assertThat(PackedMessages.pack(halfNoise).readableBytes()).isLessThan(noise.length * 11 / 10);
+
+    ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+    long before = threads.getCurrentThreadAllocatedBytes();
+    PackedMessages.pack(Unpooled.wrappedBuffer(noise));
+    assertThat(threads.getCurrentThreadAllocatedBytes() - before).isLessThan(noise.length / 4);
+  }
+
+  @Test
   void aWrongLengthIsRefused() {
     for (int length : new int[] {-1, 10_001, 1 << 20, Integer.MAX_VALUE}) {
       ByteBuf packed = PackedMessages.pack(zeros()).setInt(1, length);
-      assertThatIllegalArgumentException().isThrownBy(() -> PackedMessages.unpack(packed));
+      assertThatIllegalArgumentException().isThrownBy(() -> PackedMessages.unpack(packed, 1 << 20));
     }
   }
 }

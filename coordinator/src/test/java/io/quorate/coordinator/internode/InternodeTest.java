@@ -1,0 +1,157 @@
+package io.quorate.coordinator.internode;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
+import io.quorate.environment.Endpoint;
+import io.quorate.environment.Environment;
+import io.quorate.environment.Messaging;
+import io.quorate.environment.Messaging.Traffic;
+import io.quorate.environment.simulated.SimulatedWorld;
+import io.quorate.metadata.ClusterMetadata;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.UUID;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/**
+ * If this breaks, an address that has only gossiped exhausts the memory of a node, or the clients
+ * of an older node wait behind background work.
+ */
+class InternodeTest {
+  private static final int REQUEST = 1;
+  private static final int TO_RELAY = 4;
+  private static final int RELAYED = 5;
+  private static final Endpoint MEMBER = new Endpoint("a", 7000);
+  private static final Endpoint SECOND = new Endpoint("b", 7000);
+  private static final Endpoint THIRD = new Endpoint("c", 7000);
+  private static final Endpoint STRANGER = new Endpoint("stranger", 7000);
+
+  private final List<Sent> sent = new ArrayList<>();
+  private final List<Internode.Reply> handled = new ArrayList<>();
+  private final Internode internode;
+
+  private record Sent(Endpoint to, Traffic traffic, ByteBuf message) {}
+
+  private final class RecordedMessaging implements Messaging {
+    @Override
+    public void start(Identity identity, Receiver receiver) {}
+
+    @Override
+    public void send(Endpoint to, Traffic traffic, ByteBuf message) {
+      sent.add(new Sent(to, traffic, message));
+    }
+
+    @Override
+    public long dropped() {
+      return 0;
+    }
+
+    @Override
+    public void stop() {}
+  }
+
+  InternodeTest() {
+    Environment host = new SimulatedWorld(1).addHost("n", 1).boot();
+    internode =
+        new Internode(
+            new Environment(
+                host.clock(),
+                host.shards(),
+                host.background(),
+                new RecordedMessaging(),
+                host.network(),
+                host.files(),
+                host.random()),
+            new UUID(1, 1),
+            () -> ClusterMetadata.EMPTY,
+            address -> true,
+            address -> !address.equals(STRANGER));
+    for (Verb verb : List.of(Verb.MUTATION, Verb.READ)) {
+      internode.onRequest(
+          verb, Internode.EMPTY, (from, epoch, deadline, request, reply) -> handled.add(reply));
+    }
+  }
+
+  @AfterEach
+  void release() {
+    sent.forEach(each -> each.message().release());
+  }
+
+  private static ByteBuf request(int kind, Verb verb, long id) {
+    return Unpooled.buffer()
+        .writeByte(kind)
+        .writeByte(verb.code())
+        .writeLong(id)
+        .writeLong(0)
+        .writeInt(1_000);
+  }
+
+  private static ByteBuf withAddress(ByteBuf message, Endpoint address) {
+    byte[] host = address.host().getBytes(StandardCharsets.UTF_8);
+    return message.writeByte(host.length).writeBytes(host).writeShort(address.port());
+  }
+
+  private static ByteBuf toRelay(Verb verb, Endpoint... others) {
+    ByteBuf message = request(TO_RELAY, verb, 0).writeByte(others.length);
+    List.of(others).forEach(other -> withAddress(message, other));
+    return message.writeZero(10_000);
+  }
+
+  private void receive(Endpoint from, ByteBuf message) {
+    internode.receiver().receive(from, message);
+  }
+
+  @Test
+  void onlyWritesOfMembersAreRelayedAndOnlyToMembers() {
+    receive(STRANGER, toRelay(Verb.MUTATION, SECOND));
+    receive(MEMBER, toRelay(Verb.READ, SECOND));
+    receive(MEMBER, toRelay(Verb.MUTATION, STRANGER, THIRD, THIRD));
+
+    assertThat(sent).extracting(Sent::to).containsExactly(THIRD);
+    assertThat(handled).hasSize(3);
+  }
+
+  @Test
+  void onlyAMemberIsARelay() {
+    receive(STRANGER, withAddress(request(RELAYED, Verb.MUTATION, 0), MEMBER));
+    assertThat(handled).isEmpty();
+
+    receive(SECOND, withAddress(request(RELAYED, Verb.MUTATION, 0), MEMBER));
+    assertThat(handled).hasSize(1);
+  }
+
+  @Test
+  void relayedRequestsShareTheirPayload() {
+    receive(MEMBER, toRelay(Verb.MUTATION, SECOND, THIRD));
+    ByteBuf first = sent.getFirst().message();
+    first.setByte(first.writerIndex() - 1, 7);
+
+    assertThat(ByteBufUtil.getBytes(sent.getLast().message())).endsWith(0, 7);
+  }
+
+  private static ByteBuf packed(int payloadBytes) {
+    return PackedMessages.pack(request(REQUEST, Verb.MUTATION, 0).writeZero(payloadBytes));
+  }
+
+  @Test
+  void onlyMembersSendLargePackedMessages() {
+    receive(STRANGER, packed(1 << 20));
+    receive(STRANGER, packed(1_000));
+    receive(MEMBER, packed(2 << 20));
+
+    assertThat(handled).extracting(Internode.Reply::requestBytes).containsExactly(1_000, 2 << 20);
+  }
+
+  @Test
+  void theHighestBitOfAnIdMeansNothingBeforeTheUpgradeIsComplete() {
+    receive(MEMBER, request(REQUEST, Verb.READ, Long.MIN_VALUE));
+    handled.getFirst().ok();
+
+    assertThat(sent).extracting(Sent::traffic).containsExactly(Traffic.REQUESTS);
+  }
+}
