@@ -2,7 +2,6 @@ package io.quorate.environment.real;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
-import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.ByteToMessageDecoder;
@@ -11,6 +10,7 @@ import io.quorate.environment.Endpoint;
 import io.quorate.environment.MemoryBudget;
 import io.quorate.environment.Messaging;
 import io.quorate.environment.Messaging.Identity;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.function.BiConsumer;
@@ -80,7 +80,9 @@ final class MessageFrames {
     } else if (bytes.nioBufferCount() == 1) {
       crc.update(bytes.internalNioBuffer(index, length));
     } else {
-      crc.update(ByteBufUtil.getBytes(bytes, index, length, false));
+      for (ByteBuffer part : bytes.nioBuffers(index, length)) {
+        crc.update(part);
+      }
     }
     return (int) crc.getValue();
   }
@@ -117,9 +119,9 @@ final class MessageFrames {
       return messages;
     }
 
-    /** Returns whether a large message has arrived in part. */
-    boolean isWithinMessage() {
-      return countedBytes > 0;
+    /** Returns the received bytes of a large message that is incomplete; 0 if there is none. */
+    int partBytes() {
+      return countedBytes;
     }
 
     private void count(int partBytes) {

@@ -83,7 +83,7 @@ public final class RealEnvironment implements AutoCloseable {
                 names,
                 tls,
                 clock,
-                TcpMessaging.MAX_PEERS,
+                TcpMessaging.MAX_INBOUND,
                 onFailure),
             new TcpNetwork(acceptor, loops, shards, channels, tls, clock, onFailure),
             new NioFileSystem(),

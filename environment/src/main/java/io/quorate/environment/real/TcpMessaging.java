@@ -78,17 +78,14 @@ final class TcpMessaging implements Messaging {
   /** The longest time for which a message waits for the next one. */
   private static final long MAX_WAIT_NANOS = 20_000_000;
 
-  /** The interval at which received connections are checked. */
-  private static final int CHECK_SECONDS = 30;
-
   /** A connection on which nothing was sent for this long is closed. */
-  private static final int IDLE_SECONDS = 300;
-
-  /** Checks without a message after which a connection is closed. Peers close idle ones earlier. */
-  private static final int MAX_SILENT_CHECKS = 4 * IDLE_SECONDS / CHECK_SECONDS;
+  static final int IDLE_SECONDS = 300;
 
   /** The largest number of peers per shard, far more than a cluster has nodes. */
-  static final int MAX_PEERS = 4_096;
+  private static final int MAX_PEERS = 4_096;
+
+  /** The largest number of received connections per shard: one for each peer and class. */
+  static final int MAX_INBOUND = MAX_PEERS * Traffic.values().length;
 
   /** The heap divided by this is the limit for messages that have arrived in part. */
   private static final int UNFINISHED_SHARE = 8;
@@ -355,11 +352,10 @@ final class TcpMessaging implements Messaging {
     private final MessageFrames.Decoder decoder;
     private final TlsMode mode;
     private final Receiver receiver;
+    private final StallCheck stalls = new StallCheck();
     private @Nullable TlsHandshake handshake;
     private boolean heard;
     private boolean refused;
-    private long messagesBefore;
-    private int silentChecks;
 
     /** The next check of this connection; null before the first is scheduled. */
     private @Nullable Future<?> timer;
@@ -430,8 +426,8 @@ final class TcpMessaging implements Messaging {
           .findFirst()
           .or(() ->
               siblings.stream()
-                  .filter(it -> it.silentChecks > 0)
-                  .max(Comparator.comparingInt(it -> it.silentChecks)))
+                  .filter(it -> it.stalls.silentChecks() > 0)
+                  .max(Comparator.comparingInt(it -> it.stalls.silentChecks())))
           .orElse(this);
     }
 
@@ -451,20 +447,17 @@ final class TcpMessaging implements Messaging {
       if (decoder.from() == null) {
         refuse("no hello within " + HELLO_TIMEOUT_SECONDS + " s");
       } else {
-        timer = schedule(this::check, CHECK_SECONDS);
+        timer = schedule(this::check, StallCheck.EVERY_SECONDS);
       }
     }
 
-    /** Closes a connection that sends no messages, or only a part of one, for too long. */
     private void check() {
-      silentChecks = decoder.messages() == messagesBefore ? silentChecks + 1 : 0;
-      messagesBefore = decoder.messages();
-      if (silentChecks > (decoder.isWithinMessage() ? 1 : MAX_SILENT_CHECKS)) {
+      if (stalls.isStalled(decoder.messages(), decoder.partBytes())) {
         log.info(
             "closing the connection from {}: no message for too long", channel.remoteAddress());
         channel.close();
       } else {
-        timer = schedule(this::check, CHECK_SECONDS);
+        timer = schedule(this::check, StallCheck.EVERY_SECONDS);
       }
     }
 
@@ -682,7 +675,7 @@ final class TcpMessaging implements Messaging {
           });
     }
 
-    /** TCP repeats its request within the longer limits, so they delay no link that is back. */
+    /** A longer limit hardly delays reconnecting, because TCP resends its SYN meanwhile. */
     private int connectTimeoutMillis() {
       return CONNECT_TIMEOUT_MILLIS << failures;
     }

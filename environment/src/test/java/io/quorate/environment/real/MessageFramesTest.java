@@ -59,6 +59,17 @@ class MessageFramesTest {
   }
 
   @Test
+  void aMessageOfSeveralBuffersHasTheSameChecksum() {
+    ByteBuf parts =
+        Unpooled.wrappedBuffer(
+            Unpooled.directBuffer().writeInt(1), Unpooled.directBuffer().writeInt(2));
+
+    assertThat(MessageFrames.header(parts.alloc(), parts))
+        .isEqualTo(MessageFrames.header(parts.alloc(), Unpooled.copyInt(1, 2)));
+    parts.release();
+  }
+
+  @Test
   void completedAndClosedMessagesReleaseMemory() {
     for (int i = 0; i < 10; i++) {
       end(begin());
