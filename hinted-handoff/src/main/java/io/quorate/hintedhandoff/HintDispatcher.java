@@ -42,7 +42,10 @@ public final class HintDispatcher {
   /** A target that acknowledges a write in this time is near: its window does not grow. */
   private static final long NEAR_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
-  /** The greatest factor by which a window grows. Up to there, it is one for each millisecond. */
+  /**
+   * A window grows by a factor of at most the target's write time in milliseconds, and never by
+   * more than this.
+   */
   private static final int MAX_GROWTH = 256;
 
   /** The limit of a batch that has grown. It is well below the queue of a connection. */
@@ -270,7 +273,10 @@ public final class HintDispatcher {
       sendNext();
     }
 
-    /** A large hint counts as several, so that the batches of any hints double in a round trip. */
+    /**
+     * A large hint counts as several. So the batch size doubles with each round trip, whatever the
+     * size of the hints.
+     */
     private void adaptWindow(int hintBytes, long tookNanos) {
       long usualNanos = sender.writeNanos(target);
       long millis = usualNanos < NEAR_NANOS ? 1 : TimeUnit.NANOSECONDS.toMillis(usualNanos);

@@ -410,8 +410,8 @@ public class RaftCore {
     outbox.tick(log.commit());
     campaignTicks++;
     if (leader == null && role != RaftRole.LEARNER && !outbox.hasPersisted(term, vote)) {
-      // The others hear of this vote only when it is on disk. Then each of them may need two such
-      // writes for its own vote, so the timer runs backwards.
+      // This vote is sent only once it is on disk, and each voter may need two equally slow writes
+      // to answer. So each tick of this write adds two ticks to the timeout.
       electionElapsedTicks =
           Math.max(electionElapsedTicks - 2, -MAX_VOTE_TIMEOUTS * config.electionTicks());
       return;

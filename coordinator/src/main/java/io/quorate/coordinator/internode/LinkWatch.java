@@ -44,7 +44,7 @@ final class LinkWatch {
 
   private static final long FORGET_MICROS = 60_000_000;
 
-  /** The peers in both directions, of the cluster and of the data centre. */
+  /** Room for all nodes that this node sends clock messages to, or gets them from. */
   private static final int MAX_LINKS = 8 * ClockPeers.FAN_OUT;
 
   /**

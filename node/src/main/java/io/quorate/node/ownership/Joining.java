@@ -124,8 +124,7 @@ public final class Joining {
 
   private void joinWithNewestMetadata() {
     attempts++;
-    // Raft repeats a lost request, and refuses at once without a leader. So only a slow ring is
-    // awaited.
+    // The long limit is safe: Raft resends lost requests, and fails at once without a leader.
     ring.catchUp(
         environment.clock().nanos() + RetryTimeout.MAX_NANOS,
         this::join,
