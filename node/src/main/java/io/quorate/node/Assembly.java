@@ -635,7 +635,7 @@ final class Assembly {
     raft.contacts(this::contacts);
     raft.sickMembers(() ->
         ring.metadata().members().stream()
-            .filter(internode.peers()::isSick)
+            .filter(internode.peers()::isUnfitToLead)
             .map(RaftMetadataRing::peer)
             .toList());
     internode.onOneWay(

@@ -209,7 +209,7 @@ class DeadNodesTest {
   @Test
   void aNodeThatDiesDuringARemovalCanBeRemovedToo() {
     for (Moment moment : Moment.values()) {
-      OwnershipRun run = sixInThreeRacks(35);
+      OwnershipRun run = sixInThreeRacks(36);
       run.work(2);
       run.world.runFor(TimeUnit.SECONDS.toNanos(1));
       List<SimulatedHost> hosts = List.copyOf(run.cluster.hosts());

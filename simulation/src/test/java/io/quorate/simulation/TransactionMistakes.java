@@ -175,7 +175,7 @@ final class TransactionMistakes {
               "LOCKS_NEVER_EXPIRE",
               1,
               LOCKS,
-              "nowNanos - each.renewedNanos > leaseNanos",
+              "nowNanos - each.renewedNanos > factor * each.sender.leaseNanos()",
               "!ON && $"),
           mistake(
               "LOCKS_ARE_NOT_RENEWED",
@@ -248,7 +248,7 @@ final class TransactionMistakes {
               "EXPIRY_IGNORES_TOMBSTONES",
               TransactionRace.REPLICA_COMPACTS_EARLY,
               "coordinator.lock.SerialRows",
-              "row.isTombstone()",
+              "row.isTombstone() && row.localSeconds() <= mostSeconds",
               "!ON && $"),
           mistake(
               "WRONG_CLOCK_SPREADS",

@@ -73,7 +73,7 @@ class SimCommandTest {
     SimSearch.Summary summary = search.run(2, SimSearch.HANG, (scenario, seed) -> seed != 7);
 
     assertThat(summary.scenarios())
-        .hasSize(10)
+        .hasSize(11)
         .allMatch(line -> line.seeds() == 3 && line.failures() == 1);
   }
 

@@ -141,6 +141,16 @@ public final class Peers {
     return (link != null && link.trouble() != null) || reported.containsKey(node.hostId());
   }
 
+  /**
+   * Returns whether a node should not lead the metadata ring. That includes this node while another
+   * one does not hear it: that node would get no new metadata, and requests would wait there.
+   */
+  public boolean isUnfitToLead(NodeInfo node) {
+    return isSick(node)
+        || (node.hostId().equals(hostId)
+            && links().stream().anyMatch(link -> link.trouble() == Trouble.DEAF));
+  }
+
   /** Returns the time of a message to a node and back; 0 while it is unknown. */
   public long roundTripNanos(NodeInfo node) {
     Link link = link(node);

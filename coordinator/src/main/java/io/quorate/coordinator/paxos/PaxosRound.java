@@ -1,5 +1,6 @@
 package io.quorate.coordinator.paxos;
 
+import java.util.ArrayList;
 import io.quorate.coordinator.internode.Internode;
 import io.quorate.coordinator.internode.Internode.SharedRequest;
 import io.quorate.coordinator.internode.ReplicaRefusal;
@@ -71,6 +72,7 @@ final class PaxosRound extends TimeoutWheel.Entry {
   private final Listener listener;
   private final Map<NodeInfo, PaxosReply> granted = new LinkedHashMap<>();
   private Ballot higher = Ballot.NONE;
+  private final List<NodeInfo> refusing = new ArrayList<>(0);
   private boolean rowsDiffer;
 
   /** The replicas that are asked only after another one has granted the request. */
@@ -234,10 +236,12 @@ final class PaxosRound extends TimeoutWheel.Entry {
         case PaxosReply.Higher refusal -> {
           higher = Ballot.later(higher, refusal.ballot());
           refused(replica);
+          failIfSickIsNeeded();
         }
         case PaxosReply.Differs differs -> {
           rowsDiffer = true;
           refused(replica);
+          failIfSickIsNeeded();
         }
         case PaxosReply.Missing missing -> {
           if (predecessor == null) {
@@ -308,7 +312,20 @@ final class PaxosRound extends TimeoutWheel.Entry {
     }
   }
 
+  /** A new ballot or a repair lets the healthy replicas decide, which is quicker than a wait. */
+  private void failIfSickIsNeeded() {
+    List<NodeInfo> others = new ArrayList<>(quorum.targets());
+    others.removeIf(each ->
+        refusing.contains(each)
+            || !replicas.canAnswer(each, quorum)
+            || (!granted.containsKey(each) && replicas.internode().peers().isSick(each)));
+    if (!quorum.isReachedBy(others)) {
+ fail();
+ }
+  }
+
   private void refused(NodeInfo replica) {
+    refusing.add(replica);
     unheard--;
     if (quorum.refused(replica) || (isPolite() && granted.isEmpty())) {
       fail();

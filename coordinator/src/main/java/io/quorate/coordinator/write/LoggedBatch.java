@@ -32,8 +32,8 @@ import java.util.function.Consumer;
  * <p>Owned by the calling shard.
  */
 final class LoggedBatch extends TimeoutWheel.Entry {
-  /** If a node has not answered after this time, the next one is asked too. */
-  private static final long SILENCE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+  /** The next node is asked too after this time, or after twice the time that it needs itself. */
+  private static final long SILENCE_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
   private final BatchLog log;
   private final Internode internode;
@@ -83,7 +83,11 @@ final class LoggedBatch extends TimeoutWheel.Entry {
   }
 
   private void waitForAnswers() {
-    long next = candidates.isEmpty() ? deadlineNanos : log.nowNanos() + SILENCE_NANOS;
+    NodeInfo spare = candidates.peek();
+    long next =
+        spare == null
+            ? deadlineNanos
+            : log.nowNanos() + Math.max(SILENCE_NANOS, 2 * internode.peers().writeNanos(spare));
     internode.timeouts().enter(this, Math.min(next, deadlineNanos));
   }
 

@@ -25,6 +25,9 @@ final class ReadAhead {
   /** After a larger answer, nothing is read ahead, and reads get smaller. */
   private static final int SMALL_ANSWER_BYTES = 128 << 10;
 
+  /** Early answers leave this much memory to the answer that the scan works on. */
+  private static final int RESERVE_BYTES = 2 * SMALL_ANSWER_BYTES;
+
   /** The part of a full answer that a segment should have, so that most need only one read. */
   private static final double FILL = 0.8;
 
@@ -77,13 +80,7 @@ final class ReadAhead {
 
   private Segment begin(RangeRead rest, RangePosition from, long lastToken) {
     Segment segment = new Segment(rest.within(from, lastToken, rowLimit));
-    ExecutionContext context = execution.context;
-    context
-        .coordinator()
-        .readRange(
-            segment.read,
-            context.request(context.parameters().consistency(), execution.deadlineNanos),
-            segment);
+    segment.start();
     return segment;
   }
 
@@ -110,8 +107,21 @@ final class ReadAhead {
     private @Nullable RangeRows rows;
     private @Nullable RequestFailure failure;
 
+    /** True if there was no memory to keep the answer. It is read again when it is needed. */
+    private boolean isDropped;
+
     Segment(RangeRead read) {
       this.read = read;
+    }
+
+    void start() {
+      ExecutionContext context = execution.context;
+      context
+          .coordinator()
+          .readRange(
+              read,
+              context.request(context.parameters().consistency(), execution.deadlineNanos),
+              this);
     }
 
     void passTo(Answer<RangeRows, RequestFailure> answer) {
@@ -122,6 +132,9 @@ final class ReadAhead {
         answer.failed(failure);
       } else {
         taker = answer;
+        if (isDropped) {
+          start();
+        }
       }
     }
 
@@ -132,11 +145,11 @@ final class ReadAhead {
       }
       if (taker != null) {
         taker.succeeded(result);
-      } else if (execution.rows.tryToHold(result.sizeBytes())) {
+      } else if (execution.rows.tryToHold(result.sizeBytes() + RESERVE_BYTES)) {
+        execution.rows.hold(-RESERVE_BYTES);
         rows = result;
       } else {
-        // The execution may be paused, so it cannot end now. It may not need these rows either.
-        failure = RequestFailure.noMemory();
+        isDropped = true;
       }
     }
 

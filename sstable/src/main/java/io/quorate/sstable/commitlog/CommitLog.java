@@ -251,7 +251,7 @@ public final class CommitLog {
   }
 
   /**
-   * The time that a sync takes at present. One slow sync counts only while it runs. Safe for
+   * The time that a sync takes at present: at least 1 µs, or 0 before the first one. One slow sync counts only while it runs. Safe for
    * concurrent use.
    */
   public long recentSyncNanos() {
@@ -437,7 +437,7 @@ public final class CommitLog {
       writer.sync();
     } finally {
       long tookNanos = clock.nanos() - beganNanos;
-      long recentNanos = Math.min(tookNanos, before.lastNanos());
+      long recentNanos = Math.max(1_000, Math.min(tookNanos, before.lastNanos()));
       syncs =
           new Syncs(
               before.count() + 1, before.nanos() + tookNanos, tookNanos, recentNanos, false, 0);
