@@ -84,7 +84,7 @@ class SickReplicaTest {
       List<Result> slow =
           client.results.stream().filter(each -> each.isFailure() || each.millis() > 400).toList();
       assertThat(slow).as(kind).hasSizeLessThanOrEqualTo(client.results.size() / 50);
-      assertThat(client.results).as(kind).hasSizeGreaterThan(25);
+      assertThat(client.results).as(kind).hasSizeGreaterThan(40);
     });
   }
 }

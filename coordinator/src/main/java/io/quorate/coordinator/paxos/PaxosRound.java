@@ -1,6 +1,5 @@
 package io.quorate.coordinator.paxos;
 
-import java.util.ArrayList;
 import io.quorate.coordinator.internode.Internode;
 import io.quorate.coordinator.internode.Internode.SharedRequest;
 import io.quorate.coordinator.internode.ReplicaRefusal;
@@ -13,6 +12,7 @@ import io.quorate.environment.Answer;
 import io.quorate.environment.Shard;
 import io.quorate.environment.Timer;
 import io.quorate.metadata.NodeInfo;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -320,8 +320,8 @@ final class PaxosRound extends TimeoutWheel.Entry {
             || !replicas.canAnswer(each, quorum)
             || (!granted.containsKey(each) && replicas.internode().peers().isSick(each)));
     if (!quorum.isReachedBy(others)) {
- fail();
- }
+      fail();
+    }
   }
 
   private void refused(NodeInfo replica) {

@@ -251,12 +251,15 @@ public final class CommitLog {
   }
 
   /**
-   * The time that a sync takes at present: at least 1 µs, or 0 before the first one. One slow sync counts only while it runs. Safe for
-   * concurrent use.
+   * The time that a sync takes at present: at least 1 µs, or 0 before the first one. One slow sync
+   * counts only while it runs. Safe for concurrent use.
    */
   public long recentSyncNanos() {
     Syncs now = syncs;
-    return Math.max(now.recentNanos(), now.isRunning() ? clock.nanos() - now.beganNanos() : 0);
+    long ageNanos = clock.nanos() - now.beganNanos();
+    // A simulated sync is recorded at once, with an end in the future.
+    boolean isRunning = now.isRunning() || ageNanos < now.lastNanos();
+    return Math.max(now.recentNanos(), isRunning ? ageNanos : 0);
   }
 
   /** Batches that are handed over from now on are written to this segment or a later one. */
@@ -440,7 +443,12 @@ public final class CommitLog {
       long recentNanos = Math.max(1_000, Math.min(tookNanos, before.lastNanos()));
       syncs =
           new Syncs(
-              before.count() + 1, before.nanos() + tookNanos, tookNanos, recentNanos, false, 0);
+              before.count() + 1,
+              before.nanos() + tookNanos,
+              tookNanos,
+              recentNanos,
+              false,
+              beganNanos);
     }
   }
 
