@@ -192,6 +192,38 @@ class GainedRangesTest {
         .containsExactly("false");
   }
 
+  /** The registers of the sources have the insertion for longer than its tombstone is kept. */
+  @Test
+  void aFetchedRegisterDoesNotBringADeletedRowBack() {
+    int key = loseAConditionalUpdate();
+    nodes.write(nodes.first, key, 0, ConsistencyLevel.ALL);
+    nodes.runRounds(5);
+    nodes.compact();
+    assertThat(nodes.table.hasTombstone(key)).isFalse();
+
+    alter(3);
+    awaitEnd();
+
+    assertThat(hasRegister(last, key)).isTrue();
+    assertThat(read(key, ConsistencyLevel.ALL)).isZero();
+  }
+
+  /** The table is truncated after the insertion, which stays in the registers of the sources. */
+  @Test
+  void aFetchedRegisterDoesNotUndoATruncation() {
+    int key = nodes.key(each -> holdsAsThird(last, each));
+    alter(2);
+    awaitEnd();
+    execute(insertion(key));
+    execute("TRUNCATE ks.t");
+
+    alter(3);
+    awaitEnd();
+
+    assertThat(hasRegister(last, key)).isTrue();
+    assertThat(read(key, ConsistencyLevel.ALL)).isZero();
+  }
+
   /** With two replicas, each decision needs the new one. */
   @Test
   void conditionalUpdatesDoNotWaitForTheRemovalOfRows() {

@@ -4,11 +4,11 @@ import static io.quorate.protocol.ConsistencyLevel.ANY;
 import static io.quorate.protocol.ConsistencyLevel.LOCAL_ONE;
 import static io.quorate.protocol.ConsistencyLevel.LOCAL_SERIAL;
 import static io.quorate.protocol.ConsistencyLevel.SERIAL;
+import static io.quorate.simulation.LostMessages.asks;
+import static io.quorate.simulation.LostMessages.isCommit;
+import static io.quorate.simulation.LostMessages.mayUpdate;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.netty.buffer.ByteBuf;
-import io.netty.buffer.ByteBufUtil;
-import io.netty.buffer.Unpooled;
 import io.quorate.coordinator.internode.Verb;
 import io.quorate.coordinator.paxos.RegisterRows;
 import io.quorate.environment.Shards;
@@ -26,11 +26,9 @@ import io.quorate.sstable.row.ReadResult;
 import io.quorate.sstable.table.ReadFailure;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
-import net.jpountz.lz4.LZ4Factory;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -40,10 +38,6 @@ import org.junit.jupiter.api.Test;
  */
 class SharedRegistersTest {
   private static final int KEYS = 12;
-  private static final int TO_RELAY = 4;
-  private static final int PACKED = 6;
-  private static final int COMMIT = 4;
-  private static final int CHOSEN = 8;
 
   private final LostMessages messages = new LostMessages();
   private final RegionsCluster regions =
@@ -89,48 +83,16 @@ class SharedRegistersTest {
     return List.of(d.name(), e.name(), f.name()).contains(name);
   }
 
-  /** Returns a message as it was before it was packed. */
-  private static ByteBuf plain(ByteBuf message) {
-    if (message.getByte(0) != PACKED) {
-      return message;
-    }
-    byte[] block = ByteBufUtil.getBytes(message, 5, message.readableBytes() - 5);
-    return Unpooled.wrappedBuffer(
-        LZ4Factory.safeInstance().safeDecompressor().decompress(block, message.getInt(1)));
-  }
-
-  private static boolean asks(ByteBuf message, Verb... verbs) {
-    ByteBuf plain = plain(message);
-    return plain.getByte(0) != MessageTap.RESPONSE
-        && Arrays.asList(verbs).contains(Verb.of(plain.getByte(1)));
-  }
-
-  /** Returns whether a message may tell its receiver about an update. */
-  private static boolean mayUpdate(ByteBuf message) {
-    return asks(message, Verb.PAXOS, Verb.SERIAL_STATEMENT, Verb.MUTATION, Verb.HINT);
-  }
-
-  /** Returns whether a message says that a proposal was chosen. */
-  private static boolean isCommit(ByteBuf message) {
-    if (!asks(message, Verb.PAXOS)) {
-      return false;
-    }
-    ByteBuf in = plain(message).duplicate();
-    int kind = in.readByte();
-    in.skipBytes(21);
-    int addresses = kind == MessageTap.REQUEST ? 0 : kind == TO_RELAY ? in.readByte() : 1;
-    for (int i = 0; i < addresses; i++) {
-      in.skipBytes(in.readByte() + Short.BYTES);
-    }
-    int request = in.readByte();
-    return request == COMMIT || request == CHOSEN;
-  }
-
   /** Tries to set each row to 1. */
   private void update(SimulatedHost host, ConsistencyLevel serial) {
+    update(host, serial, "v = 1", "v = 0");
+  }
+
+  private void update(
+      SimulatedHost host, ConsistencyLevel serial, String change, String condition) {
     List<Result> results = new ArrayList<>();
     for (int key = 0; key < KEYS; key++) {
-      String cql = "UPDATE ks.t SET v = 1 WHERE k = " + key + " IF v = 0";
+      String cql = "UPDATE ks.t SET %s WHERE k = %d IF %s".formatted(change, key, condition);
       regions.send(host, cql, ANY, serial, results::add);
     }
     regions.runSeconds(2);
@@ -201,6 +163,8 @@ class SharedRegistersTest {
             || (from.equals(e.name()) && MessageTap.isReadOfRegisters(message)));
     addDatacenter();
     update(old, LOCAL_SERIAL);
+    // A register brings its last update along, so only an earlier one can be missing.
+    update(old, LOCAL_SERIAL, "b = 'later'", "v = 1");
     if (restarts) {
       messages.lose((from, to, message) ->
           updates.loses(from, to, message)

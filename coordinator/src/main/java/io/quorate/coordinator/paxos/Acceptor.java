@@ -6,6 +6,7 @@ import io.quorate.coordinator.lock.Intent;
 import io.quorate.coordinator.paxos.PaxosRequest.Evidence;
 import io.quorate.coordinator.paxos.PaxosRequest.Partition;
 import io.quorate.coordinator.replica.LocalReplica;
+import io.quorate.coordinator.replica.PurgeHorizon;
 import io.quorate.coordinator.request.StatementOutcome;
 import io.quorate.environment.Answer;
 import io.quorate.environment.Backoff;
@@ -15,7 +16,9 @@ import io.quorate.environment.Invariant;
 import io.quorate.environment.Randomness;
 import io.quorate.environment.Shard;
 import io.quorate.environment.Shards;
+import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.InternalTable;
+import io.quorate.metadata.TableMetadata;
 import io.quorate.sstable.ReadCommand;
 import io.quorate.sstable.StorageEngine;
 import io.quorate.sstable.commitlog.SyncStart;
@@ -129,24 +132,63 @@ public final class Acceptor {
   /**
    * Stores registers that another owner has sent. Answers on the calling shard when they are in
    * use.
+   *
+   * <p>The committed proposal of each register is applied to the rows first. The sender may be the
+   * only replica that has applied it, and may die before it sends its rows. No proposer would then
+   * send the proposal to this node, because the register says that it is applied. Earlier proposals
+   * are in the rows of a majority.
    */
-  public void applyFetched(PartitionRows fetched, Answer<Done, ReplicaRefusal> answer) {
+  public void applyFetched(
+      PartitionRows fetched, ClusterMetadata metadata, Answer<Done, ReplicaRefusal> answer) {
     Answer<Done, ReplicaRefusal> back = answer.on(shards.currentOrFirst());
     Mutation whole =
         Mutation.of(
             InternalTable.REGISTERS.id(), fetched.token(), fetched.key(), fetched.fragment());
+    List<Write> writes = committedUpdates(fetched, metadata);
     // A register has up to two proposals, each of which can be nearly as large as a mutation.
+    writes.addAll(split(whole, Long.MAX_VALUE));
     applyAll(
-        whole.split(maxMutationBytes()).iterator(),
+        writes.iterator(),
         Answer.of(
             done -> shards.owner(fetched.token()).execute(() -> use(fetched, back)),
             answer::failed));
   }
 
-  private void applyAll(Iterator<Mutation> left, Answer<Done, ReplicaRefusal> answer) {
-    Mutation next = left.next();
+  /** A mutation, and the epoch with which it was planned. */
+  private record Write(Mutation mutation, long epoch) {}
+
+  /**
+   * Returns the updates of the committed proposals in some registers. An update is left out if it
+   * is so old that a later deletion may have been purged. Repair has spread such an update.
+   */
+  private List<Write> committedUpdates(PartitionRows registers, ClusterMetadata metadata) {
+    List<Write> updates = new ArrayList<>();
+    for (PaxosRegister register : RegisterRows.registers(registers.fragment()).values()) {
+      Proposal committed = register.committed();
+      if (committed == null || committed.isEmpty()) {
+        continue;
+      }
+      Mutation update = Mutation.of(committed.mutation());
+      TableMetadata table = metadata.table(update.tableId());
+      if (table != null
+          && committed.epoch() >= metadata.truncatedAt(table)
+          && !PurgeHorizon.mayUndoDeletions(metadata, table, update, clock.wallSeconds())) {
+        updates.addAll(split(update, committed.epoch()));
+      }
+    }
+    return updates;
+  }
+
+  private List<Write> split(Mutation mutation, long epoch) {
+    return mutation.split(maxMutationBytes()).stream().map(part -> new Write(part, epoch)).toList();
+  }
+
+  private void applyAll(Iterator<Write> left, Answer<Done, ReplicaRefusal> answer) {
+    Write next = left.next();
     local.apply(
-        next, left.hasNext() ? Answer.of(done -> applyAll(left, answer), answer::failed) : answer);
+        next.mutation(),
+        next.epoch(),
+        left.hasNext() ? Answer.of(done -> applyAll(left, answer), answer::failed) : answer);
   }
 
   private void use(PartitionRows fetched, Answer<Done, ReplicaRefusal> answer) {

@@ -318,7 +318,7 @@ public final class RangeFetch {
         Answer<Done, ReplicaRefusal> answer =
             Answer.of(done -> applied(), refusal -> refused(partition, refusal));
         if (ofRegisters) {
-          acceptor.applyFetched(partition, answer);
+          acceptor.applyFetched(partition, node.ring.metadata(), answer);
         } else if (onlyMissing) {
           applyMissing(partition, epoch, answer);
         } else {
@@ -419,6 +419,7 @@ public final class RangeFetch {
     } else {
       acceptor.applyFetched(
           page.rows.partitions().getFirst(),
+          node.ring.metadata(),
           Answer.of(done -> fetchRegisters.run(), refusal -> fail(refusal.why())));
     }
   }
