@@ -333,13 +333,26 @@ class TransactionDriversTest {
     }
   }
 
+  /** Without one, a transaction that is late for its commit is refused, and does not time out. */
+  private static Map<String, ByteBuffer> newRequestId() {
+    UUID id = Uuids.timeBased();
+    ByteBuffer bytes =
+        ByteBuffer.allocate(16)
+            .putLong(id.getMostSignificantBits())
+            .putLong(id.getLeastSignificantBits());
+    return Map.of("quorate-request-id", bytes.flip());
+  }
+
   @Test
   void aTimeoutDoesNotBreakTheConnectionOfApachesDriver() {
     PreparedStatement hasty =
         admin.prepare(block("UPDATE app.t USING TIMEOUT 1ms SET w = 'late' WHERE k IN ?;"));
     List<Integer> keys = IntStream.range(300, 400).boxed().toList();
     List<CompletableFuture<Throwable>> errors =
-        Stream.generate(() -> admin.executeAsync(hasty.bind(keys)).handle((_, error) -> error))
+        Stream.generate(() ->
+                admin
+                    .executeAsync(hasty.bind(keys).setCustomPayload(newRequestId()))
+                    .handle((_, error) -> error))
             .map(CompletionStage::toCompletableFuture)
             .limit(12)
             .toList();
