@@ -38,7 +38,9 @@ final class SimulatedRestore {
       SimulatedRestore.<ChangeOutcome, RequestFailure>await(
           cluster,
           first,
-          answer -> via.ring().change(step.change(), world.nowNanos() + LIMIT_NANOS, answer));
+          answer ->
+              via.ring()
+                  .change(step.change(), world.nowNanos() + cluster.limit(LIMIT_NANOS), answer));
     }
     world.runFor(TimeUnit.SECONDS.toNanos(1));
     for (SimulatedHost host : cluster.dataHosts()) {
@@ -60,7 +62,7 @@ final class SimulatedRestore {
         .shard(host, 0)
         .execute(() ->
             work.accept(Answer.of(done -> ended.add(""), failure -> ended.add("" + failure))));
-    cluster.world().runUntil(() -> !ended.isEmpty(), LIMIT_NANOS);
+    cluster.world().runUntil(() -> !ended.isEmpty(), cluster.limit(LIMIT_NANOS));
     if (!ended.equals(List.of(""))) {
       throw new IllegalStateException("the restore fails at " + host.name() + ": " + ended);
     }
