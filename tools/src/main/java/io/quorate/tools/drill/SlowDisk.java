@@ -61,6 +61,7 @@ final class SlowDisk implements Drill {
   public void run(Stage stage) {
     List<Session> sessions =
         stage.nodes().stream().map(node -> stage.only(node, TIME_LIMIT.plusSeconds(5))).toList();
+    warmUp(stage, sessions);
     slowAll(stage, sessions, SLOW_MILLIS);
     slowAll(stage, sessions, VERY_SLOW_MILLIS);
     slowFirst(stage, sessions.subList(1, sessions.size()));
@@ -71,6 +72,15 @@ final class SlowDisk implements Drill {
 
   private static DrillWorkload load(Stage stage, String name, List<Session> by, Write write) {
     return stage.load(name, by, write, QUORUM, Math.ceilDiv(stage.perSecond(), RATE_DIVISOR));
+  }
+
+  /** New JVMs on few cores lack CPU time while they compile, and then refuse some requests. */
+  private static void warmUp(Stage stage, List<Session> sessions) {
+    stage.report().progress("load with fast disks");
+    load(stage, "fast: IF", sessions, Write.IF);
+    load(stage, "fast: transactions", sessions, Write.TRANSACTION);
+    stage.hold();
+    stage.endLoads();
   }
 
   private static void slowAll(Stage stage, List<Session> sessions, int syncMillis) {
