@@ -75,6 +75,9 @@ class SlowClusterTest {
     assertThat(regions.execute(first, RegionsCluster.transfer(0, 1), QUORUM))
         .matches(it -> !it.isFailure());
     regions.runSeconds(5);
+    assertThat(cluster.hosts())
+        .as("equally slow nodes are not sick")
+        .allMatch(host -> cluster.node(host).parts().internode().peers().own().trouble() == null);
 
     BackupOrder order = new BackupOrder("first", "", "", false, false);
     cluster

@@ -251,7 +251,7 @@ public final class CommitLog {
   }
 
   /**
-   * The time that a sync takes at present: at least 1 µs, or 0 before the first one. One slow sync
+   * The time that a sync takes at present: at least 1 µs, or 0 before the second one. One slow sync
    * counts only while it runs. Safe for concurrent use.
    */
   public long recentSyncNanos() {
@@ -427,6 +427,7 @@ public final class CommitLog {
 
   private void syncRound() throws SegmentWriter.SyncFailure {
     Syncs before = syncs;
+    boolean usesDisk = writer.hasUnsynced(); // otherwise its time says nothing about the disk
     long beganNanos = clock.nanos();
     syncs =
         new Syncs(
@@ -440,15 +441,15 @@ public final class CommitLog {
       writer.sync();
     } finally {
       long tookNanos = clock.nanos() - beganNanos;
-      long recentNanos = Math.max(1_000, Math.min(tookNanos, before.lastNanos()));
+      long lastNanos = Math.max(1_000, tookNanos);
       syncs =
           new Syncs(
               before.count() + 1,
               before.nanos() + tookNanos,
-              tookNanos,
-              recentNanos,
+              usesDisk ? lastNanos : before.lastNanos(),
+              usesDisk ? Math.min(lastNanos, before.lastNanos()) : before.recentNanos(),
               false,
-              beganNanos);
+              usesDisk ? beganNanos : before.beganNanos());
     }
   }
 

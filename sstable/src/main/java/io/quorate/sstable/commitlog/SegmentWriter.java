@@ -150,6 +150,10 @@ final class SegmentWriter {
     }
   }
 
+  boolean hasUnsynced() {
+    return unsynced;
+  }
+
   /** Ends the current segment and returns it. Records that were not written are dropped. */
   @Nullable OpenSegment endSegment() {
     OpenSegment left = segment;
