@@ -33,6 +33,10 @@ final class RegionMistakes {
                   "batch(); // drops",
                   "if (ON) { choose(owners); } else { batch(); } // drops")),
           mistake(
+              "RIVALS_DO_NOT_PAUSE",
+              () -> new RivalProposersTest().bothAnswerWhateverTheTimeBetweenTheirRequests(),
+              new Edit(QUEUE, "hadUnusedBallot && ballot == null", "false")),
+          mistake(
               "A_REPETITION_IS_REFUSED_AS_NOT_APPLIED",
               () -> new BlockedRowsTest().onlyATransactionWithoutARequestIdIsRefusedAsNotApplied(),
               new Edit(

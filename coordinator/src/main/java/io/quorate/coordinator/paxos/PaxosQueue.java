@@ -380,12 +380,15 @@ final class PaxosQueue {
     RequestQuorum deciding = owners.deciding();
     roundNanos = node.replicas().roundNanos(deciding);
     Optional<RequestFailure> unavailable = deciding.unavailable(node.replicas()::isAlive);
+    boolean hadUnusedBallot = ballot != null && !clean;
     if (unavailable.isPresent()) {
       failAll(unavailable.get());
     } else if (failures > 0 && node.replicas().memory().isFull()) {
       endBallot(highest); // its rows would probably be dropped again
     } else if (givesWay()) {
       batch();
+    } else if (hadUnusedBallot && ballot == null) {
+      endBallot(rivalry.latest()); // without a pause, the two could preempt each other for ever
     } else if (ballot != null && now - chosenNanos <= MAX_CHOSEN_NANOS) {
       choose(owners);
     } else if (mayPeek()) {
@@ -405,7 +408,6 @@ final class PaxosQueue {
     if (rival == null) {
       return false;
     }
-    highest = Ballot.later(highest, rivalry.latest());
     ballot = null; // the next request would be refused
     if (locks != null) {
       locks.endBallot();
@@ -670,7 +672,8 @@ final class PaxosQueue {
   // ---- prepare
 
   private void prepare(Owners owners) {
-    Ballot next = highest.next(node.clock().wallMicros(), node.hostId());
+    Ballot next =
+        Ballot.later(highest, rivalry.latest()).next(node.clock().wallMicros(), node.hostId());
     highest = next;
     if (locks != null) {
       locks.endBallot();
