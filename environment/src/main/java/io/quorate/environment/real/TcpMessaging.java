@@ -72,7 +72,9 @@ final class TcpMessaging implements Messaging {
   /** The time limit of the first attempt to connect. It doubles after a failure. */
   private static final int CONNECT_TIMEOUT_MILLIS = 2_000;
 
+  /** Then it is short again, because TCP resends the SYN of a long attempt ever more rarely. */
   private static final int MAX_CONNECT_DOUBLINGS = 2;
+
   private static final int HELLO_TIMEOUT_SECONDS = 10;
 
   /** The longest time for which a message waits for the next one. */
@@ -746,6 +748,7 @@ final class TcpMessaging implements Messaging {
     private void connected(Channel open, Identity identity) {
       connecting = false;
       connectAgain = false;
+      failures = 0;
       backoff.reset();
       channels.add(open);
       channel = open;
@@ -818,6 +821,9 @@ final class TcpMessaging implements Messaging {
       @Override
       public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
         if (traffic == Traffic.CONTROL && context.channel().equals(channel)) {
+          if (logLimit.permits()) {
+            log.info("connecting to {} again: {}", endpoint, cause.getMessage());
+          }
           disconnect(endpoint);
         }
         context.close();
