@@ -38,6 +38,9 @@ final class CongestedLink implements Drill {
   /** Six new JVMs on few cores compile for seconds, and may miss time limits meanwhile. */
   private static final long WARM_UP_MILLIS = 20_000;
 
+  /** The queues need this time to hold more than the five seconds by which a clock may differ. */
+  private static final long MIN_CONGESTION_NANOS = 30_000_000_000L;
+
   /** The direction of the link that leads to each side. */
   private final List<Bottleneck> towards = List.of(new Bottleneck(), new Bottleneck());
 
@@ -96,11 +99,11 @@ final class CongestedLink implements Drill {
     report.progress(
         "load at LOCAL_QUORUM and LOCAL_SERIAL: each side writes %d kB/s"
             .formatted(WRITTEN_BYTES_PER_SECOND / 1_000));
-    Stage.pause(Math.min(WARM_UP_MILLIS, stage.holdNanos() / 1_000_000));
+    Stage.pause(WARM_UP_MILLIS);
     loads.forEach(DrillWorkload::measure);
-    long failedBefore = failures(loads);
+    long failedBefore = stage.failures();
     congest(stage);
-    long failed = failures(loads) - failedBefore;
+    long failed = stage.failures() - failedBefore;
     report.promise(failed == 0, failed + " requests at LOCAL_ levels failed in the congestion");
     towards.forEach(link -> link.limit(RELIEVED_BYTES_PER_SECOND));
     long relieved = System.nanoTime();
@@ -116,13 +119,6 @@ final class CongestedLink implements Drill {
     stage.verifyWrites(relieved);
   }
 
-  private static long failures(List<DrillWorkload> loads) {
-    return loads.stream()
-        .map(DrillWorkload::totals)
-        .mapToLong(totals -> totals.failed() + totals.unknown())
-        .sum();
-  }
-
   /** Limits the link for the duration of the drill, and then ends the loads. */
   private void congest(Stage stage) {
     Report report = stage.report();
@@ -133,7 +129,7 @@ final class CongestedLink implements Drill {
     Set<String> wrongClocks = new TreeSet<>();
     long begin = System.nanoTime();
     towards.forEach(link -> link.limit(LINK_BYTES_PER_SECOND));
-    while (System.nanoTime() - begin < stage.holdNanos()) {
+    while (System.nanoTime() - begin < Math.max(MIN_CONGESTION_NANOS, stage.holdNanos())) {
       Stage.pause(1_000);
       stage.nodes().stream()
           .filter(CongestedLink::doubtsItsClock)
@@ -146,6 +142,8 @@ final class CongestedLink implements Drill {
     report.fact("link_bytes_per_second", rate);
     report.step(
         "congested", (end - begin) / 1e9, "the link carried " + rate / 1_000 + " kB/s each way");
+    report.timeLimit(
+        rate >= LINK_BYTES_PER_SECOND * 3 / 4, "the clients were too slow to congest the link");
     int downs = stage.eventLog().all(begin, end, event -> event.type() == EventType.DOWN).size();
     report.promise(downs == 0, "a node was reported DOWN " + downs + " times");
     report.promise(wrongClocks.isEmpty(), wrongClocks.size() + " nodes reported a wrong clock");

@@ -191,7 +191,11 @@ final class DrillWorkload implements AutoCloseable {
     }
     lastSuccessNanos = now;
     if (isWrite) {
+      // The key is new, so an IF that was not applied shows as a lost write.
       acknowledged.add(key);
+      if (kind == Write.TRANSACTION) {
+        acknowledged.add(-key);
+      }
     } else if (!hasRow(page, key)) {
       staleReads++;
     }

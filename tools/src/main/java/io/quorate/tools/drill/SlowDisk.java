@@ -62,12 +62,14 @@ final class SlowDisk implements Drill {
     List<Session> sessions =
         stage.nodes().stream().map(node -> stage.only(node, TIME_LIMIT.plusSeconds(5))).toList();
     warmUp(stage, sessions);
+    long failedBefore = stage.failures();
     slowAll(stage, sessions, SLOW_MILLIS);
     slowAll(stage, sessions, VERY_SLOW_MILLIS);
     slowFirst(stage, sessions.subList(1, sessions.size()));
     delaySyncs(stage.nodes(), 0);
     stage.verifyWrites(System.nanoTime());
-    stage.promiseNoFailure("with slow disks");
+    long failed = stage.failures() - failedBefore;
+    stage.report().promise(failed == 0, failed + " requests failed with slow disks");
   }
 
   private static DrillWorkload load(Stage stage, String name, List<Session> by, Write write) {

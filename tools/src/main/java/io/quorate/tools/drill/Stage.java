@@ -283,6 +283,14 @@ final class Stage implements AutoCloseable {
     loads.forEach(DrillWorkload::close);
   }
 
+  /** Returns the requests of all loads so far that have failed, or whose outcome is unknown. */
+  long failures() {
+    return loads.stream()
+        .map(DrillWorkload::totals)
+        .mapToLong(totals -> totals.failed() + totals.unknown())
+        .sum();
+  }
+
   int perSecond() {
     return perSecond;
   }
@@ -548,20 +556,15 @@ final class Stage implements AutoCloseable {
 
   /** Adds the guarantee that no request failed. */
   void promiseNoFailure() {
-    promiseNoFailure("at QUORUM");
-  }
-
-  void promiseNoFailure(String kindOfRequests) {
     long failed =
         report.total(DrillWorkload.Totals::failed) + report.total(DrillWorkload.Totals::unknown);
     report.promise(
         failed == 0,
         String.format(
             Locale.ROOT,
-            "%,d of %,d requests %s failed",
+            "%,d of %,d requests at QUORUM failed",
             failed,
-            report.total(DrillWorkload.Totals::requests),
-            kindOfRequests));
+            report.total(DrillWorkload.Totals::requests)));
   }
 
   @Override
