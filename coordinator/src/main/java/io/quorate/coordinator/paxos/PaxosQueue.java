@@ -144,6 +144,9 @@ final class PaxosQueue {
    */
   private boolean clean;
 
+  /** True once this ballot has a proposal of its own. To complete another's serves no request. */
+  private boolean isUsed;
+
   /** True if the replicas have different rows. Then the next batch reads them from a majority. */
   private boolean differs;
 
@@ -380,7 +383,7 @@ final class PaxosQueue {
     RequestQuorum deciding = owners.deciding();
     roundNanos = node.replicas().roundNanos(deciding);
     Optional<RequestFailure> unavailable = deciding.unavailable(node.replicas()::isAlive);
-    boolean hadUnusedBallot = ballot != null && !clean;
+    boolean hadUnusedBallot = ballot != null && !isUsed;
     if (unavailable.isPresent()) {
       failAll(unavailable.get());
     } else if (failures > 0 && node.replicas().memory().isFull()) {
@@ -698,6 +701,7 @@ final class PaxosQueue {
     rivalry.tookOver(promised);
     sequence = 0;
     clean = false;
+    isUsed = false;
     Proposal before = chosen;
     Proposal open = null;
     chosen = null;
@@ -1060,6 +1064,7 @@ final class PaxosQueue {
       List<StatementOutcome> outcomes,
       byte[] mutation,
       List<Intent> intents) {
+    isUsed = true;
     long epoch = owners.metadata.epoch();
     return new Proposal(
         nextNumber(), predecessor(), epoch, nowSeconds, outcomes, mutation, intents);
@@ -1096,7 +1101,7 @@ final class PaxosQueue {
           chosen = proposal;
           chosenNanos = node.clock().nanos();
           clean = true;
-          preemptions = 0;
+          preemptions = isUsed ? 0 : preemptions;
           then.accept(replies.keySet());
         });
   }
