@@ -635,7 +635,7 @@ final class Assembly {
     raft.contacts(this::contacts);
     raft.sickMembers(() ->
         ring.metadata().members().stream()
-            .filter(internode.peers()::isUnfitToLead)
+            .filter(node -> internode.peers().isUnfitToLead(node, this::isAlive))
             .map(RaftMetadataRing::peer)
             .toList());
     internode.onOneWay(

@@ -9,6 +9,7 @@ import io.quorate.raft.RaftStatus.PeerStatus;
 import io.quorate.raft.Ready.Envelope;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
@@ -51,6 +52,8 @@ public final class RaftNode {
   /** The election timeouts for which a sick leader keeps its role. Short troubles pass. */
   private static final int PATIENCE_SICK_CHECKS = 20;
 
+  private static final int MAX_HAND_OVER_DOUBLINGS = 5;
+
   private enum Life {
     NEW,
     STARTING,
@@ -81,6 +84,9 @@ public final class RaftNode {
 
   private Supplier<Collection<PeerId>> sickMembers = List::of;
   private int sickChecks;
+
+  /** How often this member has given way as sick since it last led for long in good health. */
+  private int handOvers;
 
   private Life life = Life.NEW;
   private Ring ring = Ring.FIRST;
@@ -396,7 +402,7 @@ public final class RaftNode {
   public void handOver() {
     onShard(() -> {
       RaftCore running = running();
-      PeerId to = running == null || !running.isLeader() ? null : successor(running, List.of());
+      PeerId to = running == null || !running.isLeader() ? null : successor(running);
       if (to != null) {
         transferLeadership(to);
       }
@@ -770,9 +776,9 @@ public final class RaftNode {
   }
 
   /** The active voter that has most of the log, or null when none is active. */
-  private static @Nullable PeerId successor(RaftCore leader, Collection<PeerId> excluded) {
+  private static @Nullable PeerId successor(RaftCore leader) {
     return leader.configuration().voters().stream()
-        .filter(voter -> leader.isActive(voter) && !excluded.contains(voter))
+        .filter(leader::isActive)
         .max(Comparator.comparingLong(leader::matchIndex))
         .orElse(null);
   }
@@ -785,7 +791,7 @@ public final class RaftNode {
    */
   private void leaveWhenStalled(RaftCore running) {
     long applyTicks = applyWatch.stalledTicks(running.commitIndex(), state.settledIndex(), tick);
-    PeerId best = successor(running, List.of());
+    PeerId best = successor(running);
     if (best == null) {
       successorWatch.stalledTicks(0, Long.MAX_VALUE, tick);
       return;
@@ -803,14 +809,26 @@ public final class RaftNode {
     }
   }
 
-  /** Transfers leadership to a healthy voter when this leader has been sick for some time. */
+  /**
+   * Transfers leadership to a healthy voter when this leader has been sick for some time. That
+   * voter may have a bad link too, and give the role back. Then this member waits longer, and tries
+   * another one.
+   */
   private void leaveWhenSick(RaftCore running) {
     Collection<PeerId> sick = running.isLeader() ? sickMembers.get() : List.of();
     sickChecks = sick.contains(config.self()) ? sickChecks + 1 : 0;
-    PeerId best = sickChecks < PATIENCE_SICK_CHECKS ? null : successor(running, sick);
-    if (best != null) {
+    int patience = PATIENCE_SICK_CHECKS << Math.min(handOvers, MAX_HAND_OVER_DOUBLINGS);
+    boolean hasLedForLong = tick - leaderSinceTick > (long) patience * config.electionTicks();
+    if (running.isLeader() && sickChecks == 0 && hasLedForLong) {
+      handOvers = 0;
+    }
+    List<PeerId> fit = new ArrayList<>(running.configuration().voters());
+    fit.removeIf(
+        voter -> sickChecks < patience || sick.contains(voter) || !running.isActive(voter));
+    if (!fit.isEmpty()) {
+      fit.sort(Comparator.comparingLong(running::matchIndex).reversed());
       sickChecks = 0;
-      leave(running, "is sick", best);
+      leave(running, "is sick", fit.get(handOvers++ % fit.size()));
     }
   }
 

@@ -142,13 +142,15 @@ public final class Peers {
   }
 
   /**
-   * Returns whether a node should not lead the metadata ring. That includes this node while another
+   * Returns whether a node should not lead the metadata ring. That includes this node while a live
    * one does not hear it: that node would get no new metadata, and requests would wait there.
    */
-  public boolean isUnfitToLead(NodeInfo node) {
+  public boolean isUnfitToLead(NodeInfo node, Predicate<UUID> isAlive) {
     return isSick(node)
         || (node.hostId().equals(hostId)
-            && links().stream().anyMatch(link -> link.trouble() == Trouble.DEAF));
+            && links().stream()
+                .filter(link -> link.trouble() == Trouble.DEAF || link.trouble() == Trouble.SILENT)
+                .anyMatch(link -> isAlive.test(link.node().hostId())));
   }
 
   /** Returns the time of a message to a node and back; 0 while it is unknown. */
