@@ -118,6 +118,16 @@ class MajorityLostTest {
   }
 
   @Test
+  void aNewRingStartsOnSlowDisks() {
+    start();
+    loseTwoVoters();
+    world.runFor(TimeUnit.SECONDS.toNanos(30));
+    cluster.hosts().forEach(host -> host.slowSyncs(TimeUnit.SECONDS.toNanos(2)));
+
+    assertThat(recoverAt(survivor())).isEqualTo("done");
+  }
+
+  @Test
   void aNewRingStartsFromTheSurvivorsAndExcludesLostVoters() {
     start();
     assertThat(recoverAt(survivor())).contains("follows the leader");

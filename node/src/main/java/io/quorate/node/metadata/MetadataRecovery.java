@@ -40,7 +40,9 @@ import org.slf4j.LoggerFactory;
 public final class MetadataRecovery {
   private static final Logger log = LoggerFactory.getLogger(MetadataRecovery.class);
   private static final long ASK_NANOS = TimeUnit.SECONDS.toNanos(3);
-  private static final long BEGIN_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+  /** A node needs about ten syncs to begin a ring, and its disk may be slow. */
+  private static final long BEGIN_NANOS = TimeUnit.SECONDS.toNanos(60);
 
   private final Environment environment;
   private final Shard shard;

@@ -62,7 +62,7 @@ public final class PauseMember implements NodeService {
   /** The pauses in force, by number, with the last step for which this node has begun to drain. */
   private final Map<Long, Long> drainedSteps = new TreeMap<>();
 
-  /** The pauses in a row that this node has ended because live nodes were slow with a snapshot. */
+  /** The pauses in a row in which the snapshots of live nodes took over half of the limit. */
   private int slowSnapshots;
 
   /** The number of the last such pause. */
@@ -210,12 +210,13 @@ public final class PauseMember implements NodeService {
     boolean awaitsSnapshots = pause.step() == TransactionPause.Step.DRAINED && down.isEmpty();
     limitNanos <<= awaitsSnapshots ? Math.min(slowSnapshots, MAX_DOUBLINGS) : 0;
     boolean isOverdue = nowNanos - seenNanos >= limitNanos;
+    // The next leader must know this too, although it may have seen the pause later.
+    slowPause = awaitsSnapshots && nowNanos - seenNanos >= limitNanos / 2 ? number : slowPause;
     if (!isLeader.getAsBoolean() || !(isOverdue || leavesOut)) {
       again.run();
       return;
     }
     if (isOverdue) {
-      slowPause = awaitsSnapshots ? number : slowPause;
       log.warn("a pause of transactions expires; it has waited for {}", pause.awaited());
     }
     ring.change(
