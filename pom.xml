@@ -41,6 +41,7 @@
     <maven.compiler.release>25</maven.compiler.release>
     <java.command>java</java.command>
     <compiler.lint>-Xlint:all,-processing,-serial,-options,-classfile,-requires-automatic,-exports,-this-escape</compiler.lint>
+    <compiler.warnings>-Werror</compiler.warnings>
 
     <netty.version>4.2.18.Final</netty.version>
     <!-- The version in Spring Boot 3.0.0. The driver must work with it. -->
@@ -257,7 +258,7 @@
           </execution>
         </executions>
         <configuration>
-          <version>[25,26)</version>
+          <version>[25,)</version>
           <!-- On JDK 25, Maven compiles all modules in its own JVM, which is much faster. -->
           <useJdk>IfMatch</useJdk>
         </configuration>
@@ -270,7 +271,7 @@
           <parameters>true</parameters>
           <compilerArgs>
             <arg>${compiler.lint}</arg>
-            <arg>-Werror</arg>
+            <arg>${compiler.warnings}</arg>
             <arg>-J-XX:TieredStopAtLevel=1</arg>
             <arg>-J-XX:+UseSerialGC</arg>
           </compilerArgs>
@@ -291,10 +292,17 @@
     </profile>
 
     <profile>
-      <!-- Maven itself runs on JDK 25, so there is no toolchain whose "java" could be started. -->
+      <!-- Maven itself runs on JDK 25 or later, so there is no toolchain whose "java" could be started. -->
       <id>maven-on-jdk-25</id>
-      <activation><jdk>[25,26)</jdk></activation>
+      <activation><jdk>[25,)</jdk></activation>
       <properties><java.command>${java.home}/bin/java</java.command></properties>
+    </profile>
+
+    <profile>
+      <!-- A later JDK may have new warnings, which must not stop a user's first start. -->
+      <id>later-jdk</id>
+      <activation><jdk>[26,)</jdk></activation>
+      <properties><compiler.warnings>-nowarn</compiler.warnings></properties>
     </profile>
 
     <profile>

@@ -11,10 +11,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 
-/** Finds the Java 25 on which the server runs. The tests themselves may run on Java 17. */
+/** Finds the Java, 25 or later, on which the server runs. The tests themselves may run on Java 17. */
 final class ServerJava {
   private static final String VARIABLE = "QUORATE_JAVA_HOME";
-  private static final Pattern VERSION = Pattern.compile("(?m)^JAVA_VERSION=\"25[.\"+]");
+  private static final Pattern VERSION = Pattern.compile("(?m)^JAVA_VERSION=\"(2[5-9]|[3-9]\\d)");
 
   private ServerJava() {}
 
@@ -26,17 +26,17 @@ final class ServerJava {
   static Path find(Map<String, String> variables) {
     String chosen = variables.getOrDefault(VARIABLE, "");
     for (Path home : chosen.isEmpty() ? usualHomes() : List.of(Path.of(chosen))) {
-      if (isJava25(home)) {
+      if (isRecent(home)) {
         return home.resolve("bin/java");
       }
     }
     throw new IllegalStateException(
         chosen.isEmpty()
-            ? "the embedded node needs Java 25, and found none: install JDK 25 or the package"
+            ? "the embedded node needs Java 25 or later, and found none: install a JDK or the package"
                 + " quorate, or set "
                 + VARIABLE
                 + ". The tests can stay on their JDK."
-            : VARIABLE + " is " + chosen + ", which is not a directory with Java 25");
+            : VARIABLE + " is " + chosen + ", which is not a directory with Java 25 or later");
   }
 
   private static List<Path> usualHomes() {
@@ -51,6 +51,7 @@ final class ServerJava {
             "/opt",
             user + "/.sdkman/candidates/java",
             user + "/.jdks",
+            user + "/.cache/quorate/jdk",
             "/Library/Java/JavaVirtualMachines")) {
       File[] children = new File(parent).listFiles();
       if (children != null) {
@@ -64,7 +65,7 @@ final class ServerJava {
     return homes;
   }
 
-  private static boolean isJava25(Path home) {
+  private static boolean isRecent(Path home) {
     Path release = home.resolve("release");
     try {
       return Files.isExecutable(home.resolve("bin/java"))
