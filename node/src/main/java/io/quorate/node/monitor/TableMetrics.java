@@ -1,5 +1,11 @@
 package io.quorate.node.monitor;
 
+import java.util.stream.DoubleStream;
+import io.quorate.sstable.table.TableHistograms;
+import io.quorate.environment.Histogram;
+import io.prometheus.metrics.model.snapshots.ClassicHistogramBuckets;
+import io.prometheus.metrics.model.snapshots.HistogramSnapshot.HistogramDataPointSnapshot;
+import io.prometheus.metrics.model.snapshots.HistogramSnapshot;
 import io.prometheus.metrics.model.registry.MultiCollector;
 import io.prometheus.metrics.model.snapshots.CounterSnapshot;
 import io.prometheus.metrics.model.snapshots.CounterSnapshot.CounterDataPointSnapshot;
@@ -20,6 +26,13 @@ import java.util.function.ToLongFunction;
 final class TableMetrics implements MultiCollector {
   static final int MAX_TABLES = 100;
 
+  /** The upper bounds of the buckets of a duration: 2 us, 4 us, 8 us, …, 8.4 s, infinity. */
+  private static final double[] BOUNDS_SECONDS =
+      DoubleStream.concat(
+              DoubleStream.iterate(2, micros -> 2 * micros).limit(23).map(micros -> micros / 1e6),
+              DoubleStream.of(Double.POSITIVE_INFINITY))
+          .toArray();
+
   private final AdministeredNode node;
 
   private record Named(Labels labels, TableUse use) {}
@@ -35,7 +48,20 @@ final class TableMetrics implements MultiCollector {
         GaugeSnapshot.builder()
             .name("quorate_table_size_bytes")
             .help("Size of a table's SSTables on this node");
+    HistogramSnapshot.Builder reads =
+        HistogramSnapshot.builder()
+            .name("quorate_table_read_duration_seconds")
+            .help("Time in which this replica reads one partition of a table; sampled");
+    HistogramSnapshot.Builder writes =
+        HistogramSnapshot.builder()
+            .name("quorate_table_write_duration_seconds")
+            .help("Time in which this replica applies a write to a table, without the sync; sampled");
     for (Named table : tables) {
+      TableHistograms durations = node.engine().status().tableHistograms(table.use().tableId());
+      if (durations != null) {
+        add(reads, table, durations.readMicros());
+        add(writes, table, durations.writeMicros());
+      }
       sizes.dataPoint(
           GaugeDataPointSnapshot.builder()
               .value((double) table.use().diskBytes())
@@ -44,6 +70,8 @@ final class TableMetrics implements MultiCollector {
     }
     return MetricSnapshots.of(
         sizes.build(),
+        reads.build(),
+        writes.build(),
         greatest(
             tables,
             "largest_bytes",
@@ -71,6 +99,25 @@ final class TableMetrics implements MultiCollector {
             "deleted_rows_read",
             "Deleted and expired rows that reads had to skip",
             TableUse::deletedRowsRead));
+  }
+
+  /** A table without requests gets no series. */
+  private static void add(HistogramSnapshot.Builder durations, Named table, Histogram micros) {
+    if (micros.count() == 0) {
+      return;
+    }
+    long[] counts = new long[BOUNDS_SECONDS.length];
+    double sumMicros = 0;
+    for (int i = 0; i < micros.length(); i++) {
+      counts[Math.min(i / 2, counts.length - 1)] += micros.count(i);
+      sumMicros += micros.count(i) * (Histogram.leastOf(i) + Histogram.leastOf(i + 1)) / 2.0;
+    }
+    durations.dataPoint(
+        HistogramDataPointSnapshot.builder()
+            .classicHistogramBuckets(ClassicHistogramBuckets.of(BOUNDS_SECONDS, counts))
+            .sum(sumMicros / 1e6)
+            .labels(table.labels())
+            .build());
   }
 
   /** Returns the largest tables of the schema. Internal tables have no name. */

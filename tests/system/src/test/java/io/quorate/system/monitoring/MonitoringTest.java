@@ -154,6 +154,8 @@ class MonitoringTest {
     assertThat(samples)
         .containsEntry("quorate_table_writes_total" + labels, 2.0)
         .containsEntry("quorate_table_reads_total" + labels, 1.0)
+        .containsEntry("quorate_table_write_duration_seconds_count" + labels, 2.0)
+        .containsEntry("quorate_table_read_duration_seconds_count" + labels, 1.0)
         .containsEntry("quorate_table_sstables_read_total" + labels, 1.0)
         .containsEntry("quorate_table_deleted_rows_read_total" + labels, 1.0);
     assertThat(samples.get("quorate_table_size_bytes" + labels)).isPositive();
@@ -189,12 +191,19 @@ class MonitoringTest {
 
   @Test
   void everyMetricOfTheAlertsTheDashboardAndTheGuideExists() throws Exception {
+    // A table has durations from its first requests on.
+    session.execute("CREATE TABLE app.used (k int PRIMARY KEY)");
+    session.execute("INSERT INTO app.used (k) VALUES (1)");
+    session.execute("SELECT * FROM app.used WHERE k = 1");
     String alerts = Files.readString(DOCS.resolve("monitoring/alerts.yml"));
     String dashboard = Files.readString(DOCS.resolve("monitoring/grafana-dashboard.json"));
     assertThat(missing(alerts)).as("metrics in alerts.yml").isEmpty();
     assertThat(missing(dashboard)).as("metrics in grafana-dashboard.json").isEmpty();
     assertThat(missing(Files.readString(DOCS.resolve("guide/monitor.md"))))
         .as("metrics in monitor.md")
+        .isEmpty();
+    assertThat(missing(Files.readString(DOCS.resolve("guide/cassandra-metrics.md"))))
+        .as("metrics in cassandra-metrics.md")
         .isEmpty();
     assertThat((List<?>) JSON.std.mapFrom(dashboard).get("panels")).hasSizeGreaterThan(10);
     // Negative control.
