@@ -5,6 +5,8 @@ package io.quorate.environment;
  * each new connection, so a node may return with another address.
  */
 public record Endpoint(String host, int port) implements Comparable<Endpoint> {
+  /** The default port for messages between nodes. */
+  public static final int INTERNODE_PORT = 7000;
 
   public Endpoint {
     if (host.isEmpty()) {
@@ -38,6 +40,14 @@ public record Endpoint(String host, int port) implements Comparable<Endpoint> {
       throw new IllegalArgumentException(
           "'" + text + "' is not an address of the form host:port", e);
     }
+  }
+
+  /**
+   * Names a node for people, by its endpoint for other nodes. The default port is left out. Another
+   * port is shown, because it may be all that tells two nodes apart.
+   */
+  public String brief() {
+    return port == INTERNODE_PORT ? host : toString();
   }
 
   @Override

@@ -18,6 +18,10 @@ public enum Metric {
   SSTABLE_BYTES(Kind.AMOUNT),
   DISK_USED_SHARE(Kind.LEVEL),
   HEAP_USED_BYTES(Kind.LEVEL),
+  /** The CPU time of the process, as a share of all cores. */
+  CPU_USED_SHARE(Kind.LEVEL),
+  /** The members that a node sees as up, including itself. */
+  LIVE_NODES(Kind.LOW),
   /** The size of the cluster at that time. A sum over fewer nodes is incomplete. */
   CLUSTER_NODES(Kind.LEVEL);
 
@@ -29,7 +33,9 @@ public enum Metric {
     /** The highest sample in a step, and the sum of the nodes. */
     AMOUNT,
     /** The highest sample in a step, and the highest node. */
-    LEVEL
+    LEVEL,
+    /** The lowest sample in a step, and the highest node: that of the larger side of a cut. */
+    LOW
   }
 
   private final Kind kind;
@@ -48,11 +54,15 @@ public enum Metric {
 
   /** Returns the value of a step that had some samples, and gets a further one. */
   double withSample(double value, int samples, double sample) {
-    return kind == Kind.RATE ? value + (sample - value) / (samples + 1) : Math.max(value, sample);
+    return switch (kind) {
+      case RATE -> value + (sample - value) / (samples + 1);
+      case AMOUNT, LEVEL -> Math.max(value, sample);
+      case LOW -> samples == 0 ? sample : Math.min(value, sample);
+    };
   }
 
   /** Returns the value of some nodes and a further one. */
   double withNode(double value, double ofNode) {
-    return kind == Kind.LEVEL ? Math.max(value, ofNode) : value + ofNode;
+    return kind == Kind.LEVEL || kind == Kind.LOW ? Math.max(value, ofNode) : value + ofNode;
   }
 }

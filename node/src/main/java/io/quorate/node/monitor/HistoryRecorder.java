@@ -1,5 +1,6 @@
 package io.quorate.node.monitor;
 
+import io.quorate.environment.Endpoint;
 import io.quorate.environment.Clock;
 import io.quorate.environment.Environment;
 import io.quorate.environment.Shard;
@@ -54,6 +55,7 @@ public final class HistoryRecorder {
   // Owned by the thread.
   private LoadTotals lastTotals;
   private long lastCompactedBytes;
+  private double lastCpuSeconds = ProcessMetrics.cpuSeconds();
   private ClusterMetadata lastMetadata = ClusterMetadata.EMPTY;
   private Set<String> lastProblems = Set.of();
 
@@ -104,7 +106,7 @@ public final class HistoryRecorder {
   public void elected(PeerId leader, long term) {
     // A node that starts learns of an election that may be old.
     if (node.life().isNormal() || leader.equals(node.raft().status().self())) {
-      String host = leader.toString().replaceAll(":\\d+$", "");
+      String host = Endpoint.parse(leader.toString(), Endpoint.INTERNODE_PORT).brief();
       String text = host + " leads the metadata ring in term " + term;
       history.addRingEvent(nowMillis(), EventKind.ELECTION, text, new Span(term, term));
     }
@@ -115,7 +117,7 @@ public final class HistoryRecorder {
   }
 
   private static String host(NodeInfo info) {
-    return info.internode().host();
+    return info.internode().brief();
   }
 
   /** Samples end at multiples of ten seconds, so that all nodes measure the same time. */
@@ -136,9 +138,12 @@ public final class HistoryRecorder {
     Load load = new Load(lastTotals, LoadTotals.of(node, clock.nanos()));
     long compactedBytes = node.engine().maintenance().stats().writtenBytes();
     long newlyCompacted = compactedBytes - lastCompactedBytes;
+    double cpuSeconds = ProcessMetrics.cpuSeconds();
+    double cores = (cpuSeconds - lastCpuSeconds) * load.perSecond(1);
+    lastCpuSeconds = cpuSeconds;
     // The middle of the step that has just ended, even if the timer is a little early or late.
     long atMillis = nowMillis() - Period.SAMPLE_MILLIS / 2;
-    history.addSample(atMillis, metric -> value(metric, load, newlyCompacted));
+    history.addSample(atMillis, metric -> value(metric, load, newlyCompacted, cores));
     lastTotals = load.to();
     lastCompactedBytes = compactedBytes;
     if (node.life().isNormal()) {
@@ -148,7 +153,7 @@ public final class HistoryRecorder {
     shard.execute(this::scheduleSample);
   }
 
-  private double value(Metric metric, Load load, long compactedBytes) {
+  private double value(Metric metric, Load load, long compactedBytes, double cores) {
     return switch (metric) {
       case REQUESTS_PER_SECOND -> load.perSecond(load.requests());
       case ERRORS_PER_SECOND -> load.perSecond(load.errors(RequestStats.OF_CLUSTER));
@@ -167,6 +172,12 @@ public final class HistoryRecorder {
         yield Double.isNaN(usable) ? 0 : 1 - usable;
       }
       case HEAP_USED_BYTES -> (double) Metrics.usedHeap();
+      case CPU_USED_SHARE -> Math.min(1, cores / ProcessMetrics.cores());
+      case LIVE_NODES ->
+          (double) node.metadata().members().stream()
+              .map(NodeInfo::hostId)
+              .filter(member -> member.equals(node.hostId()) || node.isAlive(member))
+              .count();
       case CLUSTER_NODES -> node.metadata().members().size();
     };
   }
@@ -286,7 +297,7 @@ public final class HistoryRecorder {
     }
 
     private void add(Member member, String state) {
-      history.addNoticedEvent(nowMillis(), EventKind.NODE, member.endpoint().host() + " " + state);
+      history.addNoticedEvent(nowMillis(), EventKind.NODE, member.endpoint().brief() + " " + state);
     }
   }
 }

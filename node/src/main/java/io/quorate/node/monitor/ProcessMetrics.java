@@ -15,17 +15,29 @@ import java.util.concurrent.TimeUnit;
  * recommends, so that dashboards for any process show them.
  */
 final class ProcessMetrics {
+  private static final OperatingSystemMXBean SYSTEM =
+      ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class);
+
   private ProcessMetrics() {}
+
+  /** Returns the CPU time of the process since its start. */
+  static double cpuSeconds() {
+    return SYSTEM.getProcessCpuTime() / 1e9;
+  }
+
+  /** Returns the number of cores that the process may use. */
+  static int cores() {
+    return SYSTEM.getAvailableProcessors();
+  }
 
   static void addTo(MeterRegistry registry, StorageWatch watch) {
     Gauge.builder("process.resident.memory.bytes", watch, StorageWatch::residentBytes)
         .description("Memory of the process, without the parts that are on disk")
         .register(registry);
-    OperatingSystemMXBean system = ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class);
-    FunctionCounter.builder("process.cpu.seconds", system, bean -> bean.getProcessCpuTime() / 1e9)
+    FunctionCounter.builder("process.cpu.seconds", SYSTEM, _ -> cpuSeconds())
         .description("CPU time of the process")
         .register(registry);
-    if (system instanceof UnixOperatingSystemMXBean unix) {
+    if (SYSTEM instanceof UnixOperatingSystemMXBean unix) {
       Gauge.builder("process.open.fds", unix, UnixOperatingSystemMXBean::getOpenFileDescriptorCount)
           .description("Open files and connections")
           .register(registry);

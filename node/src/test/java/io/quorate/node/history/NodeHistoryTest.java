@@ -64,7 +64,7 @@ class NodeHistoryTest {
   @Test
   void aDaySurvivesAPowerLossInBoundedSpace() throws IOException {
     sample(2 * 8_640, 7);
-    assertThat(host.disk().size(METRICS)).isLessThan(20_000);
+    assertThat(host.disk().size(METRICS)).isLessThan(300 * (14 + 4 * Metric.ALL.size()));
     restartAfterPowerLoss();
     for (Period period : Period.values()) {
       assertThat(series(period).metrics().get("hints")).hasSize(period.steps).containsOnly(7.0);

@@ -2,7 +2,9 @@
 
 export const NONE = '–';
 
-export const host = address => address.replace(/:\d+$/, '').replace(/[[\]]/g, '');
+/** Leaves out a default port. Another one may be all that tells two nodes apart. */
+export const host = address => address.replace(/^\[?(.*?)\]?:(7000|9042)$/, '$1');
+
 export const tableName = table => `${table.keyspace}.${table.table}`;
 export const words = constant => constant.toLowerCase().replaceAll('_', ' ');
 export const sentence = text => text[0].toUpperCase() + text.slice(1) + '.';

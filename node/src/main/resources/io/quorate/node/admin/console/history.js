@@ -38,12 +38,13 @@ export async function askHistory(period, address) {
 export function historyChart(history, {title, unit, lines, isSmall}) {
   const {first_millis: firstMillis, step_millis: stepMillis, nodes, metrics} = history.result;
   const endMillis = firstMillis + nodes.length * stepMillis;
-  // A step without requests has no latency.
-  const isGap = (value, step) => nodes[step] === 0 || (unit === 'micros' && value === 0);
+  // A step without requests has no latency. Version 0.1.0 did not count the live nodes.
+  const isGap = (metric, value, step) =>
+    nodes[step] === 0 || (value === 0 && (unit === 'micros' || metric === 'live_nodes'));
   return chart({
     title, unit, firstMillis, stepMillis, isSmall,
-    lines: Object.entries(lines).map(([label, metric]) =>
-      ({label, values: metrics[metric].map((value, step) => isGap(value, step) ? null : value)})),
+    lines: Object.entries(lines).map(([label, metric]) => ({label,
+      values: metrics[metric].map((value, step) => isGap(metric, value, step) ? null : value)})),
     lacking: nodes.map((present, step) =>
       history.isOfNode ? 0 : Math.max(0, metrics.cluster_nodes[step] - present)),
     events: history.events.filter(event => event.kind !== 'problem' && event.at_millis < endMillis)

@@ -20,9 +20,11 @@
 import {ask} from './api.js';
 import {h, update} from './dom.js';
 import {host, plural} from './format.js';
+import {backupsPage} from './page-backups.js';
 import {clientsPage} from './page-clients.js';
 import {eventsPage} from './page-events.js';
 import {historyPage} from './page-history.js';
+import {nodePage} from './page-node.js';
 import {nodesPage} from './page-nodes.js';
 import {overviewPage} from './page-overview.js';
 import {queryPage} from './page-query.js';
@@ -39,12 +41,14 @@ const PAGES = [
   {name: 'history', title: 'History', render: historyPage},
   {name: 'events', title: 'Events', render: eventsPage},
   {name: 'nodes', title: 'Nodes', render: nodesPage},
+  {name: 'node', title: 'Node', render: nodePage, parent: 'nodes'},
   {name: 'tables', title: 'Tables', render: tablesPage},
   {name: 'statements', title: 'Statements', render: statementsPage},
   {name: 'transactions', title: 'Transactions', render: transactionsPage},
   {name: 'query', title: 'Query', render: queryPage},
   {name: 'clients', title: 'Clients', render: clientsPage},
   {name: 'repair', title: 'Repair', render: repairPage},
+  {name: 'backups', title: 'Backups', render: backupsPage},
   {name: 'tasks', title: 'Tasks', render: tasksPage},
 ];
 
@@ -64,11 +68,12 @@ function route() {
 }
 
 function header(current) {
+  const tab = current.parent ?? current.name;
   const problems = overview.problems.length;
   return [
     h('p', {class: 'cluster'}, overview.cluster),
-    h('nav', {'aria-label': 'Pages'}, PAGES.map(page =>
-      h('a', {href: '#' + page.name, 'aria-current': page === current && 'page'}, page.title,
+    h('nav', {'aria-label': 'Pages'}, PAGES.filter(page => !page.parent).map(page =>
+      h('a', {href: '#' + page.name, 'aria-current': page.name === tab && 'page'}, page.title,
         page === PAGES[0] && problems > 0
           && h('span', {class: 'badge', 'aria-label': plural(problems, 'problem')}, problems)))),
     h('p', {class: 'source'},

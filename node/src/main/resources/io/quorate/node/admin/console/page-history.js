@@ -10,6 +10,10 @@ const SHOWN_EVENTS = 10;
 
 /** For the cluster, a chart has the sum of the nodes, or else the node that “of” names. */
 const GROUPS = {
+  'Nodes': [
+    {title: 'Live nodes', unit: 'count', lines: {up: 'live_nodes', members: 'cluster_nodes'}},
+    {title: 'CPU used', of: 'busiest node', unit: 'share', lines: {'': 'cpu_used_share'}},
+  ],
   'Requests': [
     {title: 'Requests/s', unit: 'rate', lines: {'': 'requests_per_second'}},
     {title: 'Errors/s', unit: 'rate', lines: {'': 'errors_per_second'}},
@@ -26,22 +30,29 @@ const GROUPS = {
     {title: 'SSTables', unit: 'bytes', lines: {'': 'sstable_bytes'}},
     {title: 'Disk used', of: 'fullest node', unit: 'share', lines: {'': 'disk_used_share'}},
     {title: 'Heap used', of: 'fullest node', unit: 'bytes', lines: {'': 'heap_used_bytes'}},
-    {title: 'Members of the cluster', unit: 'count', lines: {'': 'cluster_nodes'}},
   ],
 };
 
+export const periodOf = parameters =>
+  PERIODS.find(each => each.name === parameters.get('period')) ?? PERIODS[0];
+
+export const periodChoice = period =>
+  choice('Period', 'period', PERIODS.map(each => [each.name, each.title]), period.name);
+
 export async function historyPage(overview, parameters) {
-  const period = PERIODS.find(each => each.name === parameters.get('period')) ?? PERIODS[0];
-  const address = parameters.get('node');
+  const period = periodOf(parameters);
   return [
-    pageHead('History',
-      choice('Period', 'period', PERIODS.map(each => [each.name, each.title]), period.name),
-      nodeChoice(overview, parameters)),
-    answered(await askHistory(period, address), history => [
-      h('div', {}, history.answered > 0 && [key(history, period), unansweredNote(history)]),
-      history.answered > 0 ? charts(history) : silent(history),
-      section('Last events of the cluster in this period', events(history)),
-    ]),
+    pageHead('History', periodChoice(period), nodeChoice(overview, parameters)),
+    answered(await askHistory(period, parameters.get('node')),
+      history => historySections(history, period)),
+  ];
+}
+
+export function historySections(history, period) {
+  return [
+    h('div', {}, history.answered > 0 && [key(history, period), unansweredNote(history)]),
+    history.answered > 0 ? charts(history) : silent(history),
+    section('Last events of the cluster in this period', events(history)),
   ];
 }
 

@@ -3,10 +3,11 @@
 import {h} from './dom.js';
 import {NONE, bytes, count, host, latency, percent, rate} from './format.js';
 import {
-  bad, hasMetrics, nodeState, note, numberColumn, section, sortedNodes, table, textColumn,
+  bad, hasMetrics, link, nodeState, note, numberColumn, section, sortedNodes, table, textColumn,
 } from './parts.js';
 
-const name = textColumn('Node', node => [host(node.address), ' ', nodeState(node)]);
+const name = textColumn('Node', node =>
+  [link('node', {node: node.address}, host(node.address)), ' ', nodeState(node)]);
 const metric = (title, cell) => numberColumn(title, node => hasMetrics(node) ? cell(node) : NONE);
 
 export function nodesPage(overview) {

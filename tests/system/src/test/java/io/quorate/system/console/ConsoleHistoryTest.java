@@ -39,15 +39,16 @@ class ConsoleHistoryTest extends ConsoleFixture {
     browser.open(CONSOLE + "#history");
     browser.await(() -> {
       session.execute("SELECT k FROM shop.orders WHERE k = 'secret'");
-      assertThat(firstChart())
+      assertThat(requestsChart())
           .as("all nodes, and some requests")
           .matches("Requests/s [\\d.,]*[1-9].*");
     });
-    assertThat(browser.texts("time-chart canvas")).hasSize(12);
+    assertThat(browser.texts("time-chart canvas")).hasSize(13);
 
     cluster.stop(3);
     browser.awaitText("1 of 3 nodes sent nothing: " + THIRD + " (down)");
-    browser.await(() -> assertThat(firstChart()).startsWith("Requests/s ≥"));
+    browser.await(() -> assertThat(requestsChart()).startsWith("Requests/s ≥"));
+    browser.await(() -> assertThat(browser.texts("time-chart")).anyMatch(text -> text.matches("(?s)Live nodes\\W+up\\W+2\\W+members\\W+3.*")));
     // The node misses the sample at the end of this step.
     long stoppedStep = System.currentTimeMillis() / 10_000;
     choose("node", THIRD + ":7000");
@@ -58,7 +59,7 @@ class ConsoleHistoryTest extends ConsoleFixture {
     browser.await(() -> assertThat(steps()).as("samples, a gap, samples").matches(".*10+1+"));
     choose("node", "");
     browser.awaitText("Lacks a node"); // the page of one node does not have this key
-    browser.await(() -> assertThat(firstChart()).matches("Requests/s \\d.*"));
+    browser.await(() -> assertThat(requestsChart()).matches("Requests/s \\d.*"));
     theKeyboardFindsTheFailure();
     choose("period", "1d");
     browser.await(() -> assertThat(steps()).matches("0{142}[01]1"));
@@ -147,8 +148,8 @@ class ConsoleHistoryTest extends ConsoleFixture {
     return browser.texts("tbody tr");
   }
 
-  private String firstChart() throws Exception {
-    return browser.texts("time-chart").stream().findFirst().orElse("");
+  private String requestsChart() throws Exception {
+    return browser.texts("time-chart[aria-label^=Requests]").stream().findFirst().orElse("");
   }
 
   /** Returns 1 for each step of the first chart that has a value, and 0 for each gap. */

@@ -248,7 +248,13 @@ class ConsoleTest extends ConsoleFixture {
     follow("Clients");
     browser.awaitText("Java Driver");
     follow("Repair");
-    browser.awaitText("Replicas are equal", "There is no backup yet");
+    browser.awaitText("Replicas are equal");
+    follow("Backups");
+    browser.awaitText("There is no backup yet", "Last restore drill");
+    follow("Nodes");
+    browser.awaitText("Placement and storage");
+    follow(SUBNET.address(2));
+    browser.awaitText("Node " + SUBNET.address(2), "datacenter1, rack1", "CPU used");
     follow("Tasks");
     browser.awaitText("No task is running", "Last compactions");
     assertThat(browser.errors()).isEmpty();

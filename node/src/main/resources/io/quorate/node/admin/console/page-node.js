@@ -1,0 +1,47 @@
+// One node: its state now, its problems, and its history.
+
+import {h} from './dom.js';
+import {bytes, count, host, latency, percent, plural, rate} from './format.js';
+import {askHistory} from './history.js';
+import {historySections, periodChoice, periodOf} from './page-history.js';
+import {answered, facts, hasMetrics, link, nodeState, note, pageHead, section} from './parts.js';
+import {problemList} from './problems.js';
+
+export async function nodePage(overview, parameters) {
+  const address = parameters.get('node');
+  const node = overview.nodes.find(each => each.address === address);
+  if (!node) return answered({failure: `no node has the address ${address}`});
+  const name = host(address);
+  const period = periodOf(parameters);
+  return [
+    pageHead(`Node ${name}`,
+      h('input', {type: 'hidden', name: 'node', value: address}), periodChoice(period)),
+    h('div', {}, problemList(overview.problems.filter(each => each.seen_by.includes(name)))),
+    section('Now', h('div', {class: 'side-by-side'}, identity(node), hasMetrics(node) && load(node)),
+      node.note && note(node.note)),
+    answered(await askHistory(period, address), history => historySections(history, period)),
+  ];
+}
+
+function identity(node) {
+  return facts([
+    ['State', nodeState(node)],
+    ['Place', `${node.datacenter}, ${node.rack}`],
+    ['Owns', node.role === 'witness' ? 'no rows: it is a witness' : percent(node.owns)],
+    hasMetrics(node) && ['Version', node.version],
+    ['Host ID', node.host_id],
+  ]);
+}
+
+function load(node) {
+  const speed = kind => `${rate(kind.per_second)}/s`
+    + (kind.p99_micros ? `, p99 ${latency(kind.p99_micros)}` : '');
+  const own = {node: node.address};
+  return facts([
+    ['Reads', speed(node.reads)],
+    ['Writes', speed(node.writes)],
+    ['Clients', link('clients', own, plural(node.connections, 'connection'))],
+    ['Tasks', link('tasks', own, `${count(node.tasks)} running or waiting`)],
+    ['Disk', `${bytes(node.load_bytes)} of SSTables, ${bytes(node.disk_usable_bytes)} free`],
+  ]);
+}
