@@ -421,6 +421,7 @@ public final class SimulatedCluster {
         Path.of("/data"),
         address,
         address,
+        7000,
         address,
         9042,
         7000,

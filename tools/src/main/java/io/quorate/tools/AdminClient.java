@@ -1,5 +1,8 @@
 package io.quorate.tools;
 
+import io.quorate.node.api.ClusterAnswers.Status;
+import io.quorate.node.api.ClusterAnswers.NodeStatus;
+import io.quorate.environment.Endpoint;
 import io.quorate.node.api.Json;
 import java.io.IOException;
 import java.io.InputStream;
@@ -53,9 +56,24 @@ public final class AdminClient {
     this.tlsSockets = tls == null ? null : tls.getSocketFactory();
   }
 
-  /** Returns a client for another node of the cluster, with the same port and credentials. */
-  public AdminClient at(String otherHost, int otherReadMillis) {
-    return new AdminClient(otherHost, port, otherReadMillis, credentials);
+  /**
+   * Returns a client for another node of the cluster, with the same credentials. Another host has
+   * the same port. On one host, the ports are as far apart as those for nodes, as {@code quorate up}
+   * assigns them.
+   *
+   * @param address its endpoint for other nodes
+   * @param own the answer of this client's node
+   */
+  public AdminClient at(Endpoint address, Status own, int otherReadMillis) {
+    int offset =
+        own.nodes().stream()
+            .filter(node -> node.hostId().equals(own.hostId()))
+            .map(NodeStatus::address)
+            .filter(self -> self.host().equals(address.host()))
+            .mapToInt(self -> address.port() - self.port())
+            .sum();
+    return new AdminClient(
+        address.host(), Math.clamp(port + offset, 1, 0xffff), otherReadMillis, credentials);
   }
 
   public ClientCredentials credentials() {

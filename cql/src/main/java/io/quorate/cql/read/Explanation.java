@@ -158,7 +158,7 @@ public final class Explanation {
           "replicas",
           cluster.metadata().replicas(table.keyspace(), token).stream()
               .map(node ->
-                  node.internode().host() + (cluster.isAlive(node.hostId()) ? "" : " (down)"))
+                  node.internode().brief() + (cluster.isAlive(node.hostId()) ? "" : " (down)"))
               .collect(Collectors.joining(", ")));
     }
     if (keys.size() > MAX_PARTITIONS) {

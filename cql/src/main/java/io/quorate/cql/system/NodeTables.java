@@ -1,5 +1,6 @@
 package io.quorate.cql.system;
 
+import java.util.HashSet;
 import io.quorate.coordinator.index.ColumnIndex;
 import io.quorate.coordinator.index.ViewIndex;
 import io.quorate.coordinator.request.ClusterView;
@@ -151,10 +152,14 @@ final class NodeTables {
                 && cluster.isAlive(other.hostId()));
   }
 
+  /** Has no ports, so it lists each address once, and not that of this node. */
   private void peers(VirtualTable.Rows rows) {
+    NodeInfo self = cluster.metadata().member(cluster.localHostId());
+    Set<Object> listed = new HashSet<>();
+    Object own = self == null ? null : internodeAddress(self);
     for (NodeInfo node : others()) {
       Object address = internodeAddress(node);
-      if (address != null) {
+      if (address != null && !address.equals(own) && listed.add(address)) {
         rows.begin()
             .set("peer", address)
             .set("data_center", node.datacenter())

@@ -112,7 +112,7 @@ public final class ImpairedEnvironment implements AutoCloseable {
 
     private void delay(Endpoint to, Runnable send) {
       Impairment now = impairment;
-      if (now.farHosts().contains(to.host())) {
+      if (now.farNodes().contains(to.brief())) {
         long nanos = TimeUnit.MILLISECONDS.toNanos(now.roundTripMillis()) / 2;
         shards.currentOrFirst().schedule(nanos, send);
       } else {

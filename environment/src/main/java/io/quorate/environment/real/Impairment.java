@@ -14,22 +14,22 @@ import java.util.TreeSet;
  *
  * <pre>
  *   round_trip_ms 100
- *   far_hosts 127.0.0.4 127.0.0.5
+ *   far_nodes 127.0.0.4 127.0.0.5
  *   sync_ms 600
  * </pre>
  *
- * @param roundTripMillis messages to the far hosts wait for half of this time
- * @param farHosts as the other nodes advertise them
+ * @param roundTripMillis messages to the far nodes wait for half of this time
+ * @param farNodes as {@link io.quorate.environment.Endpoint#brief} names them
  * @param syncMillis is added to each sync of a file or a directory
  */
-public record Impairment(int roundTripMillis, Set<String> farHosts, int syncMillis) {
+public record Impairment(int roundTripMillis, Set<String> farNodes, int syncMillis) {
   /** The system property with the path of the file. A node without it has no delays. */
   public static final String PROPERTY = "quorate.impairment";
 
   public static final Impairment NONE = new Impairment(0, Set.of(), 0);
 
   public Impairment {
-    farHosts = Set.copyOf(farHosts);
+    farNodes = Set.copyOf(farNodes);
   }
 
   /**
@@ -48,22 +48,22 @@ public record Impairment(int roundTripMillis, Set<String> farHosts, int syncMill
     }
     int roundTripMillis = 0;
     int syncMillis = 0;
-    Set<String> farHosts = new TreeSet<>();
+    Set<String> farNodes = new TreeSet<>();
     for (String line : text.lines().map(String::strip).toList()) {
       String value = line.replaceFirst("\\S+\\s*", "");
       if (line.matches("round_trip_ms\\s+\\d{1,6}")) {
         roundTripMillis = Integer.parseInt(value);
       } else if (line.matches("sync_ms\\s+\\d{1,6}")) {
         syncMillis = Integer.parseInt(value);
-      } else if (line.matches("far_hosts(\\s.*)?")) {
-        value.replaceAll("\\s+", "\n").lines().forEach(farHosts::add);
+      } else if (line.matches("far_nodes(\\s.*)?")) {
+        value.replaceAll("\\s+", "\n").lines().forEach(farNodes::add);
       } else if (!line.isEmpty()) {
         throw new IOException(
-            "%s: expected 'round_trip_ms N', 'far_hosts HOST...' or 'sync_ms N', found '%s'"
+            "%s: expected 'round_trip_ms N', 'far_nodes NODE...' or 'sync_ms N', found '%s'"
                 .formatted(file.toAbsolutePath(), line));
       }
     }
-    return new Impairment(roundTripMillis, farHosts, syncMillis);
+    return new Impairment(roundTripMillis, farNodes, syncMillis);
   }
 
   /** Replaces a file atomically, because a running node may read it at any time. */
@@ -77,7 +77,7 @@ public record Impairment(int roundTripMillis, Set<String> farHosts, int syncMill
     return String.join(
         separator,
         "round_trip_ms " + roundTripMillis,
-        ("far_hosts " + String.join(" ", new TreeSet<>(farHosts))).strip(),
+        ("far_nodes " + String.join(" ", new TreeSet<>(farNodes))).strip(),
         "sync_ms " + syncMillis);
   }
 

@@ -1,5 +1,7 @@
 package io.quorate.environment.real;
 
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -41,7 +43,8 @@ class ImpairedEnvironmentTest {
                 getClass().getClassLoader(),
                 new Class<?>[] {Messaging.class},
                 (_, _, arguments) -> sent.add(arguments[0] + " " + arguments[1]));
-    new Impairment(200, Set.of("far", "further"), 0).write(file());
+    Set<String> far = IntStream.range(0, 99).mapToObj(port -> "far:" + port).collect(Collectors.toSet());
+new Impairment(200, far, 0).write(file());
     try (var impaired =
         new ImpairedEnvironment(world.environment().withMessaging(recorder), file())) {
       Environment node = impaired.environment();
@@ -81,7 +84,7 @@ class ImpairedEnvironmentTest {
 
   @Test
   void aMalformedLineIsNamed() throws Exception {
-    Files.writeString(file(), "far_hosts\n\nsync_ms -1\n");
+    Files.writeString(file(), "far_nodes\n\nsync_ms -1\n");
     assertThatThrownBy(() -> new ImpairedEnvironment(world.environment(), file()))
         .isInstanceOf(IOException.class)
         .hasMessageStartingWith(file() + ": expected ")

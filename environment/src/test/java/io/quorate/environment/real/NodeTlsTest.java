@@ -219,10 +219,10 @@ class NodeTlsTest {
 
   private TestNode start(TlsMode mode, Tls.@Nullable Keys keys) throws IOException {
     int port;
-    try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getByName("127.0.129.1"))) {
+    try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"))) {
       port = free.getLocalPort();
     }
-    return start(mode, keys, new Endpoint("127.0.129.1", port));
+    return start(mode, keys, new Endpoint("127.0.0.1", port));
   }
 
   private TestNode start(TlsMode mode, Tls.@Nullable Keys keys, Endpoint at) throws IOException {

@@ -90,7 +90,7 @@ final class SettingsApi {
 
   private static String later(List<NodeInfo> down) {
     return "These nodes are down, and follow when they are back: "
-        + down.stream().map(each -> each.internode().host()).collect(Collectors.joining(", "));
+        + down.stream().map(each -> each.internode().brief()).collect(Collectors.joining(", "));
   }
 
   private Reply changed(String key, @Nullable String warning) {

@@ -232,7 +232,7 @@ public final class Canaries implements NodeService {
       Result loss = found.version() == CanaryRow.MISSING ? Result.LOST : Result.STALE;
       List<String> replicas =
           metadata.replicas(CanaryTable.TABLE.keyspace(), row.token()).stream()
-              .map(replica -> replica.internode().host())
+              .map(replica -> replica.internode().brief())
               .sorted()
               .toList();
       log.error(

@@ -41,6 +41,7 @@ public final class ConfigFile {
                   "data_directory",
                   "listen_address",
                   "broadcast_address",
+                  "broadcast_port",
                   "broadcast_rpc_address",
                   "broadcast_rpc_port",
                   "internode_port",
@@ -246,8 +247,9 @@ public final class ConfigFile {
               + ", to which no client can connect; set it to the address of this node");
     }
     int clientPort = (int) values.number("native_transport_port", 9042, 1, 65_535);
-    int internodePort = (int) values.number("internode_port", 7000, 1, 65_535);
-    List<Endpoint> self = List.of(new Endpoint(broadcast, internodePort));
+    int internodePort = (int) values.number("internode_port", Endpoint.INTERNODE_PORT, 1, 65_535);
+    int broadcastPort = (int) values.number("broadcast_port", internodePort, 1, 65_535);
+    List<Endpoint> self = List.of(new Endpoint(broadcast, broadcastPort));
     boolean isAlone = "none".equals(values.get("seeds"));
     List<Endpoint> seeds = isAlone ? List.of() : endpoints("seeds", internodePort, self);
     boolean isWitness = values.oneOf("role", "data", "witness").equals("witness");
@@ -266,6 +268,7 @@ public final class ConfigFile {
         values.path("data_directory", "data"),
         listen,
         broadcast,
+        broadcastPort,
         broadcastRpc,
         (int) values.number("broadcast_rpc_port", clientPort, 1, 65_535),
         internodePort,

@@ -51,6 +51,7 @@ public record NodeConfig(
     Path dataDirectory,
     String listenAddress,
     String broadcastAddress,
+    int broadcastPort,
     String broadcastRpcAddress,
     int broadcastRpcPort,
     int internodePort,
@@ -101,7 +102,7 @@ public record NodeConfig(
   }
 
   public Endpoint internode() {
-    return new Endpoint(broadcastAddress, internodePort);
+    return new Endpoint(broadcastAddress, broadcastPort);
   }
 
   public Endpoint nativeTransport() {

@@ -132,16 +132,16 @@ public record Overview(AdministeredNode node, CollectedAnswers<ReportedMetrics> 
             .forEach(problem ->
                 seenBy
                     .computeIfAbsent(problem, p -> new ArrayList<>())
-                    .add(info.internode().host()));
+                    .add(info.internode().brief()));
       } else if (heard.silent().contains(info.hostId()) && node.isAlive(info.hostId())) {
-        silentHosts.add(info.internode().host());
+        silentHosts.add(info.internode().brief());
       }
     }
     if (!silentHosts.isEmpty()) {
       seenBy.put(
           Alert.NODE_NOT_READY.because(
               "no answer within a second from " + String.join(", ", silentHosts)),
-          List.of(node.self().internode().host()));
+          List.of(node.self().internode().brief()));
     }
     return causesFirst(seenBy);
   }

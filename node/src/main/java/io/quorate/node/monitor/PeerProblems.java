@@ -57,8 +57,8 @@ final class PeerProblems {
   }
 
   private Problem problem(NodeInfo about, Trouble trouble, String figure) {
-    String own = node.self().internode().host();
-    String host = about.internode().host();
+    String own = node.self().internode().brief();
+    String host = about.internode().brief();
     return switch (trouble) {
       case SLOW_DISK ->
           Alert.NODE_SICK.because(host + " has a much slower disk than the other nodes" + figure);

@@ -149,7 +149,7 @@ public final class ProblemWatch {
       if (version != null && !version.equals(own) && node.isAlive(member.hostId())) {
         others.put(member.hostId(), version);
         if (version.equals(lastVersions.get(member.hostId()))) {
-          behind.add(member.endpoint().host());
+          behind.add(member.endpoint().brief());
         }
       }
     }
@@ -316,7 +316,7 @@ public final class ProblemWatch {
     List<String> down = new ArrayList<>();
     for (NodeInfo info : node.metadata().members()) {
       if (!info.hostId().equals(node.hostId()) && !node.isAlive(info.hostId())) {
-        down.add(info.internode().host());
+        down.add(info.internode().brief());
       }
     }
     if (!down.isEmpty()) {
@@ -338,7 +338,7 @@ public final class ProblemWatch {
         problems.add(
             Alert.HINTS_WAITING.because(
                 "this node has kept writes for "
-                    + (info == null ? target.target() : info.internode().host())
+                    + (info == null ? target.target() : info.internode().brief())
                     + " for more than an hour"));
       }
     }
@@ -366,7 +366,7 @@ public final class ProblemWatch {
             .filter(host -> !node.isAlive(host)) // a live node gets the writes soon
             .map(metadata::member)
             .filter(Objects::nonNull)
-            .map(info -> info.internode().host())
+            .map(info -> info.internode().brief())
             .toList();
     if (!lacking.isEmpty()) {
       problems.add(

@@ -1,5 +1,6 @@
 package io.quorate.node.monitor;
 
+import io.quorate.environment.Endpoint;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.HeldRanges;
 import io.quorate.metadata.NodeInfo;
@@ -77,7 +78,7 @@ public final class RepairStatus {
         .map(metadata::member)
         .filter(Objects::nonNull)
         .map(NodeInfo::internode)
-        .map(endpoint -> endpoint.host())
+        .map(Endpoint::brief)
         .toList();
   }
 }

@@ -166,7 +166,7 @@ public record TransactionStatus(
       if (table != null) {
         for (NodeInfo replica : metadata.replicas(table.keyspace(), partition.token())) {
           if (!node.isAlive(replica.hostId())) {
-            down.add(replica.internode().host());
+            down.add(replica.internode().brief());
           }
         }
       }

@@ -236,7 +236,7 @@ public final class DamagedRegisters implements NodeService {
             @Override
             public void done() {
               if (part.content == Content.READABLE_REGISTERS) {
-                damagedSources.add(part.source.internode().host());
+                damagedSources.add(part.source.internode().brief());
               }
               fetchNext();
             }

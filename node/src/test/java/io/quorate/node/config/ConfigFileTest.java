@@ -36,6 +36,7 @@ class ConfigFileTest {
       data_directory: store
       listen_address: 0.0.0.0
       broadcast_address: 10.0.0.7
+      broadcast_port: 17001
       broadcast_rpc_address: node7.example.org
       internode_port: 7001
       native_transport_port: 9043
@@ -147,6 +148,7 @@ class ConfigFileTest {
             Path.of("/etc/quorate/data"),
             "127.0.0.1",
             "127.0.0.1",
+            7000,
             "127.0.0.1",
             9042,
             7000,
@@ -208,6 +210,7 @@ class ConfigFileTest {
                 Path.of("/etc/quorate/store"),
                 "0.0.0.0",
                 "10.0.0.7",
+                17001,
                 "node7.example.org",
                 19043,
                 7001,

@@ -11,63 +11,29 @@ import java.util.TreeMap;
  * Assigns addresses, data centres and configuration to the nodes of a cluster. Immutable.
  *
  * @param nodesOfDatacenters number of nodes in each data centre
- * @param firstAddress of node 1; the other nodes get the following addresses
  * @param overrides configuration keys and values for all nodes
  */
 record ClusterLayout(
     List<Integer> nodesOfDatacenters,
-    String firstAddress,
-    int nativePort,
-    int adminPort,
-    int internodePort,
+    NodeAddresses addresses,
     Map<String, String> overrides) {
   private static final int MAX_VOTERS = 5;
 
   ClusterLayout {
     nodesOfDatacenters = List.copyOf(nodesOfDatacenters);
     overrides = Map.copyOf(overrides);
-    if (!firstAddress.matches("\\d{1,3}\\.\\d{1,3}\\.\\d{1,3}\\.\\d{1,3}")) {
-      throw new IllegalArgumentException("'" + firstAddress + "' is not an IPv4 address");
-    }
     if (nodesOfDatacenters.stream().anyMatch(nodes -> nodes < 1)) {
       throw new IllegalArgumentException("a data centre needs at least one node");
     }
-    int last = lastOctet(firstAddress) + nodesOfDatacenters.stream().mapToInt(n -> n).sum() - 1;
-    if (last > 254) {
+    if (nodesOfDatacenters.stream().mapToLong(nodes -> nodes).sum() > addresses.slots()) {
       throw new IllegalArgumentException(
-          "there are not enough addresses from " + firstAddress + " on");
+          "there are not enough addresses from %s on: at most %d nodes are possible"
+              .formatted(addresses.first(), addresses.slots()));
     }
-  }
-
-  /** Returns this layout with the address and the ports of an existing node 1. */
-  ClusterLayout withAddressesOf(NodeConfig first) {
-    return new ClusterLayout(
-        nodesOfDatacenters,
-        first.listenAddress(),
-        first.nativeTransportPort(),
-        first.adminPort(),
-        first.internodePort(),
-        overrides);
-  }
-
-  /** Returns this layout with another address for node 1. */
-  ClusterLayout withFirstAddress(String address) {
-    return new ClusterLayout(
-        nodesOfDatacenters, address, nativePort, adminPort, internodePort, overrides);
   }
 
   int nodeCount() {
     return nodesOfDatacenters.stream().mapToInt(nodes -> nodes).sum();
-  }
-
-  /** Returns the address of a node. Nodes are numbered from 1. */
-  String address(int node) {
-    int dot = firstAddress.lastIndexOf('.');
-    return firstAddress.substring(0, dot + 1) + (lastOctet(firstAddress) + node - 1);
-  }
-
-  private static int lastOctet(String address) {
-    return Integer.parseInt(address.substring(address.lastIndexOf('.') + 1));
   }
 
   /** Returns the data centre of a node: {@code datacenter1} and so on. */
@@ -95,7 +61,7 @@ record ClusterLayout(
   String yaml(int node) {
     List<String> voters = new ArrayList<>();
     for (int voter = 1; voter <= voterCount(nodeCount()); voter++) {
-      voters.add(address(voter) + ":" + internodePort);
+      voters.add(addresses.internode(voter).toString());
     }
     return yaml(node, voters, voters);
   }
@@ -109,10 +75,7 @@ record ClusterLayout(
   String yaml(int node, List<String> seeds, List<String> voters) {
     Map<String, String> keys = new LinkedHashMap<>();
     keys.put("cluster_name", "quorate");
-    keys.put("listen_address", address(node));
-    keys.put("native_transport_port", Integer.toString(nativePort));
-    keys.put("admin_port", Integer.toString(adminPort));
-    keys.put("internode_port", Integer.toString(internodePort));
+    keys.putAll(addresses.keys(node));
     keys.put("datacenter", datacenter(node));
     keys.put("rack", "rack1");
     keys.put("seeds", "[\"" + String.join("\", \"", seeds) + "\"]");

@@ -50,8 +50,8 @@ public record Contact(String host, int nativePort, int adminPort) {
       if (directory != null) {
         throw new CommandFailed("there is no cluster in " + directory);
       }
-      return new Contact(
-          "127.0.0.1", LocalCluster.DEFAULT_CQL_PORT, LocalCluster.DEFAULT_ADMIN_PORT);
+      NodeAddresses usual = NodeAddresses.DEFAULT;
+ return new Contact(usual.first(), usual.nativePort(), usual.adminPort());
     }
     NodeDirectory node =
         nodes.stream()

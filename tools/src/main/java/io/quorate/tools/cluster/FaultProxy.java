@@ -1,5 +1,7 @@
 package io.quorate.tools.cluster;
 
+import io.quorate.environment.Endpoint;
+import java.io.DataOutputStream;
 import io.quorate.node.config.NodeConfig;
 import io.quorate.tools.CommandFailed;
 import java.io.DataInputStream;
@@ -20,7 +22,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The network in front of one node of a local cluster. The node advertises the address of its
+ * The network in front of one node of a local cluster. The node advertises the port of its
  * proxy, so all messages from other nodes pass through it. This needs neither root nor a switch in
  * the node. Clients connect to the node directly.
  *
@@ -55,62 +57,49 @@ public final class FaultProxy implements AutoCloseable {
 
   private final ServerSocket listener;
   private final InetSocketAddress target;
-  private final String host;
-  private final Function<String, Link> linkOfHost;
+  private final String name;
+  private final Function<String, Link> linkOfNode;
   private final Function<String, @Nullable Bottleneck> bottleneckOfSender;
   private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
 
   /**
-   * @param linkOfHost returns the present state of the node that advertises a host
+   * @param linkOfNode returns the present state of a node, which {@link Endpoint#brief} names
    */
-  public FaultProxy(NodeConfig node, Function<String, Link> linkOfHost) {
-    this(node, linkOfHost, _ -> null);
+  public FaultProxy(NodeConfig node, Function<String, Link> linkOfNode) {
+    this(node, linkOfNode, _ -> null);
   }
 
   /**
-   * @param bottleneckOfSender returns the link from the node that advertises a host; null if its
+   * @param bottleneckOfSender returns the link from a node with this name; null if its
    *     rate has no limit
    */
   public FaultProxy(
       NodeConfig node,
-      Function<String, Link> linkOfHost,
+      Function<String, Link> linkOfNode,
       Function<String, @Nullable Bottleneck> bottleneckOfSender) {
     this.bottleneckOfSender = bottleneckOfSender;
-    this.host = node.broadcastAddress();
+    this.name = node.internode().brief();
     this.target = new InetSocketAddress(node.listenAddress(), node.internodePort());
-    this.linkOfHost = linkOfHost;
+    this.linkOfNode = linkOfNode;
     try {
-      this.listener = new ServerSocket(node.internodePort(), 0, InetAddress.getByName(host));
+      this.listener = new ServerSocket(node.broadcastPort(), 0, InetAddress.getByName(node.listenAddress()));
       listener.setReceiveBufferSize(SMALL_SOCKET_BYTES);
     } catch (IOException e) {
       throw new CommandFailed(
-          "cannot listen at " + host + " (" + e.getMessage() + "); choose another --address", e);
+          "cannot listen at " + name + " (" + e.getMessage() + "); choose another --address", e);
     }
     threads.execute(this::accept);
   }
 
-  /** Configures a node to advertise its proxy, and to find the first nodes behind theirs. */
-  public static void configure(NodeDirectory node, List<NodeDirectory> firstNodes) {
-    String voters =
-        firstNodes.stream()
-            .map(first -> "\"" + proxyHost(first) + ":" + first.config().internodePort() + "\"")
-            .toList()
-            .toString();
+  /** Configures a new node to listen at another port, and to leave its own one to the proxy. */
+  public static void configure(NodeDirectory node) {
+    int port = node.config().internode().port();
     node.reconfigure(
         Map.of(
-            "broadcast_address",
-            proxyHost(node),
-            "broadcast_rpc_address",
-            node.config().listenAddress(),
-            "seeds",
-            voters,
-            "metadata_voters",
-            voters));
-  }
-
-  /** The proxy of the node at 127.0.0.1 is at 127.77.0.1. */
-  private static String proxyHost(NodeDirectory node) {
-    return node.config().listenAddress().replaceFirst("^\\d+\\.\\d+", "127.77");
+            "broadcast_port",
+            Integer.toString(port),
+            "internode_port",
+            Integer.toString(port + NodeAddresses.SHARED_SLOTS)));
   }
 
   private void accept() {
@@ -121,7 +110,7 @@ public final class FaultProxy implements AutoCloseable {
       }
     } catch (IOException | RejectedExecutionException e) {
       if (!threads.isShutdown()) {
-        throw new IllegalStateException("the proxy at " + host + " has failed", e);
+        throw new IllegalStateException("the proxy at " + name + " has failed", e);
       }
     }
   }
@@ -137,16 +126,19 @@ public final class FaultProxy implements AutoCloseable {
       out.write(in.readNBytes(MAGIC_AND_VERSION_BYTES));
       forwardText(in, out); // the name of the cluster
       String senderHost = forwardText(in, out);
-      Bottleneck bottleneck = bottleneckOfSender.apply(senderHost);
+      int senderPort = in.readUnsignedShort();
+      new DataOutputStream(out).writeShort(senderPort);
+      String senderName = new Endpoint(senderHost, senderPort).brief();
+      Bottleneck bottleneck = bottleneckOfSender.apply(senderName);
       if (bottleneck == null) {
         sender.setReceiveBufferSize(LARGE_SOCKET_BYTES);
       }
       byte[] buffer = new byte[bottleneck == null ? BUFFER_BYTES : Bottleneck.PACKET_BYTES];
       for (int length = in.read(buffer); length >= 0; length = in.read(buffer)) {
-        while (isEitherEnd(Link.CUT, senderHost)) {
+        while (isEitherEnd(Link.CUT, senderName)) {
           Thread.sleep(CUT_POLL);
         }
-        if (isEitherEnd(Link.SLOW, senderHost)) {
+        if (isEitherEnd(Link.SLOW, senderName)) {
           Thread.sleep(DELAY);
         }
         if (bottleneck != null) {
@@ -159,8 +151,8 @@ public final class FaultProxy implements AutoCloseable {
     }
   }
 
-  private boolean isEitherEnd(Link link, String senderHost) {
-    return linkOfHost.apply(host) == link || linkOfHost.apply(senderHost) == link;
+  private boolean isEitherEnd(Link link, String senderName) {
+    return linkOfNode.apply(name) == link || linkOfNode.apply(senderName) == link;
   }
 
   private static String forwardText(DataInputStream in, OutputStream out) throws IOException {

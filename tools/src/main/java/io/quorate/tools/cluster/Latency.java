@@ -41,12 +41,12 @@ public record Latency(int roundTripMillis) {
     List<NodeConfig> configs = nodes.stream().map(NodeDirectory::config).toList();
     for (NodeDirectory node : nodes) {
       String own = node.config().datacenter();
-      Set<String> farHosts =
+      Set<String> farNodes =
           configs.stream()
               .filter(other -> roundTripMillis > 0 && !other.datacenter().equals(own))
-              .map(NodeConfig::broadcastAddress)
+              .map(other -> other.internode().brief())
               .collect(Collectors.toSet());
-      Impairment wanted = new Impairment(roundTripMillis, farHosts, node.impairment().syncMillis());
+      Impairment wanted = new Impairment(roundTripMillis, farNodes, node.impairment().syncMillis());
       if (wanted.equals(Impairment.NONE)) {
         node.removeImpairment();
       } else {

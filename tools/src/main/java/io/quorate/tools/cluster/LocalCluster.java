@@ -33,16 +33,11 @@ import org.jspecify.annotations.Nullable;
 
 /** The node processes of one cluster on this machine, described by the files in its directory. */
 public final class LocalCluster {
-  static final int DEFAULT_CQL_PORT = 9042;
-  static final int DEFAULT_ADMIN_PORT = 7080;
-  static final int DEFAULT_INTERNODE_PORT = 7000;
-
   /** Longer than the time that a server gives itself to finish its requests. */
   private static final Duration STOP_LIMIT = Duration.ofSeconds(40);
 
   private static final Duration KILL_LIMIT = Duration.ofSeconds(5);
   private static final long POLL_MILLIS = 50;
-  private static final int MIN_FREE_ADDRESSES = 9;
   private static final long PROGRESS_NANOS = 1_000_000_000L;
 
   private final Path directory;
@@ -140,9 +135,7 @@ public final class LocalCluster {
             node(number),
             first == null
                 ? layout.yaml(number)
-                : layout
-                    .withAddressesOf(first)
-                    .yaml(number, texts(first.seeds()), texts(first.metadataVoters())));
+                : layout.yaml(number, texts(first.seeds()), texts(first.metadataVoters())));
       }
     }
     missing.forEach((node, yaml) -> requireFreePorts(node, node.parse(yaml)));
@@ -161,31 +154,34 @@ public final class LocalCluster {
   }
 
   /**
-   * Chooses the address of the first node of a new cluster: 127.0.0.1, or the first of 127.0.1.1,
-   * 127.0.2.1 and so on with free ports.
+   * Returns the addresses of the cluster, and chooses them if it is new.
+   *
+   * @param ports has the ports for a new cluster
+   * @param firstAddress null to choose free addresses
    */
-  String chooseAddress(int nodeCount, int... ports) {
-    List<Integer> wanted = Arrays.stream(ports).boxed().toList();
-    for (int subnet = 0; subnet < 255; subnet++) {
-      String prefix = "127.0." + subnet + ".";
-      // Check further addresses, too: a cluster that is there may have nodes that are down.
-      boolean isFree =
-          IntStream.rangeClosed(1, Math.max(nodeCount, MIN_FREE_ADDRESSES))
-              .allMatch(number -> Ports.areFree(prefix + number, wanted));
-      if (isFree) {
-        if (subnet > 0) {
-          out.println(
-              "127.0.0.1 is in use by another cluster or program; using addresses from "
-                  + prefix
-                  + 1);
-        }
-        return prefix + 1;
-      }
+  NodeAddresses addresses(NodeAddresses ports, @Nullable String firstAddress, int nodeCount) {
+    if (node(1).exists()) {
+      return NodeAddresses.of(nodes());
     }
-    throw new CommandFailed(
-        "all loopback addresses have one of these ports in use: "
-            + wanted
-            + "; choose other ports");
+    NodeAddresses chosen = ports.choose(firstAddress, nodeCount);
+    if (chosen.isShared() ? nodeCount > 1 : firstAddress == null) {
+      out.print(chosen.note());
+    }
+    return chosen;
+  }
+
+  /** Gives a stopped node, but not the first one, the next slot that no node has. */
+  public void move(NodeDirectory node) {
+    NodeAddresses addresses = NodeAddresses.of(nodes());
+    List<Integer> taken = nodes().stream().map(each -> addresses.slotOf(each.config())).toList();
+    int own = taken.get(node.number() - 1);
+    int next =
+        IntStream.range(own, own + addresses.slots())
+            .map(slot -> slot % addresses.slots() + 1)
+            .filter(slot -> !taken.contains(slot))
+            .findFirst()
+            .orElseThrow(() -> new CommandFailed("there is no other address for " + node.name()));
+    node.reconfigure(addresses.keys(next));
   }
 
   private static List<String> texts(List<Endpoint> endpoints) {
@@ -225,17 +221,8 @@ public final class LocalCluster {
   /** Like {@link #startNew}, but only writes the configuration of the nodes. */
   public void createNew(
       int nodeCount, @Nullable String firstAddress, Map<String, String> settings) {
-    create(
-        new ClusterLayout(
-            List.of(nodeCount),
-            firstAddress == null
-                ? chooseAddress(
-                    nodeCount, DEFAULT_CQL_PORT, DEFAULT_ADMIN_PORT, DEFAULT_INTERNODE_PORT)
-                : firstAddress,
-            DEFAULT_CQL_PORT,
-            DEFAULT_ADMIN_PORT,
-            DEFAULT_INTERNODE_PORT,
-            settings));
+    NodeAddresses addresses = addresses(NodeAddresses.DEFAULT, firstAddress, nodeCount);
+    create(new ClusterLayout(List.of(nodeCount), addresses, settings));
   }
 
   /**

@@ -1,5 +1,6 @@
 package io.quorate.tools.cluster;
 
+import java.net.Socket;
 import io.quorate.node.api.NodeAnswers.InfoAnswer;
 import io.quorate.node.config.NodeConfig;
 import io.quorate.tools.AdminClient;
@@ -36,6 +37,8 @@ final class Ports {
       Path cluster = clusterAt(host, config.adminPort());
       if (cluster != null) {
         return host
+            + ":"
+            + config.adminPort()
             + " is used by the cluster in "
             + cluster
             + " (quorate down --dir "
@@ -52,6 +55,24 @@ final class Ports {
   /** Returns whether all ports are free at an address. */
   static boolean areFree(String host, List<Integer> ports) {
     return refusal(host, ports) == null;
+  }
+
+  /** Returns whether this machine has an address. */
+  static boolean isLocal(String host) {
+    return areFree(host, List.of(0));
+  }
+
+  /** Returns whether no program accepts connections at these ports. */
+  static boolean areSilent(String host, List<Integer> ports) {
+    for (int port : ports) {
+      try (Socket socket = new Socket()) {
+        socket.connect(new InetSocketAddress(host, port), ANSWER_MILLIS);
+        return false;
+      } catch (IOException refused) {
+        // The port is free.
+      }
+    }
+    return true;
   }
 
   private static @Nullable String refusal(String host, List<Integer> ports) {

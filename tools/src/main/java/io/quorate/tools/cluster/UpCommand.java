@@ -34,7 +34,8 @@ import picocli.CommandLine.Spec;
     description = {
       "Starts a cluster on this machine and waits until all nodes are healthy.",
       "Nodes listen on 127.0.0.1, 127.0.0.2 and so on; if these are in use, a new cluster gets"
-          + " other addresses and prints them. If the directory already has a cluster,"
+          + " other addresses and prints them. On a machine with only 127.0.0.1, such as a Mac,"
+          + " each node gets ports of its own. If the directory already has a cluster,"
           + " starts the nodes that are down and keeps the data; a higher --nodes adds nodes,"
           + " which join it."
     })
@@ -80,19 +81,19 @@ public final class UpCommand implements Callable<Integer> {
       names = "--cql-port",
       paramLabel = "PORT",
       description = "port for CQL (default: ${DEFAULT-VALUE})")
-  private int cqlPort = LocalCluster.DEFAULT_CQL_PORT;
+  private int cqlPort = NodeAddresses.DEFAULT.nativePort();
 
   @Option(
       names = "--admin-port",
       paramLabel = "PORT",
       description = "port for nodetool and metrics (default: ${DEFAULT-VALUE})")
-  private int adminPort = LocalCluster.DEFAULT_ADMIN_PORT;
+  private int adminPort = NodeAddresses.DEFAULT.adminPort();
 
   @Option(
       names = "--internode-port",
       paramLabel = "PORT",
       description = "port for messages between nodes (default: ${DEFAULT-VALUE})")
-  private int internodePort = LocalCluster.DEFAULT_INTERNODE_PORT;
+  private int internodePort = NodeAddresses.DEFAULT.internodePort();
 
   @Option(
       names = "--address",
@@ -226,15 +227,10 @@ public final class UpCommand implements Callable<Integer> {
     settings.putAll(overrides);
     ClusterLayout layout;
     try {
-      layout =
-          new ClusterLayout(datacenters, "127.0.0.1", cqlPort, adminPort, internodePort, settings);
-      if (address != null) {
-        layout = layout.withFirstAddress(address);
-      } else if (there == 0) {
-        layout =
-            layout.withFirstAddress(
-                cluster.chooseAddress(layout.nodeCount(), cqlPort, adminPort, internodePort));
-      }
+      NodeAddresses ports =
+          new NodeAddresses(NodeAddresses.LOOPBACK, cqlPort, adminPort, internodePort, false);
+      int count = datacenters.stream().mapToInt(each -> each).sum();
+      layout = new ClusterLayout(datacenters, cluster.addresses(ports, address, count), settings);
     } catch (IllegalArgumentException e) {
       throw misuse(String.valueOf(e.getMessage()));
     }

@@ -82,7 +82,7 @@ final class Playground implements AutoCloseable {
     cluster.createNew(NODES, firstAddress, SETTINGS);
     for (NodeDirectory node : cluster.nodes()) {
       node.reconfigure(Map.of("datacenter", DATACENTERS.get(node.number() - 1)));
-      FaultProxy.configure(node, cluster.nodes());
+      FaultProxy.configure(node);
     }
     nodes = cluster.nodes().stream().map(node -> new PlaygroundNode(cluster, node)).toList();
     LEVELS.forEach(level -> clients.add(new Traffic(level, nodes, this::second)));

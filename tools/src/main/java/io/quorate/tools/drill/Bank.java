@@ -33,7 +33,7 @@ final class Bank implements Drill {
 
   private final SplittableRandom random = new SplittableRandom();
   private final List<FaultProxy> proxies = new ArrayList<>();
-  private volatile String cutHost = "";
+  private volatile String cutNode = "";
   private int faults;
 
   @Override
@@ -48,13 +48,13 @@ final class Bank implements Drill {
 
   @Override
   public void prepare(List<NodeDirectory> nodes) {
-    nodes.forEach(node -> addProxy(node, nodes));
+    nodes.forEach(this::addProxy);
   }
 
-  private void addProxy(NodeDirectory node, List<NodeDirectory> firstNodes) {
-    FaultProxy.configure(node, firstNodes);
+  private void addProxy(NodeDirectory node) {
+    FaultProxy.configure(node);
     proxies.add(
-        new FaultProxy(node.config(), host -> host.equals(cutHost) ? Link.CUT : Link.HEALTHY));
+        new FaultProxy(node.config(), name -> name.equals(cutNode) ? Link.CUT : Link.HEALTHY));
   }
 
   @Override
@@ -110,9 +110,9 @@ final class Bank implements Drill {
         }
         default -> {
           stage.report().progress(text.formatted("cut off"));
-          cutHost = victim.config().broadcastAddress();
+          cutNode = victim.config().internode().brief();
           Stage.pause(millis);
-          cutHost = "";
+          cutNode = "";
         }
       }
       stage.start(stage.nodes());
@@ -121,10 +121,8 @@ final class Bank implements Drill {
   }
 
   private void join(Stage stage) {
-    List<NodeDirectory> first = stage.nodes();
-    String address = first.getFirst().config().listenAddress();
-    stage.cluster().createNew(first.size() + 1, address, Stage.SETTINGS);
-    addProxy(stage.nodes().getLast(), first);
+    stage.cluster().createNew(stage.nodes().size() + 1, null, Stage.SETTINGS);
+    addProxy(stage.nodes().getLast());
     stage.start(stage.nodes());
   }
 

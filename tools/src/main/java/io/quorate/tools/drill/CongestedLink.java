@@ -28,7 +28,6 @@ import java.util.stream.Stream;
  */
 final class CongestedLink implements Drill {
   private static final int NODES_EACH = 3;
-  private static final int VOTERS = 5;
   private static final int ROUND_TRIP_MILLIS = 200;
   private static final int LINK_BYTES_PER_SECOND = 200_000;
   private static final int RELIEVED_BYTES_PER_SECOND = 50 * LINK_BYTES_PER_SECOND;
@@ -69,15 +68,15 @@ final class CongestedLink implements Drill {
 
   @Override
   public void prepare(List<NodeDirectory> nodes) {
-    nodes.forEach(node -> FaultProxy.configure(node, nodes.subList(0, VOTERS)));
+    nodes.forEach(FaultProxy::configure);
     new Latency(ROUND_TRIP_MILLIS).applyTo(nodes);
     for (int side = 0; side < 2; side++) {
       Bottleneck link = towards.get(side);
       List<NodeConfig> near = side(nodes, side).stream().map(NodeDirectory::config).toList();
-      List<String> hosts = near.stream().map(NodeConfig::broadcastAddress).toList();
+      List<String> names = near.stream().map(node -> node.internode().brief()).toList();
       for (NodeConfig node : near) {
         proxies.add(
-            new FaultProxy(node, _ -> Link.HEALTHY, host -> hosts.contains(host) ? null : link));
+            new FaultProxy(node, _ -> Link.HEALTHY, name -> names.contains(name) ? null : link));
       }
     }
   }

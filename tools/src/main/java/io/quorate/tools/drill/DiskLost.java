@@ -44,8 +44,8 @@ final class DiskLost implements Drill {
     for (int time = 1; time <= times; time++) {
       killed = System.nanoTime();
       stage.cluster().kill(node);
-      stage.renew(node, 1);
-      String address = node.config().listenAddress();
+      stage.renew(node);
+      String address = node.config().internode().brief();
       report.progress("kill -9 of " + node.name() + "; it starts without data at " + address);
       stage.start(List.of(node));
       report.step("rebuilt " + time, (System.nanoTime() - killed) / 1e9, "it serves at " + address);

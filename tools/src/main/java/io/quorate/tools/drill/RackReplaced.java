@@ -42,8 +42,8 @@ final class RackReplaced implements Drill {
 
     report.progress("starting two new nodes with replace_node");
     for (NodeDirectory node : rack) {
-      node.reconfigure(Map.of("replace_node", node.config().listenAddress()));
-      stage.renew(node, RACKS.size());
+      node.reconfigure(Map.of("replace_node", node.config().internode().brief()));
+      stage.renew(node);
     }
     long started = System.nanoTime();
     stage.start(rack);

@@ -372,7 +372,7 @@ final class RestoreDrillCommand implements Callable<Integer> {
     for (NodeStatus node : status.nodes()) {
       if (!node.role().equals("witness")) {
         boolean isAsked = node.hostId().equals(status.hostId());
-        AdminClient admin = isAsked ? live : live.at(node.address().host(), ANSWER_MILLIS);
+        AdminClient admin = isAsked ? live : live.at(node.address(), status, ANSWER_MILLIS);
         try {
           least =
               Math.min(

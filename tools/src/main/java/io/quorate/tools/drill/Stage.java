@@ -340,17 +340,10 @@ final class Stage implements AutoCloseable {
     cluster.start(nodes, START_LIMIT);
   }
 
-  /**
-   * Gives a node that was killed an empty disk and another address.
-   *
-   * @param offset is added to the last number of its address
-   */
-  void renew(NodeDirectory node, int offset) {
-    String address = node.config().listenAddress();
-    int dot = address.lastIndexOf('.') + 1;
-    int last = (Integer.parseInt(address.substring(dot)) + offset - 1) % 254 + 1;
+  /** Gives a node that was killed an empty disk and another address. */
+  void renew(NodeDirectory node) {
     cluster.deleteData(node);
-    node.reconfigure(Map.of("listen_address", address.substring(0, dot) + last));
+    cluster.move(node);
   }
 
   /** Adds the guarantee that the cluster consists of the running nodes, and of no others. */

@@ -1,5 +1,6 @@
 package io.quorate.tools.nodetool;
 
+import java.util.function.Function;
 import io.quorate.node.api.ClusterAnswers.NodeStatus;
 import io.quorate.node.api.ClusterAnswers.Repair;
 import io.quorate.node.api.ClusterAnswers.Status;
@@ -76,7 +77,7 @@ record ClusterStatus(@Inline Status status, List<View> answers) {
       }
     }
     answers.add(new Answer(own.hostId(), address, own, null));
-    answers.addAll(askAll(others, contacted, parameters));
+    answers.addAll(askAll(others, node -> contacted.at(node.address(), own, OTHERS_MILLIS), parameters));
     Status seen =
         answers.stream()
             .map(Answer::status)
@@ -97,9 +98,9 @@ record ClusterStatus(@Inline Status status, List<View> answers) {
   }
 
   private static List<Answer> askAll(
-      List<NodeStatus> nodes, AdminClient contacted, Map<String, String> parameters) {
+      List<NodeStatus> nodes, Function<NodeStatus, AdminClient> clients, Map<String, String> parameters) {
     List<Callable<Answer>> questions = new ArrayList<>();
-    nodes.forEach(node -> questions.add(() -> ask(node, contacted, parameters)));
+    nodes.forEach(node -> questions.add(() -> ask(node, clients.apply(node), parameters)));
     List<Answer> answers = new ArrayList<>();
     ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
     try {
@@ -121,11 +122,10 @@ record ClusterStatus(@Inline Status status, List<View> answers) {
   }
 
   private static Answer ask(
-      NodeStatus node, AdminClient contacted, Map<String, String> parameters) {
+      NodeStatus node, AdminClient client, Map<String, String> parameters) {
     try {
       Status status =
-          contacted
-              .at(node.address().host(), OTHERS_MILLIS)
+          client
               .get("/v1/status", parameters, Status.class);
       return status.hostId().equals(node.hostId())
           ? new Answer(node.hostId(), node.address().toString(), status, null)

@@ -100,7 +100,7 @@ final class DebugZipCommand implements Callable<Integer> {
       for (NodeStatus node : status.nodes()) {
         boolean isContacted = node.hostId().equals(status.hostId());
         AdminClient client =
-            isContacted ? contacted : contacted.at(node.address().host(), ANSWER_MILLIS);
+            isContacted ? contacted : contacted.at(node.address(), status, ANSWER_MILLIS);
         answered += addNode(zip, node, client) ? 1 : 0;
       }
       if (!missing.isEmpty()) {

@@ -64,7 +64,7 @@ final class EventsCommand implements Callable<Integer> {
       out.append("\nfrom %d of %d nodes\n".formatted(events.answered(), events.nodes()));
       events
           .missing()
-          .forEach(each -> out.append("  " + each.node().host() + ": " + each.why() + "\n"));
+          .forEach(each -> out.append("  " + each.node().brief() + ": " + each.why() + "\n"));
     }
     return out.toString();
   }
@@ -77,7 +77,7 @@ final class EventsCommand implements Callable<Integer> {
     }
     return event.text()
         + " on "
-        + event.seenBy().getFirst().host()
+        + event.seenBy().getFirst().brief()
         + (more > 0 ? " and others" : "");
   }
 }

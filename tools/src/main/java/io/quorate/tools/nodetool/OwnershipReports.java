@@ -138,7 +138,7 @@ public final class OwnershipReports {
       case 1 ->
           what
               + ": "
-              + receivers.getFirst().address().host()
+              + receivers.getFirst().address().brief()
               + " "
               + pieces(receivers.getFirst().fetching());
       default -> what + ": " + piecesOfAll(receivers);
@@ -163,7 +163,7 @@ public final class OwnershipReports {
         new StringBuilder(who + pieces(sum.donePieces(), sum.pieces(), sum.bytes()));
     for (Participant node : receivers) {
       if (node.fetching() != null && node.fetching().trouble() != null) {
-        out.append("; " + node.address().host() + ": " + node.fetching().trouble());
+        out.append("; " + node.address().brief() + ": " + node.fetching().trouble());
       }
     }
     return out.toString();
@@ -209,7 +209,7 @@ public final class OwnershipReports {
     String waits = plan.waitsFor() == null ? "" : "it waits for " + plan.waitsFor() + "\n";
     String alive =
         answer.alive().stream()
-            .map(node -> node.host() + " is alive: stop it first\n")
+            .map(node -> node.brief() + " is alive: stop it first\n")
             .collect(Collectors.joining());
     return alive + waits + (moves.isEmpty() ? "no rows move\n" : moves + time) + "\n" + nodes;
   }

@@ -39,14 +39,13 @@ final class Reports {
             digits -> "0".repeat(Math.max(0, 5 - digits.group().length())) + digits.group());
   }
 
-  /** Returns the host of {@code host:port}, an IPv6 address without its brackets. */
+  /** Names a node by its {@code host:port}, as {@link Endpoint#brief} does. */
   static String host(String endpoint) {
-    int colon = endpoint.lastIndexOf(':');
-    return (colon < 0 ? endpoint : endpoint.substring(0, colon)).replaceAll("[\\[\\]]", "");
+    return Endpoint.parse(endpoint, Endpoint.INTERNODE_PORT).brief();
   }
 
   static List<String> hosts(List<Endpoint> nodes) {
-    return nodes.stream().map(Endpoint::host).toList();
+    return nodes.stream().map(Endpoint::brief).toList();
   }
 
   static String ring(RingToken[] ring) {
@@ -59,14 +58,14 @@ final class Reports {
       if (token.replicas() != null) {
         table.row(
             token.token(),
-            token.address().host(),
+            token.address().brief(),
             token.status(),
             ringState(token),
             String.join(" ", hosts(token.replicas())));
       } else {
         table.row(
             token.token(),
-            token.address().host(),
+            token.address().brief(),
             token.status(),
             ringState(token),
             token.datacenter(),
@@ -174,7 +173,7 @@ final class Reports {
     cluster
         .schemaVersions()
         .forEach((version, nodes) -> {
-          List<String> hosts = nodes.stream().map(Endpoint::host).sorted().toList();
+          List<String> hosts = nodes.stream().map(Endpoint::brief).sorted().toList();
           out.append("  ").append(version).append(": ");
           out.append(wrapped(4 + version.length(), String.join(", ", hosts))).append('\n');
         });
@@ -293,8 +292,9 @@ final class Reports {
     return lines + (tasks.isEmpty() ? "" : "\n" + tasks(tasks));
   }
 
+  /** These are the endpoints for clients. Their default port is left out. */
   static String endpoints(Endpoints answer) {
-    return lines("", hosts(answer.replicas()));
+    return lines("", answer.replicas().stream().map(node -> node.port() == 9042 ? node.host() : node.toString()).toList());
   }
 
   /** Breaks a text at spaces, so that it fills the columns from {@code indent} to 80. */

@@ -115,12 +115,12 @@ final class SettingsCommands extends CommandGroup {
     List<CompletableFuture<AtNode>> asked = new ArrayList<>();
     try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
       for (NodeStatus node : status.nodes()) {
-        String host = node.address().host();
+        String host = node.address().brief();
         asked.add(
             node.hostId().equals(status.hostId())
                 ? CompletableFuture.completedFuture(new AtNode(host, own, null))
                 : CompletableFuture.supplyAsync(
-                    () -> changeAt(contacted, host, key, value), threads));
+                    () -> changeAt(contacted.at(node.address(), status, OTHERS_MILLIS), host, key, value), threads));
       }
     }
     List<AtNode> results =
@@ -135,10 +135,10 @@ final class SettingsCommands extends CommandGroup {
   }
 
   private static AtNode changeAt(
-      AdminClient contacted, String host, String key, @Nullable String value) {
+      AdminClient node, String host, String key, @Nullable String value) {
     try {
       return new AtNode(
-          host, post(contacted.at(host, OTHERS_MILLIS), key, value, true).setting(), null);
+          host, post(node, key, value, true).setting(), null);
     } catch (CommandFailed failure) {
       return new AtNode(host, null, failure.getMessage());
     }

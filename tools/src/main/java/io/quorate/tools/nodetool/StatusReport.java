@@ -65,7 +65,7 @@ final class StatusReport {
               letters(node)
                   + (silent.contains(node.hostId()) ? "*" : "")
                   + (node.trouble() == null ? "" : "!"),
-              (sharesHosts ? node.address() : node.nativeAddress()).host(),
+              sharesHosts ? node.address().brief() : node.nativeAddress().host(),
               Amounts.bytes(node.loadBytes()),
               node.role().equals("witness") ? "witness" : Amounts.percent(node.owns()),
               node.hostId(),
@@ -101,7 +101,7 @@ final class StatusReport {
     return up.isEmpty() || down.isEmpty()
         ? ""
         : "the nodes disagree about "
-            + node.address().host()
+            + node.address().brief()
             + ":\n  up for    "
             + names(up)
             + "\n  down for  "

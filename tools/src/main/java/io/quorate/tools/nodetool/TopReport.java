@@ -97,7 +97,7 @@ final class TopReport {
     nodes.stream()
         .sorted(Comparator.comparing(node -> Reports.padded(node.address().toString())))
         .forEach(node -> {
-          String host = cut(node.address().host(), ADDRESS_WIDTH);
+          String host = cut(node.address().brief(), ADDRESS_WIDTH);
           String state = cut(node.state().toLowerCase(Locale.ROOT), STATE_WIDTH);
           if (node.reported() == null) {
             table.row(host, state, "", "", "", "", "", "");
@@ -151,7 +151,7 @@ final class TopReport {
       long total = task.work().totalBytes();
       text.row(
           cut(task.work().kind().replace('_', ' ') + " of " + task.work().what(), NAME_WIDTH),
-          cut(task.address().host(), ADDRESS_WIDTH),
+          cut(task.address().brief(), ADDRESS_WIDTH),
           task.work().state().equals("WAITING")
               ? "waiting"
               : total == 0

@@ -1,5 +1,6 @@
 package io.quorate.tools.nodetool;
 
+import io.quorate.environment.Endpoint;
 import io.quorate.node.api.ClusterAnswers.Status;
 import io.quorate.node.api.OwnershipAnswers.Begun;
 import io.quorate.node.api.OwnershipAnswers.Change;
@@ -15,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Waits for changes of ownership to complete. Only the new owners know their progress, so each is
- * asked at its own address and the admin port of the contacted node.
+ * asked at its own admin port.
  */
 final class TransitionWatch {
   private static final long PAUSE_MILLIS = 500;
@@ -23,6 +24,9 @@ final class TransitionWatch {
 
   private final AdminClient node;
   private final PrintWriter progress;
+
+  /** Null until another node is asked. */
+  private @Nullable Status status;
 
   TransitionWatch(AdminClient node, PrintWriter progress) {
     this.node = node;
@@ -51,7 +55,7 @@ final class TransitionWatch {
                     it.status(),
                     it.rack(),
                     it.tokens(),
-                    fetching(it.address().host(), change.number())))
+                    fetching(it.address(), change.number())))
             .toList();
     return new Change(
         change.number(),
@@ -68,9 +72,10 @@ final class TransitionWatch {
   }
 
   /** Returns the progress of a new owner; null when it does not answer. */
-  private @Nullable Progress fetching(String host, long number) {
+  private @Nullable Progress fetching(Endpoint address, long number) {
     try {
-      Change theirs = of(node.at(host, ANSWER_MILLIS).get("/v1/transition", Changes.class), number);
+      status = status == null ? node.get("/v1/status", Status.class) : status;
+      Change theirs = of(node.at(address, status, ANSWER_MILLIS).get("/v1/transition", Changes.class), number);
       return theirs == null ? null : theirs.fetching();
     } catch (CommandFailed unknown) {
       return null;

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 /** If this breaks, `up` starts a cluster with wrong members, voters or ports. */
 class ClusterLayoutTest {
   private static ClusterLayout layout(List<Integer> datacenters, Map<String, String> overrides) {
-    return new ClusterLayout(datacenters, "127.0.0.1", 9042, 7080, 7000, overrides);
+    return new ClusterLayout(datacenters, NodeAddresses.DEFAULT, overrides);
   }
 
   private static NodeConfig config(ClusterLayout layout, int node) {
@@ -45,7 +45,7 @@ class ClusterLayoutTest {
     assertThat(layout.nodeCount()).isEqualTo(5);
     assertThat(layout.datacenter(2)).isEqualTo("datacenter1");
     assertThat(layout.datacenter(3)).isEqualTo("datacenter2");
-    assertThat(layout.address(5)).isEqualTo("127.0.0.5");
+    assertThat(config(layout, 5).listenAddress()).isEqualTo("127.0.0.5");
   }
 
   @Test
@@ -60,9 +60,9 @@ class ClusterLayoutTest {
 
   @Test
   void invalidAddressesAreRefused() {
-    assertThatThrownBy(() -> new ClusterLayout(List.of(9), "127.0.0.250", 1, 2, 3, Map.of()))
+    assertThatThrownBy(() -> new ClusterLayout(List.of(9), new NodeAddresses("127.0.0.250", 1, 2, 3, false), Map.of()))
         .hasMessageContaining("not enough addresses");
-    assertThatThrownBy(() -> new ClusterLayout(List.of(1), "localhost", 1, 2, 3, Map.of()))
+    assertThatThrownBy(() -> NodeAddresses.DEFAULT.choose("localhost", 1))
         .hasMessageContaining("not an IPv4 address");
   }
 
@@ -82,21 +82,14 @@ class ClusterLayoutTest {
     assertThat(NodeDirectory.exitReason("")).isEqualTo("no output");
   }
 
-  /**
-   * A node that is added later must join the existing cluster, and must not be configured as a
-   * voter.
-   */
   @Test
-  void anAddedNodeGetsTheSeedsVotersAndPortsOfTheCluster() {
-    NodeConfig first =
-        config(new ClusterLayout(List.of(3), "127.0.9.1", 9142, 7180, 7100, Map.of()), 1);
-    List<String> voters = first.metadataVoters().stream().map(Object::toString).toList();
-    ClusterLayout more = layout(List.of(6), Map.of()).withAddressesOf(first);
-    NodeConfig sixth =
-        ConfigFile.parse(
-            "test", more.yaml(6, voters, voters), Path.of("/x"), new Machine(1 << 29, 4L << 30, 2));
-    assertThat(sixth.metadataVoters()).isEqualTo(first.metadataVoters());
-    assertThat(sixth.seeds()).isEqualTo(first.seeds());
-    assertThat(sixth.nativeTransport()).hasToString("127.0.9.6:9142");
+  void nodesThatShareAnAddressCountUpTheirPorts() {
+    NodeAddresses shared = new NodeAddresses("127.0.0.1", 9042, 7080, 7100, true);
+    NodeConfig third = config(new ClusterLayout(List.of(3), shared, Map.of()), 3);
+    assertThat(third.nativeTransport()).hasToString("127.0.0.1:9044");
+    assertThat(third.adminPort()).isEqualTo(7082);
+    assertThat(third.seeds()).hasToString("[127.0.0.1:7100, 127.0.0.1:7101, 127.0.0.1:7102]");
+    assertThatThrownBy(() -> new ClusterLayout(List.of(21), shared, Map.of()))
+        .hasMessageContaining("at most 20 nodes");
   }
 }

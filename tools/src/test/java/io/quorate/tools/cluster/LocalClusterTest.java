@@ -1,8 +1,10 @@
 package io.quorate.tools.cluster;
 
+import io.quorate.node.config.NodeConfig;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.sun.net.httpserver.HttpServer;
 import io.quorate.environment.real.Impairment;
@@ -38,6 +40,12 @@ class LocalClusterTest {
   @AutoClose private static final ServerSocket RESERVATION = reservePorts();
 
   private static final int PORT = RESERVATION.getLocalPort() + 1;
+
+  private static final boolean HAS_ADDRESSES = Ports.isLocal("127.0.0.2");
+  private static final NodeAddresses OWN =
+      new NodeAddresses("127.0.0.1", PORT, PORT + 1, PORT + 2, false);
+  private static final NodeAddresses SHARED =
+      new NodeAddresses("127.0.0.1", PORT + 1_000, PORT + 1, PORT + 2_000, true);
 
   @TempDir Path directory;
 
@@ -77,7 +85,7 @@ class LocalClusterTest {
   }
 
   private static ClusterLayout layout(Integer... nodes) {
-    return new ClusterLayout(List.of(nodes), "127.0.0.1", PORT, PORT + 1, PORT + 2, Map.of());
+    return new ClusterLayout(List.of(nodes), HAS_ADDRESSES ? OWN : SHARED, Map.of());
   }
 
   private static ServerSocket taken(String address) throws Exception {
@@ -86,20 +94,49 @@ class LocalClusterTest {
 
   @Test
   void aNewClusterUsesFreeAddresses() throws Exception {
-    assertThat(cluster().chooseAddress(2, PORT, PORT + 1, PORT + 2)).isEqualTo("127.0.0.1");
+    assumeTrue(HAS_ADDRESSES, "needs more loopback addresses than 127.0.0.1");
+    assertThat(cluster().addresses(OWN, null, 2).first()).isEqualTo("127.0.0.1");
     assertThat(out.toString()).isEmpty();
     // The other cluster has nodes, but its first one is down.
     try (ServerSocket _ = taken("127.0.0.3")) {
-      assertThat(cluster().chooseAddress(2, PORT, PORT + 1, PORT + 2)).isEqualTo("127.0.1.1");
+      assertThat(cluster().addresses(OWN, null, 2).first()).isEqualTo("127.0.1.1");
       assertThat(out.toString()).contains("using addresses from 127.0.1.1");
     }
     try (ServerSocket _ = taken("0.0.0.0")) {
-      assertThatThrownBy(() -> cluster().chooseAddress(2, PORT)).isInstanceOf(CommandFailed.class);
+      NodeAddresses shared = cluster().addresses(OWN, null, 2);
+      assertThat(shared.isShared()).isTrue();
+      assertThat(List.of(shared.nativePort(), shared.adminPort(), shared.internodePort()))
+          .doesNotContain(PORT)
+          .map(port -> (port - PORT) / 100)
+          .doesNotHaveDuplicates();
     }
+  }
+
+  /** A node that is added later must join the existing cluster, and must not vote. */
+  @Test
+  void anAddedNodeGetsTheSeedsVotersAndPortsOfTheCluster() {
+    cluster().create(layout(3));
+    cluster().createNew(6, null, Map.of());
+    NodeConfig first = cluster().node(1).config();
+    NodeConfig sixth = cluster().node(6).config();
+    assertThat(sixth.metadataVoters()).hasSize(3).isEqualTo(first.metadataVoters());
+    assertThat(sixth.seeds()).isEqualTo(first.seeds());
+    assertThat(sixth.internode()).isEqualTo(layout().addresses().internode(6));
+  }
+
+  @Test
+  void aNodeMovesToAnAddressThatNoOtherHas() {
+    cluster().create(layout(3));
+    cluster().move(cluster().node(2));
+    cluster().move(cluster().node(3));
+    assertThat(cluster().nodes())
+        .map(node -> layout().addresses().slotOf(node.config()))
+        .containsExactly(1, 4, 5);
   }
 
   @Test
   void aPortInUsePreventsTheStart() throws Exception {
+    assumeTrue(HAS_ADDRESSES, "needs more loopback addresses than 127.0.0.1");
     try (ServerSocket _ = taken("127.0.0.2")) {
       assertThatThrownBy(() -> cluster().create(layout()))
           .hasMessageContaining("node2 was not started: 127.0.0.2:" + PORT + " cannot be used");
@@ -183,14 +220,18 @@ class LocalClusterTest {
       assertThat(cluster().nodes())
           .map(NodeDirectory::impairment)
           .containsExactly(
-              new Impairment(1_000, Set.of("127.0.0.2", "127.0.0.3"), 0),
-              new Impairment(1_000, Set.of("127.0.0.1"), 0),
-              new Impairment(1_000, Set.of("127.0.0.1"), 0));
+              new Impairment(1_000, Set.of(name(2), name(3)), 0),
+              new Impairment(1_000, Set.of(name(1)), 0),
+              new Impairment(1_000, Set.of(name(1)), 0));
       assertThat(up(dir, "--latency", "0")).doesNotContain("not applied");
       assertThat(dir.resolve("node1/impairment")).doesNotExist();
     } finally {
       running.destroyForcibly();
     }
+  }
+
+  private String name(int node) {
+    return cluster().node(node).config().internode().brief();
   }
 
   @Test
