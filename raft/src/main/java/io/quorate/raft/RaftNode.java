@@ -409,6 +409,14 @@ public final class RaftNode {
     });
   }
 
+  /** Returns the end of this member's log, on the shard; null while the member does not run. */
+  public void tail(int maxEntries, Consumer<@Nullable LogTail> callback) {
+    onShard(() -> {
+      RaftCore running = running();
+      callback.accept(running == null ? null : LogTail.of(running, maxEntries));
+    });
+  }
+
   /** Returns this member's knowledge of its ring, from which {@link RecoveryPlan} is made. */
   public void evidence(Consumer<RingEvidence> callback) {
     onShard(() -> {

@@ -6,12 +6,14 @@ import io.quorate.node.admin.AdminServer.Request;
 import io.quorate.node.api.RingAnswers.MemberState;
 import io.quorate.node.api.RingAnswers.RaftMember;
 import io.quorate.node.api.RingAnswers.RaftState;
+import io.quorate.node.api.RingAnswers.RecentLog;
 import io.quorate.node.api.RingAnswers.Recovered;
 import io.quorate.node.api.RingAnswers.Survey;
 import io.quorate.node.api.RingAnswers.Transfer;
 import io.quorate.node.metadata.MetadataRecovery;
 import io.quorate.node.metadata.RaftMetadataRing;
 import io.quorate.node.monitor.AdministeredNode;
+import io.quorate.raft.LogTail;
 import io.quorate.raft.PeerId;
 import io.quorate.raft.RaftStatus;
 import io.quorate.raft.RecoveryPlan;
@@ -24,18 +26,23 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The metadata ring.
  *
  * <pre>
  *   GET  /v1/raft                 state of this member, other members, and warnings
+ *   GET  /v1/raft/log             the last entries of this member's log, in words
  *   POST /v1/raft/transfer?to=    transfers leadership to another voter
  *   GET  /v1/metadata             state of the ring on all nodes, and whether its majority is lost
  *   POST /v1/metadata/recover     if it is, starts a new ring from the remaining entries
  * </pre>
  */
 final class MetadataRingApi {
+  /** A repair round adds two entries for each node. The entries before it should be seen too. */
+  private static final int LOG_ENTRIES = 60;
+
   private final AdministeredNode node;
 
   MetadataRingApi(AdministeredNode node) {
@@ -44,6 +51,9 @@ final class MetadataRingApi {
 
   void addTo(AdminServer server) {
     server.get("/v1/raft", AdminServer.json(request -> raft()));
+    server.get(
+        "/v1/raft/log",
+        (request, reply) -> node.raft().tail(LOG_ENTRIES, tail -> reply.accept(log(tail))));
     server.post("/v1/raft/transfer", this::transfer);
     server.get(
         "/v1/metadata",
@@ -72,6 +82,19 @@ final class MetadataRingApi {
         members(status, nodes),
         warnings(status, nodes),
         status.failure());
+  }
+
+  private Reply log(@Nullable LogTail tail) {
+    return tail == null
+        ? Reply.error(503, "this node's member of the metadata ring is not running")
+        : Reply.json(
+            new RecentLog(
+                node.raft().status().self(),
+                tail.role().name(),
+                tail.term(),
+                tail.leader(),
+                tail.commitIndex(),
+                tail.entries().stream().map(EntryText::describe).toList()));
   }
 
   private Map<PeerId, NodeInfo> nodes() {

@@ -33,7 +33,8 @@
  *   <li>{@code MaintenanceApi}: compaction and other work on SSTables.
  *   <li>{@code EncryptionApi}: encryption at rest.
  *   <li>{@code OwnershipApi}: nodes that join, leave or move.
- *   <li>{@code MetadataRingApi}: the metadata ring and its recovery.
+ *   <li>{@code MetadataRingApi}: the metadata ring and its recovery. {@code EntryText} describes
+ *       the entries of its log.
  *   <li>{@code BackupControlApi}: backups of the cluster.
  *   <li>{@code SnapshotApi}, {@code BackupApi}: snapshots of this node, and its part in a restore
  *       of the cluster. {@code RestoreApi} plans a restore, and {@code SchemaRestoration} changes

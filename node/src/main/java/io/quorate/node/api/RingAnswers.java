@@ -40,6 +40,21 @@ public interface RingAnswers {
       @Nullable Long lag,
       boolean active) {}
 
+  /** {@code /v1/raft/log}: the last entries, oldest first, and the role at the same moment. */
+  record RecentLog(
+      PeerId self,
+      String role,
+      long term,
+      @Nullable PeerId leader,
+      long commitIndex,
+      List<DescribedEntry> entries) {}
+
+  /**
+   * @param change a few words for people, such as {@code CREATE TABLE}
+   * @param subject the name of the keyspace or table that is changed, if the change names one
+   */
+  record DescribedEntry(long index, long term, String change, @Nullable String subject) {}
+
   /** {@code /v1/raft/transfer}. */
   record Transfer(PeerId transferringTo) {}
 

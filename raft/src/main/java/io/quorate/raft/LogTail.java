@@ -1,0 +1,29 @@
+package io.quorate.raft;
+
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The role of a member and the last entries of its log, both at the same moment.
+ *
+ * @param leader the leader of this term, or null when unknown
+ * @param entries oldest first. Their commands are as the state machine gets them, without ids
+ */
+public record LogTail(
+    RaftRole role, long term, @Nullable PeerId leader, long commitIndex, List<Entry> entries) {
+
+  static LogTail of(RaftCore core, int maxEntries) {
+    List<Entry> entries = new ArrayList<>();
+    long first = Math.max(core.firstIndex(), core.lastIndex() - maxEntries + 1);
+    for (long index = first; index <= core.lastIndex(); index++) {
+      Entry entry = core.entryAt(index);
+      entries.add(
+          entry.kind() == Entry.Kind.COMMAND && !entry.isNoOp()
+              ? new Entry(entry.term(), index, RaftProposal.decode(entry.command()).command())
+              : entry);
+    }
+    return new LogTail(
+        core.role(), core.term(), core.leader(), core.commitIndex(), List.copyOf(entries));
+  }
+}
