@@ -46,13 +46,19 @@ public final class DemoCommand implements Callable<Integer> {
   @Option(names = "--port", description = "port of the page of --live (default: any free port)")
   private int port;
 
+  @Option(names = "--no-browser", description = "do not open the page of --live in a browser")
+  private boolean noBrowser;
+
   @Spec private CommandSpec spec = CommandSpec.create();
 
   @Override
   public Integer call() throws IOException, InterruptedException {
-    if (live ? keep : port != 0) {
+    if (live && keep) {
+      throw new ParameterException(spec.commandLine(), "--keep does not work with --live");
+    }
+    if (!live && (port != 0 || noBrowser)) {
       throw new ParameterException(
-          spec.commandLine(), live ? "--keep does not work with --live" : "--port needs --live");
+          spec.commandLine(), (noBrowser ? "--no-browser" : "--port") + " needs --live");
     }
     if (port < 0 || port > 65_535) {
       throw new ParameterException(spec.commandLine(), "--port must be from 0 to 65535");
@@ -64,7 +70,7 @@ public final class DemoCommand implements Callable<Integer> {
     long begin = System.nanoTime();
     PrintWriter out = spec.commandLine().getOut();
     Path directory = Files.createTempDirectory("quorate-demo");
-    LocalCluster cluster = new LocalCluster(directory, "512m", out);
+    LocalCluster cluster = new LocalCluster(directory, live ? "256m" : "512m", out);
     if (live) {
       play(cluster, out);
       return 0;
@@ -106,11 +112,13 @@ public final class DemoCommand implements Callable<Integer> {
         PlaygroundServer server = new PlaygroundServer(playground, port)) {
       AtomicBoolean hasStarted = new AtomicBoolean();
       stopAtExit(playground, cluster, hasStarted);
-      out.println("Starting three nodes, files in " + cluster.directory());
+      out.println("Starting five nodes, files in " + cluster.directory());
+      boolean isOpening = !noBrowser && DefaultBrowser.open(server.url());
+      out.println((isOpening ? "Opening " : "Open ") + server.url() + " in a browser.");
       out.flush();
-      playground.start();
+      playground.start(Playground.Layout.ONE_DATACENTER);
       hasStarted.set(true);
-      out.println("Open " + server.url() + " in a browser. Ctrl-C stops the nodes.");
+      out.println("The nodes are ready. Ctrl-C stops them.");
       out.flush();
       Thread.currentThread().join();
     }

@@ -17,15 +17,19 @@ final class LostUpdate {
   /** A statement as a client sent it, and its result. */
   record Line(String client, String statement, String result) {}
 
-  record Report(List<Line> lines, long expected, long balance) {}
+  /**
+   * @param key of the account that gets the money
+   */
+  record Report(List<Line> lines, String key, long expected, long found) {}
 
   private final PlaygroundNode node;
   private final boolean usesIf;
   private final List<Line> lines = new ArrayList<>();
 
   /** Each run has a new row, because plain and conditional writes must not share one. */
-  private final String where =
-      " WHERE key = '" + UUID.randomUUID().toString().substring(0, 8) + "'";
+  private final String key = "account-" + UUID.randomUUID().toString().substring(0, 8);
+
+  private final String where = " WHERE key = '" + key + "'";
 
   LostUpdate(PlaygroundNode node, boolean usesIf) {
     this.node = node;
@@ -41,11 +45,11 @@ final class LostUpdate {
       deposit("Ben", read("Ben"));
     }
     long balance = read("Anna");
-    return new Report(lines, OPENING_BALANCE + 2 * DEPOSIT, balance);
+    return new Report(lines, key, OPENING_BALANCE + 2 * DEPOSIT, balance);
   }
 
   private long read(String client) {
-    String select = "SELECT value FROM traffic.numbers" + where;
+    String select = "SELECT value FROM shop.accounts" + where;
     long balance = Objects.requireNonNull(execute(select)).getLong("value");
     lines.add(new Line(client, select, Long.toString(balance)));
     return balance;
@@ -60,7 +64,7 @@ final class LostUpdate {
   }
 
   private String update(long balance) {
-    return "UPDATE traffic.numbers SET value = " + balance + where;
+    return "UPDATE shop.accounts SET value = " + balance + where;
   }
 
   private @Nullable Row execute(String cql) {

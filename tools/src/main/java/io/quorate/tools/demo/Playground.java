@@ -1,76 +1,71 @@
 package io.quorate.tools.demo;
 
 import io.quorate.client.Statement;
-import io.quorate.environment.Endpoint;
 import io.quorate.node.api.ClusterAnswers.RingToken;
-import io.quorate.node.api.NodeAnswers.DeletedHints;
-import io.quorate.node.api.TableAnswers.Endpoints;
-import io.quorate.protocol.ConsistencyLevel;
-import io.quorate.tools.AdminClient;
 import io.quorate.tools.CommandFailed;
 import io.quorate.tools.cluster.FaultProxy;
 import io.quorate.tools.cluster.FaultProxy.Link;
 import io.quorate.tools.cluster.LocalCluster;
 import io.quorate.tools.cluster.NodeDirectory;
 import io.quorate.tools.demo.PlaygroundNode.Action;
+import io.quorate.tools.demo.PlaygroundNode.Phase;
 import java.time.Duration;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Deque;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.TimeUnit;
+import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A cluster for a person to break: three nodes in two data centres, each behind a {@link
- * FaultProxy}, and clients that keep sending requests. Safe for concurrent use.
+ * A cluster for a person to break: five node processes, each behind a {@link FaultProxy}. Safe for
+ * concurrent use.
  */
 final class Playground implements AutoCloseable {
-  private static final List<String> DATACENTERS = List.of("east", "east", "west");
-  static final int NODES = DATACENTERS.size();
+  static final int NODES = 5;
 
-  /** The places of one, two and three replicas. */
-  private static final List<String> REPLICATION =
-      List.of("'east': 1", "'east': 1, 'west': 1", "'east': 2, 'west': 1");
+  /** The data centres of the nodes. Each row has three replicas in both layouts. */
+  enum Layout {
+    ONE_DATACENTER(List.of("east", "east", "east", "east", "east"), "'east': 3"),
+    TWO_DATACENTERS(List.of("east", "east", "east", "west", "west"), "'east': 2, 'west': 1");
 
-  private static final List<ConsistencyLevel> LEVELS =
-      List.of(
-          ConsistencyLevel.ONE,
-          ConsistencyLevel.QUORUM,
-          ConsistencyLevel.ALL,
-          ConsistencyLevel.LOCAL_QUORUM,
-          ConsistencyLevel.SERIAL);
+    @SuppressWarnings("ImmutableEnumChecker") // made by List.of
+    private final List<String> datacenters;
 
-  /** Few tokens keep the ring readable. Short timeouts let the strips follow a fault closely. */
+    private final String replication;
+
+    Layout(List<String> datacenters, String replication) {
+      this.datacenters = datacenters;
+      this.replication = replication;
+    }
+  }
+
+  /**
+   * One token gives each node one place on the ring. Canaries would add hints that the person has
+   * not caused. The other settings keep five nodes small.
+   */
   private static final Map<String, String> SETTINGS =
-      Map.of("num_tokens", "4", "read_request_timeout_ms", "2000", "repair_interval", "1m");
+      Map.of(
+          "num_tokens", "1",
+          "canary_interval", "0s",
+          "read_request_timeout_ms", "2000",
+          "shards", "1",
+          "commitlog_segment_bytes", "4194304");
 
-  private static final Duration START_LIMIT = Duration.ofMinutes(2);
-  private static final Duration TURN = Duration.ofSeconds(1);
-  private static final int MAX_MARKS = 30;
-
-  record View(
-      long second, List<PlaygroundNode.View> nodes, List<Traffic.View> clients, List<Mark> marks) {}
-
-  /** An action of the person, for the time axis. */
-  record Mark(long second, int node, Action action) {}
-
-  /** The token of a key, its replicas, and all tokens of the ring. */
-  record Placement(String token, List<Integer> replicas, List<OwnedToken> ring) {}
-
-  record OwnedToken(String token, int node) {}
+  private static final Duration START_LIMIT = Duration.ofMinutes(3);
+  private static final Duration START_POLL = Duration.ofMillis(500);
 
   private final LocalCluster cluster;
-  private final List<PlaygroundNode> nodes;
   private final List<FaultProxy> proxies = new ArrayList<>();
-  private final List<Traffic> clients = new ArrayList<>();
-  private final Deque<Mark> marks = new ArrayDeque<>();
-  private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
-  private final long beginNanos = System.nanoTime();
+  private volatile PlaygroundRing ring;
+
+  /** The links that are cut, each as the names of its nodes, such as {@code AC}. */
+  private volatile Set<String> cuts = Set.of();
+
+  private boolean isStarting;
+  private boolean isClosed;
 
   /**
    * Writes the configuration of the nodes.
@@ -80,54 +75,61 @@ final class Playground implements AutoCloseable {
   Playground(LocalCluster cluster, @Nullable String firstAddress) {
     this.cluster = cluster;
     cluster.createNew(NODES, firstAddress, SETTINGS);
-    for (NodeDirectory node : cluster.nodes()) {
-      node.reconfigure(Map.of("datacenter", DATACENTERS.get(node.number() - 1)));
-      FaultProxy.configure(node);
-    }
-    nodes = cluster.nodes().stream().map(node -> new PlaygroundNode(cluster, node)).toList();
-    LEVELS.forEach(level -> clients.add(new Traffic(level, nodes, this::second)));
-    clients.add(new Traffic(null, nodes, this::second));
+    cluster.nodes().forEach(FaultProxy::configure);
+    ring = new PlaygroundRing(Layout.ONE_DATACENTER, List.of(), Map.of());
   }
 
-  /** Starts the nodes, creates the tables and starts the clients. */
-  void start() throws InterruptedException {
-    launch();
-    awaitNodes();
-    createKeyspace("traffic", NODES);
-    define("CREATE TABLE traffic.changing (key text PRIMARY KEY)");
-    // The first transaction of a table waits for the metadata ring. This spares the bank that wait.
-    define(
-        """
-        BEGIN TRANSACTION
-          DELETE FROM traffic.numbers USING TIMEOUT 1m WHERE key IN ('anna', 'ben');
-        COMMIT TRANSACTION\
-        """);
-    for (int n = 1; n <= NODES; n++) {
-      createKeyspace(QuorumExperiment.keyspace(n), n);
+  /** Starts empty nodes in place of those that run, and creates the tables. */
+  void start(Layout layout) throws InterruptedException {
+    synchronized (this) {
+      requireOpen();
+      if (isStarting) {
+        throw new CommandFailed("the nodes are starting already");
+      }
+      isStarting = true;
     }
-    for (PlaygroundNode node : nodes) {
-      // Polls fall between the requests, so that the reports of the nodes show the same moment.
-      repeat(TURN.dividedBy(10), node::poll);
-      clients.forEach(client -> repeat(TURN.dividedBy(2), () -> client.takeTurn(node)));
+    try {
+      awaitNodes(launch(layout));
+      String replication = "{'class': 'NetworkTopologyStrategy', " + layout.replication + "}";
+      define("CREATE KEYSPACE shop WITH replication = " + replication);
+      define("CREATE TABLE shop.accounts (key text PRIMARY KEY, value bigint)");
+      define("CREATE TABLE shop.items (key text PRIMARY KEY, value bigint)");
+      ring = inOrderOfTokens(ring);
+    } finally {
+      synchronized (this) {
+        isStarting = false;
+      }
     }
   }
 
-  private synchronized void launch() {
+  private synchronized PlaygroundRing launch(Layout layout) {
     requireOpen();
-    for (PlaygroundNode node : nodes) {
-      proxies.add(new FaultProxy(node.config(), this::linkOf));
+    ring.nodes().forEach(node -> node.apply(Action.KILL));
+    ring.nodes().forEach(PlaygroundNode::disconnect);
+    cuts = Set.of();
+    List<PlaygroundNode> nodes = new ArrayList<>();
+    for (NodeDirectory node : cluster.nodes()) {
+      cluster.deleteData(node);
+      node.reconfigure(Map.of("datacenter", layout.datacenters.get(node.number() - 1)));
+      nodes.add(new PlaygroundNode(cluster, node));
+    }
+    for (PlaygroundNode node : nodes.subList(proxies.size(), NODES)) {
+      proxies.add(new FaultProxy(node.config(), sender -> link(sender, node.address())));
     }
     nodes.forEach(node -> node.apply(Action.HEAL));
+    ring = new PlaygroundRing(layout, nodes, Map.of());
+    return ring;
   }
 
   /** Does not use {@link LocalCluster#start}, which would restart the nodes that Ctrl-C kills. */
-  private void awaitNodes() throws InterruptedException {
+  private void awaitNodes(PlaygroundRing starting) throws InterruptedException {
     long deadline = System.nanoTime() + START_LIMIT.toNanos();
-    while (!nodes.stream().allMatch(node -> node.seesUp(NODES))) {
-      Thread.sleep(TURN);
-      nodes.forEach(PlaygroundNode::poll);
+    while (!starting.nodes().stream()
+        .allMatch(node -> node.isRunning() && node.figures().seenUp().size() == NODES)) {
+      Thread.sleep(START_POLL);
+      starting.poll();
       requireOpen();
-      if (nodes.stream().anyMatch(node -> node.view().phase() == PlaygroundNode.Phase.KILLED)
+      if (starting.nodes().stream().anyMatch(node -> node.phase() == Phase.KILLED)
           || System.nanoTime() - deadline > 0) {
         throw new CommandFailed(
             "the nodes did not start (logs: " + cluster.directory() + "/node*/logs)");
@@ -135,132 +137,72 @@ final class Playground implements AutoCloseable {
     }
   }
 
-  private Link linkOf(String host) {
-    for (PlaygroundNode node : nodes) {
-      if (node.config().broadcastAddress().equals(host)) {
-        return node.link();
+  private void define(String cql) {
+    ring.running().execute(Statement.of(cql).withTimeout(START_LIMIT));
+  }
+
+  /** The nodes choose their tokens when they join. The names follow the tokens, clockwise. */
+  private static PlaygroundRing inOrderOfTokens(PlaygroundRing started) {
+    Map<String, Long> tokens =
+        Stream.of(started.running().patientAdmin().get("/v1/ring", RingToken[].class))
+            .collect(
+                Collectors.toMap(
+                    token -> token.address().toString(), token -> Long.valueOf(token.token())));
+    Comparator<PlaygroundNode> order =
+        Comparator.<PlaygroundNode, String>comparing(node -> node.config().datacenter())
+            .thenComparingLong(node -> tokens.getOrDefault(node.address(), 0L));
+    return new PlaygroundRing(
+        started.layout(), started.nodes().stream().sorted(order).toList(), tokens);
+  }
+
+  /** Returns the state of the link into a proxy. The proxy also asks for its own node. */
+  private Link link(String senderName, String receiverAddress) {
+    PlaygroundRing now = ring;
+    for (PlaygroundNode sender : now.nodes()) {
+      if (sender.config().internode().brief().equals(senderName)) {
+        return isCut(now.nameOf(sender.address()), now.nameOf(receiverAddress))
+            ? Link.CUT
+            : sender.isSlow() ? Link.SLOW : Link.HEALTHY;
       }
     }
     return Link.HEALTHY;
   }
 
-  private void createKeyspace(String name, int replicas) {
-    String replication = "'NetworkTopologyStrategy', " + REPLICATION.get(replicas - 1);
-    define("CREATE KEYSPACE " + name + " WITH replication = {'class': " + replication + "}");
-    define("CREATE TABLE " + name + ".numbers (key text PRIMARY KEY, value bigint)");
+  boolean isCut(String one, String other) {
+    return cuts.contains(one + other) || cuts.contains(other + one);
   }
 
-  private void define(String cql) {
-    nodes.getFirst().execute(Statement.of(cql).withTimeout(START_LIMIT));
+  Set<String> cuts() {
+    return cuts;
   }
 
-  /** Runs a task at the same offset in each second, so that each cell of a strip has requests. */
-  private void repeat(Duration offset, Runnable task) {
-    threads.execute(() -> {
-      try {
-        while (!threads.isShutdown()) {
-          long untilNanos = beginNanos + offset.toNanos() - System.nanoTime();
-          Thread.sleep(Duration.ofNanos(Math.floorMod(untilNanos, TURN.toNanos())));
-          task.run();
-        }
-      } catch (InterruptedException closed) {
-        Thread.currentThread().interrupt();
-      } catch (RuntimeException e) {
-        if (!threads.isShutdown()) {
-          throw e;
-        }
-      }
-    });
+  /** Cuts these links, and heals all others. */
+  synchronized void cut(Set<String> links) {
+    ring.requireReady();
+    cuts = Set.copyOf(links);
   }
 
-  private long second() {
-    return TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - beginNanos);
+  PlaygroundRing ring() {
+    return ring;
   }
 
-  List<PlaygroundNode> nodes() {
-    return nodes;
-  }
-
-  PlaygroundNode runningNode() {
-    return nodes.stream()
-        .filter(PlaygroundNode::isRunning)
-        .findFirst()
-        .orElseThrow(() -> new CommandFailed("no node is running; restart one"));
-  }
-
-  synchronized View view() {
-    return new View(
-        second(),
-        nodes.stream().map(PlaygroundNode::view).toList(),
-        clients.stream().map(Traffic::view).toList(),
-        List.copyOf(marks));
-  }
-
-  synchronized Mark apply(PlaygroundNode node, Action action) {
+  synchronized void apply(String node, Action action) {
     requireOpen();
-    node.apply(action);
-    marks.add(new Mark(second(), node.number(), action));
-    if (marks.size() > MAX_MARKS) {
-      marks.removeFirst();
-    }
-    return marks.getLast();
+    ring.node(node).apply(action);
   }
 
   private synchronized void requireOpen() {
-    if (threads.isShutdown()) {
+    if (isClosed) {
       throw new CommandFailed("the playground has ended");
     }
-  }
-
-  /** Asks a node where a key is stored, in the keyspace with n replicas. */
-  Placement place(String key, int n) {
-    AdminClient admin = runningNode().admin();
-    Endpoints endpoints =
-        admin.get(
-            "/v1/endpoints",
-            Map.of("keyspace", QuorumExperiment.keyspace(n), "table", "numbers", "key", key),
-            Endpoints.class);
-    return new Placement(
-        endpoints.token(),
-        endpoints.replicas().stream().map(this::numberOf).toList(),
-        Stream.of(admin.get("/v1/ring", RingToken[].class))
-            .map(token -> new OwnedToken(token.token(), numberOf(token.address())))
-            .toList());
-  }
-
-  /** Returns the values that the replicas of a key store, in the order of the nodes. */
-  List<QuorumExperiment.Copy> copies(String key, int n) {
-    return place(key, n).replicas().stream()
-        .sorted()
-        .map(number -> QuorumExperiment.copy(nodes.get(number - 1), key, n))
-        .toList();
-  }
-
-  /** Deletes the hints of the running nodes, and returns their number. */
-  long deleteHints() {
-    return nodes.stream()
-        .filter(PlaygroundNode::isRunning)
-        .mapToLong(
-            node -> node.admin().post("/v1/hints/truncate", Map.of(), DeletedHints.class).deleted())
-        .sum();
-  }
-
-  private int numberOf(Endpoint address) {
-    return nodes.stream()
-        .filter(node ->
-            address.host().equals(node.config().listenAddress())
-                || address.host().equals(node.config().broadcastAddress()))
-        .findFirst()
-        .orElseThrow(() -> new CommandFailed(address + " is not a node of the playground"))
-        .number();
   }
 
   /** Kills the nodes. Unlike a request to stop, this also ends a node that is paused. */
   @Override
   public synchronized void close() {
-    threads.shutdownNow();
+    isClosed = true;
     cluster.kill(cluster.nodes());
     proxies.forEach(FaultProxy::close);
-    nodes.forEach(PlaygroundNode::disconnect);
+    ring.nodes().forEach(PlaygroundNode::disconnect);
   }
 }

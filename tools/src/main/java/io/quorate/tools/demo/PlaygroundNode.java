@@ -3,24 +3,27 @@ package io.quorate.tools.demo;
 import io.quorate.client.ConnectionError;
 import io.quorate.client.RequestError;
 import io.quorate.client.ResultPage;
+import io.quorate.client.Row;
 import io.quorate.client.Session;
 import io.quorate.client.Statement;
 import io.quorate.node.api.ClusterAnswers.NodeStatus;
 import io.quorate.node.api.ClusterAnswers.Status;
 import io.quorate.node.api.NodeAnswers.InfoAnswer;
-import io.quorate.node.api.RingAnswers.RaftState;
+import io.quorate.node.api.RingAnswers.RecentLog;
 import io.quorate.node.config.NodeConfig;
+import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.tools.AdminClient;
 import io.quorate.tools.CommandFailed;
-import io.quorate.tools.cluster.FaultProxy.Link;
 import io.quorate.tools.cluster.LocalCluster;
 import io.quorate.tools.cluster.NodeDirectory;
 import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A node of the playground: its process, its network, a session that connects only to it, and its
- * last report. Safe for concurrent use.
+ * A node of the playground: its process, a session that connects only to it, and its last report.
+ * Safe for concurrent use.
  */
 final class PlaygroundNode {
   enum Phase {
@@ -35,32 +38,25 @@ final class PlaygroundNode {
     KILL,
     PAUSE,
     SLOW,
-    CUT,
-    /** Starts or resumes the process, and repairs its network. */
+    /** Starts or resumes the process, and ends its delay. */
     HEAL
   }
 
-  /** The state of a node for the page. The report is the last one that the node has given. */
-  record View(int number, String datacenter, Phase phase, Link link, @Nullable Figures report) {}
+  /**
+   * @param seenUp the internode addresses of the nodes that this node sees as up, with its own
+   */
+  record Figures(List<String> seenUp, long pendingHints) {}
 
-  record Figures(
-      RaftState raft,
-      long nodesSeenUp,
-      long pendingHints,
-      long readRepairs,
-      long repairLagSeconds,
-      long repairDifferences) {}
-
-  private static final Duration REQUEST_LIMIT = Duration.ofSeconds(4);
+  private static final Duration REQUEST_LIMIT = Duration.ofSeconds(15);
 
   private final LocalCluster cluster;
   private final NodeDirectory directory;
   private final NodeConfig config;
   private final AdminClient admin;
   private volatile Phase phase = Phase.STARTING;
-  private volatile Link link = Link.HEALTHY;
+  private volatile boolean isSlow;
   private volatile @Nullable Session session;
-  private volatile @Nullable Figures report;
+  private volatile Figures figures = new Figures(List.of(), 0);
 
   PlaygroundNode(LocalCluster cluster, NodeDirectory directory) {
     this.cluster = cluster;
@@ -69,43 +65,77 @@ final class PlaygroundNode {
     this.admin = directory.admin();
   }
 
-  int number() {
-    return directory.number();
-  }
-
   NodeConfig config() {
     return config;
+  }
+
+  /** Returns the internode address, by which traces, gossip and Raft name this node. */
+  String address() {
+    return config.internode().toString();
   }
 
   AdminClient admin() {
     return admin;
   }
 
-  Link link() {
-    return link;
+  /** Returns a client for commands that take longer. */
+  AdminClient patientAdmin() {
+    return directory.admin(REQUEST_LIMIT);
+  }
+
+  Phase phase() {
+    return phase;
   }
 
   boolean isRunning() {
     return phase == Phase.RUNNING;
   }
 
-  /** Returns whether the node serves requests and sees this many nodes as up. */
-  boolean seesUp(int nodes) {
-    Figures last = report;
-    return isRunning() && last != null && last.nodesSeenUp() == nodes;
+  boolean isSlow() {
+    return isSlow;
   }
 
-  View view() {
-    return new View(number(), config.datacenter(), phase, link, report);
+  /** Returns the last figures that the node has reported. */
+  Figures figures() {
+    return figures;
   }
 
   /** Sends a statement to this node, which coordinates it. */
   ResultPage execute(Statement statement) {
     Session open = session;
     if (open == null || !isRunning()) {
-      throw new CommandFailed("node " + number() + " is not running; send this to another node");
+      throw new CommandFailed("this node is not running; choose another one");
     }
     return open.execute(statement);
+  }
+
+  /**
+   * Asks a replica for its own value. At ONE, a replica asks no other node, and repairs none.
+   *
+   * @return 0 if the replica has no row; null if it does not answer
+   */
+  @Nullable Long copy(Statement select) {
+    try {
+      Row row = execute(select.withConsistency(ConsistencyLevel.ONE)).first();
+      return row == null ? 0 : row.getLong("value");
+    } catch (CommandFailed | RequestError | ConnectionError noAnswer) {
+      return null;
+    }
+  }
+
+  /** Asks the node for the end of its Raft log; empty if it does not answer. */
+  Optional<RecentLog> log() {
+    try {
+      return isStopped()
+          ? Optional.empty()
+          : Optional.of(admin.get("/v1/raft/log", RecentLog.class));
+    } catch (CommandFailed noAnswer) {
+      return Optional.empty();
+    }
+  }
+
+  private boolean isStopped() {
+    return phase == Phase.KILLED || phase == Phase.PAUSED;
   }
 
   synchronized void apply(Action action) {
@@ -118,14 +148,13 @@ final class PlaygroundNode {
         directory.pause(true);
         phase = Phase.PAUSED;
       }
-      case SLOW -> link = Link.SLOW;
-      case CUT -> link = Link.CUT;
+      case SLOW -> isSlow = true;
       case HEAL -> heal();
     }
   }
 
   private void heal() {
-    link = Link.HEALTHY;
+    isSlow = false;
     if (directory.process().isEmpty()) {
       cluster.launch(directory);
       phase = Phase.STARTING;
@@ -135,24 +164,19 @@ final class PlaygroundNode {
     }
   }
 
-  /**
-   * Asks the node for a new report, and connects to it if it has started. One thread calls this.
-   */
+  /** Asks the node for new figures, and connects to it if it has started. One thread at a time. */
   void poll() {
-    if (phase == Phase.KILLED || phase == Phase.PAUSED) {
+    if (isStopped()) {
       return;
     }
     try {
-      InfoAnswer info = admin.get("/v1/info", InfoAnswer.class);
-      Status status = admin.get("/v1/status", Status.class);
-      report =
+      figures =
           new Figures(
-              admin.get("/v1/raft", RaftState.class),
-              status.nodes().stream().filter(NodeStatus::isUp).count(),
-              info.hints().pending(),
-              info.readRepairs(),
-              status.repair().lagSeconds(),
-              status.repair().differences());
+              admin.get("/v1/status", Status.class).nodes().stream()
+                  .filter(NodeStatus::isUp)
+                  .map(node -> node.address().toString())
+                  .toList(),
+              admin.get("/v1/info", InfoAnswer.class).hints().pending());
       if (phase == Phase.STARTING) {
         connect();
       }

@@ -6,10 +6,12 @@ import com.sun.net.httpserver.HttpServer;
 import io.quorate.client.ConnectionError;
 import io.quorate.client.RequestError;
 import io.quorate.node.api.Json;
+import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.tools.CommandFailed;
 import io.quorate.tools.Quorate;
+import io.quorate.tools.demo.Playground.Layout;
 import io.quorate.tools.demo.PlaygroundNode.Action;
-import io.quorate.tools.demo.QuorumExperiment.Choice;
+import io.quorate.tools.demo.PlaygroundRing.RowKey;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;
@@ -19,25 +21,31 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
  * Serves the page of the playground on the loopback address.
  *
  * <pre>
- *   GET  /state                                    nodes, clients and actions of the last minute
- *   GET  /placement?key=&amp;n=                        the ring, and the replicas of a key
- *   GET  /copies?key=&amp;n=                           the value of a key on each replica
- *   POST /read-all?key=&amp;n=                         reads a key at ALL
- *   POST /lose-hints                               deletes the hints of the running nodes
- *   POST /node?node=&amp;action=                       kills, pauses, slows, cuts off or heals a node
- *   POST /experiment?key=&amp;n=&amp;w=&amp;r=&amp;writer=&amp;reader= writes and reads a key, with traces
- *   POST /deposits?if=                             lets two clients add to one balance
- *   POST /transfers?transactions=                  lets two clients send money to a third
+ *   GET  /state?table=&amp;key=        the nodes, their logs, and their copies of a row
+ *   GET  /placement?table=&amp;key=    the replicas of a row
+ *   POST /cluster?layout=          replaces the nodes by empty ones
+ *   POST /links?cut=AB,AC          cuts these links, and heals the others
+ *   POST /node?node=&amp;action=       kills, pauses, slows or heals a node
+ *   POST /lead?node=               makes a node the leader of the metadata ring
+ *   POST /write?node=&amp;table=&amp;key=&amp;level=&amp;value=
+ *   POST /read?node=&amp;table=&amp;key=&amp;level=
+ *   POST /create-table?node=&amp;table=
+ *   POST /lose-hints               deletes the hints of the running nodes
+ *   POST /deposits?safely=         lets two clients add to one balance
+ *   POST /transfers?safely=        lets two clients send money to a third
  * </pre>
  *
  * <p>Other web sites can make a browser send requests to this port. So {@code Host} must be the
@@ -52,9 +60,16 @@ final class PlaygroundServer implements AutoCloseable {
       Map.of(
           "html", "text/html", "css", "text/css", "js", "text/javascript", "svg", "image/svg+xml");
   private static final int THREADS = 8;
-  private static final int MAX_KEY_LENGTH = 40;
+  private static final List<ConsistencyLevel> LEVELS =
+      List.of(
+          ConsistencyLevel.ONE,
+          ConsistencyLevel.QUORUM,
+          ConsistencyLevel.ALL,
+          ConsistencyLevel.LOCAL_QUORUM);
 
   private record Reply(int status, String type, String body) {
+    static final Reply DONE = json(true);
+
     static Reply error(int status, String message) {
       return new Reply(status, "text/plain", message);
     }
@@ -65,7 +80,7 @@ final class PlaygroundServer implements AutoCloseable {
   }
 
   private final Playground playground;
-  private final QuorumExperiment experiment;
+  private final TracedRequests requests;
   private final HttpServer server;
   private final ExecutorService threads = Executors.newFixedThreadPool(THREADS);
 
@@ -74,7 +89,7 @@ final class PlaygroundServer implements AutoCloseable {
    */
   PlaygroundServer(Playground playground, int port) {
     this.playground = playground;
-    this.experiment = new QuorumExperiment(playground.nodes());
+    this.requests = new TracedRequests(playground);
     try {
       server =
           HttpServer.create(new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), port), 0);
@@ -100,6 +115,9 @@ final class PlaygroundServer implements AutoCloseable {
         reply = Reply.error(400, Quorate.describe(e));
       } catch (RuntimeException e) {
         reply = Reply.error(500, Quorate.describe(e));
+      } catch (InterruptedException closed) {
+        Thread.currentThread().interrupt();
+        return;
       }
       Headers headers = exchange.getResponseHeaders();
       headers.set("Content-Type", reply.type() + "; charset=utf-8");
@@ -123,34 +141,39 @@ final class PlaygroundServer implements AutoCloseable {
             : origin.equals("http://" + host));
   }
 
-  private Reply route(HttpExchange exchange) throws IOException {
+  private Reply route(HttpExchange exchange) throws IOException, InterruptedException {
     String path = exchange.getRequestURI().getRawPath();
     Parameters given = new Parameters(Objects.toString(exchange.getRequestURI().getRawQuery(), ""));
+    PlaygroundRing ring = playground.ring();
     return switch (exchange.getRequestMethod() + " " + path) {
       case "GET /" -> file("/index.html");
-      case "GET /state" -> Reply.json(playground.view());
-      case "GET /placement" -> Reply.json(playground.place(given.key(), given.number("n")));
-      case "GET /copies" -> Reply.json(playground.copies(given.key(), given.number("n")));
-      case "POST /read-all" ->
-          Reply.json(
-              QuorumExperiment.readAll(playground.runningNode(), given.key(), given.number("n")));
-      case "POST /lose-hints" -> Reply.json(playground.deleteHints());
-      case "POST /node" -> Reply.json(playground.apply(node(given, "node"), given.action()));
-      case "POST /experiment" ->
-          Reply.json(experiment.run(given.choice(), node(given, "writer"), node(given, "reader")));
-      case "POST /deposits" ->
-          Reply.json(
-              new LostUpdate(playground.runningNode(), given.text("if").equals("true")).run());
-      case "POST /transfers" ->
-          Reply.json(
-              new Transfers(playground.runningNode())
-                  .run(given.text("transactions").equals("true")));
+      case "GET /state" -> Reply.json(ring.view(given.row(), playground.cuts()));
+      case "GET /placement" -> Reply.json(ring.place(given.row()));
+      case "POST /cluster" -> {
+        playground.start(given.oneOf("layout", List.of(Layout.values())));
+        yield Reply.DONE;
+      }
+      case "POST /links" -> {
+        playground.cut(given.links());
+        yield Reply.DONE;
+      }
+      case "POST /node" -> {
+        playground.apply(given.node(), given.oneOf("action", List.of(Action.values())));
+        yield Reply.DONE;
+      }
+      case "POST /lead" -> {
+        ring.transferLeadership(ring.node(given.node()));
+        yield Reply.DONE;
+      }
+      case "POST /write" ->
+          Reply.json(requests.write(given.node(), given.row(), given.value(), given.level()));
+      case "POST /read" -> Reply.json(requests.read(given.node(), given.row(), given.level()));
+      case "POST /create-table" -> Reply.json(requests.createTable(given.node(), given.table()));
+      case "POST /lose-hints" -> Reply.json(ring.deleteHints());
+      case "POST /deposits" -> Reply.json(new LostUpdate(ring.running(), given.safely()).run());
+      case "POST /transfers" -> Reply.json(new Transfers(ring.running()).run(given.safely()));
       default -> file(path);
     };
-  }
-
-  private PlaygroundNode node(Parameters given, String name) {
-    return playground.nodes().get(given.number(name) - 1);
   }
 
   private static Reply file(String path) throws IOException {
@@ -175,32 +198,52 @@ final class PlaygroundServer implements AutoCloseable {
           .orElse("");
     }
 
-    /** Returns the number of a node, or a count of replicas. */
-    int number(String name) {
-      if (!text(name).matches("[1-" + Playground.NODES + "]")) {
-        throw new CommandFailed(name + " must be a number from 1 to " + Playground.NODES);
+    private String matching(String name, String pattern, String expected) {
+      if (!text(name).matches(pattern)) {
+        throw new CommandFailed(name + " must be " + expected);
       }
-      return Integer.parseInt(text(name));
+      return text(name);
     }
 
-    String key() {
-      String key = text("key");
-      if (key.isEmpty() || key.length() > MAX_KEY_LENGTH) {
-        throw new CommandFailed("enter a key of 1 to " + MAX_KEY_LENGTH + " characters");
-      }
-      return key;
+    String node() {
+      return matching("node", "[A-E]", "a letter from A to E");
     }
 
-    Choice choice() {
-      return new Choice(key(), number("n"), number("w"), number("r"));
+    Set<String> links() {
+      String list = matching("cut", "([A-E]{2},?){0,10}", "a list of links, such as AB,AC");
+      return Pattern.compile("[A-E]{2}")
+          .matcher(list)
+          .results()
+          .map(MatchResult::group)
+          .filter(link -> link.charAt(0) != link.charAt(1))
+          .collect(Collectors.toSet());
     }
 
-    Action action() {
-      return Stream.of(Action.values())
-          .filter(action -> action.name().equals(text("action")))
+    String table() {
+      return matching("table", "[a-z][a-z0-9]{0,19}", "up to 20 small letters and digits");
+    }
+
+    RowKey row() {
+      return new RowKey(table(), matching("key", ".{1,40}", "a text of 1 to 40 characters"));
+    }
+
+    long value() {
+      return Long.parseLong(matching("value", "[1-9]\\d{0,8}", "a number from 1 to 999999999"));
+    }
+
+    boolean safely() {
+      return Boolean.parseBoolean(matching("safely", "true|false", "true or false"));
+    }
+
+    ConsistencyLevel level() {
+      return oneOf("level", LEVELS);
+    }
+
+    <T extends Enum<T>> T oneOf(String name, List<T> choices) {
+      return choices.stream()
+          .filter(choice -> choice.name().equals(text(name)))
           .findFirst()
-          .orElseThrow(
-              () -> new CommandFailed("action must be one of " + List.of(Action.values())));
+          .orElseThrow(() -> new CommandFailed(name + " must be one of " + choices));
     }
   }
 

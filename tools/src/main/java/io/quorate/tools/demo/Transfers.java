@@ -4,6 +4,7 @@ import io.quorate.client.Row;
 import io.quorate.client.Statement;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.tools.demo.LostUpdate.Line;
+import io.quorate.tools.demo.LostUpdate.Report;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,8 +24,6 @@ final class Transfers {
   /** On a busy machine, the driver needs the time to repeat a transaction that has timed out. */
   private static final Duration LIMIT = Duration.ofSeconds(30);
 
-  record Report(List<Line> lines, long expected, long total) {}
-
   private final PlaygroundNode node;
   private final List<Line> lines = new ArrayList<>();
 
@@ -38,12 +37,16 @@ final class Transfers {
   Report run(boolean usesTransactions) {
     OWNERS.forEach(owner -> execute(update(owner, "" + OPENING_BALANCE)));
     if (usesTransactions) {
+      // The first transaction of a table waits for the metadata ring. The transfers should not.
+      execute(
+          "BEGIN TRANSACTION DELETE FROM shop.accounts USING TIMEOUT 25s"
+              + " WHERE key IN ('anna', 'ben'); COMMIT TRANSACTION");
       sendTogether(transaction("anna"), transaction("ben"));
     } else {
       sendTogether(batch("Anna", "anna"), batch("Ben", "ben"));
     }
     long total = OWNERS.stream().mapToLong(owner -> read("Bank", owner)).sum();
-    return new Report(lines, OWNERS.size() * OPENING_BALANCE, total);
+    return new Report(lines, "cleo" + suffix, OWNERS.size() * OPENING_BALANCE, total);
   }
 
   private String transaction(String sender) {
@@ -69,14 +72,14 @@ final class Transfers {
   }
 
   private long read(String client, String owner) {
-    String select = "SELECT value FROM traffic.numbers" + where(owner);
+    String select = "SELECT value FROM shop.accounts" + where(owner);
     long balance = Objects.requireNonNull(execute(select)).getLong("value");
     lines.add(new Line(client, select, Long.toString(balance)));
     return balance;
   }
 
   private String update(String owner, String balance) {
-    return "UPDATE traffic.numbers SET value = " + balance + where(owner) + ";";
+    return "UPDATE shop.accounts SET value = " + balance + where(owner) + ";";
   }
 
   private String where(String owner) {

@@ -15,13 +15,15 @@
  * files of the page are the resources in {@code playground}.
  *
  * <ul>
- *   <li>{@code Playground}: the cluster, its tables and its clients.
+ *   <li>{@code Playground}: starts the nodes, and cuts the links between them.
+ *   <li>{@code PlaygroundRing}: the nodes by name, and their state for the page. {@code
+ *       StableSample} finds the Raft logs of one moment.
  *   <li>{@code PlaygroundNode}: one node, the faults that it has, and its last report.
- *   <li>{@code Traffic}: one client, and the outcomes of its requests.
- *   <li>{@code QuorumExperiment}: a traced write and read with chosen N, R and W.
+ *   <li>{@code TracedRequests}: a write, a read or a schema change, and its messages.
  *   <li>{@code LostUpdate}: two clients that add to one balance, with or without {@code IF}.
  *   <li>{@code Transfers}: two clients that send money, by logged batches or by transactions.
  *   <li>{@code PlaygroundServer}: the HTTP interface for the page.
+ *   <li>{@code DefaultBrowser}: opens the page.
  * </ul>
  */
 @NullMarked

@@ -6,12 +6,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.quorate.client.RequestError;
 import io.quorate.client.Statement;
 import io.quorate.node.Browser;
-import io.quorate.node.Patience;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.system.Subnet;
 import io.quorate.system.TestLauncher;
 import io.quorate.tools.cluster.LocalCluster;
-import io.quorate.tools.demo.PlaygroundNode.Action;
+import io.quorate.tools.demo.Playground.Layout;
+import io.quorate.tools.demo.PlaygroundRing.NodeView;
+import io.quorate.tools.demo.PlaygroundRing.RaftView;
+import io.quorate.tools.demo.PlaygroundRing.RowKey;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -20,11 +22,15 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -32,6 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
  * another web site can press its buttons.
  */
 @Tag("slow")
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class PlaygroundTest {
 
   @TempDir private static Path directory;
@@ -41,12 +48,16 @@ class PlaygroundTest {
 
   @BeforeAll
   static void start() throws Exception {
-    browser = new Browser(directory.resolve("profile"));
+    browser =
+        new Browser(
+            directory.resolve("profile"),
+            "--window-size=1280,800",
+            "--force-prefers-reduced-motion");
     TestLauncher.install(directory);
     LocalCluster cluster =
         new LocalCluster(directory.resolve("cluster"), "256m", new PrintWriter(new StringWriter()));
     playground = new Playground(cluster, Subnet.reserve().address(1));
-    playground.start();
+    playground.start(Layout.ONE_DATACENTER);
     server = new PlaygroundServer(playground, 0);
     browser.open(server.url());
   }
@@ -61,156 +72,184 @@ class PlaygroundTest {
     }
   }
 
-  @BeforeEach
-  void everythingWorks() {
-    playground.nodes().forEach(node -> playground.apply(node, Action.HEAL));
-    for (int node = 1; node <= Playground.NODES; node++) {
-      shows("#node" + node + " h3", ".*running");
+  /** Presses a button, and waits for the caption that follows. The page must not scroll. */
+  private static void press(String button, String caption) throws Exception {
+    browser.click(button);
+    browser.await(() -> assertThat(browser.text("body:not(.busy) #caption")).isNotEmpty());
+    assertThat(browser.text("#caption")).contains(caption);
+    assertThat(browser.evaluate("document.documentElement.scrollHeight <= innerHeight"))
+        .isEqualTo(true);
+  }
+
+  private static void shows(String selector, String text) {
+    browser.await(() -> assertThat(browser.text(selector)).contains(text));
+  }
+
+  private static void clickOn(String selector) throws Exception {
+    browser.evaluate(
+        "document.querySelector('" + selector + "').dispatchEvent(new Event('click'))");
+  }
+
+  private static RowKey shownRow() throws Exception {
+    return new RowKey("items", (String) browser.evaluate("document.getElementById('key').value"));
+  }
+
+  /** Asks the replicas themselves. In most scenes these are B, C and D. */
+  private static List<Long> copies() throws Exception {
+    PlaygroundRing ring = playground.ring();
+    RowKey row = shownRow();
+    return ring.place(row).replicas().stream()
+        .map(name -> ring.node(name).copy(row.select()))
+        .toList();
+  }
+
+  @Test
+  void keysHaveDifferentReplicasAndEntriesSayWhatTheyAre() throws Exception {
+    press("Two rings", "replicas");
+    press("Write the row", "QUORUM");
+    shows("#verdict", "The write reached B, C and D");
+    press("Write another key", "other replicas");
+    shows("#verdict", "The write reached A, D and E");
+    press("Create a table", "One leader");
+    String change = browser.text("#metadata .clients text");
+    assertThat(change).matches("create table \\w+");
+    for (String node : List.of("A", "B", "C", "D", "E")) {
+      shows("#logs [data-name=" + node + "]", change);
     }
-    for (String client : List.of("ONE", "QUORUM", "ALL", "LOCAL_QUORUM", "SERIAL", "schema")) {
-      says(client, "works( with stale reads)?");
-    }
-  }
-
-  private static void shows(String selector, String pattern) {
-    Patience.await()
-        .failFast(() -> assertThat(browser.text("#error:not([hidden])")).isEmpty())
-        .untilAsserted(() -> assertThat(browser.text(selector)).matches(pattern));
-  }
-
-  private static void says(String client, String verdict) {
-    shows("#client-" + client + " .verdict", verdict);
+    assertThat(browser.texts("#logs .leader")).hasSize(1);
   }
 
   @Test
-  void withTwoOfThreeNodesKilledOnlyOneWorks() {
-    browser.click("A lost majority");
-    shows("#scene-text", "All three nodes are up.*");
-    browser.click("Kill node 3");
-    shows("#scene-text", "ALL has stopped.*");
-    browser.click("Kill node 2");
-    shows("#scene-text", "One node is not a majority.*");
-    says("QUORUM", "does not work");
-    says("SERIAL", "does not work");
-    says("schema", "does not work");
-    says("ONE", "works");
-    shows("#node1", "(?s).*no leader.*nodes seen up 1.*hints for others [1-9].*");
-
-    PlaygroundNode survivor = playground.nodes().getFirst();
-    Statement select = Statement.of("SELECT * FROM traffic.numbers WHERE key = 'ONE1'");
-    assertThat(survivor.execute(select.withConsistency(ConsistencyLevel.ONE)).rows()).hasSize(1);
-    assertThatThrownBy(() -> survivor.execute(select.withConsistency(ConsistencyLevel.QUORUM)))
-        .isInstanceOf(RequestError.class);
-    assertThatThrownBy(() -> survivor.execute(Statement.of("DROP TABLE traffic.changing")))
-        .isInstanceOf(RequestError.class);
-
-    browser.click("Restart node 2");
-    browser.click("Restart node 3");
-    says("ALL", "works");
-    shows("#node1", "(?s).*nodes seen up 3.*hints for others 0.*");
+  void aReadIsStaleUnlessTheSetsOverlap() throws Exception {
+    press("R + W > N", "cut the link");
+    press("Write to two", "reached B and C");
+    press("Read from one", "stale");
+    shows("#verdict", "No overlap");
+    assertThat(copies()).containsExactly(2L, 2L, 1L);
+    press("Read from two", "always overlap");
+    shows("#verdict", "They must overlap: here in C");
+    assertThat(copies()).containsExactly(2L, 2L, 2L);
   }
 
   @Test
-  void aPausedNodeStopsAllUntilItResumes() {
-    browser.click("Pause node 2");
-    says("ALL", "does not work");
-    says("QUORUM", "works");
-    browser.click("Resume node 2");
-    shows("#node2 h3", ".*running");
-    says("ALL", "works");
+  void aMinorityTakesAWriteAndRefusesASchemaChange() throws Exception {
+    press("Partition", "network splits");
+    shows("#leader", "A leads");
+    press("Split the network", "The majority has elected");
+    press("Write in the minority", "takes the write");
+    assertThat(copies()).containsExactly(2L, 1L, 1L);
+    press("Change the schema there", "refuses");
+    PlaygroundNode minority = playground.ring().node("A");
+    Statement quorumRead = shownRow().select().withConsistency(ConsistencyLevel.QUORUM);
+    assertThatThrownBy(() -> minority.execute(quorumRead)).isInstanceOf(RequestError.class);
+    press("Try the majority", "stale row");
+    String change = browser.text("#metadata .clients [data-name=D] text");
+    shows("#logs [data-name=D]", change);
+    assertThat(browser.text("#logs [data-name=A]")).doesNotContain(change);
+    press("Heal the network", "needs a majority");
+    assertThat(copies()).containsExactly(2L, 2L, 2L);
+    shows("#logs [data-name=A]", change);
   }
 
   @Test
-  void theSceneExplainsAStaleReadFromItsTraces() {
-    browser.click("A stale read");
-    browser.click("Cut off node 3, write and read");
-    shows(".explanation", "The read was stale.* by node [12]\\. .* by node 3 .* not greater .*");
-    // Node 1 may know by now that node 3 is down.
-    shows(".traces", ".*(asking node 3 to store|keeping a hint for node 3).*");
-    browser.click("Try with quorums");
-    shows(".explanation", "The read failed.*");
-    browser.click("Write again, read at node 2");
-    shows(".explanation", "The read was fresh.* by nodes 1 and 2\\. .* by nodes 1 and 2 .*");
+  void aReplicaCatchesUpByHintsAndByAntiEntropy() throws Exception {
+    press("Catching up", "missed");
+    press("Kill D, then write", "hint");
+    press("Restart D", "hinted handoff");
+    press("Lose a hint", "deleted the hint");
+    assertThat(copies()).containsExactly(3L, 3L, 2L);
+    press("Heal the network", "anti-entropy");
+    assertThat(copies()).containsExactly(3L, 3L, 3L);
   }
 
   @Test
-  void theSceneShowsReadRepairAndAntiEntropy() {
-    browser.click("A replica catches up");
-    browser.click("Let node 3 miss a write");
-    shows("#scene-text", "We killed node 3.*");
-    browser.click("Read from all three");
-    shows("#scene-text", ".*That is read repair.*");
-    shows("#copy3", "Node 3 \\d+ newest");
-    browser.click("Miss another write");
-    browser.click("Wait (about a minute)");
-    shows("#scene-text", ".*That is anti-entropy.*");
-    shows("#copy3", "Node 3 \\d+ newest");
+  void updatesAreLostWithoutIfOrTransactions() throws Exception {
+    press("Lost updates", "deposit is lost");
+    shows(".total", "110 of 120");
+    press("Try with IF", "Paxos");
+    shows(".total", "120 of 120");
+    press("Send money in batches", "overwrites");
+    shows(".total", "270 of 300");
+    press("Try with transactions", "No money is lost");
+    shows(".total", "300 of 300");
   }
 
   @Test
-  void aSlowNodeGivesStaleReadsAtOneAndFreshReadsAtQuorum() throws Exception {
-    browser.click("Slow node 3");
-    shows("#node3 h3", ".*slow");
-    browser.evaluate("with (document.forms.request) { n.value = 3; w.value = r.value = 1 }");
-    browser.evaluate("with (document.forms.request) { writer.value = 1; reader.value = 3 }");
-    // The read has 100 ms to overtake the write. A busy machine may need several attempts.
-    Patience.await()
-        .until(() -> {
-          browser.click("Write, then read");
-          shows(".explanation", "The read was .*");
-          return browser.text(".explanation").startsWith("The read was stale");
+  void aClickCutsALinkAndAPausedReplicaStopsAll() throws Exception {
+    press("Two rings", "replicas");
+    clickOn("#data .links [data-name=AC]");
+    press("Write", "Click a link");
+    assertThat(playground.cuts()).containsExactly("AC");
+    assertThat(copies()).containsExactly(2L, 1L, 2L);
+    press("Heal all", "Click a link");
+
+    press("D", "Click a link");
+    press("Pause", "Click a link");
+    press("A", "Click a link");
+    browser.evaluate("document.getElementById('level').value = 'ALL'");
+    press("Read", "The node answered");
+    shows("#verdict", "The read did not get R answers");
+    press("Heal all", "Click a link");
+    press("Read", "Click a link");
+    shows("#data .clients", "✓ v2");
+  }
+
+  @Test
+  void noFollowerIsAheadOfItsLeaderWhileTheLogGrows() throws Exception {
+    press("Two rings", "replicas");
+    PlaygroundRing ring = playground.ring();
+    CompletableFuture<Void> changes =
+        CompletableFuture.runAsync(() -> {
+          for (int change = 0; change < 40; change++) {
+            String comment = "ALTER TABLE shop.items WITH comment = '" + change + "'";
+            ring.node("A").execute(Statement.of(comment));
+          }
         });
-    browser.evaluate("with (document.forms.request) { w.value = r.value = 2 }");
-    browser.click("Write, then read");
-    shows(".explanation", "The read was fresh.* is greater than N.*");
-    says("ALL", "works");
+    RowKey row = shownRow();
+    int compared = 0;
+    while (!changes.isDone() || compared == 0) {
+      List<RaftView> logs = ring.view(row, Set.of()).nodes().stream().map(NodeView::raft).toList();
+      for (RaftView leader : logs.stream().filter(log -> "LEADER".equals(log.role())).toList()) {
+        assertThat(logs)
+            .filteredOn(log -> log.entries().getLast().term() == leader.term())
+            .allMatch(log -> log.entries().getLast().index() <= leader.entries().getLast().index());
+        compared++;
+      }
+    }
+    changes.join();
   }
 
+  /** Runs last, because it replaces the cluster. */
   @Test
-  void theSceneLosesAnUpdateUnlessItUsesIf() {
-    browser.click("A lost update");
-    browser.click("Let both deposit");
-    shows(".explanation", "The balance is 110.*");
-    browser.click("Try with IF");
-    shows(".explanation", "The balance is 120.*");
-  }
-
-  @Test
-  void theBankLosesMoneyUnlessItUsesTransactions() {
-    browser.click("A bank");
-    browser.click("Send with logged batches");
-    shows(".explanation", "The total is 270.*");
-    browser.click("Send with transactions");
-    shows(".explanation", "The total is 300.*");
-  }
-
-  @Test
-  void aDataCentreThatIsCutOffKeepsItsLocalQuorum() {
-    browser.click("A data centre is cut off");
-    browser.click("Cut off west");
-    says("QUORUM", "works only at nodes 1 and 2");
-    says("LOCAL_QUORUM", "works with stale reads");
-    shows("#client-LOCAL_QUORUM:has(rect.stale) strong", "LOCAL_QUORUM");
-    shows("#client-QUORUM:not(:has(rect.stale)) strong", "QUORUM");
+  @Order(Integer.MAX_VALUE)
+  void aDataCentreThatIsCutOffKeepsItsLocalQuorum() throws Exception {
+    press("Two data centres", "two replicas in east");
+    press("Cut off west", "refuses");
+    press("Use LOCAL_QUORUM", "stale");
+    assertThat(copies()).containsExactly(1L, 1L, 2L);
+    press("Heal the network", "equal again");
+    assertThat(copies()).containsExactly(2L, 2L, 2L);
   }
 
   @Test
   void otherSitesAndBadRequestsAreRefused() throws IOException {
     String own = URI.create(server.url()).getAuthority();
-    String kill = "POST /node?node=1&action=KILL";
+    String kill = "POST /node?node=A&action=KILL";
     assertThat(send(kill, own, "http://evil.example")).startsWith("HTTP/1.1 403");
     assertThat(send(kill, own, "http://127.0.0.1:1")).startsWith("HTTP/1.1 403");
     assertThat(send(kill, own, "")).startsWith("HTTP/1.1 403");
     assertThat(send(kill, "evil.example", "http://evil.example")).startsWith("HTTP/1.1 403");
     assertThat(send("GET /state", "evil.example", "")).startsWith("HTTP/1.1 403");
-    assertThat(send("GET /node?node=1&action=KILL", own, "")).startsWith("HTTP/1.1 404");
+    assertThat(send("GET /node?node=A&action=KILL", own, "")).startsWith("HTTP/1.1 404");
     assertThat(send("GET /../Playground.class", own, "")).startsWith("HTTP/1.1 404");
-    assertThat(playground.nodes()).allMatch(PlaygroundNode::isRunning);
+    assertThat(playground.ring().node("A").isRunning()).isTrue();
 
-    assertThat(send("POST /node?node=1&action=HEAL", own, "http://" + own))
-        .startsWith("HTTP/1.1 200");
-    assertThat(send("POST /node?node=4&action=HEAL", own, "http://" + own))
-        .endsWith("node must be a number from 1 to 3");
+    String origin = "http://" + own;
+    assertThat(send("POST /node?node=A&action=HEAL", own, origin)).startsWith("HTTP/1.1 200");
+    assertThat(send("POST /node?node=F&action=HEAL", own, origin))
+        .endsWith("node must be a letter from A to E");
+    assertThat(send("POST /create-table?node=A&table=a%20b", own, origin))
+        .endsWith("table must be up to 20 small letters and digits");
     assertThat(send("GET /", own, "")).contains("default-src 'none'").doesNotContain("unsafe");
   }
 

@@ -6,7 +6,7 @@ function fill(element, {style = {}, ...attributes}, children) {
   Object.entries(attributes).forEach(([name, value]) => element.setAttribute(name, value));
   // The content security policy forbids the attribute `style`.
   Object.entries(style).forEach(([name, value]) => element.style.setProperty(name, value));
-  element.append(...children.flat());
+  element.append(...children.flat(2));
   return element;
 }
 
@@ -18,10 +18,8 @@ export const svg = (tag, attributes, ...children) =>
 
 export const sleep = (millis) => new Promise((resolve) => setTimeout(resolve, millis));
 
-/** Returns "node 1" or "nodes 1, 2 and 3". */
-export const nodeNames = (numbers) =>
-  (numbers.length === 1 ? 'node ' : 'nodes ') +
-  new Intl.ListFormat('en-GB').format(numbers.toSorted().map(String));
+/** Returns "A" or "A, B and C". */
+export const list = (names) => new Intl.ListFormat('en-GB').format(names.toSorted());
 
 async function call(method, path, parameters) {
   const response = await fetch(`${path}?${new URLSearchParams(parameters)}`, {method});
@@ -35,19 +33,17 @@ export const post = (path, parameters) => call('POST', path, parameters);
 /** Unlike the attribute `disabled`, this lets a button keep the keyboard focus. */
 export const enable = (button, isEnabled) => button.setAttribute('aria-disabled', !isEnabled);
 
-/** Runs an action of the person, and shows its error. */
-export async function attempt(action) {
-  byId('error').hidden = true;
-  try {
-    await action();
-  } catch (error) {
-    byId('error').textContent = `That did not work: ${error.message}.`;
-    byId('error').hidden = false;
-  }
-}
-
 export function onPress(button, action) {
   button.addEventListener('click', () => {
-    if (button.getAttribute('aria-disabled') !== 'true') attempt(action);
+    if (button.getAttribute('aria-disabled') !== 'true') action();
   });
+}
+
+/** Shows a sentence above the rings. Words between asterisks are emphasized. */
+export function say(text, kind = '') {
+  const caption = byId('caption');
+  if (caption.dataset.text === text && caption.className === kind) return;
+  caption.dataset.text = text;
+  caption.className = kind;
+  caption.replaceChildren(...text.split('*').map((part, index) => index % 2 ? html('strong', {}, part) : part));
 }

@@ -1,82 +1,171 @@
-// The data ring: the token ranges of each data centre, the nodes, and the replicas of the chosen key.
+// The drawing that both rings share: five nodes, their links, the cuts, clients and messages.
 
-import {nodeClass} from './nodes.js';
-import {byId, get, nodeNames, svg} from './page.js';
+import {LINKS, NAMES, isCut, isRunning, stage} from './cluster.js';
+import {list, svg} from './page.js';
 
-const RADII = {east: 104, west: 76};
-const GAP = 0.003;
+/** The circle of each data centre, the angle of each node on it, and the place of its client. */
+const LAYOUTS = {
+  ONE_DATACENTER: {
+    circles: [{centre: [0, 0], radius: 152, angles: {A: 234, B: 306, C: 378, D: 450, E: 522}}],
+    clients: {A: [-218, 168], B: [-218, -160], C: [186, -160], D: [238, 88], E: [186, 172]},
+  },
+  TWO_DATACENTERS: {
+    circles: [
+      {centre: [-105, 0], radius: 110, angles: {A: 150, B: 270, C: 390}},
+      {centre: [165, 0], radius: 95, angles: {D: 0, E: 180}},
+    ],
+    clients: {A: [-80, 178], B: [-218, -160], C: [-55, -178], D: [165, -178], E: [165, 178]},
+  },
+};
 
-let placement = null;
-let placedChoice = null;
+export const HOP_MILLIS = matchMedia('(prefers-reduced-motion: reduce)').matches ? 1 : 650;
 
-/** Returns the position of a token as a share of the ring, clockwise from the top. */
-const share = (token) => Number(token) / 2 ** 64 + 0.5;
+export const onCircle = ({centre: [x, y], radius}, degrees, beyond = 0) => [
+  x + (radius + beyond) * Math.sin(degrees * Math.PI / 180),
+  y - (radius + beyond) * Math.cos(degrees * Math.PI / 180)];
 
-const point = (turn, radius) =>
-  [radius * Math.sin(2 * Math.PI * turn), -radius * Math.cos(2 * Math.PI * turn)];
+const between = ([x1, y1], [x2, y2], share) => [x1 + (x2 - x1) * share, y1 + (y2 - y1) * share];
+const line = ([x1, y1], [x2, y2], kind) => svg('line', {x1, y1, x2, y2, class: kind});
+export const at = ([x, y]) => `translate(${x} ${y})`;
 
-/** Asks for the replicas when the key or N has changed, and again after a failure. */
-async function place() {
-  const choice = {key: byId('key').value, n: byId('request').elements.n.value};
-  const text = JSON.stringify(choice);
-  if (text === placedChoice) return;
-  placedChoice = text;
-  try {
-    const answer = await get('placement', choice);
-    if (text !== placedChoice) return;
-    placement = answer;
-    byId('replicas').textContent = `is stored on ${nodeNames(answer.replicas)}`;
-  } catch (error) {
-    placedChoice = null;
-    placement &&= {ring: placement.ring, replicas: []};
-    byId('replicas').textContent = error.message;
+/** The side of the line from a to b on which a point lies, times its distance. */
+const side = ([ax, ay], [bx, by], [x, y]) => (bx - ax) * (y - ay) - (by - ay) * (x - ax);
+
+export function pill(text, y, kind) {
+  const width = 16 + 7 * text.length;
+  return svg('g', {class: `pill ${kind}`, transform: at([0, y])},
+    svg('rect', {x: -width / 2, y: -10, width, height: 20, rx: 10}), svg('text', {}, text));
+}
+
+/** Returns the two sides of a partition; null if the cuts do not divide the nodes in two. */
+function sides(state) {
+  const first = NAMES.filter((name) => !isCut('A', name, state));
+  const isDivided = LINKS.every(([one, other]) =>
+    isCut(one, other, state) === (first.includes(one) !== first.includes(other)));
+  return isDivided && first.length < NAMES.length ? [first, NAMES.filter((name) => !first.includes(name))] : null;
+}
+
+function pressable(element, action) {
+  element.setAttribute('role', 'button');
+  element.setAttribute('tabindex', 0);
+  element.addEventListener('click', action);
+  element.addEventListener('keydown', (event) => ['Enter', ' '].includes(event.key) && action());
+  return element;
+}
+
+/** Links and nodes stay, so that they keep the keyboard focus. Their content is drawn again. */
+export class Ring {
+  #layout = LAYOUTS.ONE_DATACENTER;
+  #wall = null;
+  #clients = new Map();
+  #drawn = new Map();
+
+  constructor(element) {
+    this.layers = Object.fromEntries(['back', 'links', 'wall', 'clients', 'nodes', 'messages']
+      .map((name) => [name, element.appendChild(svg('g', {class: name}))]));
+    const button = (layer, type, name) => [name, layer.appendChild(pressable(svg('g', {'data-name': name}),
+      () => document.dispatchEvent(new CustomEvent(type, {detail: name}))))];
+    this.links = Object.fromEntries(LINKS.map((name) => button(this.layers.links, 'press-link', name)));
+    this.nodes = Object.fromEntries(NAMES.map((name) => button(this.layers.nodes, 'press-node', name)));
   }
-}
 
-/** A range ends at the token of its owner, and begins at the previous token of the data centre. */
-function ranges(datacenter, nodes) {
-  const radius = RADII[datacenter];
-  const tokens = placement.ring.filter(({node}) => nodes[node - 1].datacenter === datacenter);
-  return tokens.map(({token, node}, index) => {
-    const end = share(token);
-    const start = share(tokens.at(index - 1).token) - (index === 0 ? 1 : 0);
-    const gap = Math.min(GAP, (end - start) / 4);
-    const arc = `A ${radius} ${radius} 0 ${end - start > 0.5 ? 1 : 0} 1`;
-    const d = `M ${point(start + gap, radius)} ${arc} ${point(end - gap, radius)}`;
-    const [x, y] = point((start + end) / 2, radius);
-    return svg('g', {class: nodeClass(nodes[node - 1])},
-      svg('path', {class: 'range', d}),
-      end - start > 0.02 ? svg('text', {class: 'owner', x, y}, node) : []);
-  });
-}
+  get circles() {
+    return this.#layout.circles;
+  }
 
-const line = ([x1, y1], [x2, y2], attributes) => svg('line', {x1, y1, x2, y2, ...attributes});
+  place(name) {
+    const circle = this.circles.find(({angles}) => name in angles);
+    return onCircle(circle, circle.angles[name]);
+  }
 
-const disc = ([x, y], r, text, attributes) =>
-  svg('g', attributes, svg('circle', {cx: x, cy: y, r}), svg('text', {x, y}, text));
+  /** Leaves equal content alone. Otherwise a redraw between press and release would lose a click. */
+  fill(element, ...children) {
+    const content = svg('g', {}, ...children);
+    if (this.#drawn.get(element)?.isEqualNode(content)) return;
+    this.#drawn.set(element, content);
+    element.replaceChildren(content);
+  }
 
-/** Draws the key across both rings, with a line to each of its replicas. */
-function key(turn, replicas, centre) {
-  const inside = point(turn, RADII.west - 9);
-  const outside = point(turn, RADII.east + 22);
-  return [
-    ...replicas.map((node) => line(inside, centre(node), {class: `${nodeClass(node)} ${node.link.toLowerCase()}`})),
-    svg('g', {class: 'key'}, line(inside, outside), disc(outside, 15, 'key', {})),
-  ];
-}
+  /** The share of the way at which a link is cut. */
+  #cutAt(from, to) {
+    if (!this.#wall) return 0.5;
+    const [one, other] = [from, to].map((name) => side(...this.#wall, this.place(name)));
+    return one / (one - other);
+  }
 
-export function showRing(nodes) {
-  place();
-  if (!placement) return;
-  const replicas = nodes.filter((node) => placement.replicas.includes(node.number));
-  const turn = replicas.length ? share(placement.token) : 0;
-  // The nodes turn with the key, so that no line passes through another node.
-  const centre = (node) => point(turn + 0.5 + (node.number - 2) * 0.29, 35);
-  byId('ring').replaceChildren(
-    ...Object.entries(RADII).flatMap(([datacenter, radius]) => [
-      ...ranges(datacenter, nodes),
-      svg('text', {class: 'datacenter', y: -radius - 14}, datacenter)]),
-    ...replicas.length ? key(turn, replicas, centre) : [],
-    ...nodes.map((node) => disc(centre(node), 15, node.number,
-      {class: `${nodeClass(node)} ${replicas.includes(node) ? '' : 'other'}`})));
+  /** A straight wall fits a partition whose sides are neighbours on the ring. */
+  #drawWall(state) {
+    const parts = sides(state);
+    const crossed = NAMES.map((name, index) => [name, NAMES.at(index - 1)]).filter((ends) => isCut(...ends, state));
+    this.#wall = parts && crossed.length === 2
+      ? crossed.map(([one, other]) => between(this.place(one), this.place(other), 0.5)) : null;
+    const middle = (names) => names.reduce((sum, name) => sum + this.place(name)[0], 0) / names.length;
+    const titles = this.circles.length > 1 ? ['east', 'west']
+      : parts?.toSorted((one, other) => middle(one) - middle(other))
+        .map((names) => `${names.length > NAMES.length / 2 ? 'majority' : 'minority'}: ${list(names)}`) ?? [];
+    const beyond = this.#wall && 62 / Math.hypot(this.#wall[0][0] - this.#wall[1][0], this.#wall[0][1] - this.#wall[1][1]);
+    this.fill(this.layers.wall,
+      this.#wall ? line(between(...this.#wall, -beyond), between(...this.#wall, 1 + beyond), '') : [],
+      titles.map((title, index) => svg('text', {class: index ? 'end' : 'start', x: index ? 313 : -293, y: -206}, title)));
+  }
+
+  /**
+   * @param look returns the class and the further parts of a running node
+   * @param linkKind returns the class of a link that is not cut
+   */
+  draw(state, look, linkKind = () => '') {
+    this.#layout = LAYOUTS[state.layout];
+    this.#drawWall(state);
+    for (const [name, element] of Object.entries(this.links)) {
+      const ends = [...name].map((end) => this.place(end));
+      const cut = isCut(...name, state);
+      element.setAttribute('class', cut ? 'cut' : linkKind(...name));
+      element.setAttribute('aria-label', `${cut ? 'Heal' : 'Cut'} the link between ${list([...name])}`);
+      this.fill(element, svg('title', {}, element.ariaLabel), line(...ends, 'target'), line(...ends, 'wire'),
+        svg('g', {class: 'break', transform: at(between(...ends, cut ? this.#cutAt(...name) : 0.5))},
+          svg('circle', {r: 8}), svg('path', {d: 'M-3-3 3 3M-3 3 3-3'})));
+    }
+    for (const each of state.nodes) {
+      const element = this.nodes[each.name];
+      const [kind, ...parts] = isRunning(each) ? look(each) : ['down', pill(each.phase.toLowerCase(), 27, 'off')];
+      element.setAttribute('class', `${kind} ${each.name === stage.chosen ? 'chosen' : ''}`);
+      element.setAttribute('transform', at(this.place(each.name)));
+      this.fill(element, svg('circle', {class: 'halo', r: 30}), svg('circle', {class: 'body', r: 24}),
+        svg('text', {class: 'name'}, each.name), parts,
+        each.is_slow ? svg('g', {transform: at([-42, 0])}, pill('slow', 0, 'bad')) : []);
+    }
+  }
+
+  /** Shows the request of a client beside its coordinator, and the answer. */
+  client(name, request, answer = '…', kind = 'open') {
+    const place = this.#layout.clients[name];
+    this.#clients.set(name, svg('g', {class: kind, 'data-name': name}, line(place, this.place(name), ''),
+      svg('g', {transform: at(place)}, svg('rect', {x: -75, y: -26, width: 150, height: 52, rx: 9}),
+        svg('text', {y: -10, ...request.length > 21 && {textLength: 140, lengthAdjust: 'spacingAndGlyphs'}}, request),
+        svg('text', {class: 'answer', y: 11}, answer))));
+    this.layers.clients.replaceChildren(...this.#clients.values());
+  }
+
+  clearClients() {
+    this.#clients.clear();
+    this.layers.clients.replaceChildren();
+  }
+
+  /** Moves a message along a link. Returns whether it has arrived: a cut stops it. */
+  async send(from, to, kind, text = '') {
+    if (from === to) return true;
+    const share = isCut(from, to) ? this.#cutAt(from, to) : 1;
+    const width = Math.max(16, 12 + 7.5 * text.length);
+    const height = text ? 22 : 16;
+    const message = this.layers.messages.appendChild(svg('g', {class: kind},
+      svg('rect', {x: -width / 2, y: -height / 2, width, height, rx: height / 2}), svg('text', {}, text)));
+    const [start, end] = [0, share].map((part) => {
+      const [x, y] = between(this.place(from), this.place(to), part);
+      return `translate(${x}px, ${y}px)`;
+    });
+    await message.animate({transform: [start, end]}, {duration: HOP_MILLIS, easing: 'ease-in-out', fill: 'forwards'}).finished;
+    if (share < 1) await message.animate({opacity: [1, 1, 0]}, HOP_MILLIS / 2).finished;
+    message.remove();
+    return share === 1;
+  }
 }

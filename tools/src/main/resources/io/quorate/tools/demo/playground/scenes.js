@@ -1,224 +1,288 @@
 // The guided scenes. A step acts on the cluster, and its text appears only after the cluster has
-// shown what the text says.
+// done what the text says. `only` names the ring that a step is about.
 
-import {workingNodes} from './clients.js';
-import {copies, loseHints, readAll} from './copies.js';
-import {deposit, transfer, writeAndRead} from './experiment.js';
-import {act, isHealthy} from './nodes.js';
-import {byId, enable, get, html, onPress, sleep} from './page.js';
+import {NAMES, isRunning, keyOn, leaderOf, linksAround, node, refreshed, stage, until} from './cluster.js';
+import {clearRequests, read, resetRow, showRow, write} from './data.js';
+import {runClients, showLedger} from './ledger.js';
+import {clearChanges, createTable, lastIndex} from './metadata.js';
+import {post, say} from './page.js';
 
-const PATIENCE_MILLIS = 180_000;
+export const cut = (links) => post('links', {cut: links.join(',')}).then(refreshed);
 
-async function until(condition) {
-  const deadline = Date.now() + PATIENCE_MILLIS;
-  while (!await condition(await get('state'))) {
-    if (Date.now() > deadline) throw new Error('the cluster did not reach the state that this scene needs');
-    await sleep(300);
+const starting = ({nodes}) => nodes.every(isRunning) ? 'the five nodes to form a cluster'
+  : `the node processes to start: ${nodes.filter(isRunning).length} of 5 running`;
+
+export const untilReady = async () => stage.state.is_ready || until(starting, (state) => state.is_ready);
+
+/** Waits until gossip has told each node which others it can reach. */
+const untilSides = (what, ...sides) => until(what, () =>
+  sides.every((side) => [...side].every((name) => isRunning(node(name)) && node(name).sees_up.join('') === side)));
+
+const untilCopies = (what, value) => until(what, ({placement}) =>
+  placement.replicas.every((name) => node(name).value === value));
+
+const untilLogsAreEqual = () => until('all Raft logs to catch up', (state) => leaderOf(state) &&
+  state.nodes.every((each) => each.raft?.commit_index === lastIndex(leaderOf(state))));
+
+const untilNoHints = () => until('the hints to be delivered', ({nodes}) => nodes.every(({hints}) => hints === 0));
+
+export async function healAll() {
+  say('Waiting for the links and the nodes to be back', 'waiting');
+  const faulty = stage.state.nodes.filter((each) => !isRunning(each) || each.is_slow);
+  await Promise.all([cut([]), ...faulty.map(({name}) => post('node', {node: name, action: 'HEAL'}))]);
+  await untilSides('gossip to tell all nodes that the others are up', NAMES.join(''));
+}
+
+/** Begins a scene with healthy nodes, and version 1 of a row on the given replicas. */
+async function prepare(replicas, layout = 'ONE_DATACENTER') {
+  clearRequests();
+  clearChanges();
+  showLedger();
+  await untilReady();
+  if (stage.state.layout !== layout) {
+    let isStarted = false;
+    const started = post('cluster', {layout}).finally(() => isStarted = true);
+    const where = layout === 'ONE_DATACENTER' ? 'one data centre' : 'two data centres';
+    await Promise.all([started, until(({nodes}) =>
+      `a new cluster in ${where}: ${nodes.filter(isRunning).length} of 5 nodes running`, () => isStarted)]);
+    await refreshed();
   }
+  await healAll();
+  say('Waiting for the first version of a row', 'waiting');
+  showRow('items', await keyOn(replicas));
+  await until('the first version of a row', resetRow);
+  await untilNoHints();
 }
 
-/** Waits until each named client works at exactly the given nodes, such as '12'. */
-const untilWorking = (wanted) => until(({clients, nodes}) => clients.every((client) =>
-  !(client.name in wanted) ||
-    client.turns.length === nodes.filter((node) => node.phase === 'RUNNING').length &&
-    workingNodes(client).join('') === wanted[client.name]));
-
-async function healAll() {
-  const {nodes} = await get('state');
-  await Promise.all(nodes.filter((node) => !isHealthy(node)).map((node) => act(node.number, 'HEAL')));
-  await untilWorking({ALL: '123', schema: '123'});
-}
-
+/** Fails unless a result has these properties. */
 async function expect(result, wanted) {
   const found = await result;
-  if (found !== wanted) throw new Error(`the scene expected ${wanted} and found ${found}; try the step again`);
+  for (const [name, value] of Object.entries(wanted)) {
+    if (found[name] !== value) {
+      throw new Error(found.error ?? `the scene expected ${name} ${value}, and the cluster gave ${found[name]}`);
+    }
+  }
 }
 
-async function areCopiesEqual() {
-  const values = (await copies()).map(({value}) => value);
-  return values.every((value) => value !== null && value === values[0]);
-}
+const total = async (...run) => ({total: await runClients(...run)});
+const leader = () => leaderOf(stage.state)?.name;
+const west = () => stage.state.placement.replicas.includes('D') ? {replica: 'D', other: 'E'} : {replica: 'E', other: 'D'};
 
-/** Node 3 is down during a write, and no hint is left for it. Repeats if a repair comes first. */
-async function missWrite() {
-  do {
-    await act(3, 'KILL');
-    await until(({nodes}) => nodes[0].report.nodes_seen_up === 2);
-    await expect(writeAndRead({n: 3, w: 2, r: 2, writer: 1, reader: 2}), 'FRESH');
-    await loseHints();
-    await healAll();
-  } while (await areCopiesEqual());
-}
-
-const heal = {
-  button: 'Heal all nodes', look: 'cluster',
-  run: async () => {
-    await healAll();
-    await until(({nodes}) => nodes.every((node) => node.report.pending_hints === 0));
-  },
-  text: 'Everything works again. The hints have delivered the missed writes, and the Raft logs have caught up.',
-};
-
-const SCENES = {
-  'A lost majority': [
-    {run: healAll, look: 'traffic', text: 'All three nodes are up, so every client works. What happens if one dies?'},
+export const SCENES = {
+  'Two rings': [
     {
-      button: 'Kill node 3', look: 'traffic',
-      run: () => act(3, 'KILL').then(() => untilWorking({QUORUM: '12', schema: '12', ALL: ''})),
-      text: 'ALL has stopped. Two of three nodes are still a quorum, so QUORUM and schema changes go on. ' +
-        'The two keep hints: the writes that node 3 misses.',
+      run: () => prepare('BCD'), only: 'data',
+      text: 'Five real nodes run on your machine. A key is hashed to a place on the ring. ' +
+        'The next three nodes store its row: they are its *replicas*.',
     },
     {
-      button: 'Kill node 2', look: 'traffic',
-      run: () => act(2, 'KILL').then(() => untilWorking({ONE: '1', QUORUM: '', schema: ''})),
-      text: 'One node is not a majority. It cannot know whether the others are dead or go on without it, ' +
-        'so it refuses QUORUM and schema changes. ONE still works: it does not promise the newest value.',
-    },
-    heal,
-  ],
-  'A stale read': [
-    {
-      look: 'experiment',
-      run: () => healAll().then(() => expect(writeAndRead({n: 3, w: 3, r: 1, writer: 1, reader: 3}), 'FRESH')),
-      text: 'We wrote a number to all three replicas, and read it at node 3. Next, node 3 loses its network.',
+      button: 'Write the row', only: 'data',
+      run: () => expect(write('A', 'QUORUM'), {outcome: 'DONE', nodes: 'BCD'}),
+      text: 'Any node takes a write, and sends it to all replicas. At *QUORUM* it waits for two of the three.',
     },
     {
-      button: 'Cut off node 3, write and read', look: 'experiment',
-      run: () => act(3, 'CUT').then(() => expect(writeAndRead({n: 3, w: 1, r: 1, writer: 1, reader: 3}), 'STALE')),
-      text: 'The new number did not reach node 3. The read was content with one replica (R = 1), so node 3 ' +
-        'asked only itself and returned the old number. That is a stale read.',
-    },
-    {
-      button: 'Try with quorums', look: 'experiment',
-      run: () => expect(writeAndRead({n: 3, w: 2, r: 2, writer: 1, reader: 3}), 'REFUSED'),
-      text: 'With R = 2, node 3 needs a second replica and reaches none. It fails rather than return an old number.',
-    },
-    {
-      button: 'Write again, read at node 2', look: 'experiment',
-      run: () => expect(writeAndRead({n: 3, w: 2, r: 2, writer: 1, reader: 2}), 'FRESH'),
-      text: 'Two replicas have the write, and the read asks two. Among three replicas, these pairs must share one.',
-    },
-    heal,
-  ],
-  'A replica catches up': [
-    {
-      look: 'experiment',
-      run: () => healAll().then(() => expect(writeAndRead({n: 3, w: 3, r: 1, writer: 1, reader: 1}), 'FRESH')),
-      text: 'All three replicas store the same number. A node that misses a write usually gets it as a hint. ' +
-        'What if the hint is lost?',
-    },
-    {
-      button: 'Let node 3 miss a write', look: 'experiment', run: missWrite,
-      text: 'We killed node 3, wrote a new number, deleted the hints, and restarted node 3. It is behind.',
-    },
-    {
-      button: 'Read from all three', look: 'experiment',
+      button: 'Write another key', only: 'data',
       run: async () => {
-        if (await areCopiesEqual()) await missWrite();
-        await readAll();
-        await expect(areCopiesEqual(), true);
+        showRow('items', await keyOn('ADE'));
+        await until('the first version of another row', resetRow);
+        await expect(write('C', 'QUORUM'), {outcome: 'DONE', nodes: 'ADE'});
       },
-      text: 'The read found that the replicas differ, and sent the newer number to node 3 before it answered. ' +
-        'That is read repair. But what about rows that nobody reads?',
+      text: 'Another key has other replicas. Rows need *no leader*.',
     },
     {
-      button: 'Miss another write', look: 'experiment', run: missWrite,
-      text: 'Node 3 is behind again. This time nobody reads from several replicas.',
-    },
-    {
-      button: 'Wait (about a minute)', look: 'experiment', run: () => until(areCopiesEqual),
-      text: 'The replicas compared their rows by themselves, and node 3 got the number. That is anti-entropy. ' +
-        'Here it runs each minute, and by default each hour.',
+      button: 'Create a table', only: 'metadata',
+      run: async () => {
+        clearRequests();
+        await until('a leader', leader);
+        await expect(createTable(leader()), {outcome: 'DONE'});
+        await untilLogsAreEqual();
+      },
+      text: 'The same five nodes keep the schema with Raft. *One leader* adds each change to a log. ' +
+        'The change is committed when three of the five have it.',
     },
   ],
-  'A lost update': [
-    {run: healAll, look: 'experiment', text: 'An account holds 100. Anna and Ben each read it and add 10, at QUORUM.'},
+  'R + W > N': [
     {
-      button: 'Let both deposit', look: 'experiment', run: () => expect(deposit(false), 110),
-      text: 'Both read 100 and both wrote 110. No read was stale, but a quorum does not stop another ' +
-        'client from writing between your read and your write.',
+      run: () => prepare('BCD').then(() => cut(['BD'])), only: 'data',
+      text: 'A row has *N* = 3 replicas. A write waits for *W* of them, and a read asks *R*. ' +
+        'We have cut the link between B and D.',
     },
     {
-      button: 'Try with IF', look: 'experiment', run: () => expect(deposit(true), 120),
-      text: 'With IF, the replicas check and write in one step (Paxos). Ben’s first update was not applied, ' +
-        'so he read again and added to Anna’s result.',
-    },
-  ],
-  'A bank': [
-    {
-      run: healAll, look: 'experiment',
-      text: 'Three accounts hold 100 each, in three partitions. Anna and Ben each send 30 to Cleo, at the same time.',
+      button: 'Write to two', only: 'data',
+      run: () => expect(write('B', 'QUORUM'), {outcome: 'DONE', nodes: 'BC'}),
+      text: 'The write reached B and C. That is enough for *W = 2*. D still has the old version.',
     },
     {
-      button: 'Send with logged batches', look: 'experiment', run: () => expect(transfer(false), 270),
-      text: 'Each batch was applied completely. But both had read that Cleo has 100, and both wrote 130. ' +
-        'A batch does not keep other clients away from its rows.',
+      button: 'Read from one', only: 'data',
+      run: () => expect(read('D', 'ONE'), {value: 1, nodes: 'D'}),
+      text: 'With *R = 1*, the read can ask just the replica that the write has missed. It returns a *stale* version.',
     },
     {
-      button: 'Send with transactions', look: 'experiment', run: () => expect(transfer(true), 300),
-      text: 'A transaction locks its rows, reads them and changes them in one step. The second transfer ' +
-        'added to the result of the first.',
+      button: 'Read from two', only: 'data',
+      run: () => expect(read('D', 'QUORUM'), {value: 2, nodes: 'CD'}),
+      text: 'Any two of three replicas include B or C, so this read finds the write, and repairs D.\n' +
+        '*If R + W > N, the two sets always overlap.*',
     },
   ],
-  'A data centre is cut off': [
-    {run: healAll, look: 'traffic', text: 'Nodes 1 and 2 are in the data centre east. Node 3 is in west.'},
+  'Partition': [
     {
-      button: 'Cut off west', look: 'traffic',
-      run: () => act(3, 'CUT').then(() => untilWorking({LOCAL_QUORUM: '123', QUORUM: '12', schema: '12'})),
-      text: 'QUORUM and schema changes work only in east, which has the majority. LOCAL_QUORUM works on both ' +
-        'sides, because it counts only the local replicas. The price: it reads stale values of rows that the other side writes.',
+      run: async () => {
+        await prepare('BCD');
+        await until('A to take the leadership', async () => {
+          // The leader may change between the question and the request. Then the loop asks again.
+          if (leader() !== 'A') await post('lead', {node: 'A'}).catch(console.warn).then(refreshed);
+          return leader() === 'A';
+        });
+        await untilLogsAreEqual();
+      },
+      text: 'The same five nodes, twice: rows on the left, the schema on the right. What if the network splits?',
     },
-    heal,
+    {
+      button: 'Split the network',
+      run: async () => {
+        await cut(linksAround('AB'));
+        await until('the majority to elect a leader', () =>
+          [...'CDE'].includes(leader()) && [...'AB'].every((name) => !node(name).raft.leader));
+        await untilSides('gossip to notice the partition', 'AB', 'CDE');
+      },
+      text: () => `The majority has elected *${leader()}*. The minority has too few votes for a leader. The rows never had one.`,
+    },
+    {
+      button: 'Write in the minority',
+      run: () => expect(write('A', 'ONE'), {outcome: 'DONE', nodes: 'B'}),
+      text: 'The minority *takes the write*: ONE needs just one replica. ' +
+        'Versions of a row can merge later, so A keeps hints for C and D.',
+    },
+    {
+      button: 'Change the schema there',
+      run: () => expect(createTable('A'), {outcome: 'REFUSED'}),
+      text: 'The minority *refuses the schema change*. Two different logs could not merge, ' +
+        'so Raft needs three of the five nodes.',
+    },
+    {
+      button: 'Try the majority',
+      run: async () => {
+        await expect(createTable('D'), {outcome: 'DONE'});
+        await expect(read('D', 'QUORUM'), {value: 1, nodes: 'CD'});
+      },
+      text: 'The majority can change the schema. But it reads a *stale row*: that is the price of the write at ONE.',
+    },
+    {
+      button: 'Heal the network',
+      run: async () => {
+        clearRequests();
+        clearChanges();
+        await healAll();
+        await untilCopies('A to deliver its hints', 2);
+        await untilNoHints();
+        await untilLogsAreEqual();
+      },
+      text: 'The rows have merged, and the logs have caught up.\n' +
+        '*In a partition, rows at ONE stay available but may be stale; the schema stays consistent but needs a majority.*',
+    },
+  ],
+  'Catching up': [
+    {
+      run: () => prepare('BCD'), only: 'data',
+      text: 'How does a replica get a write that it has missed?',
+    },
+    {
+      button: 'Kill D, then write', only: 'data',
+      run: async () => {
+        await post('node', {node: 'D', action: 'KILL'});
+        await untilSides('gossip to notice that D is down', 'ABCE');
+        await expect(write('A', 'QUORUM'), {outcome: 'DONE', nodes: 'BC'});
+        await until('A to store a hint', () => node('A').hints > 0);
+      },
+      text: 'D’s process is dead, and QUORUM still works. A keeps the write for D as a *hint*.',
+    },
+    {
+      button: 'Restart D', only: 'data',
+      run: async () => {
+        clearRequests();
+        await post('node', {node: 'D', action: 'HEAL'});
+        await until('D’s process to start', () => isRunning(node('D')));
+        await untilCopies('A to deliver its hint', 2);
+        await untilNoHints();
+      },
+      text: 'D is back, and A has delivered the hint. That is *hinted handoff*.',
+    },
+    {
+      button: 'Lose a hint', only: 'data',
+      run: async () => {
+        await cut(linksAround('D'));
+        await untilSides('gossip to notice that D is cut off', 'ABCE', 'D');
+        await expect(write('A', 'QUORUM'), {outcome: 'DONE', nodes: 'BC'});
+        await until('A to store a hint', () => node('A').hints > 0);
+        await post('lose-hints');
+        await until('A to delete the hint', () => node('A').hints === 0);
+      },
+      text: 'D is cut off, and has missed another write. This time we have *deleted the hint*.',
+    },
+    {
+      button: 'Heal the network',
+      run: async () => {
+        clearRequests();
+        await healAll();
+        await untilCopies('a repair round to compare the replicas. It usually begins within 10 seconds', 3);
+      },
+      text: 'In a repair round, the replicas have compared their rows, and D has caught up. That is *anti-entropy*.',
+    },
+  ],
+  'Lost updates': [
+    {
+      run: () => prepare('BCD').then(() => expect(total('deposits', 'add 10 each to 100', false), {total: 110})),
+      text: 'Anna and Ben both read 100 at QUORUM, and both write 110. No read is stale, yet *one deposit is lost*.',
+    },
+    {
+      button: 'Try with IF',
+      run: () => expect(total('deposits', 'add 10 each to 100, with IF', true), {total: 120}),
+      text: 'With *IF*, the replicas check and write in one step (Paxos). Ben’s first update fails, so he reads again.',
+    },
+    {
+      button: 'Send money in batches',
+      run: () => expect(total('transfers', 'send 30 each to Cleo, in batches', false), {total: 270}),
+      text: 'Three accounts hold 100 each. A *batch* changes two of them together, but one batch overwrites the other.',
+    },
+    {
+      button: 'Try with transactions',
+      run: () => expect(total('transfers', 'send 30 each to Cleo, in transactions', true), {total: 300}),
+      text: 'A *transaction* locks, reads and changes its rows in one step. No money is lost.',
+    },
+  ],
+  'Two data centres': [
+    {
+      run: () => prepare('BC', 'TWO_DATACENTERS'),
+      text: 'Each data centre has its own ring of tokens. This row has two replicas in east, and one in west.',
+    },
+    {
+      button: 'Cut off west',
+      run: async () => {
+        await cut(linksAround('DE'));
+        await untilSides('gossip to notice the partition', 'ABC', 'DE');
+        await until('a leader in east', () => [...'ABC'].includes(leader()));
+        await expect(write(west().other, 'QUORUM'), {outcome: 'REFUSED'});
+      },
+      text: '*QUORUM* counts the replicas of all data centres. West reaches one of three, and refuses.',
+    },
+    {
+      button: 'Use LOCAL_QUORUM',
+      run: async () => {
+        await expect(write(west().other, 'LOCAL_QUORUM'), {outcome: 'DONE', nodes: west().replica});
+        await expect(read('A', 'LOCAL_QUORUM'), {value: 1, nodes: 'BC'});
+      },
+      text: '*LOCAL_QUORUM* works on both sides. But the quorums of two data centres never overlap, so east reads a stale row.',
+    },
+    {
+      button: 'Heal the network',
+      run: async () => {
+        clearRequests();
+        await healAll();
+        await untilCopies(`${west().other} to deliver its hints`, 2);
+        await untilNoHints();
+        await untilLogsAreEqual();
+      },
+      text: 'The hints have carried the write to east. All replicas are equal again.',
+    },
   ],
 };
-
-/** The step that the button runs next; null when no scene is open. */
-let position = null;
-
-async function runStep() {
-  const current = position;
-  const steps = SCENES[current.title];
-  const step = steps[current.index];
-  const next = byId('scene-next');
-  byId('scene-title').textContent = `${current.title} (${current.index + 1} of ${steps.length})`;
-  byId('scene-text').textContent = 'Waiting for the cluster…';
-  next.textContent = step.button ?? 'Start';
-  next.hidden = false;
-  enable(next, false);
-  if (current.index === 0) byId('result').replaceChildren();
-  byId(step.look).scrollIntoView();
-  try {
-    await step.run();
-  } catch (error) {
-    if (position === current) byId('scene-text').textContent = 'This step has failed.';
-    throw error;
-  } finally {
-    if (position === current) enable(next, true);
-  }
-  if (position !== current) return;
-  byId('scene-text').textContent = step.text;
-  byId(step.look).scrollIntoView();
-  if (++current.index < steps.length) {
-    next.textContent = steps[current.index].button;
-  } else {
-    next.hidden = true;
-    byId('scene-close').focus();
-  }
-}
-
-for (const title of Object.keys(SCENES)) {
-  const button = html('button', {}, title);
-  byId('scenes').append(button);
-  onPress(button, () => {
-    position = {title, index: 0};
-    byId('scene').hidden = false;
-    const running = runStep();
-    byId('scene-next').focus({preventScroll: true});
-    return running;
-  });
-}
-onPress(byId('scene-next'), runStep);
-onPress(byId('scene-close'), () => {
-  position = null;
-  byId('scene').hidden = true;
-});

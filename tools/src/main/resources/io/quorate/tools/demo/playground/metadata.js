@@ -1,0 +1,118 @@
+// The metadata ring: the leader, the Raft log of each node, and schema changes.
+
+import {isRunning, leaderOf, node, refreshed} from './cluster.js';
+import {byId, html, post, say, svg} from './page.js';
+import {Ring, pill} from './ring.js';
+
+const COLUMNS = 4;
+const TABLES = ['orders', 'carts', 'users', 'prices', 'stores', 'posts', 'likes', 'tags'];
+
+const ring = new Ring(document.querySelector('#metadata .ring'));
+let previous = null;
+let tables = 0;
+
+export const lastIndex = ({raft}) => raft?.entries.at(-1)?.index ?? 0;
+const follows = (each, leader) => each !== leader && isRunning(each) && each.raft?.leader === leader?.name && !!leader;
+
+function look(each, leader) {
+  const crown = svg('path', {class: 'crown', d: 'M-14-27-17-45-8-37 0-49 8-37 17-45 14-27Z'});
+  if (each === leader) return ['leader', crown, pill('leader', 26, 'lead')];
+  if (follows(each, leader)) return ['follower', pill('follower', 26, 'follow')];
+  const text = {undefined: 'no report', LEADER: 'old leader', CANDIDATE: 'candidate'}[each.raft?.role];
+  return ['other', pill(text ?? 'no leader', 26, 'bad')];
+}
+
+const isRound = (entry) => entry.change === 'repair round';
+
+/** Returns the last ranges of indexes. A repair round has many entries, which share one column. */
+function columns({nodes}) {
+  const entries = nodes.flatMap(({raft}) => raft?.entries ?? []);
+  const rounds = (index) => {
+    const found = entries.filter((entry) => entry.index === index);
+    return found.length > 0 && found.every(isRound);
+  };
+  const ranges = [];
+  for (let last = Math.max(COLUMNS, ...nodes.map(lastIndex)); last > 0 && ranges.length < COLUMNS;) {
+    let first = last;
+    while (rounds(first) && rounds(first - 1)) first--;
+    ranges.unshift([first, last]);
+    last = first - 1;
+  }
+  return ranges;
+}
+
+function cell(raft, [first, last]) {
+  const entry = raft?.entries.findLast(({index}) => index >= first && index <= last);
+  if (!entry) {
+    return first < raft?.entries[0]?.index ? html('td', {class: 'committed'}, '…') : html('td', {class: 'missing'});
+  }
+  const text = entry.change === 'new leader' ? `election, term ${entry.term}`
+    : entry.index < last ? `${entry.change}, to ${entry.index}` : `${entry.change} ${entry.subject ?? ''}`;
+  const isCommitted = entry.index <= raft.commit_index;
+  return html('td', {
+    class: isCommitted ? 'committed' : 'appended',
+    title: `${text}\nterm ${entry.term}, ${isCommitted ? 'committed' : 'not committed yet'}`,
+  }, text.replace(/^CREATE \w+/, (words) => words.toLowerCase()));
+}
+
+function draw(state) {
+  const leader = leaderOf(state);
+  ring.draw(state, (each) => look(each, leader), (...ends) =>
+    ends.includes(leader?.name) && ends.some((name) => follows(node(name, state), leader)) ? 'led' : '');
+  ring.fill(ring.layers.back,
+    ring.circles.map(({centre: [cx, cy], radius: r}) => svg('circle', {class: 'band', cx, cy, r})));
+  byId('leader').textContent = leader ? `${leader.name} leads, term ${leader.raft.term}` : state.is_ready ? 'no leader' : '';
+  byId('leader').className = leader ? 'lead' : 'bad';
+  const ranges = columns(state);
+  const table = html('tbody', {},
+    html('tr', {}, html('th', {}, 'Raft log'), ranges.map((range) => html('th', {}, [...new Set(range)].join('–')))),
+    state.nodes.map((each) => html('tr', {'data-name': each.name, class: each === leader ? 'leader' : isRunning(each) ? '' : 'down'},
+      html('th', {}, html('span', {}, each.name)), ranges.map((range) => cell(each.raft, range)))));
+  if (!table.isEqualNode(byId('logs').firstChild)) byId('logs').replaceChildren(table);
+}
+
+/**
+ * Shows a new state. New entries first move from the leader to the followers that have got them.
+ * Until they arrive, they are not shown as committed. The entries of repair rounds just appear.
+ */
+export async function showMetadata(state) {
+  const before = previous?.is_ready && state.is_ready ? previous : state;
+  previous = state;
+  const leader = leaderOf(state);
+  const old = (each) => node(each.name, before);
+  const news = (each) => each.raft.entries.findLast((entry) => entry.index > lastIndex(old(each)) && !isRound(entry));
+  const receivers = state.nodes.filter((each) => follows(each, leader) && old(each).raft && news(each));
+  if (receivers.length > 0) {
+    const committed = Math.max(...before.nodes.map(({raft}) => raft?.commit_index ?? 0));
+    draw({...state, nodes: state.nodes.map((each) => !each.raft ? each : {...each, raft: {
+      ...each.raft,
+      entries: (receivers.includes(each) ? old(each) : each).raft.entries,
+      commit_index: Math.min(each.raft.commit_index, committed),
+    }})});
+    await Promise.all(receivers.map((each) => ring.send(leader.name, each.name, 'entry', `${news(each).index}`)));
+  }
+  draw(state);
+}
+
+export const clearChanges = () => ring.clearClients();
+
+/** A table that was refused is tried again under the same name. */
+export async function createTable(coordinator) {
+  let table, result;
+  say('Waiting for 3 of the 5 nodes to store the new table in their logs', 'waiting');
+  ring.client(coordinator, 'create table');
+  try {
+    do { // an earlier visit of the page may have taken the name
+      table = TABLES[tables % TABLES.length] + (Math.floor(tables / TABLES.length) || '');
+      result = await post('create-table', {node: coordinator, table});
+      if (result.outcome !== 'REFUSED') tables++;
+    } while (result.outcome === 'EXISTS');
+  } catch (error) {
+    ring.clearClients();
+    throw error;
+  }
+  await refreshed();
+  const [text, kind] = {DONE: ['✓ committed', 'good'], REFUSED: ['✕ refused', 'bad'], UNKNOWN: ['? timed out', 'bad']}[result.outcome];
+  ring.client(coordinator, `create table ${table}`, text, kind);
+  return result;
+}
