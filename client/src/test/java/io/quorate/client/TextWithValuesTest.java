@@ -93,9 +93,9 @@ class TextWithValuesTest {
   @Test
   void aTextIsPreparedAgainWhenTheTypesHaveChanged() throws IOException {
     session.execute(INSERT, 1, "anna");
-    type = Scalar.BIGINT;
+    type = Scalar.UUID;
     assertThatThrownBy(() -> session.execute(INSERT, 2, "ben"))
-        .hasMessage("column id: type bigint is Long in Java, not Integer");
+        .hasMessage("column id: type uuid is UUID in Java, not Integer");
     changeType(Scalar.INT);
     session.execute(INSERT, 3, "carl");
     assertThat(received).hasSize(2);
@@ -116,8 +116,8 @@ class TextWithValuesTest {
     PreparedStatement old = session.prepare(INSERT);
     session.execute(INSERT, 1, "anna");
     changeType(Scalar.FLOAT);
-    assertThatThrownBy(() -> session.execute(INSERT, 2, "ben"))
-        .hasMessage("column id: type float is Float in Java, not Integer");
+    assertThatThrownBy(() -> session.execute(INSERT, 16_777_217, "ben"))
+        .hasMessage("column id: type float cannot hold 16777217");
     cluster.node(0).answers(this::refuseOnce);
     for (int i = 0; i < 3; i++) {
       assertThatThrownBy(() -> session.execute(old.bind(3, "carl")))

@@ -7,6 +7,7 @@ import io.quorate.protocol.types.CqlType.SetType;
 import io.quorate.protocol.types.CqlType.TupleType;
 import io.quorate.protocol.types.CqlType.UserType;
 import io.quorate.protocol.types.CqlType.VectorType;
+import java.lang.reflect.Array;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.net.InetAddress;
@@ -40,6 +41,10 @@ import org.jspecify.annotations.Nullable;
  * decimal           BigDecimal       timeuuid    UUID             boolean       Boolean
  * float, double     Float, Double
  * </pre>
+ *
+ * <p>{@link #encode} also takes objects that it can convert without a loss: a whole number for each
+ * numeric type that holds it exactly, a Float for a double, an array for a list or a vector, and a
+ * {@code byte[]} for a blob.
  */
 public final class JavaValues {
   private JavaValues() {}
@@ -220,15 +225,15 @@ public final class JavaValues {
   public static void encode(CqlType type, Object value, ByteSink out) {
     try {
       switch (type.kind()) {
-        case SCALAR -> encodeScalar((Scalar) type, value, out);
-        case LIST -> encodeAll(((ListType) type).element(), (Collection<?>) value, out);
+        case SCALAR -> encodeScalar((Scalar) type, converted((Scalar) type, value), out);
+        case LIST -> encodeAll(((ListType) type).element(), (Collection<?>) listed(value), out);
         case SET -> encodeSet(((SetType) type).element(), (Collection<?>) value, out);
         case MAP -> encodeMap((MapType) type, (Map<?, ?>) value, out);
         case TUPLE -> encodeFields(((TupleType) type).fieldTypes(), (List<?>) value, out);
         case USER -> encodeUserType((UserType) type, (Map<?, ?>) value, out);
         case VECTOR -> {
           VectorType vector = (VectorType) type;
-          List<?> elements = (List<?>) value;
+          List<?> elements = (List<?>) listed(value);
           if (elements.size() != vector.dimension()) {
             throw new InvalidValueException(
                 "A " + vector + " cannot be made of " + elements.size() + " elements");
@@ -248,6 +253,68 @@ public final class JavaValues {
               + value.getClass().getSimpleName(),
           e);
     }
+  }
+
+  /** Returns the elements of an array as a list, and any other object as it is. */
+  private static Object listed(Object value) {
+    if (!value.getClass().isArray()) {
+      return value;
+    }
+    int length = Array.getLength(value);
+    List<@Nullable Object> elements = new ArrayList<>(length);
+    for (int i = 0; i < length; i++) {
+      elements.add(Array.get(value, i));
+    }
+    return elements;
+  }
+
+  /** Returns an object of the type's own class if there is a conversion; else the same object. */
+  private static Object converted(Scalar type, Object value) {
+    if (value.getClass() == javaType(type)) {
+      return value;
+    }
+    if (type == Scalar.BLOB && value instanceof byte[] bytes) {
+      return ByteBuffer.wrap(bytes);
+    }
+    if (type == Scalar.DOUBLE && value instanceof Float single) {
+      return single.doubleValue();
+    }
+    if (value instanceof BigInteger whole) {
+      return exactly(type, whole, value);
+    }
+    boolean isWhole =
+        value instanceof Integer
+            || value instanceof Long
+            || value instanceof Short
+            || value instanceof Byte;
+    return isWhole ? exactly(type, BigInteger.valueOf(((Number) value).longValue()), value) : value;
+  }
+
+  /** Converts a whole number. Returns {@code otherwise} for a type that is not numeric. */
+  private static Object exactly(Scalar type, BigInteger whole, Object otherwise) {
+    try {
+      return switch (type) {
+        case TINYINT -> whole.byteValueExact();
+        case SMALLINT -> whole.shortValueExact();
+        case INT -> whole.intValueExact();
+        case BIGINT, COUNTER -> whole.longValueExact();
+        case VARINT -> whole;
+        case DECIMAL -> new BigDecimal(whole);
+        case FLOAT -> unrounded(whole, whole.floatValue());
+        case DOUBLE -> unrounded(whole, whole.doubleValue());
+        default -> otherwise;
+      };
+    } catch (ArithmeticException e) {
+      throw new InvalidValueException("type " + type + " cannot hold " + whole, e);
+    }
+  }
+
+  private static Number unrounded(BigInteger whole, Number nearest) {
+    double value = nearest.doubleValue();
+    if (Double.isInfinite(value) || !new BigDecimal(value).toBigInteger().equals(whole)) {
+      throw new ArithmeticException("it would be rounded");
+    }
+    return nearest;
   }
 
   private static void encodeScalar(Scalar type, Object value, ByteSink out) {

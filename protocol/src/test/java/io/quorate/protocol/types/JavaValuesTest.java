@@ -9,6 +9,8 @@ import com.datastax.oss.driver.api.core.type.codec.TypeCodec;
 import com.datastax.oss.driver.api.core.type.codec.TypeCodecs;
 import io.quorate.protocol.types.CqlType.Scalar;
 import io.quorate.protocol.types.CqlType.UserType;
+import java.math.BigDecimal;
+import java.math.BigInteger;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
@@ -38,6 +40,48 @@ class JavaValuesTest {
       assertThat(ByteBuffer.wrap(ours)).as("%s, round %d", value, round).isEqualTo(theirs);
       assertThat(JavaValues.decode(type, ours)).as("round %d", round).isEqualTo(value);
     }
+  }
+
+  @Test
+  void aValueIsConvertedIfNothingIsLost() {
+    assertConverted(Scalar.BIGINT, 5, 5L);
+    assertConverted(Scalar.COUNTER, -5, -5L);
+    assertConverted(Scalar.INT, 5L, 5);
+    assertConverted(Scalar.SMALLINT, 5, (short) 5);
+    assertConverted(Scalar.TINYINT, -128, (byte) -128);
+    assertConverted(Scalar.VARINT, 5, BigInteger.valueOf(5));
+    assertConverted(Scalar.DECIMAL, 5, BigDecimal.valueOf(5));
+    assertConverted(Scalar.FLOAT, 5, 5f);
+    assertConverted(Scalar.DOUBLE, 5, 5d);
+    assertConverted(Scalar.DOUBLE, 0.5f, 0.5);
+    assertConverted(Scalar.BLOB, new byte[] {1, 2}, ByteBuffer.wrap(new byte[] {1, 2}));
+    CqlType vector = new CqlType.VectorType(Scalar.FLOAT, 2);
+    assertConverted(vector, new float[] {0.1f, 2}, List.of(0.1f, 2f));
+    assertConverted(vector, List.of(1, 2), List.of(1f, 2f));
+    assertConverted(new CqlType.ListType(Scalar.BIGINT, false), new int[] {1}, List.of(1L));
+  }
+
+  private static void assertConverted(CqlType type, Object given, Object read) {
+    assertThat(JavaValues.decode(type, JavaValues.encode(type, given))).isEqualTo(read);
+  }
+
+  @Test
+  void aValueIsRefusedIfItWouldChange() {
+    assertRefused(Scalar.TINYINT, 128, "type tinyint cannot hold 128");
+    assertRefused(Scalar.INT, 1L << 31, "type int cannot hold 2147483648");
+    assertRefused(Scalar.FLOAT, 16_777_217, "type float cannot hold 16777217");
+    assertRefused(Scalar.DOUBLE, Long.MAX_VALUE, "type double cannot hold " + Long.MAX_VALUE);
+    assertRefused(Scalar.FLOAT, 0.1, "type float is Float in Java, not Double");
+    assertRefused(Scalar.BIGINT, 5.0, "type bigint is Long in Java, not Double");
+    assertRefused(Scalar.TIMESTAMP, 5L, "type timestamp is Instant in Java, not Long");
+    CqlType vector = new CqlType.VectorType(Scalar.FLOAT, 2);
+    assertRefused(vector, new float[3], "A vector<float, 2> cannot be made of 3 elements");
+  }
+
+  private static void assertRefused(CqlType type, Object given, String message) {
+    assertThatThrownBy(() -> JavaValues.encode(type, given))
+        .isInstanceOf(InvalidValueException.class)
+        .hasMessage(message);
   }
 
   private static Object forDriver(Object value) {
