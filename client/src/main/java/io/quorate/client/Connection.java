@@ -726,7 +726,7 @@ final class Connection {
     closed = true;
     silence.heard(); // the end of the connection is news as well
     ConnectionError error =
-        new ConnectionError("the connection to " + text(address) + " was closed" + closeReason);
+        ConnectionError.lost("the connection to " + text(address) + " was closed" + closeReason);
     for (int stream = 0; stream < nextStream; stream++) {
       Callback callback = waiting[stream];
       waiting[stream] = null;

@@ -7,36 +7,51 @@ package io.quorate.client;
 public final class ConnectionError extends RuntimeException {
   private static final long serialVersionUID = 1;
 
-  private final boolean isTimeout;
+  private enum Kind {
+    TIMEOUT,
+    CONNECTION_LOST,
+    OTHER
+  }
+
+  private final Kind kind;
 
   ConnectionError(String message) {
-    super(message);
-    this.isTimeout = false;
+    this(message, Kind.OTHER);
   }
 
   ConnectionError(String message, Throwable cause) {
     super(message, cause);
-    this.isTimeout = false;
+    this.kind = Kind.OTHER;
   }
 
   /** Creates the same error with the stack trace of the current thread. */
   ConnectionError(ConnectionError original) {
     super(original.getMessage(), original);
-    this.isTimeout = original.isTimeout;
+    this.kind = original.kind;
   }
 
-  private ConnectionError(String message, boolean isTimeout) {
+  private ConnectionError(String message, Kind kind) {
     super(message);
-    this.isTimeout = isTimeout;
+    this.kind = kind;
   }
 
   /** Creates the error for a request that was sent and got no answer in time. */
   static ConnectionError timeout(String message) {
-    return new ConnectionError(message, true);
+    return new ConnectionError(message, Kind.TIMEOUT);
+  }
+
+  /** Creates the error for a request whose connection has ended before the answer. */
+  static ConnectionError lost(String message) {
+    return new ConnectionError(message, Kind.CONNECTION_LOST);
   }
 
   /** Returns whether the timeout passed while a node had the request. */
   public boolean isTimeout() {
-    return isTimeout;
+    return kind == Kind.TIMEOUT;
+  }
+
+  /** Returns whether the connection ended while a node may have had the request. */
+  public boolean isConnectionLost() {
+    return kind == Kind.CONNECTION_LOST;
   }
 }

@@ -82,7 +82,8 @@ class RetryTest {
       cluster.node(i).breaksConnections();
     }
     assertThatThrownBy(() -> session.execute("UPDATE t SET v = v + 1"))
-        .isInstanceOf(ConnectionError.class);
+        .isInstanceOfSatisfying(
+            ConnectionError.class, error -> assertThat(error.isConnectionLost()).isTrue());
     assertThat(asked()).isEqualTo(1);
   }
 

@@ -457,8 +457,30 @@ final class Interpreter implements AutoCloseable {
         throw e;
       }
       throw new SyntaxFailure(explained, e);
+    } catch (ConnectionError e) {
+      if (!e.isConnectionLost() && !e.isTimeout()) {
+        throw e;
+      }
+      String why = e.isTimeout() ? "" : "; " + stateOfNode();
+      throw new CommandFailed(
+          e.getMessage()
+              + why
+              + "; the outcome of the statement is unknown: it may have been executed",
+          e);
     } finally {
       waitedNanos += System.nanoTime() - begin;
+    }
+  }
+
+  /** The protocol gives no reason for the end of a connection, so a new connection finds it out. */
+  private String stateOfNode() {
+    try (Session _ = builder.copy().build()) {
+      return "the node accepts new connections, so it has restarted or dropped this one, or the"
+          + " network has failed";
+    } catch (RequestError e) {
+      return "the node now refuses this session (" + e.getMessage() + ")";
+    } catch (ConnectionError e) {
+      return "the node has stopped, or cannot be reached (" + e.getMessage() + ")";
     }
   }
 
