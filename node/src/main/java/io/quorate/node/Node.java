@@ -22,6 +22,7 @@ import io.quorate.node.monitor.WatchedFiles;
 import io.quorate.node.repair.ClosedRound;
 import io.quorate.node.state.Lifecycle;
 import io.quorate.node.state.NodeState;
+import io.quorate.node.state.Problem;
 import io.quorate.protocol.Murmur3;
 import io.quorate.sstable.StorageEngine;
 import io.quorate.sstable.commitlog.SyncMode;
@@ -33,6 +34,7 @@ import java.nio.file.Path;
 import java.util.Iterator;
 import java.util.List;
 import java.util.SortedSet;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -51,6 +53,7 @@ public final class Node {
   private final Shard shard;
   private final Lifecycle life;
   private final Tasks tasks;
+  private @Nullable Supplier<List<Problem>> machine;
   private final StorageWatch watch;
   private final KeyReloader tlsKeys;
 
@@ -80,6 +83,15 @@ public final class Node {
     this.tlsKeys = new KeyReloader(environment, config.security().tls());
     this.tasks = new Tasks(environment.clock());
     this.watch = new StorageWatch(files, new StorageReports(tasks), config.dataDirectory());
+  }
+
+  /**
+   * Sets the checks of the machine for {@code nodetool doctor}. To be called before the start.
+   *
+   * @param checks may block
+   */
+  void checkMachineWith(Supplier<List<Problem>> checks) {
+    machine = checks;
   }
 
   /** Starts the node. The listener receives the result. */
@@ -197,7 +209,10 @@ public final class Node {
     try {
       made =
           new RunningNode(
-              environment, new Assembly(environment, config, features, life, opened), history);
+              environment,
+              new Assembly(environment, config, features, life, opened),
+              history,
+              machine);
     } catch (RuntimeException e) {
       life.failUnexpectedly(e);
       return;

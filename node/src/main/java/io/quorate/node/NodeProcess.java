@@ -1,6 +1,8 @@
 package io.quorate.node;
 
+import com.sun.management.OperatingSystemMXBean;
 import com.sun.management.UnixOperatingSystemMXBean;
+import io.quorate.environment.Bucket;
 import io.quorate.environment.Environment;
 import io.quorate.environment.FileFailure;
 import io.quorate.environment.FileSystem;
@@ -9,12 +11,15 @@ import io.quorate.environment.real.ImpairedEnvironment;
 import io.quorate.environment.real.Impairment;
 import io.quorate.environment.real.PrivateFiles;
 import io.quorate.environment.real.RealEnvironment;
+import io.quorate.node.access.AuditSettings;
 import io.quorate.node.config.ConfigFile;
 import io.quorate.node.config.ConfigFile.ConfigException;
 import io.quorate.node.config.Machine;
 import io.quorate.node.config.MachineCheck;
 import io.quorate.node.config.NodeConfig;
+import io.quorate.node.config.ReleaseVersion;
 import io.quorate.node.state.Lifecycle;
+import io.quorate.node.state.Problem;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.lang.management.ManagementFactory;
@@ -24,6 +29,8 @@ import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.Security;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -58,7 +65,8 @@ public final class NodeProcess {
     if (Boolean.getBoolean("quorate.ends.with.parent")) {
       endWithParent();
     }
-    checkMachine(config);
+    logStart(Path.of(arguments[0]), config);
+    warnOfMachine(config);
     run(config);
   }
 
@@ -92,33 +100,106 @@ public final class NodeProcess {
         });
   }
 
-  private static void checkMachine(NodeConfig config) {
+  private static void logStart(Path file, NodeConfig config) {
+    Machine machine = Machine.current();
+    log.info(
+        "Quorate {} starts on Java {}, as process {}",
+        ReleaseVersion.OWN,
+        Runtime.version(),
+        ProcessHandle.current().pid());
+    log.info(
+        "cluster {}, data centre {}, rack {}, address {}",
+        config.clusterName(),
+        config.datacenter(),
+        config.rack(),
+        config.internode());
+    log.info(
+        "heap {} MiB, block cache {} MiB, {} shards; the machine has {} MiB and {} cores",
+        machine.heapBytes() >> 20,
+        config.blockCacheBytes() >> 20,
+        config.shards(),
+        machine.memoryBytes() >> 20,
+        machine.cores());
+    Bucket bucket = config.backups().bucket();
+    AuditSettings audit = config.security().access().audit();
+    log.info(
+        "configuration {}, data {}, backups {}, audit log {}",
+        file.toAbsolutePath().normalize(),
+        config.dataDirectory().normalize(),
+        bucket == null ? config.backups().directory().normalize() : bucket.url(""),
+        audit.isEnabled() ? audit.directory().normalize() : "off");
+  }
+
+  private static void warnOfMachine(NodeConfig config) {
+    for (Problem problem : dangers(config)) {
+      String next = problem.next().replaceFirst("\\.$", "");
+      log.warn(
+          "{}; {}{}", problem.what(), Character.toLowerCase(next.charAt(0)), next.substring(1));
+    }
+  }
+
+  /** Returns the problems of the machine that matter on a laptop too. Blocks. */
+  private static List<Problem> dangers(NodeConfig config) {
     MachineCheck check = new MachineCheck(config, Machine.current());
-    check.memory().ifPresent(log::warn);
+    List<Problem> problems = new ArrayList<>();
+    check.memory().ifPresent(problems::add);
     if (ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean unix) {
-      check.openFiles(unix.getMaxFileDescriptorCount()).ifPresent(log::warn);
+      check.openFiles(unix.getMaxFileDescriptorCount()).ifPresent(problems::add);
     }
     for (Path path : check.confidentialPaths()) {
       try {
-        if (PrivateFiles.isReadableByAll(path)) {
-          log.warn("every user of this machine can read {}; run: chmod o-rwx {}", path, path);
-        }
+        check.privacy(path, PrivateFiles.isReadableByAll(path)).ifPresent(problems::add);
       } catch (IOException e) {
-        log.warn("cannot check who can read {}: {}", path, FileFailure.describe(e));
+        problems.add(unchecked("who can read " + path, e));
       }
     }
-    // Before the first start, only a directory above the data directory exists.
-    Path existing = config.dataDirectory().toAbsolutePath();
+    try {
+      FileStore disk = diskOf(config.dataDirectory());
+      check.fileSystem(disk.type()).ifPresent(problems::add);
+      check.freeSpace(disk.getUsableSpace()).ifPresent(problems::add);
+    } catch (IOException e) {
+      problems.add(unchecked("the disk of " + config.dataDirectory(), e));
+    }
+    return problems;
+  }
+
+  /** Returns all problems of the machine, for {@code nodetool doctor}. Blocks. */
+  private static List<Problem> problemsInProduction(NodeConfig config) {
+    MachineCheck check = new MachineCheck(config, Machine.current());
+    List<Problem> problems = dangers(config);
+    check.heap(ManagementFactory.getRuntimeMXBean().getInputArguments()).ifPresent(problems::add);
+    check
+        .swap(
+            ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class)
+                .getTotalSwapSpaceSize())
+        .ifPresent(problems::add);
+    check.authorityKey(Files::exists).ifPresent(problems::add);
+    Path backups = config.backups().directory();
+    try {
+      check
+          .backupPlace(diskOf(backups).name().equals(diskOf(config.dataDirectory()).name()))
+          .ifPresent(problems::add);
+    } catch (IOException e) {
+      problems.add(unchecked("the disk of " + backups, e));
+    }
+    return problems;
+  }
+
+  private static Problem unchecked(String subject, IOException failure) {
+    return new Problem(
+        "not-checked",
+        false,
+        "cannot check " + subject + ": " + FileFailure.describe(failure),
+        "Give the user of the node access to this path.");
+  }
+
+  /** Before the first start, only a directory above the wanted one exists. */
+  private static FileStore diskOf(Path directory) throws IOException {
+    Path existing = directory.toAbsolutePath();
     while (!Files.exists(existing)) {
       existing = Objects.requireNonNull(existing.getParent());
     }
-    try {
-      FileStore disk = Files.getFileStore(existing);
-      check.fileSystem(disk.type()).ifPresent(log::warn);
-      check.freeSpace(disk.getUsableSpace()).ifPresent(log::warn);
-    } catch (IOException e) {
-      log.warn("cannot check the disk of {}: {}", existing, FileFailure.describe(e));
-    }
+    return Files.getFileStore(existing);
   }
 
   private static void run(NodeConfig config) {
@@ -147,6 +228,7 @@ public final class NodeProcess {
                 Runtime.getRuntime().halt(1);
               }
             });
+    node.checkMachineWith(() -> problemsInProduction(config));
     Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(node, world), "stop"));
     node.start();
     waitForever();
@@ -191,10 +273,13 @@ public final class NodeProcess {
   }
 
   private static void stop(Node node, RealEnvironment world) {
+    log.info("stopping: the node ends its requests, and flushes its memtables");
     CountDownLatch stopped = new CountDownLatch(1);
     node.stop(stopped::countDown);
     try {
-      if (!stopped.await(STOP_SECONDS, TimeUnit.SECONDS)) {
+      if (stopped.await(STOP_SECONDS, TimeUnit.SECONDS)) {
+        log.info("stopped");
+      } else {
         log.warn(
             "did not stop cleanly within {} s; acknowledged writes are in the commit log",
             STOP_SECONDS);

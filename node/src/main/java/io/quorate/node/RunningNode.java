@@ -38,7 +38,9 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -77,7 +79,11 @@ public final class RunningNode {
   /** The views that gossip reports as built. */
   private List<UUID> builtViews = List.of();
 
-  RunningNode(Environment environment, Assembly assembly, NodeHistory history) {
+  RunningNode(
+      Environment environment,
+      Assembly assembly,
+      NodeHistory history,
+      @Nullable Supplier<List<Problem>> machine) {
     this.environment = environment;
     this.shard = environment.shards().get(0);
     this.parts = assembly.make(events);
@@ -88,7 +94,12 @@ public final class RunningNode {
     this.recorder = new HistoryRecorder(environment, node, problemWatch, history);
     this.admin =
         new AdminPort(
-            environment, node, problemWatch, history, done -> shard.execute(() -> drain(done)));
+            environment,
+            node,
+            problemWatch,
+            history,
+            machine,
+            done -> shard.execute(() -> drain(done)));
   }
 
   // ---------------------------------------------------------------------------------------------

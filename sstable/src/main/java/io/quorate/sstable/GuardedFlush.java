@@ -61,6 +61,7 @@ final class GuardedFlush {
   private @Nullable String attempt;
 
   private @Nullable MemtableCopy copy;
+  private long fileBytes;
 
   /** The files of a complete flush, which the table does not list yet. */
   record Written(
@@ -100,6 +101,7 @@ final class GuardedFlush {
   boolean step(BooleanSupplier pause) throws IOException {
     Written written = write(pause);
     if (written != null) {
+      fileBytes = written.flushed().stream().mapToLong(SSTable::fileBytes).sum();
       written.publish();
     }
     return written != null;
@@ -196,6 +198,11 @@ final class GuardedFlush {
   /** Returns the number of bytes written so far. */
   long writtenBytes() {
     return copy == null ? 0 : copy.writtenBytes();
+  }
+
+  /** Returns the size of the new SSTables, once {@link #step} has published them. */
+  long fileBytes() {
+    return fileBytes;
   }
 
   /** Deletes the new SSTables. */

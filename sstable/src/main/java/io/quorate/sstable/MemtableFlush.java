@@ -272,6 +272,7 @@ final class MemtableFlush implements FileTransfers.Flushes {
         return;
       }
       current = null;
+      events.flushed(flush.table.id(), copy.fileBytes());
       succeeded(flush);
     } catch (IOException e) {
       current = null;

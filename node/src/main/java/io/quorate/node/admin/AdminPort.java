@@ -7,8 +7,11 @@ import io.quorate.environment.TlsMode;
 import io.quorate.node.history.NodeHistory;
 import io.quorate.node.monitor.AdministeredNode;
 import io.quorate.node.monitor.ProblemWatch;
+import io.quorate.node.state.Problem;
 import java.io.IOException;
+import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,6 +24,7 @@ public final class AdminPort {
   private Network.@Nullable Listener listener;
 
   /**
+   * @param machine checks the machine, and blocks; null if the node has no process of its own
    * @param drain handles {@code POST /v1/drain}: drains the node, and then runs its argument
    */
   public AdminPort(
@@ -28,6 +32,7 @@ public final class AdminPort {
       AdministeredNode node,
       ProblemWatch problems,
       NodeHistory history,
+      @Nullable Supplier<List<Problem>> machine,
       Consumer<Runnable> drain) {
     this.environment = environment;
     AdminAccess access = new AdminAccess(node.authenticator(), node.audit());
@@ -39,6 +44,7 @@ public final class AdminPort {
     ClusterRoutes cluster = new ClusterRoutes(environment, node, problems.thread(), server);
     new OverviewApi(environment, node, problems).addTo(server, cluster);
     new HistoryApi(environment.clock(), node, history, problems.thread()).addTo(cluster);
+    new CheckupApi(environment, node, problems, machine).addTo(cluster);
     new ClientsApi(environment, node).addTo(server, cluster);
     server.postStatement("/v1/query", new QueryApi(environment, node));
     new ThreadsApi(environment, node).addTo(server);

@@ -20,6 +20,7 @@
  *   <li>{@code StatusApi}: health, metrics, the state of the node and of its cluster.
  *   <li>{@code OverviewApi}: the metrics and statements of all nodes, and the console for browsers
  *       ({@code ConsolePage}).
+ *   <li>{@code CheckupApi}: the production checklist.
  *   <li>{@code HistoryApi}: the metrics and the events of the past.
  *   <li>{@code QueryApi}: the statements of the console's query editor. {@code EditorConnection}
  *       sends one to the CQL server. {@code QueryResult} and {@code Cells} format its response.

@@ -2,17 +2,22 @@ package io.quorate.node.config;
 
 import io.quorate.environment.Bucket;
 import io.quorate.environment.encrypted.KeySource;
+import io.quorate.node.state.Problem;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The checks of the machine at the start of a node. Each returns a warning that says what to
- * change. None stops the start: a node on a tight machine is better than a missing replica.
+ * The checks of the machine, at the start of a node and for {@code nodetool doctor}. Each problem
+ * says what to change. None stops the start: a node on a tight machine is better than a missing
+ * replica.
  */
 public final class MachineCheck {
   private static final long LEAST_OPEN_FILES = 10_000;
@@ -23,6 +28,8 @@ public final class MachineCheck {
   private static final long LEAST_FREE_BYTES = 2L << 30;
   private static final Set<String> IN_MEMORY = Set.of("tmpfs", "ramfs");
   private static final Set<String> REMOTE = Set.of("nfs", "nfs4", "cifs", "smb3");
+  private static final Pattern HEAP_OPTION =
+      Pattern.compile("^-(Xmx|XX:Max(HeapSize|RAMPercentage))");
 
   private final NodeConfig config;
   private final Machine machine;
@@ -32,24 +39,25 @@ public final class MachineCheck {
     this.machine = machine;
   }
 
+  private static Optional<Problem> problemIf(
+      boolean isFound, String name, String what, String next) {
+    return isFound ? Optional.of(new Problem(name, false, what, next)) : Optional.empty();
+  }
+
   /** Checks the limit of open files, which also counts connections. */
-  public Optional<String> openFiles(long limit) {
-    if (limit >= LEAST_OPEN_FILES) {
-      return Optional.empty();
-    }
-    return Optional.of(
-        "the limit of open files is "
-            + limit
-            + ", and each connection and SSTable needs one; raise it to 100000 (systemd:"
-            + " LimitNOFILE, shell: ulimit -n, Docker: --ulimit nofile)");
+  public Optional<Problem> openFiles(long limit) {
+    return problemIf(
+        limit < LEAST_OPEN_FILES,
+        "open-files",
+        "the limit of open files is " + limit + ", and each connection and SSTable needs one",
+        "Raise it to 100000 (systemd: LimitNOFILE, shell: ulimit -n, Docker: --ulimit nofile).");
   }
 
   /** Checks that the heap and the block cache fit into the memory when both are full. */
-  public Optional<String> memory() {
-    if (machine.heapBytes() + PROCESS_BYTES <= machine.memoryBytes() - config.blockCacheBytes()) {
-      return Optional.empty();
-    }
-    return Optional.of(
+  public Optional<Problem> memory() {
+    return problemIf(
+        machine.heapBytes() + PROCESS_BYTES > machine.memoryBytes() - config.blockCacheBytes(),
+        "memory",
         "the node may be killed for lack of memory: it has "
             + mebibytes(machine.memoryBytes())
             + " for a heap of "
@@ -58,39 +66,87 @@ public final class MachineCheck {
             + mebibytes(config.blockCacheBytes())
             + " and "
             + mebibytes(PROCESS_BYTES)
-            + " for the JVM; lower QUORATE_HEAP or block_cache_bytes, or add memory");
+            + " for the JVM",
+        "Lower QUORATE_HEAP or block_cache_bytes, or add memory.");
+  }
+
+  /** Checks that somebody has chosen the size of the heap. */
+  public Optional<Problem> heap(List<String> jvmOptions) {
+    return problemIf(
+        jvmOptions.stream().noneMatch(HEAP_OPTION.asPredicate()),
+        "heap",
+        "the size of the heap is left to the JVM",
+        "Set QUORATE_HEAP (package: in /etc/quorate/quorate.env), and restart the node.");
+  }
+
+  public Optional<Problem> swap(long swapBytes) {
+    return problemIf(
+        swapBytes > 0,
+        "swap",
+        "the machine can swap, and a node that swaps pauses for seconds",
+        "Run 'swapoff -a', and remove the swap space from /etc/fstab.");
   }
 
   /** Checks the free space of the disk that has the data directory. */
-  public Optional<String> freeSpace(long usableBytes) {
-    if (usableBytes >= LEAST_FREE_BYTES) {
-      return Optional.empty();
-    }
-    return Optional.of(
+  public Optional<Problem> freeSpace(long usableBytes) {
+    return problemIf(
+        usableBytes < LEAST_FREE_BYTES,
+        "free-space",
         "the disk of "
             + config.dataDirectory()
             + " has only "
             + mebibytes(usableBytes)
-            + " free, and a full disk refuses writes; free some space, or move data_directory");
+            + " free, and a full disk refuses writes",
+        "Free some space, or move data_directory.");
   }
 
   /** Checks the type of the file system that has the data directory, such as {@code ext4}. */
-  public Optional<String> fileSystem(String type) {
-    String risk;
-    if (IN_MEMORY.contains(type)) {
-      risk = "so a restart of the machine deletes all data";
-    } else if (REMOTE.contains(type)) {
-      risk = "so a fault of the network stops the node";
-    } else {
-      return Optional.empty();
-    }
-    return Optional.of(
-        config.dataDirectory()
-            + " is on "
-            + type
-            + ", "
-            + risk
-            + "; put data_directory on a local disk");
+  public Optional<Problem> fileSystem(String type) {
+    String risk =
+        IN_MEMORY.contains(type)
+            ? "so a restart of the machine deletes all data"
+            : "so a fault of the network stops the node";
+    return problemIf(
+        IN_MEMORY.contains(type) || REMOTE.contains(type),
+        "file-system",
+        config.dataDirectory() + " is on " + type + ", " + risk,
+        "Put data_directory on a local disk.");
+  }
+
+  /**
+   * @param isOnDataDisk whether the backup directory and the data are on one file system
+   */
+  public Optional<Problem> backupPlace(boolean isOnDataDisk) {
+    return problemIf(
+        isOnDataDisk && config.backups().bucket() == null,
+        "backup-place",
+        "the backups in " + config.backups().directory() + " are on the disk of the data",
+        "Set backup_s3_url, or mount a directory that all nodes share at backup_directory.");
+  }
+
+  /** Checks one of the {@link #confidentialPaths}. */
+  public Optional<Problem> privacy(Path path, boolean isReadableByAll) {
+    return problemIf(
+        isReadableByAll,
+        "file-permissions",
+        "every user of this machine can read " + path,
+        "Run: chmod o-rwx " + path);
+  }
+
+  /** Looks for the key that {@code quorate certificates} writes beside an authority. */
+  public Optional<Problem> authorityKey(Predicate<Path> exists) {
+    TlsConfig tls = config.security().tls();
+    return Stream.of(tls.caFile(), tls.clientCaFile(), tls.certificateFile())
+        .filter(Objects::nonNull)
+        .map(file -> file.resolveSibling("ca.key"))
+        .filter(exists)
+        .findFirst()
+        .map(key ->
+            new Problem(
+                "authority-key",
+                false,
+                key + " is on this server, and with it anyone can issue certificates",
+                "Keep the key of the authority on another machine, and delete it here."));
   }
 
   /**

@@ -33,15 +33,19 @@ import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Fills the {@link NodeHistory} of this node: takes a sample of the metrics every ten seconds, and
- * records events.
+ * records events. Also logs the events that no other class logs, and drives the {@link WorkLog}.
  *
  * <p>Public methods are called on the first shard. The work is done on the thread of {@link
  * ProblemWatch}.
  */
 public final class HistoryRecorder {
+  private static final Logger log = LoggerFactory.getLogger(HistoryRecorder.class);
+
   /** The rates of a shorter sample would mean little. */
   private static final long SHORTEST_SAMPLE_MILLIS = 1_000;
 
@@ -53,6 +57,7 @@ public final class HistoryRecorder {
   private final NodeHistory history;
 
   // Owned by the thread.
+  private final WorkLog workLog;
   private LoadTotals lastTotals;
   private long lastCompactedBytes;
   private double lastCpuSeconds = ProcessMetrics.cpuSeconds();
@@ -67,6 +72,7 @@ public final class HistoryRecorder {
     this.node = node;
     this.problems = problems;
     this.history = history;
+    this.workLog = new WorkLog(node.tasks(), node.watch().reports(), node::tableName);
     this.lastTotals = LoadTotals.of(node, clock.nanos());
   }
 
@@ -149,6 +155,7 @@ public final class HistoryRecorder {
     if (node.life().isNormal()) {
       compareProblems();
     }
+    workLog.look();
     history.save();
     shard.execute(this::scheduleSample);
   }
@@ -190,11 +197,13 @@ public final class HistoryRecorder {
     for (String name : now) {
       if (!lastProblems.contains(name)) {
         addOwn(EventKind.PROBLEM, name + " begins");
+        log.info("the problem {} begins; 'nodetool doctor' says what to do", name);
       }
     }
     for (String name : lastProblems) {
       if (!now.contains(name)) {
         addOwn(EventKind.PROBLEM, name + " ends");
+        log.info("the problem {} ends", name);
       }
     }
     lastProblems = now;
@@ -215,6 +224,16 @@ public final class HistoryRecorder {
     }
     for (String text : backupEvents(old.backups(), now.backups())) {
       history.addRingEvent(nowMillis(), EventKind.BACKUP, text, epochs);
+      log.info("{}", text);
+    }
+    if (now.backups().drilledMillis() != old.backups().drilledMillis()) {
+      log.info("a restore drill has succeeded");
+    }
+    if (now.repairRounds().compared() != old.repairRounds().compared()) {
+      log.info(
+          "repair round {} is complete; nodes left out: {}",
+          now.repairRounds().newest().number(),
+          now.repairRounds().newest().absent().size());
     }
   }
 
@@ -258,6 +277,7 @@ public final class HistoryRecorder {
 
   private void addMembership(NodeInfo member, String change, Span epochs) {
     history.addRingEvent(nowMillis(), EventKind.MEMBERSHIP, host(member) + " " + change, epochs);
+    log.info("{} {}", member.internode(), change);
   }
 
   /** Returns a text such as "table shop.orders is created". */

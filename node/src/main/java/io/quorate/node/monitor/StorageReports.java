@@ -3,6 +3,11 @@ package io.quorate.node.monitor;
 import io.quorate.sstable.table.StorageEvents;
 import io.quorate.sstable.table.StorageTask;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
 
 /**
@@ -14,6 +19,9 @@ public final class StorageReports implements StorageEvents {
   private final LongAdder corruptions = new LongAdder();
   private final LongAdder refusals = new LongAdder();
   private final LongAdder failedWork = new LongAdder();
+
+  /** The bytes that were flushed since the last {@link #takeFlushes}, by table. */
+  private final Map<UUID, Long> flushes = new ConcurrentHashMap<>();
 
   private volatile boolean poisoned;
 
@@ -84,6 +92,20 @@ public final class StorageReports implements StorageEvents {
   public void backgroundWorkFailed(String what, Exception failure) {
     failedWork.increment();
     StorageEvents.super.backgroundWorkFailed(what, failure);
+  }
+
+  @Override
+  public void flushed(UUID tableId, long writtenBytes) {
+    flushes.merge(tableId, writtenBytes, Long::sum);
+  }
+
+  /** Returns the bytes that were flushed since the last call, by table. Called by one thread. */
+  Map<UUID, Long> takeFlushes() {
+    Map<UUID, Long> taken = new TreeMap<>();
+    for (UUID table : List.copyOf(flushes.keySet())) {
+      taken.merge(table, flushes.remove(table), Long::sum);
+    }
+    return taken;
   }
 
   @Override

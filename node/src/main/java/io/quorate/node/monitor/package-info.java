@@ -17,6 +17,9 @@
  *   <li>{@link io.quorate.node.monitor.ClusterStatements}: the statements of all nodes, with
  *       advice.
  *   <li>{@link io.quorate.node.monitor.HistoryRecorder}: adds samples and events to the history.
+ *   <li>{@code WorkLog}: logs flushes and tasks, in a bounded number of lines.
+ *   <li>{@link io.quorate.node.monitor.Checklist}: the checks of {@code nodetool doctor}. {@link
+ *       io.quorate.node.monitor.SomeNames} shortens lists of names.
  *   <li>{@code RepairStatus}: the state of the repair rounds.
  *   <li>{@link io.quorate.node.monitor.TransactionStatus}: intents, hot rows and blocked rows.
  *   <li>{@code KeyText}: shows a partition key.

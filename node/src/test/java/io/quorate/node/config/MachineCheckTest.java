@@ -3,6 +3,7 @@ package io.quorate.node.config;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** If this breaks, an operator learns of a limit from an outage, or is warned without a reason. */
@@ -23,18 +24,36 @@ class MachineCheckTest {
 
   @Test
   void theHeapAndTheBlockCacheMustFitIntoTheMemory() {
-    assertThat(check("", 1024, 1024).memory().orElseThrow())
-        .contains("it has 1024 MiB for a heap of 1024 MiB", "lower QUORATE_HEAP");
-    assertThat(check("block_cache_bytes: 1073741824", 512, 1024).memory().orElseThrow())
+    assertThat(check("", 1024, 1024).memory().orElseThrow().toString())
+        .contains("it has 1024 MiB for a heap of 1024 MiB", "Lower QUORATE_HEAP");
+    assertThat(check("block_cache_bytes: 1073741824", 512, 1024).memory().orElseThrow().toString())
         .contains("a block cache of 1024 MiB");
   }
 
   @Test
   void eachWarningSaysWhatToChange() {
     MachineCheck check = check("", 512, 1024);
-    assertThat(check.openFiles(4096).orElseThrow()).contains("is 4096", "LimitNOFILE");
-    assertThat(check.freeSpace(100 << 20).orElseThrow()).contains("/srv/data has only 100 MiB");
-    assertThat(check.fileSystem("tmpfs").orElseThrow()).contains("deletes all data", "local disk");
-    assertThat(check.fileSystem("nfs4").orElseThrow()).contains("network", "local disk");
+    assertThat(check.openFiles(4096).orElseThrow().toString()).contains("is 4096", "LimitNOFILE");
+    assertThat(check.freeSpace(100 << 20).orElseThrow().toString())
+        .contains("/srv/data has only 100 MiB");
+    assertThat(check.fileSystem("tmpfs").orElseThrow().toString())
+        .contains("deletes all data", "local disk");
+    assertThat(check.fileSystem("nfs4").orElseThrow().toString()).contains("network", "local disk");
+  }
+
+  @Test
+  void theChecksForProductionFindTheirMistakesAndNoOthers() {
+    MachineCheck check = check("tls_certificate_file: tls/a.crt\ntls_key_file: a.key", 512, 1024);
+    assertThat(check.heap(List.of("-Dx=y", "-Xmx4g"))).isEmpty();
+    assertThat(check.heap(List.of("-XX:MaxHeapFreeRatio=80"))).isPresent();
+    assertThat(check.swap(0)).isEmpty();
+    assertThat(check.swap(1 << 30)).isPresent();
+    assertThat(check.privacy(Path.of("secret"), false)).isEmpty();
+    assertThat(check.privacy(Path.of("secret"), true)).isPresent();
+    assertThat(check.authorityKey(Path.of("/srv/ca.key")::equals)).isEmpty();
+    assertThat(check.authorityKey(Path.of("/srv/tls/ca.key")::equals)).isPresent();
+    assertThat(check.backupPlace(false)).isEmpty();
+    assertThat(check.backupPlace(true)).isPresent();
+    assertThat(check("backup_s3_url: s3://bucket/a", 512, 1024).backupPlace(true)).isEmpty();
   }
 }

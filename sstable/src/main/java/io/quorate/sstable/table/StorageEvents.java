@@ -2,6 +2,7 @@ package io.quorate.sstable.table;
 
 import io.quorate.sstable.commitlog.CommitLogEvents;
 import java.nio.file.Path;
+import java.util.UUID;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -20,6 +21,11 @@ public interface StorageEvents extends CommitLogEvents {
   /** A task was requested, or has become due. */
   default void taskBegan(StorageTask task) {
     LOG.debug("{} of table {}", task.kind(), task.tableId());
+  }
+
+  /** A memtable was written to SSTables. */
+  default void flushed(UUID tableId, long writtenBytes) {
+    LOG.debug("flushed {} bytes of table {}", writtenBytes, tableId);
   }
 
   /** A due compaction waits, because it needs more disk space than it may use. */

@@ -1,0 +1,72 @@
+package io.quorate.node.admin;
+
+import io.quorate.environment.Environment;
+import io.quorate.node.admin.AdminServer.Reply;
+import io.quorate.node.api.CheckupAnswers.NodeCheckup;
+import io.quorate.node.monitor.AdministeredNode;
+import io.quorate.node.monitor.Checklist;
+import io.quorate.node.monitor.ProblemWatch;
+import io.quorate.node.state.Problem;
+import java.util.List;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The production checklist, for {@code nodetool doctor}.
+ *
+ * <pre>
+ *   GET  /v1/checkup    the problems of all nodes and of the cluster, and what to change
+ * </pre>
+ */
+final class CheckupApi {
+  private static final int MAX_WAITING = 16;
+
+  private final Environment environment;
+  private final AdministeredNode node;
+  private final ProblemWatch problems;
+  private final @Nullable Supplier<List<Problem>> machine;
+
+  CheckupApi(
+      Environment environment,
+      AdministeredNode node,
+      ProblemWatch problems,
+      @Nullable Supplier<List<Problem>> machine) {
+    this.environment = environment;
+    this.node = node;
+    this.problems = problems;
+    this.machine = machine;
+  }
+
+  void addTo(ClusterRoutes cluster) {
+    // The checks of the machine block, perhaps at a network file system that does not answer.
+    Executor thread =
+        machine == null ? problems.thread() : environment.background().serial("checkup");
+    AtomicInteger waiting = new AtomicInteger();
+    cluster.collect(
+        "/v1/checkup",
+        "own-checkup",
+        (request, reply) -> {
+          if (waiting.incrementAndGet() > MAX_WAITING) {
+            waiting.decrementAndGet();
+            reply.accept(Reply.error(503, "earlier checks of its disks have not ended"));
+            return;
+          }
+          thread.execute(() -> {
+            try {
+              reply.accept(Reply.json(checkNode()));
+            } finally {
+              waiting.decrementAndGet();
+            }
+          });
+        },
+        NodeCheckup.class,
+        heard ->
+            Checklist.ofCluster(node.metadata(), heard, environment.clock().wallMicros() / 1_000));
+  }
+
+  private NodeCheckup checkNode() {
+    return Checklist.ofNode(node, problems.all(), machine == null ? null : machine.get());
+  }
+}

@@ -1,0 +1,18 @@
+package io.quorate.node.monitor;
+
+import java.util.Collection;
+import java.util.stream.Collectors;
+
+/** A list of names that stays short, for one line of text. */
+public final class SomeNames {
+  private static final int MAX_NAMES = 5;
+
+  private SomeNames() {}
+
+  /** Returns a text such as "a, b, c, d, e and 995 more". */
+  public static String of(Collection<String> names) {
+    String first = names.stream().limit(MAX_NAMES).collect(Collectors.joining(", "));
+    int others = names.size() - MAX_NAMES;
+    return others > 0 ? first + " and " + others + " more" : first;
+  }
+}
