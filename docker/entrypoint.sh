@@ -15,6 +15,7 @@ address=$(hostname -i | awk '{print $1}')
       BROADCAST_ADDRESS | HEAP | JAVA_OPTS) ;;
       CLUSTER_SECRET | SUPERUSER_PASSWORD) ;; # the node reads secrets from the variables
       USERNAME | PASSWORD | PASSWORD_FILE | TOKEN | CA_FILE | CERTIFICATE_FILE | KEY_FILE) ;; # for shell and nodetool
+      PROFILE | CONFIG) ;; # the same
       PORT | SERVICE_*) ;; # Kubernetes sets them if there is a service called "quorate"
       *) echo "$(echo "$key" | tr '[:upper:]' '[:lower:]'): $value" ;;
     esac

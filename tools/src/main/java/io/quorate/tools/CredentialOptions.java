@@ -112,6 +112,24 @@ public final class CredentialOptions {
     }
   }
 
+  /** Like {@link #resolve(LocalLogin)}. The profile's login applies unless the user names one. */
+  ClientCredentials resolve(Profile profile) {
+    wantsTls |= profile.wantsTls();
+    if (path(ca, "QUORATE_CA_FILE") == null) {
+      ca = profile.caFile();
+    }
+    if (user == null
+        && variable("QUORATE_USERNAME") == null
+        && variable("QUORATE_TOKEN") == null
+        && !hasCertificate()) {
+      user = profile.username();
+      passwordFile = passwordFile == null ? profile.passwordFile() : passwordFile;
+      certificate = profile.certificateFile();
+      key = profile.keyFile();
+    }
+    return resolve(LocalLogin.NONE);
+  }
+
   /** Returns whether the client has a certificate of its own, by which a server may know it. */
   public boolean hasCertificate() {
     return path(certificate, "QUORATE_CERTIFICATE_FILE") != null;

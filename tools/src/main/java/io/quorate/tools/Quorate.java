@@ -7,6 +7,7 @@ import io.quorate.migrate.schema.MigrationRefused;
 import io.quorate.protocol.types.InvalidValueException;
 import io.quorate.tools.bench.BenchCommand;
 import io.quorate.tools.cluster.DownCommand;
+import io.quorate.tools.cluster.InitCommand;
 import io.quorate.tools.cluster.UpCommand;
 import io.quorate.tools.demo.DemoCommand;
 import io.quorate.tools.drill.DrillCommand;
@@ -44,6 +45,7 @@ public final class Quorate implements Callable<Integer> {
       List.of(
           UpCommand.class,
           DownCommand.class,
+          InitCommand.class,
           NodeUsage.class,
           StartupCacheUsage.class,
           CertificatesCommand.class,

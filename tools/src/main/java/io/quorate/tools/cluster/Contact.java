@@ -9,21 +9,22 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The node that commands connect to by default: the first running node of the cluster in a
- * directory, or 127.0.0.1 with the default ports if there is no such cluster.
+ * directory. Without such a cluster it is the {@link InstalledNode}, or else 127.0.0.1 with the
+ * default ports.
  *
  * @param host an address
  */
 public record Contact(String host, int nativePort, int adminPort) {
   /** Description for the help of commands. */
   public static final String DEFAULT =
-      "first running node of the cluster in .quorate, or else 127.0.0.1";
+      "a running node in .quorate, the node of this server, or else 127.0.0.1";
 
   /** Directory of a cluster, relative to the working directory. */
   static final Path DEFAULT_DIRECTORY = Path.of(".quorate");
 
   /**
    * Returns the login for a port. Only a running node of the cluster in the directory gets that
-   * cluster's password.
+   * cluster's password. The {@link InstalledNode} has its own rule.
    *
    * @param directory of the cluster; null for the default one
    */
@@ -34,7 +35,7 @@ public record Contact(String host, int nativePort, int adminPort) {
         .map(node -> node.loginAt(host, port))
         .filter(login -> !login.equals(LocalLogin.NONE))
         .findFirst()
-        .orElse(LocalLogin.NONE);
+        .orElseGet(() -> InstalledNode.loginIfInstalled(host, port));
   }
 
   /**
@@ -51,7 +52,8 @@ public record Contact(String host, int nativePort, int adminPort) {
         throw new CommandFailed("there is no cluster in " + directory);
       }
       NodeAddresses usual = NodeAddresses.DEFAULT;
- return new Contact(usual.first(), usual.nativePort(), usual.adminPort());
+      return InstalledNode.contactOr(
+          new Contact(usual.first(), usual.nativePort(), usual.adminPort()));
     }
     NodeDirectory node =
         nodes.stream()

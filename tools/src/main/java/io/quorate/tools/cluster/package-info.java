@@ -1,5 +1,6 @@
 /**
- * {@code up} and {@code down}: a cluster of node processes on this machine.
+ * {@code up} and {@code down}: a cluster of node processes on this machine. {@code init}: the files
+ * of a cluster on servers.
  *
  * <ul>
  *   <li>{@link io.quorate.tools.cluster.ClusterLayout}: assigns addresses, data centres and
@@ -16,6 +17,8 @@
  *       default.
  *   <li>{@link io.quorate.tools.cluster.UpCommand}, {@link io.quorate.tools.cluster.DownCommand}:
  *       the commands.
+ *   <li>{@link io.quorate.tools.cluster.InitCommand}: writes the files of servers. {@link
+ *       io.quorate.tools.cluster.InstalledNode} reads those of this server.
  * </ul>
  *
  * <p>The files are the only state. Commands find the processes by their {@code pid} files, and

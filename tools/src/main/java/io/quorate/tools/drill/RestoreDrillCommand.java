@@ -4,6 +4,8 @@ import io.quorate.client.ConnectionError;
 import io.quorate.client.RequestError;
 import io.quorate.client.Session;
 import io.quorate.cql.request.BackdatedWrites;
+import io.quorate.environment.Bucket;
+import io.quorate.environment.encrypted.KeySource;
 import io.quorate.node.api.ClusterAnswers.NodeStatus;
 import io.quorate.node.api.ClusterAnswers.Status;
 import io.quorate.node.api.Json;
@@ -11,6 +13,7 @@ import io.quorate.node.api.Json.Inline;
 import io.quorate.node.api.NodeAnswers.EncryptionStatus;
 import io.quorate.node.api.RestoreAnswers.Backdated;
 import io.quorate.node.api.SnapshotAnswers.BackupManifest;
+import io.quorate.node.api.SnapshotAnswers.BackupStatus;
 import io.quorate.node.api.SnapshotAnswers.Backups;
 import io.quorate.node.api.SnapshotAnswers.FoundBackup;
 import io.quorate.node.api.SnapshotAnswers.ListedBackup;
@@ -22,9 +25,11 @@ import io.quorate.tools.ClientCredentials;
 import io.quorate.tools.CommandFailed;
 import io.quorate.tools.CredentialOptions;
 import io.quorate.tools.HostPort;
+import io.quorate.tools.ProfileOption;
 import io.quorate.tools.TextTable;
 import io.quorate.tools.TimeSpan;
 import io.quorate.tools.cluster.Contact;
+import io.quorate.tools.cluster.InstalledNode;
 import io.quorate.tools.cluster.LocalCluster;
 import io.quorate.tools.cluster.NodeDirectory;
 import io.quorate.tools.nodetool.BackupLease;
@@ -71,6 +76,7 @@ final class RestoreDrillCommand implements Callable<Integer> {
   private static final Duration START_LIMIT = Duration.ofSeconds(60);
   private static final Duration RETRY = Duration.ofHours(1);
   private static final int ANSWER_MILLIS = 600_000;
+  private static final int FIRST_BACKUP_SECONDS = 600;
 
   private static final int CQL_PORT = 9042;
   private static final int ADMIN_PORT = 7080;
@@ -134,6 +140,8 @@ final class RestoreDrillCommand implements Callable<Integer> {
       description = "${COMPLETION-CANDIDATES} (default: ${DEFAULT-VALUE})")
   private Output output = Output.TABLE;
 
+  @Mixin private ProfileOption profile = new ProfileOption();
+
   @Mixin private CredentialOptions login = new CredentialOptions();
 
   @Spec private CommandSpec spec = CommandSpec.create();
@@ -184,12 +192,23 @@ final class RestoreDrillCommand implements Callable<Integer> {
     }
   }
 
-  private int drill() throws IOException {
-    Contact contact = host == null ? Contact.of(null) : new Contact(host, CQL_PORT, ADMIN_PORT);
+  private int drill() throws IOException, InterruptedException {
+    Contact usual =
+        host == null || profile.isChosen(null)
+            ? profile.contact(null)
+            : new Contact(host, CQL_PORT, ADMIN_PORT);
+    Contact contact =
+        host == null ? usual : new Contact(host, usual.nativePort(), usual.adminPort());
     ClientCredentials credentials =
-        login.resolve(Contact.loginAt(null, contact.host(), contact.adminPort()));
+        profile.credentials(login, null, contact.host(), contact.adminPort());
+    if (host == null && !profile.isChosen(null)) {
+      InstalledNode.find()
+          .filter(installed -> installed.contact().equals(contact))
+          .ifPresent(installed -> useKeysOf(installed.config()));
+    }
     AdminClient live =
         new AdminClient(contact.host(), contact.adminPort(), ANSWER_MILLIS, credentials);
+    awaitFirstBackup(live);
     Backup backup = choose(live);
     if (keyFile == null
         && keyCommand == null
@@ -220,6 +239,36 @@ final class RestoreDrillCommand implements Callable<Integer> {
       return code;
     } finally {
       deleteScratch();
+    }
+  }
+
+  /** On a server, the drill reads the backups as the node does, unless options say otherwise. */
+  private void useKeysOf(NodeConfig config) {
+    Bucket bucket = config.backups().bucket();
+    if (credentialsFile == null && bucket != null) {
+      credentialsFile = bucket.credentialsFile();
+    }
+    if (keyFile == null
+        && keyCommand == null
+        && config.security().encryptionKeys() instanceof KeySource.InFile keys) {
+      keyFile = keys.file();
+    }
+  }
+
+  /** A new cluster gets its schedule and its drill at almost the same time. */
+  private void awaitFirstBackup(AdminClient live) throws InterruptedException {
+    for (int second = 0; wanted == null && second < FIRST_BACKUP_SECONDS; second++) {
+      BackupStatus status = live.get("/v1/backup/status", BackupStatus.class);
+      boolean isDue =
+          status.schedule() != null && status.schedule().nextMillis() <= System.currentTimeMillis();
+      if (status.newest() != null || (status.running() == null && !isDue)) {
+        return;
+      }
+      if (second == 0) {
+        spec.commandLine().getErr().println("waiting for the first backup");
+        spec.commandLine().getErr().flush();
+      }
+      Thread.sleep(Duration.ofSeconds(1));
     }
   }
 

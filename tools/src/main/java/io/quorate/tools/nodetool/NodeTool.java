@@ -37,6 +37,7 @@ import io.quorate.tools.AdminClient;
 import io.quorate.tools.ClientCredentials;
 import io.quorate.tools.CommandFailed;
 import io.quorate.tools.CredentialOptions;
+import io.quorate.tools.ProfileOption;
 import io.quorate.tools.cluster.Contact;
 import java.io.PrintWriter;
 import java.lang.reflect.AnnotatedElement;
@@ -110,6 +111,8 @@ public final class NodeTool implements Callable<Integer> {
       description = "${COMPLETION-CANDIDATES} (default: ${DEFAULT-VALUE})")
   private Output output = Output.TABLE;
 
+  @Mixin private ProfileOption profile = new ProfileOption();
+
   @Mixin private CredentialOptions login = new CredentialOptions();
 
   @Spec private CommandSpec spec = CommandSpec.create();
@@ -132,6 +135,7 @@ public final class NodeTool implements Callable<Integer> {
                 ClusterCommands.class,
                 MetadataCommands.class,
                 EncryptionCommands.class,
+                DoctorCommand.class,
                 TopCommand.class,
                 StatementsCommand.class,
                 EventsCommand.class,
@@ -156,17 +160,17 @@ public final class NodeTool implements Callable<Integer> {
     String address = Objects.requireNonNull(host);
     int adminPort = Objects.requireNonNull(port);
     if (credentials == null) {
-      credentials = login.resolve(Contact.loginAt(dir, address, adminPort));
+      credentials = profile.credentials(login, dir, address, adminPort);
     }
     return new AdminClient(address, adminPort, answerMillis, credentials);
   }
 
   /** Fills in the parts of the address that were not given. */
   private void resolveAddress() {
-    if (host == null && port == null) {
-      Contact contact = Contact.of(dir);
-      host = contact.host();
-      port = contact.adminPort();
+    if ((host == null && port == null) || profile.isChosen(dir)) {
+      Contact contact = profile.contact(dir);
+      host = Objects.requireNonNullElse(host, contact.host());
+      port = Objects.requireNonNullElse(port, contact.adminPort());
     }
     host = Objects.requireNonNullElse(host, "127.0.0.1");
     port = Objects.requireNonNullElse(port, 7080);

@@ -9,6 +9,7 @@
  *   <li>{@code ClusterStatus}: asks all nodes for the state of the others. {@code StatusReport}
  *       formats it.
  *   <li>{@code TopCommand}: the whole cluster on one screen. {@code TopReport} formats it.
+ *   <li>{@code DoctorCommand}: the production checklist.
  *   <li>{@code EventsCommand}: the last events of the cluster.
  *   <li>{@code DumpCommand}: reads an SSTable. {@code SSTableJson} prints its entries.
  *   <li>{@code DebugZipCommand}: the state of all nodes in one file, for a bug report.

@@ -1,11 +1,13 @@
 package io.quorate.tools.shell;
 
 import io.quorate.client.SessionBuilder;
+import io.quorate.environment.Endpoint;
 import io.quorate.environment.real.PrivateFiles;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.types.Identifiers;
 import io.quorate.tools.CredentialOptions;
 import io.quorate.tools.HostPort;
+import io.quorate.tools.ProfileOption;
 import io.quorate.tools.Quorate;
 import io.quorate.tools.cluster.Contact;
 import java.io.Console;
@@ -69,7 +71,7 @@ public final class ShellCommand implements Callable<Integer> {
       arity = "0..1",
       paramLabel = "PORT",
       description = "its port, as in cqlsh (default: 9042)")
-  private int port = DEFAULT_PORT;
+  private @Nullable Integer port;
 
   @Option(names = "--dir", description = "the cluster that 'up --dir' has started there")
   private @Nullable Path dir;
@@ -112,6 +114,8 @@ public final class ShellCommand implements Callable<Integer> {
       description = "commands to run before the first prompt (default: ~/.quoraterc)")
   private @Nullable Path rcFile;
 
+  @Mixin private ProfileOption profile = new ProfileOption();
+
   @Mixin private CredentialOptions login = new CredentialOptions();
 
   @Option(names = "-p", paramLabel = "PASSWORD", description = "as --password, for users of cqlsh")
@@ -125,13 +129,14 @@ public final class ShellCommand implements Callable<Integer> {
       login.password(password);
     }
     if (node == null) {
-      Contact contact = Contact.of(dir);
-      node = contact.host() + ":" + contact.nativePort();
+      Contact contact = profile.contact(dir);
+      node = new Endpoint(contact.host(), contact.nativePort()).toString();
     }
-    InetSocketAddress address = HostPort.parse(node, port);
+    int usualPort = profile.isChosen(dir) ? profile.contact(dir).nativePort() : DEFAULT_PORT;
+    InetSocketAddress address = HostPort.parse(node, port == null ? usualPort : port);
     SessionBuilder builder =
-        login
-            .resolve(Contact.loginAt(dir, address.getHostString(), address.getPort()))
+        profile
+            .credentials(login, dir, address.getHostString(), address.getPort())
             .session()
             .contactPoint(address)
             .onlyContactPoints()

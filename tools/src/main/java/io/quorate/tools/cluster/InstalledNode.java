@@ -1,0 +1,132 @@
+package io.quorate.tools.cluster;
+
+import io.quorate.environment.FileFailure;
+import io.quorate.environment.TlsMode;
+import io.quorate.node.config.AccessConfig;
+import io.quorate.node.config.ConfigFile;
+import io.quorate.node.config.ConfigFile.ConfigException;
+import io.quorate.node.config.Machine;
+import io.quorate.node.config.NodeConfig;
+import io.quorate.node.config.SecretSource;
+import io.quorate.node.config.TlsConfig;
+import io.quorate.tools.CommandFailed;
+import io.quorate.tools.LocalLogin;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * The node of this server, as its configuration describes it: {@code /etc/quorate/quorate.yaml}, or
+ * the file that {@code QUORATE_CONFIG} names.
+ */
+public record InstalledNode(NodeConfig config) {
+  private static final Path OF_PACKAGE = Path.of("/etc/quorate/quorate.yaml");
+  private static final int PROBE_MILLIS = 1_000;
+
+  /**
+   * Decides defaults that do not matter here. The service may have the secret in a variable, and
+   * the file is then invalid without one.
+   */
+  private static final Machine ANY_MACHINE =
+      new Machine(512L << 20, 1L << 30, 1, Map.of("QUORATE_CLUSTER_SECRET", "not used"));
+
+  /** Returns the node, if this user may read its configuration. */
+  public static Optional<InstalledNode> find() {
+    String named = System.getenv("QUORATE_CONFIG");
+    if (named != null && !named.isEmpty()) {
+      return Optional.of(read(Path.of(named)));
+    }
+    return Files.isReadable(OF_PACKAGE) ? Optional.of(read(OF_PACKAGE)) : Optional.empty();
+  }
+
+  /** Reads a {@code quorate.yaml}. */
+  public static InstalledNode read(Path file) {
+    try {
+      return parse(file, Files.readString(file));
+    } catch (IOException e) {
+      throw new CommandFailed("cannot read the configuration: " + FileFailure.describe(e), e);
+    }
+  }
+
+  static InstalledNode parse(Path file, String yaml) {
+    Path directory = Objects.requireNonNull(file.toAbsolutePath().getParent());
+    try {
+      return new InstalledNode(ConfigFile.parse(file.toString(), yaml, directory, ANY_MACHINE));
+    } catch (ConfigException e) {
+      throw new CommandFailed(String.valueOf(e.getMessage()), e);
+    }
+  }
+
+  /** Returns the address of the node. Without a node that this user can find, returns the other. */
+  static Contact contactOr(Contact loopback) {
+    Optional<InstalledNode> installed = find();
+    boolean isHidden = !Files.exists(OF_PACKAGE) && !Files.notExists(OF_PACKAGE);
+    if (installed.isEmpty() && isHidden && !listens(loopback)) {
+      throw new CommandFailed(
+          "cannot read "
+              + OF_PACKAGE
+              + ", which has the address of this server's node: use sudo, or --profile");
+    }
+    return installed.map(InstalledNode::contact).orElse(loopback);
+  }
+
+  /** A mistake in the file of this server must not keep its operator away from the other nodes. */
+  static LocalLogin loginIfInstalled(String host, int port) {
+    try {
+      return find().map(node -> node.loginAt(host, port)).orElse(LocalLogin.NONE);
+    } catch (CommandFailed e) {
+      System.err.println("not using the login of this server's node: " + e.getMessage());
+      return LocalLogin.NONE;
+    }
+  }
+
+  private static boolean listens(Contact contact) {
+    try (Socket socket = new Socket()) {
+      socket.connect(new InetSocketAddress(contact.host(), contact.adminPort()), PROBE_MILLIS);
+      return true;
+    } catch (IOException _) {
+      return false;
+    }
+  }
+
+  public Contact contact() {
+    String listen = config.listenAddress();
+    boolean isAny = listen.equals("0.0.0.0") || listen.equals("::");
+    return new Contact(
+        isAny ? config.broadcastAddress() : listen,
+        config.nativeTransportPort(),
+        config.adminPort());
+  }
+
+  /**
+   * Returns the files that the configuration names for a port of this node or of a seed. Any other
+   * host may belong to another cluster, and must not get the password.
+   */
+  public LocalLogin loginAt(String host, int port) {
+    boolean isAdmin = port == config.adminPort();
+    boolean isKnown =
+        host.equals(contact().host())
+            || config.seeds().stream().anyMatch(seed -> seed.host().equals(host));
+    if (!isKnown || !(isAdmin || port == config.nativeTransportPort())) {
+      return LocalLogin.NONE;
+    }
+    AccessConfig access = config.security().access();
+    TlsConfig tls = config.security().tls();
+    Optional<Path> authority =
+        Stream.of(tls.caFile(), tls.clientCaFile(), tls.certificateFile())
+            .filter(Objects::nonNull)
+            .findFirst();
+    return new LocalLogin(
+        !access.allowsAnonymous()
+                && access.superuserPassword() instanceof SecretSource.InFile password
+            ? password.file()
+            : null,
+        (isAdmin ? tls.admin() : tls.clients()) == TlsMode.OFF ? null : authority.orElse(null));
+  }
+}

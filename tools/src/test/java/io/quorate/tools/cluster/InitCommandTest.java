@@ -1,0 +1,112 @@
+package io.quorate.tools.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.node.config.NodeConfig;
+import io.quorate.tools.LocalLogin;
+import io.quorate.tools.Quorate;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** If this breaks, the keys of a cluster are lost, printed, or given to the wrong machine. */
+class InitCommandTest {
+  private static final String THREE = "shop 10.0.0.1 10.0.0.2 10.0.0.3 --backups /mnt/backups";
+
+  @TempDir Path parent;
+
+  private final StringWriter output = new StringWriter();
+
+  private int init(String line) {
+    String[] words =
+        Stream.concat(Stream.of("init", "--dir", file("").toString()), Stream.of(line.split(" ")))
+            .toArray(String[]::new);
+    PrintWriter out = new PrintWriter(output, true);
+    return Quorate.commandLine(words).setOut(out).setErr(out).execute(words);
+  }
+
+  private Path file(String name) {
+    return parent.resolve("shop").resolve(name);
+  }
+
+  @Test
+  void secretsArePrivateAndStayAsTheyAre() throws IOException {
+    assertThat(init(THREE)).isZero();
+    String secret = Files.readString(file("10.0.0.1/secret"));
+    String authorityKey = Files.readString(file("certificates/ca.key"));
+    assertThat(file("10.0.0.3/secret")).hasContent(secret);
+    assertThat(output.toString())
+        .doesNotContain(secret.strip(), Files.readString(file("password")).strip());
+    try (Stream<Path> all = Files.walk(file(""))) {
+      List<Path> secrets = all.filter(path -> !path.toString().endsWith(".crt")).toList();
+      assertThat(secrets).hasSizeGreaterThan(20);
+      for (Path path : secrets) {
+        assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(path)))
+            .as("%s", path)
+            .endsWith("------");
+      }
+    }
+    assertThat(file("10.0.0.2").toFile().list())
+        .containsExactlyInAnyOrder(
+            "quorate.yaml",
+            "quorate.env",
+            "secret",
+            "password",
+            "ca.crt",
+            "node-10.0.0.2.crt",
+            "node-10.0.0.2.key");
+
+    assertThat(init(THREE)).isEqualTo(1);
+    assertThat(output.toString()).contains("may have the keys of a cluster");
+    assertThat(file("10.0.0.1/secret")).hasContent(secret);
+    assertThat(file("certificates/ca.key")).hasContent(authorityKey);
+  }
+
+  @Test
+  void theSeedsAreInDifferentRacks() {
+    assertThat(init("123 10.0.0.1=a 10.0.0.2,db2=a 10.0.0.3=b fd00::4=c --backups s3://bucket/a"))
+        .isZero();
+    NodeConfig config = InstalledNode.read(file("10.0.0.2/quorate.yaml")).config();
+    assertThat(config.clusterName()).isEqualTo("123");
+    assertThat(config.seeds()).hasToString("[10.0.0.1:7000, 10.0.0.3:7000, [fd00::4]:7000]");
+    assertThat(config.adminHostNames()).contains("db2");
+  }
+
+  @Test
+  void aMistakeWritesNothing() throws IOException {
+    Path twoProfiles = Files.writeString(parent.resolve("aws"), "[default]\n[private]\n");
+    for (String line :
+        List.of(
+            "10.0.0.1 10.0.0.2 --backups /b",
+            "shop db1 --backups /b",
+            "shop 10.0.0.1 10.0.0.1 --backups /b",
+            "shop 10.0.0.1 --backups relative",
+            "shop 10.0.0.1 --backups s3://bucket --s3-credentials-file " + twoProfiles,
+            THREE + " --heap much",
+            THREE + " --set rack=a",
+            THREE + " --set shard=2")) {
+      assertThat(init(line)).as(line).isNotZero();
+      assertThat(file("")).as(line).doesNotExist();
+    }
+    assertThat(output.toString()).contains("did you mean 'shards'?").doesNotContain("internal");
+  }
+
+  @Test
+  void theToolsOfAServerGiveThePasswordOnlyToItsNodeAndItsSeeds() {
+    init(THREE + " --set admin_port=7081");
+    InstalledNode node = InstalledNode.read(file("10.0.0.2/quorate.yaml"));
+    LocalLogin own = new LocalLogin(file("10.0.0.2/password"), file("10.0.0.2/ca.crt"));
+    assertThat(node.contact()).isEqualTo(new Contact("10.0.0.2", 9042, 7081));
+    assertThat(node.loginAt("10.0.0.2", 9042)).isEqualTo(own);
+    assertThat(node.loginAt("10.0.0.3", 7081)).isEqualTo(own);
+    assertThat(node.loginAt("10.0.0.9", 7081)).isEqualTo(LocalLogin.NONE);
+    assertThat(node.loginAt("10.0.0.2", 8080)).isEqualTo(LocalLogin.NONE);
+  }
+}
