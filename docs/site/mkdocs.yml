@@ -11,6 +11,7 @@ nav:
       - docs/guide/from-cassandra.md
       - docs/guide/migrate.md
       - docs/guide/install.md
+      - docs/guide/three-servers.md
       - docs/guide/first-table.md
       - docs/guide/data-modelling.md
       - docs/guide/consistency.md
