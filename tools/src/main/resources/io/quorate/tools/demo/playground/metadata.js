@@ -59,8 +59,8 @@ function draw(state) {
   const leader = leaderOf(state);
   ring.draw(state, (each) => look(each, leader), (...ends) =>
     ends.includes(leader?.name) && ends.some((name) => follows(node(name, state), leader)) ? 'led' : '');
-  ring.fill(ring.layers.back,
-    ring.circles.map(({centre: [cx, cy], radius: r}) => svg('circle', {class: 'band', cx, cy, r})));
+  // Two data centres have two rings of tokens, but one metadata ring.
+  ring.fill(ring.layers.back, ring.circles.length === 1 ? svg('circle', {class: 'band', r: ring.circles[0].radius}) : []);
   byId('leader').textContent = leader ? `${leader.name} leads, term ${leader.raft.term}` : state.is_ready ? 'no leader' : '';
   byId('leader').className = leader ? 'lead' : 'bad';
   const ranges = columns(state);

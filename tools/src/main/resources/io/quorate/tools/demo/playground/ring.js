@@ -7,7 +7,7 @@ import {list, svg} from './page.js';
 const LAYOUTS = {
   ONE_DATACENTER: {
     circles: [{centre: [0, 0], radius: 152, angles: {A: 234, B: 306, C: 378, D: 450, E: 522}}],
-    clients: {A: [-218, 168], B: [-218, -160], C: [186, -160], D: [238, 88], E: [186, 172]},
+    clients: {A: [-218, 168], B: [-218, -160], C: [186, -168], D: [238, 70], E: [186, 172]},
   },
   TWO_DATACENTERS: {
     circles: [
@@ -141,7 +141,7 @@ export class Ring {
     const place = this.#layout.clients[name];
     this.#clients.set(name, svg('g', {class: kind, 'data-name': name}, line(place, this.place(name), ''),
       svg('g', {transform: at(place)}, svg('rect', {x: -75, y: -26, width: 150, height: 52, rx: 9}),
-        svg('text', {y: -10, ...request.length > 21 && {textLength: 140, lengthAdjust: 'spacingAndGlyphs'}}, request),
+        svg('text', {y: -10, ...request.length > 19 && {textLength: 140, lengthAdjust: 'spacingAndGlyphs'}}, request),
         svg('text', {class: 'answer', y: 11}, answer))));
     this.layers.clients.replaceChildren(...this.#clients.values());
   }

@@ -85,7 +85,7 @@ export const SCENES = {
       run: async () => {
         showRow('items', await keyOn('ADE'));
         await until('the first version of another row', resetRow);
-        await expect(write('C', 'QUORUM'), {outcome: 'DONE', nodes: 'ADE'});
+        await expect(write('B', 'QUORUM'), {outcome: 'DONE', nodes: 'ADE'});
       },
       text: 'Another key has other replicas. Rows need *no leader*.',
     },
@@ -271,7 +271,7 @@ export const SCENES = {
         await expect(write(west().other, 'LOCAL_QUORUM'), {outcome: 'DONE', nodes: west().replica});
         await expect(read('A', 'LOCAL_QUORUM'), {value: 1, nodes: 'BC'});
       },
-      text: '*LOCAL_QUORUM* works on both sides. But the quorums of two data centres never overlap, so east reads a stale row.',
+      text: '*LOCAL_QUORUM* works on both sides. But the two quorums cannot overlap, so east reads a stale row.',
     },
     {
       button: 'Heal the network',
