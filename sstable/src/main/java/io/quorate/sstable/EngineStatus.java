@@ -132,10 +132,10 @@ public final class EngineStatus {
     }
     if (attempts.isSetAside(Attempts.ofFlush(table.id()))) {
       found.add(
-          "flushes omit secondary indexes, because the node has ended during several of them");
+          "flushes omit secondary indexes, because the node has crashed during several of them");
     }
     if (attempts.isSetAside(Attempts.ofComparison(table.id()))) {
-      found.add("repair rounds are paused, because the node has ended during several comparisons");
+      found.add("repair rounds are paused, because the node has crashed during several comparisons");
     }
     return found;
   }
