@@ -1,47 +1,30 @@
 site_name: Quorate
+site_description: A leaderless database with tunable consistency that speaks CQL
 docs_dir: ../../target/site-source
 site_dir: ../../target/site
+hooks: [hooks.py]
+extra_css: [site.css]
+extra: {generator: false}
 theme:
-  name: readthedocs
-  highlightjs: false # it would be loaded from the network
+  name: material
+  font: false # fonts would be loaded from the network
+  icon: {logo: material/circle-double}
+  features: [navigation.tabs, navigation.sections, navigation.top, search.highlight]
+  palette:
+    - media: "(prefers-color-scheme: light)"
+      scheme: default
+      toggle: {icon: material/weather-night, name: Switch to dark colours}
+    - media: "(prefers-color-scheme: dark)"
+      scheme: slate
+      toggle: {icon: material/weather-sunny, name: Switch to light colours}
+markdown_extensions:
+  - toc:
+      permalink: true
+      # The anchors of GitHub, so that one link works in both places.
+      slugify: !!python/object/apply:pymdownx.slugs.slugify {kwds: {case: lower}}
 nav:
-  - README.md
-  - User guide:
-      - docs/guide/README.md
-      - docs/guide/from-cassandra.md
-      - docs/guide/migrate.md
-      - docs/guide/install.md
-      - docs/guide/three-servers.md
-      - docs/guide/first-table.md
-      - docs/guide/data-modelling.md
-      - docs/guide/consistency.md
-      - docs/guide/indexes.md
-      - docs/guide/views.md
-      - docs/guide/vectors.md
-      - docs/guide/large-rows.md
-      - docs/guide/shell.md
-      - docs/guide/java-driver.md
-      - docs/guide/applications.md
-      - docs/guide/read-your-writes.md
-      - docs/guide/conditional-updates.md
-      - docs/guide/transactions.md
-      - docs/guide/sizing.md
-      - docs/guide/benchmark.md
-      - docs/guide/production.md
-      - docs/guide/configure.md
-      - docs/guide/secure.md
-      - docs/guide/tls.md
-      - docs/guide/containers.md
-      - docs/guide/kubernetes.md
-      - docs/guide/testing.md
-      - docs/guide/backup.md
-      - docs/guide/encryption.md
-      - docs/guide/nodes.md
-      - docs/guide/data-centres.md
-      - docs/guide/upgrade.md
-      - docs/guide/monitor.md
-      - docs/guide/troubleshoot.md
-      - docs/guide/drills.md
+  - Home: README.md
+  - User guide: [] # hooks.py fills this from docs/guide/README.md
   - Reference:
       - docs/cql.md
       - docs/limits.md

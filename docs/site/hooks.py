@@ -1,0 +1,139 @@
+"""Makes MkDocs show the documents as GitHub does, and takes the guide's menu from its index.
+
+The parser of MkDocs reads an older dialect of Markdown. It prints the backslash of a line break,
+and merges a nested list or a code block into the text of its list item. So markdown-it, a parser
+of CommonMark, takes its place. MkDocs still rewrites the links and makes the table of contents.
+"""
+
+import re
+from pathlib import Path
+from xml.etree.ElementTree import ElementTree, TreeBuilder
+
+from markdown import Extension
+from markdown_it import MarkdownIt
+from pygments import highlight
+from pygments.formatters import HtmlFormatter
+from pygments.lexer import RegexLexer, bygroups, using
+from pygments.lexers import get_lexer_by_name
+from pygments.token import Comment, Generic, Keyword, Name, Number, String, Text
+
+BOXES = {"[ ] ": "☐ ", "[x] ": "☑ "}
+
+
+class CqlLexer(RegexLexer):
+    """CQL with keywords in upper case. A lexer of SQL takes names such as `day` for keywords."""
+
+    tokens = {
+        "root": [
+            (r"--.*", Comment),
+            (r"'[^']*'", String),
+            (r"[A-Z][A-Z_]+\b", Keyword),
+            (r"[\da-f]{8}-[\da-f-]{27}|\d[\d.]*", Number),
+            (r"\w+|[\s\S]", Text),
+        ]
+    }
+
+
+class CommandLexer(RegexLexer):
+    """The words of a command line."""
+
+    tokens = {
+        "root": [
+            (r"(?<=\s)#.*", Comment),
+            (r"'[^']*'|\"[^\"]*\"", String),
+            (r"(?<=\s)--?[a-zA-Z][\w-]*", Name.Function),
+            (r"[\w./-]+|[\s\S]", Text),
+        ]
+    }
+
+
+class SessionLexer(RegexLexer):
+    """A terminal session: commands after `$` or `cql>`, and their output."""
+
+    tokens = {
+        "root": [
+            (
+                r"(cql(?::\w+)?> ?)(.*\n(?: {4}(?: \.\.\.> |[A-Z]).*\n)*)",
+                bygroups(Generic.Prompt, using(CqlLexer)),
+            ),
+            (
+                r"(\$ |(?=\./quorate ))((?:\"[^\"]*\"|\\\n|.)*\n)",
+                bygroups(Generic.Prompt, using(CommandLexer)),
+            ),
+            (r".*\n", Generic.Output),
+        ]
+    }
+
+
+def highlighted(code, language):
+    if language == "sql":
+        lexer = CqlLexer()
+    elif not language and re.search(r"^(\$ |cql\S*> |\./quorate )", code, re.MULTILINE):
+        lexer = SessionLexer()
+    else:
+        lexer = get_lexer_by_name(language or "text")
+    return highlight(code, lexer, HtmlFormatter(wrapcode=True))
+
+
+class CommonMark(Extension):
+    """Replaces the parser of Python-Markdown, and keeps the steps that follow it."""
+
+    def extendMarkdown(self, md):
+        self.stash = md.htmlStash
+        md.preprocessors = []
+        md.treeprocessors.deregister("inline")
+        md.parser.parseDocument = self.parse
+
+    def parse(self, lines):
+        parser = MarkdownIt("commonmark").enable(["table", "strikethrough"])
+        tree = TreeBuilder()
+        tree.start("div", {})
+        self.add(parser.parse("\n".join(lines)), tree)
+        tree.end("div")
+        return ElementTree(tree.close())
+
+    def add(self, tokens, tree):
+        for token in tokens:
+            attributes = {name: str(value) for name, value in token.attrs.items()}
+            if token.hidden:
+                continue
+            elif token.nesting > 0:
+                tree.start(token.tag, attributes)
+            elif token.nesting < 0:
+                tree.end(token.tag)
+                tree.data("\n" if token.block else "")
+            elif token.type == "inline":
+                self.add(token.children, tree)
+            elif token.type == "text":
+                tree.data(BOXES.get(token.content[:4], token.content[:4]) + token.content[4:])
+            elif token.type == "softbreak":
+                tree.data("\n")
+            elif token.type in ("fence", "code_block"):
+                tree.data(self.stash.store(highlighted(token.content, token.info.strip())))
+            elif token.type in ("html_block", "html_inline"):
+                tree.data(self.stash.store(token.content))
+            elif token.type == "image":
+                tree.start("img", {**attributes, "alt": token.content})
+                tree.end("img")
+            else:  # inline code, a line break or a rule
+                tree.start(token.tag, attributes)
+                tree.data(token.content.replace("&", "&amp;"))
+                tree.end(token.tag)
+
+
+def guide_menu(index):
+    """Returns each heading of the index, with the pages that begin the rows of its table."""
+    menu = [{"Contents": "docs/guide/README.md"}]
+    for section in index.split("\n## ")[1:]:
+        pages = re.findall(r"^\| \[[^]]+]\(([\w-]+\.md)\)", section, re.MULTILINE)
+        menu.append({section.splitlines()[0]: ["docs/guide/" + page for page in pages]})
+    return menu
+
+
+def on_config(config):
+    config["markdown_extensions"].append(CommonMark())
+    index = Path(config["docs_dir"], "docs/guide/README.md").read_text(encoding="utf-8")
+    for entry in config["nav"]:
+        if "User guide" in entry:
+            entry["User guide"] = guide_menu(index)
+    return config
