@@ -12,6 +12,7 @@ class AbsenceLabTest {
     System.out.println(report.text());
     assertThat(report.broken()).isEmpty();
     assertThat(report.text().lines()).allMatch(line -> line.length() <= 80);
+    LabGuide.assertShows("lab --scenario ABSENCE", report.text());
     // The negative control.
     assertThat(report.byAge().deletedRowsBack()).isPositive();
   }

@@ -12,6 +12,7 @@ class BankLabTest {
     System.out.println(report.text());
     assertThat(report.broken()).isEmpty();
     assertThat(report.text().lines()).allMatch(line -> line.length() <= 80);
+    LabGuide.assertShows("lab --scenario BANK", report.text());
     // The negative control.
     assertThat(BankReport.of(1, report.transactions(), report.batches(), 0).broken())
         .anyMatch(promise -> promise.contains("wrong total"))

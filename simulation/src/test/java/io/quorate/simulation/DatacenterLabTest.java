@@ -15,6 +15,9 @@ class DatacenterLabTest {
       System.out.println(report.text());
       assertThat(report.broken()).as("seed " + seed).isEmpty();
       assertThat(report.text().lines()).allMatch(line -> line.length() <= 80);
+      if (seed == 1) {
+        LabGuide.assertShows("lab --scenario DATACENTERS", report.text());
+      }
     }
   }
 

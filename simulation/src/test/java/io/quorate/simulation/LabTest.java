@@ -15,6 +15,7 @@ class LabTest {
   @Test
   void theLabShowsTheDifferenceBetweenLevels() {
     check(FIRST);
+    LabGuide.assertShows("lab", FIRST.text());
   }
 
   @ParameterizedTest

@@ -47,9 +47,26 @@ class DocumentationTest {
   private static final Pattern CAPITALIZED = Pattern.compile("[A-Z]\\w+");
   private static final Pattern MESSAGE = Pattern.compile("^\\| `([^`]+)` \\|", Pattern.MULTILINE);
 
-  /** The variable parts of a message, such as addresses, and punctuation. */
+  /** The outputs of commands. Those of the lab are tables, which its own tests compare. */
+  private static final Pattern SESSION =
+      Pattern.compile("(?ms)^ *```\\n *\\$ \\./quorate (?!lab)[^\\n]*(.*?)```");
+
+  /** Phrases that the code joins from several strings. */
+  private static final Set<String> JOINED =
+      Set.of(
+          "the bank has a total of",
+          "the restored cluster has a total of",
+          "and its schema and roles",
+          "because the archived log of",
+          "state of the contacted node",
+          "problems of the contacted node");
+
+  private static final String EXAMPLE_NAMES = "monday|tuesday|nightly|items?";
+
+  /** The variable parts of a message, such as addresses and names, and punctuation. */
   private static final Pattern VARIABLE =
-      Pattern.compile("\\S*[\\d…'/A-Z]\\S*|\\S*\\.\\w\\S*|[:;,()]");
+      Pattern.compile(
+          "\\S*[\\d…'/A-Z]\\S*|\\S*\\.\\w\\S*|[:;,()·.|✓=]|<.*>|  |\\b(" + EXAMPLE_NAMES + ")\\b");
 
   private static final Pattern LINK = Pattern.compile("\\]\\(([^)\\s]+)\\)");
 
@@ -131,24 +148,53 @@ class DocumentationTest {
     assertChecked(300, names, "names");
   }
 
-  /** Users search the page for the message on their screen. */
+  /** The site takes its menu from this index. */
   @Test
-  void documentedMessagesExistInTheCode() throws IOException {
+  void theIndexOfTheGuideHasEachPageWithItsTitle() throws IOException {
+    Path index = ROOT.resolve("docs/guide/README.md");
+    String text = Files.readString(index);
+    for (Path page : guide()) {
+      String title = Files.readAllLines(page).getFirst().substring("# ".length());
+      if (!page.equals(index)) {
+        assertThat(text).containsOnlyOnce("\n| [" + title + "](" + page.getFileName() + ") |");
+      }
+    }
+  }
+
+  /** Users search the pages for the message on their screen. */
+  @Test
+  void documentedMessagesAndOutputsExistInTheCode() throws IOException {
     String texts = texts();
     List<String> unknown = new ArrayList<>();
     int quotes = 0;
-    String page = Files.readString(ROOT.resolve("docs/guide/troubleshoot.md"));
-    for (MatchResult message : MESSAGE.matcher(page).results().toList()) {
-      for (String fixed : VARIABLE.split(message.group(1))) {
-        boolean isLong = fixed.strip().split(" ").length >= 4;
-        quotes += isLong ? 1 : 0;
-        if (isLong && !texts.contains(fixed.strip())) {
-          unknown.add(fixed.strip());
+    for (Path page : guide()) {
+      for (String quote : quotes(page)) {
+        for (String fixed : VARIABLE.split(quote)) {
+          boolean isLong = fixed.strip().split(" ").length >= 4;
+          quotes += isLong ? 1 : 0;
+          if (isLong && !texts.contains(fixed.strip()) && !JOINED.contains(fixed.strip())) {
+            unknown.add(page.getFileName() + ": " + fixed.strip());
+          }
         }
       }
     }
-    assertThat(unknown).as("quoted in troubleshoot.md, and not in the code").isEmpty();
-    assertChecked(20, quotes, "parts of messages");
+    assertThat(unknown).as("quoted in the guide, and not in the code").isEmpty();
+    assertChecked(150, quotes, "parts of messages");
+  }
+
+  /** Returns the messages in the tables of a page, and the lines that its commands print. */
+  private static List<String> quotes(Path page) throws IOException {
+    String text = Files.readString(page);
+    List<String> quotes = new ArrayList<>();
+    MESSAGE.matcher(text).results().forEach(message -> quotes.add(message.group(1)));
+    for (MatchResult session : SESSION.matcher(text).results().toList()) {
+      session.group(1).lines().filter(line -> !line.contains("$ ")).forEach(quotes::add);
+    }
+    return quotes;
+  }
+
+  private static List<Path> guide() throws IOException {
+    return pages().stream().filter(page -> page.startsWith(ROOT.resolve("docs/guide"))).toList();
   }
 
   /** The string literals in the main code; concatenated literals are one text. */

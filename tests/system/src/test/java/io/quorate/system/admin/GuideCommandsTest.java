@@ -23,6 +23,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
+import picocli.CommandLine;
+import picocli.CommandLine.Model.CommandSpec;
 
 /** If this breaks, a reader copies a command from the documentation, and it does not work. */
 class GuideCommandsTest {
@@ -30,6 +32,11 @@ class GuideCommandsTest {
 
   private static final Pattern COMMAND =
       Pattern.compile("^ *\\$ (?:\\w+=\\S+ )?\\./quorate (.*)$", Pattern.MULTILINE);
+
+  /** A command in a sentence or a table, or on a line without a prompt. It may be incomplete. */
+  private static final Pattern MENTION =
+      Pattern.compile("(?m)`(?:(?:\\./)?quorate |(?=nodetool ))([^`]+)`|^ *\\./quorate ([^#\\n]+)");
+
   private static final Pattern WORD = Pattern.compile("'([^']*)'|\"([^\"]*)\"|(\\S+)");
 
   /** Commands that change nothing that matters, by their first words. */
@@ -53,21 +60,25 @@ class GuideCommandsTest {
 
   @TempDir Path directory;
 
+  private static List<Path> pages() throws IOException {
+    try (Stream<Path> docs = Files.walk(Path.of("../../docs"))) {
+      return Stream.concat(Stream.of(Path.of("../../README.md")), docs)
+          .filter(path -> path.toString().endsWith(".md"))
+          .toList();
+    }
+  }
+
   /** Returns the words of each command after {@code ./quorate}, without pipes. */
   private static List<List<String>> commands() throws IOException {
     List<List<String>> commands = new ArrayList<>();
-    try (Stream<Path> docs = Files.walk(Path.of("../../docs"))) {
-      for (Path page :
-          Stream.concat(Stream.of(Path.of("../../README.md")), docs)
-              .filter(path -> path.toString().endsWith(".md"))
-              .toList()) {
-        for (MatchResult command : COMMAND.matcher(Files.readString(page)).results().toList()) {
-          // Without a UTF-8 locale, a path cannot contain the sign for an omission.
-          String line = command.group(1).replace("…", "...");
-          // A command over several lines is only shown here.
-          if (!line.endsWith("\\") && line.chars().filter(c -> c == '"').count() % 2 == 0) {
-            commands.add(words(line.replaceFirst(" [|>].*", "")));
-          }
+    for (Path page : pages()) {
+      String text = Files.readString(page).replace("\\\n", " ");
+      for (MatchResult command : COMMAND.matcher(text).results().toList()) {
+        // Without a UTF-8 locale, a path cannot contain the sign for an omission.
+        String line = command.group(1).replace("…", "...");
+        // A statement over several lines is only shown here.
+        if (line.chars().filter(c -> c == '"').count() % 2 == 0) {
+          commands.add(words(line.replaceFirst(" [|>].*", "")));
         }
       }
     }
@@ -95,6 +106,47 @@ class GuideCommandsTest {
           .as(String.join(" ", command))
           .doesNotThrowAnyException();
     }
+  }
+
+  @Test
+  void everyMentionedCommandAndOptionExists() throws IOException {
+    CommandLine quorate = Quorate.commandLine();
+    List<String> unknown = new ArrayList<>();
+    int mentions = 0;
+    for (Path page : pages()) {
+      for (MatchResult mention : MENTION.matcher(Files.readString(page)).results().toList()) {
+        mentions++;
+        String line = mention.group(1) == null ? mention.group(2) : mention.group(1);
+        if (!exists(quorate, line)) {
+          unknown.add(page.getFileName() + ": " + line);
+        }
+      }
+    }
+    assertThat(unknown).isEmpty();
+    assertThat(mentions).isGreaterThan(150);
+    // Negative controls.
+    assertThat(List.of("nodetool statsu", "nodetool cluster statsu", "drill restore --evry 7d"))
+        .noneMatch(line -> exists(quorate, line));
+  }
+
+  /** Follows the subcommands of a line, and looks up each option in the last one. */
+  private static boolean exists(CommandLine quorate, String line) {
+    CommandLine command = quorate;
+    boolean mayBeValue = false;
+    for (String word : words(line)) {
+      CommandSpec spec = command.getCommandSpec();
+      if (word.matches("--?[a-z].*")) {
+        if (!spec.optionsMap().containsKey(word)) {
+          return false;
+        }
+      } else if (command.getSubcommands().containsKey(word)) {
+        command = command.getSubcommands().get(word);
+      } else if (word.matches("[a-z-]+") && !mayBeValue && spec.positionalParameters().isEmpty()) {
+        return false;
+      }
+      mayBeValue = word.startsWith("-");
+    }
+    return true;
   }
 
   @Test

@@ -18,9 +18,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * If this breaks, a reader of "Secure a cluster" gets other results than the page shows. All its
- * commands and statements run in one shell, against the packaged distribution. In the output that
- * the page shows, {@code …} stands for any text.
+ * If this breaks, a reader of secure.md gets other results than the page shows. All its commands
+ * and statements run in one shell, against the packaged distribution. In the output that the page
+ * shows, {@code …} stands for any text.
  */
 @Tag("slow")
 class SecureGuideIT {

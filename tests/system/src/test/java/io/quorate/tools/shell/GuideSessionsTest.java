@@ -1,0 +1,208 @@
+package io.quorate.tools.shell;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.protocol.ConsistencyLevel;
+import io.quorate.system.Clients;
+import io.quorate.system.TestCluster;
+import io.quorate.tools.Quorate;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.MatchResult;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.assertj.core.api.SoftAssertions;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * If this breaks, a reader types an example of the guide, and gets another result than the page
+ * shows. The examples run in the order of their pages, on three nodes.
+ *
+ * <p>The output of a statement must be equal, except for times and addresses. In the output of a
+ * command, each figure may differ. {@code …} stands for any text. If a page shows no output, the
+ * example must succeed.
+ */
+class GuideSessionsTest {
+  private static final Path GUIDE = Path.of("../../docs/guide");
+  private static final Pattern BLOCK = Pattern.compile("(?ms)^```(\\w*)\\n(.*?)^```$");
+  private static final Pattern STEP =
+      Pattern.compile("(?s)(\\$|cql\\S*>) ?([^\\n]*(?:\\n {4}(?: \\.{3}> |[A-Z])[^\\n]*)*)(.*)");
+  private static final Pattern WORD = Pattern.compile("'[^']*'|\"[^\"]*\"|\\S+");
+
+  @TempDir Path directory;
+
+  private final SoftAssertions softly = new SoftAssertions();
+  private final StringWriter printed = new StringWriter();
+  private TestCluster cluster;
+  private Interpreter shell;
+  private int compared;
+
+  @Test
+  void eachExamplePrintsWhatItsPageShows() throws IOException {
+    Files.createFile(directory.resolve("schema.cql"));
+    try (TestCluster started = new TestCluster(directory).startNodes(3);
+        Interpreter opened =
+            new Interpreter(
+                Clients.builder().contactPoint(started.address(1)).onlyContactPoints(),
+                // At ONE, a read could miss the write of the example before it.
+                ConsistencyLevel.QUORUM,
+                ResultFormat.TABLE,
+                Screen.ofPerson(new PrintWriter(printed), () -> 100, () -> true))) {
+      cluster = started;
+      shell = opened;
+      runPages();
+    }
+    softly.assertAll();
+    System.out.println(compared + " outputs were compared");
+    assertThat(compared).isGreaterThanOrEqualTo(40);
+  }
+
+  private void runPages() throws IOException {
+    runOnly("../../README.md", "Write the first rows");
+    shell.runAll("DROP KEYSPACE shop");
+    runExcept("first-table.md");
+    runOnly("consistency.md", "Consistency levels");
+    // Reads at ONE follow, so all replicas need the rows.
+    shell.runAll("CONSISTENCY ALL; SELECT * FROM shop.orders; CONSISTENCY ONE");
+    runOnly(
+        "shell.md",
+        "CQL shell",
+        "Correct a mistake",
+        "See the plan of a query",
+        "Run a script",
+        "Copy a table into a file");
+    shell.runAll("CONSISTENCY QUORUM");
+    runOnly("backup.md", "Backup and restore", "Keep snapshots on a node");
+    runOnly(
+        "backup.md",
+        "Restore a dropped table or column",
+        "Get a few rows back",
+        "Restore a table as it was",
+        "Restore roles and settings");
+    runOnly("configure.md", "Change a setting at run time");
+    // Log levels belong to the JVM, in which other tests follow.
+    cluster.tool(0, "settings", "reset", "log_levels");
+    runOnly("monitor.md", "Ask a node in CQL");
+    runOnly("../compaction.md", "Run maintenance by hand");
+    runExcept("indexes.md", "Watch the build on a large table");
+    runExcept("views.md");
+    runExcept("conditional-updates.md");
+    runExcept("data-modelling.md");
+    runExcept("vectors.md", "Choose the similarity");
+    runOnly("nodes.md", "Expired values while a node is down");
+  }
+
+  @Test
+  void anotherOutputIsNoticed() {
+    assertThat(normalized(" ben | 1\n\n1 row · 4 ms", false))
+        .matches(pattern(" ben | 1\n1 row · 20 ms", false))
+        .matches(pattern(" ben | 1", false))
+        .doesNotMatch(pattern(" ben | 2", false))
+        .doesNotMatch(pattern(" ben | 1\n anna | 4", false));
+    assertThat(normalized("backup monday is complete: 778 B\nnext line", true))
+        .matches(pattern("backup monday is complete: 2.28 KiB\n…", true))
+        .doesNotMatch(pattern("backup monday is complete: 2.28 KiB", true))
+        .doesNotMatch(pattern("backup monday is done: 2.28 KiB\n…", true));
+  }
+
+  private void runOnly(String page, String... headings) throws IOException {
+    run(page, List.of(headings), true);
+  }
+
+  private void runExcept(String page, String... headings) throws IOException {
+    run(page, List.of(headings), false);
+  }
+
+  private void run(String page, List<String> headings, boolean areWanted) throws IOException {
+    List<String> found = new ArrayList<>();
+    for (String section : ("\n" + Files.readString(GUIDE.resolve(page))).split("\n#+ ")) {
+      found.add(section.lines().findFirst().orElse(""));
+      if (headings.contains(found.getLast()) == areWanted) {
+        BLOCK.matcher(section).results().forEach(block -> runBlock(page, block));
+      }
+    }
+    assertThat(found).as(page).containsAll(headings);
+  }
+
+  private void runBlock(String page, MatchResult block) {
+    String text = block.group(2);
+    // A statement with an omission or a bind marker cannot be typed.
+    if (block.group(1).equals("sql") && !text.contains("…") && !text.contains("?")) {
+      runStep(page, false, text, "");
+    } else if (block.group(1).isEmpty()) {
+      for (String part : text.split("\n(?=\\$ |cql\\S*>)")) {
+        Matcher step = STEP.matcher(part);
+        // This test has started its own cluster and its own shell.
+        if (step.matches() && !step.group(2).matches("\\./quorate (up|shell)|")) {
+          String input = step.group(2).replace("     ...> ", "");
+          runStep(page, step.group(1).equals("$"), input, step.group(3));
+        }
+      }
+    }
+  }
+
+  private void runStep(String page, boolean isCommand, String input, String shown) {
+    printed.getBuffer().setLength(0);
+    String located = input.replaceAll("\\w+\\.(csv|cql)\\b", directory + "/$0");
+    boolean hasSucceeded = isCommand ? command(located) : statements(located);
+    if (shown.isBlank()) {
+      softly.assertThat(hasSucceeded).as("%s: %s%n%s", page, input, printed).isTrue();
+    } else {
+      compared++;
+      softly
+          .assertThat(normalized(printed.toString(), isCommand).matches(pattern(shown, isCommand)))
+          .withFailMessage("%s: %s%nthe page shows:%s%nit prints:%n%s", page, input, shown, printed)
+          .isTrue();
+    }
+  }
+
+  private boolean statements(String text) {
+    try {
+      shell.runAll(text);
+      return true;
+    } catch (SyntaxFailure e) {
+      printed.append(e.getMessage());
+    } catch (RuntimeException e) {
+      printed.append(Quorate.describe(e));
+    }
+    return false;
+  }
+
+  private boolean command(String line) {
+    String[] words =
+        WORD.matcher(
+                line.replace("./quorate shell", "shell " + cluster.address(1))
+                    .replaceFirst(
+                        "\\./quorate nodetool( -h \\S+)?", "nodetool -h " + cluster.address(1)))
+            .results()
+            .map(word -> word.group().replaceAll("^(['\"])(.*)\\1$", "$2"))
+            .toArray(String[]::new);
+    PrintWriter out = new PrintWriter(printed);
+    return Quorate.commandLine(words).setOut(out).setErr(out).execute(words) == 0;
+  }
+
+  /** Returns an output on one line, with {@code #} for the parts that differ between runs. */
+  private static String normalized(String output, boolean isCommand) {
+    String varying =
+        isCommand
+            ? "/\\S+|[\\da-f]{8}-[-\\da-f]{27}|\\d[\\d.,:]*( (B|KiB|MiB|GiB)\\b)?"
+            : "[\\d.]+ m?s\\b|[\\d,]+ rows/s|127(\\.\\d+){3}|-{3,}";
+    return output.replaceAll(varying, "#").replaceAll("\\s+", " ").strip();
+  }
+
+  /** A page may leave out the line with the number of rows. */
+  private static String pattern(String shown, boolean isCommand) {
+    return Stream.of(normalized(shown, isCommand).split(" ?… ?", -1))
+            .map(Pattern::quote)
+            .collect(Collectors.joining(".*"))
+        + "( \\d+ rows? · #)?";
+  }
+}
