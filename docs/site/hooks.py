@@ -19,6 +19,9 @@ from pygments.token import Comment, Generic, Keyword, Name, Number, String, Text
 
 BOXES = {"[ ] ": "☐ ", "[x] ": "☑ "}
 
+# Their tables need the room of the table of contents.
+WIDE_PAGES = {"docs/promises.md", "docs/failures.md"}
+
 
 class CqlLexer(RegexLexer):
     """CQL with keywords in upper case. A lexer of SQL takes names such as `day` for keywords."""
@@ -93,8 +96,13 @@ class CommonMark(Extension):
         return ElementTree(tree.close())
 
     def add(self, tokens, tree):
-        for token in tokens:
+        for index, token in enumerate(tokens):
             attributes = {name: str(value) for name, value in token.attrs.items()}
+            if token.type == "code_inline" and re.search(r"\S{28}", token.content):
+                attributes["class"] = "long"
+            if token.type == "list_item_open":
+                if any(first.content[:4] in BOXES for first in tokens[index + 2 : index + 3]):
+                    attributes["class"] = "task"
             if token.hidden:
                 continue
             elif token.nesting > 0:
@@ -128,6 +136,12 @@ def guide_menu(index):
         pages = re.findall(r"^\| \[[^]]+]\(([\w-]+\.md)\)", section, re.MULTILINE)
         menu.append({section.splitlines()[0]: ["docs/guide/" + page for page in pages]})
     return menu
+
+
+def on_page_markdown(markdown, page, **_):
+    if page.file.src_uri in WIDE_PAGES:
+        page.meta["hide"] = ["toc"]
+    return markdown
 
 
 def on_config(config):

@@ -135,7 +135,8 @@ public final class EngineStatus {
           "flushes omit secondary indexes, because the node has crashed during several of them");
     }
     if (attempts.isSetAside(Attempts.ofComparison(table.id()))) {
-      found.add("repair rounds are paused, because the node has crashed during several comparisons");
+      found.add(
+          "repair rounds are paused, because the node has crashed during several comparisons");
     }
     return found;
   }
