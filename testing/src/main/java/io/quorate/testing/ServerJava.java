@@ -11,7 +11,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 
-/** Finds the Java, 25 or later, on which the server runs. The tests themselves may run on Java 17. */
+/**
+ * Finds the Java, 25 or later, on which the server runs. The tests themselves may run on Java 17.
+ */
 final class ServerJava {
   private static final String VARIABLE = "QUORATE_JAVA_HOME";
   private static final Pattern VERSION = Pattern.compile("(?m)^JAVA_VERSION=\"(2[5-9]|[3-9]\\d)");

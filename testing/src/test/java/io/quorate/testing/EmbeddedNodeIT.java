@@ -48,7 +48,8 @@ class EmbeddedNodeIT {
   @Test
   void aDirectoryWithoutJava25IsRefused() {
     assertThatThrownBy(() -> ServerJava.find(Map.of("QUORATE_JAVA_HOME", "/nowhere")))
-        .hasMessage("QUORATE_JAVA_HOME is /nowhere, which is not a directory with Java 25 or later");
+        .hasMessage(
+            "QUORATE_JAVA_HOME is /nowhere, which is not a directory with Java 25 or later");
   }
 
   @Test

@@ -1,8 +1,8 @@
 package io.quorate.tools;
 
-import io.quorate.node.api.ClusterAnswers.Status;
-import io.quorate.node.api.ClusterAnswers.NodeStatus;
 import io.quorate.environment.Endpoint;
+import io.quorate.node.api.ClusterAnswers.NodeStatus;
+import io.quorate.node.api.ClusterAnswers.Status;
 import io.quorate.node.api.Json;
 import java.io.IOException;
 import java.io.InputStream;
@@ -58,8 +58,8 @@ public final class AdminClient {
 
   /**
    * Returns a client for another node of the cluster, with the same credentials. Another host has
-   * the same port. On one host, the ports are as far apart as those for nodes, as {@code quorate up}
-   * assigns them.
+   * the same port. On one host, the ports are as far apart as those for nodes, as {@code quorate
+   * up} assigns them.
    *
    * @param address its endpoint for other nodes
    * @param own the answer of this client's node

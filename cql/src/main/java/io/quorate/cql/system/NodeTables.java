@@ -1,6 +1,5 @@
 package io.quorate.cql.system;
 
-import java.util.HashSet;
 import io.quorate.coordinator.index.ColumnIndex;
 import io.quorate.coordinator.index.ViewIndex;
 import io.quorate.coordinator.request.ClusterView;
@@ -13,6 +12,7 @@ import io.quorate.protocol.types.CqlType.Scalar;
 import io.quorate.protocol.types.InvalidValueException;
 import io.quorate.protocol.types.JavaValues;
 import io.quorate.protocol.types.Literals;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;

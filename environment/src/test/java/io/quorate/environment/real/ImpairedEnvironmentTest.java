@@ -1,7 +1,5 @@
 package io.quorate.environment.real;
 
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -19,6 +17,8 @@ import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
@@ -43,8 +43,9 @@ class ImpairedEnvironmentTest {
                 getClass().getClassLoader(),
                 new Class<?>[] {Messaging.class},
                 (_, _, arguments) -> sent.add(arguments[0] + " " + arguments[1]));
-    Set<String> far = IntStream.range(0, 99).mapToObj(port -> "far:" + port).collect(Collectors.toSet());
-new Impairment(200, far, 0).write(file());
+    Set<String> far =
+        IntStream.range(0, 99).mapToObj(port -> "far:" + port).collect(Collectors.toSet());
+    new Impairment(200, far, 0).write(file());
     try (var impaired =
         new ImpairedEnvironment(world.environment().withMessaging(recorder), file())) {
       Environment node = impaired.environment();

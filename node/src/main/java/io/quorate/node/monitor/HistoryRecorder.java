@@ -1,7 +1,7 @@
 package io.quorate.node.monitor;
 
-import io.quorate.environment.Endpoint;
 import io.quorate.environment.Clock;
+import io.quorate.environment.Endpoint;
 import io.quorate.environment.Environment;
 import io.quorate.environment.Shard;
 import io.quorate.gossip.Member;
@@ -181,10 +181,11 @@ public final class HistoryRecorder {
       case HEAP_USED_BYTES -> (double) Metrics.usedHeap();
       case CPU_USED_SHARE -> Math.min(1, cores / ProcessMetrics.cores());
       case LIVE_NODES ->
-          (double) node.metadata().members().stream()
-              .map(NodeInfo::hostId)
-              .filter(member -> member.equals(node.hostId()) || node.isAlive(member))
-              .count();
+          (double)
+              node.metadata().members().stream()
+                  .map(NodeInfo::hostId)
+                  .filter(member -> member.equals(node.hostId()) || node.isAlive(member))
+                  .count();
       case CLUSTER_NODES -> node.metadata().members().size();
     };
   }

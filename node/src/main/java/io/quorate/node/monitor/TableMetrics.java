@@ -1,26 +1,26 @@
 package io.quorate.node.monitor;
 
-import java.util.stream.DoubleStream;
-import io.quorate.sstable.table.TableHistograms;
-import io.quorate.environment.Histogram;
-import io.prometheus.metrics.model.snapshots.ClassicHistogramBuckets;
-import io.prometheus.metrics.model.snapshots.HistogramSnapshot.HistogramDataPointSnapshot;
-import io.prometheus.metrics.model.snapshots.HistogramSnapshot;
 import io.prometheus.metrics.model.registry.MultiCollector;
+import io.prometheus.metrics.model.snapshots.ClassicHistogramBuckets;
 import io.prometheus.metrics.model.snapshots.CounterSnapshot;
 import io.prometheus.metrics.model.snapshots.CounterSnapshot.CounterDataPointSnapshot;
 import io.prometheus.metrics.model.snapshots.GaugeSnapshot;
 import io.prometheus.metrics.model.snapshots.GaugeSnapshot.GaugeDataPointSnapshot;
+import io.prometheus.metrics.model.snapshots.HistogramSnapshot;
+import io.prometheus.metrics.model.snapshots.HistogramSnapshot.HistogramDataPointSnapshot;
 import io.prometheus.metrics.model.snapshots.Labels;
 import io.prometheus.metrics.model.snapshots.MetricSnapshots;
+import io.quorate.environment.Histogram;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.TableMetadata;
 import io.quorate.sstable.row.Outlier;
+import io.quorate.sstable.table.TableHistograms;
 import io.quorate.sstable.table.TableUse;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.ToLongFunction;
+import java.util.stream.DoubleStream;
 
 /** The metrics of the largest tables on this node. The limit keeps the answer short. */
 final class TableMetrics implements MultiCollector {
@@ -55,7 +55,8 @@ final class TableMetrics implements MultiCollector {
     HistogramSnapshot.Builder writes =
         HistogramSnapshot.builder()
             .name("quorate_table_write_duration_seconds")
-            .help("Time in which this replica applies a write to a table, without the sync; sampled");
+            .help(
+                "Time in which this replica applies a write to a table, without the sync; sampled");
     for (Named table : tables) {
       TableHistograms durations = node.engine().status().tableHistograms(table.use().tableId());
       if (durations != null) {

@@ -1,6 +1,5 @@
 package io.quorate.tools.cluster;
 
-import io.quorate.node.config.NodeConfig;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -14,9 +13,7 @@ import java.util.TreeMap;
  * @param overrides configuration keys and values for all nodes
  */
 record ClusterLayout(
-    List<Integer> nodesOfDatacenters,
-    NodeAddresses addresses,
-    Map<String, String> overrides) {
+    List<Integer> nodesOfDatacenters, NodeAddresses addresses, Map<String, String> overrides) {
   private static final int MAX_VOTERS = 5;
 
   ClusterLayout {

@@ -1,10 +1,10 @@
 package io.quorate.tools.cluster;
 
 import io.quorate.environment.Endpoint;
-import java.io.DataOutputStream;
 import io.quorate.node.config.NodeConfig;
 import io.quorate.tools.CommandFailed;
 import java.io.DataInputStream;
+import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.InetAddress;
@@ -13,7 +13,6 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -22,9 +21,9 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The network in front of one node of a local cluster. The node advertises the port of its
- * proxy, so all messages from other nodes pass through it. This needs neither root nor a switch in
- * the node. Clients connect to the node directly.
+ * The network in front of one node of a local cluster. The node advertises the port of its proxy,
+ * so all messages from other nodes pass through it. This needs neither root nor a switch in the
+ * node. Clients connect to the node directly.
  *
  * <p>A connection between nodes carries messages in one direction, and names its sender in the
  * first bytes. While either end is cut off, the proxy holds the bytes back, as TCP does. Behind a
@@ -70,8 +69,8 @@ public final class FaultProxy implements AutoCloseable {
   }
 
   /**
-   * @param bottleneckOfSender returns the link from a node with this name; null if its
-   *     rate has no limit
+   * @param bottleneckOfSender returns the link from a node with this name; null if its rate has no
+   *     limit
    */
   public FaultProxy(
       NodeConfig node,
@@ -82,7 +81,8 @@ public final class FaultProxy implements AutoCloseable {
     this.target = new InetSocketAddress(node.listenAddress(), node.internodePort());
     this.linkOfNode = linkOfNode;
     try {
-      this.listener = new ServerSocket(node.broadcastPort(), 0, InetAddress.getByName(node.listenAddress()));
+      this.listener =
+          new ServerSocket(node.broadcastPort(), 0, InetAddress.getByName(node.listenAddress()));
       listener.setReceiveBufferSize(SMALL_SOCKET_BYTES);
     } catch (IOException e) {
       throw new CommandFailed(

@@ -121,7 +121,10 @@ record NodeAddresses(
     }
     return first.equals(LOOPBACK)
         ? ""
-        : LOOPBACK + " is in use by another cluster or program; using addresses from " + first + "\n";
+        : LOOPBACK
+            + " is in use by another cluster or program; using addresses from "
+            + first
+            + "\n";
   }
 
   int slots() {

@@ -1,6 +1,5 @@
 package io.quorate.tools.cluster;
 
-import java.net.Socket;
 import io.quorate.node.api.NodeAnswers.InfoAnswer;
 import io.quorate.node.config.NodeConfig;
 import io.quorate.tools.AdminClient;
@@ -8,6 +7,7 @@ import io.quorate.tools.CommandFailed;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
+import java.net.Socket;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;

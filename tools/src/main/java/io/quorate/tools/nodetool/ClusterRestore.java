@@ -77,7 +77,8 @@ public final class ClusterRestore {
       if (node.role().equals("witness") || (onlyAsked && !isAsked)) {
         continue;
       }
-      AdminClient admin = isAsked ? asked : asked.at(node.address(), status, NodeTool.ANSWER_MILLIS);
+      AdminClient admin =
+          isAsked ? asked : asked.at(node.address(), status, NodeTool.ANSWER_MILLIS);
       String problem = problem(admin, hostId);
       if (problem == null) {
         members.add(new Member(hostId, address, admin));

@@ -1,6 +1,5 @@
 package io.quorate.tools.nodetool;
 
-import java.util.function.Function;
 import io.quorate.node.api.ClusterAnswers.NodeStatus;
 import io.quorate.node.api.ClusterAnswers.Repair;
 import io.quorate.node.api.ClusterAnswers.Status;
@@ -17,6 +16,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -77,7 +77,8 @@ record ClusterStatus(@Inline Status status, List<View> answers) {
       }
     }
     answers.add(new Answer(own.hostId(), address, own, null));
-    answers.addAll(askAll(others, node -> contacted.at(node.address(), own, OTHERS_MILLIS), parameters));
+    answers.addAll(
+        askAll(others, node -> contacted.at(node.address(), own, OTHERS_MILLIS), parameters));
     Status seen =
         answers.stream()
             .map(Answer::status)
@@ -98,7 +99,9 @@ record ClusterStatus(@Inline Status status, List<View> answers) {
   }
 
   private static List<Answer> askAll(
-      List<NodeStatus> nodes, Function<NodeStatus, AdminClient> clients, Map<String, String> parameters) {
+      List<NodeStatus> nodes,
+      Function<NodeStatus, AdminClient> clients,
+      Map<String, String> parameters) {
     List<Callable<Answer>> questions = new ArrayList<>();
     nodes.forEach(node -> questions.add(() -> ask(node, clients.apply(node), parameters)));
     List<Answer> answers = new ArrayList<>();
@@ -121,12 +124,9 @@ record ClusterStatus(@Inline Status status, List<View> answers) {
     return answers;
   }
 
-  private static Answer ask(
-      NodeStatus node, AdminClient client, Map<String, String> parameters) {
+  private static Answer ask(NodeStatus node, AdminClient client, Map<String, String> parameters) {
     try {
-      Status status =
-          client
-              .get("/v1/status", parameters, Status.class);
+      Status status = client.get("/v1/status", parameters, Status.class);
       return status.hostId().equals(node.hostId())
           ? new Answer(node.hostId(), node.address().toString(), status, null)
           : none(node, "another node answers at this address");

@@ -294,7 +294,11 @@ final class Reports {
 
   /** These are the endpoints for clients. Their default port is left out. */
   static String endpoints(Endpoints answer) {
-    return lines("", answer.replicas().stream().map(node -> node.port() == 9042 ? node.host() : node.toString()).toList());
+    return lines(
+        "",
+        answer.replicas().stream()
+            .map(node -> node.port() == 9042 ? node.host() : node.toString())
+            .toList());
   }
 
   /** Breaks a text at spaces, so that it fills the columns from {@code indent} to 80. */

@@ -120,7 +120,10 @@ final class SettingsCommands extends CommandGroup {
             node.hostId().equals(status.hostId())
                 ? CompletableFuture.completedFuture(new AtNode(host, own, null))
                 : CompletableFuture.supplyAsync(
-                    () -> changeAt(contacted.at(node.address(), status, OTHERS_MILLIS), host, key, value), threads));
+                    () ->
+                        changeAt(
+                            contacted.at(node.address(), status, OTHERS_MILLIS), host, key, value),
+                    threads));
       }
     }
     List<AtNode> results =
@@ -137,8 +140,7 @@ final class SettingsCommands extends CommandGroup {
   private static AtNode changeAt(
       AdminClient node, String host, String key, @Nullable String value) {
     try {
-      return new AtNode(
-          host, post(node, key, value, true).setting(), null);
+      return new AtNode(host, post(node, key, value, true).setting(), null);
     } catch (CommandFailed failure) {
       return new AtNode(host, null, failure.getMessage());
     }

@@ -75,7 +75,8 @@ final class TransitionWatch {
   private @Nullable Progress fetching(Endpoint address, long number) {
     try {
       status = status == null ? node.get("/v1/status", Status.class) : status;
-      Change theirs = of(node.at(address, status, ANSWER_MILLIS).get("/v1/transition", Changes.class), number);
+      Change theirs =
+          of(node.at(address, status, ANSWER_MILLIS).get("/v1/transition", Changes.class), number);
       return theirs == null ? null : theirs.fetching();
     } catch (CommandFailed unknown) {
       return null;

@@ -60,7 +60,9 @@ class ClusterLayoutTest {
 
   @Test
   void invalidAddressesAreRefused() {
-    assertThatThrownBy(() -> new ClusterLayout(List.of(9), new NodeAddresses("127.0.0.250", 1, 2, 3, false), Map.of()))
+    assertThatThrownBy(() ->
+            new ClusterLayout(
+                List.of(9), new NodeAddresses("127.0.0.250", 1, 2, 3, false), Map.of()))
         .hasMessageContaining("not enough addresses");
     assertThatThrownBy(() -> NodeAddresses.DEFAULT.choose("localhost", 1))
         .hasMessageContaining("not an IPv4 address");

@@ -48,7 +48,9 @@ class ConsoleHistoryTest extends ConsoleFixture {
     cluster.stop(3);
     browser.awaitText("1 of 3 nodes sent nothing: " + THIRD + " (down)");
     browser.await(() -> assertThat(requestsChart()).startsWith("Requests/s ≥"));
-    browser.await(() -> assertThat(browser.texts("time-chart")).anyMatch(text -> text.matches("(?s)Live nodes\\W+up\\W+2\\W+members\\W+3.*")));
+    browser.await(() ->
+        assertThat(browser.texts("time-chart"))
+            .anyMatch(text -> text.matches("(?s)Live nodes\\W+up\\W+2\\W+members\\W+3.*")));
     // The node misses the sample at the end of this step.
     long stoppedStep = System.currentTimeMillis() / 10_000;
     choose("node", THIRD + ":7000");
