@@ -110,7 +110,8 @@ export const SCENES = {
     {
       button: 'Write to two', only: 'data',
       run: () => expect(write('B', 'QUORUM'), {outcome: 'DONE', nodes: 'BC'}),
-      text: 'The write reached B and C. That is enough for *W = 2*. D still has the old version.',
+      text: 'The write reached B and C. That is enough for *W = 2*. D still has the old version. ' +
+        'B keeps the write for D, as a *hint*.',
     },
     {
       button: 'Read from one', only: 'data',
@@ -120,7 +121,7 @@ export const SCENES = {
     {
       button: 'Read from two', only: 'data',
       run: () => expect(read('D', 'QUORUM'), {value: 2, nodes: 'CD'}),
-      text: 'Any two of three replicas include B or C, so this read finds the write, and repairs D.\n' +
+      text: 'Any two of three replicas include B or C, so this read finds v2 at C. Then it replaces D’s v1.\n' +
         '*If R + W > N, the two sets always overlap.*',
     },
   ],
@@ -151,13 +152,13 @@ export const SCENES = {
       button: 'Write in the minority',
       run: () => expect(write('A', 'ONE'), {outcome: 'DONE', nodes: 'B'}),
       text: 'The minority *takes the write*: ONE needs just one replica. ' +
-        'Versions of a row can merge later, so A keeps hints for C and D.',
+        'Later the newest version will win, so A keeps it for C and D, as hints.',
     },
     {
       button: 'Change the schema there',
       run: () => expect(createTable('A'), {outcome: 'REFUSED'}),
-      text: 'The minority *refuses the schema change*. Two different logs could not merge, ' +
-        'so Raft needs three of the five nodes.',
+      text: 'The minority *refuses the schema change*. There must be only one log, ' +
+        'so a change needs three of the five nodes. This side has two.',
     },
     {
       button: 'Try the majority',
@@ -177,7 +178,7 @@ export const SCENES = {
         await untilNoHints();
         await untilLogsAreEqual();
       },
-      text: 'The rows have merged, and the logs have caught up.\n' +
+      text: 'The rows have merged: the newest version has won. The logs have caught up.\n' +
         '*In a partition, rows at ONE stay available but may be stale; the schema stays consistent but needs a majority.*',
     },
   ],
@@ -237,7 +238,7 @@ export const SCENES = {
     {
       button: 'Try with IF',
       run: () => expect(total('deposits', 'add 10 each to 100, with IF', true), {total: 120}),
-      text: 'With *IF*, the replicas check and write in one step (Paxos). Ben’s first update fails, so he reads again.',
+      text: 'A new account: with *IF*, the replicas check and write in one step. Ben’s first update fails, so he reads again.',
     },
     {
       button: 'Send money in batches',
@@ -247,13 +248,13 @@ export const SCENES = {
     {
       button: 'Try with transactions',
       run: () => expect(total('transfers', 'send 30 each to Cleo, in transactions', true), {total: 300}),
-      text: 'A *transaction* locks, reads and changes its rows in one step. No money is lost.',
+      text: 'Three new accounts: a *transaction* locks, reads and changes its rows in one step. No money is lost.',
     },
   ],
   'Two data centres': [
     {
       run: () => prepare('BC', 'TWO_DATACENTERS'),
-      text: 'Each data centre has its own ring of tokens. This row has two replicas in east, and one in west.',
+      text: 'Each data centre has its own ring. This row has two replicas in east, and one in west.',
     },
     {
       button: 'Cut off west',
@@ -271,7 +272,8 @@ export const SCENES = {
         await expect(write(west().other, 'LOCAL_QUORUM'), {outcome: 'DONE', nodes: west().replica});
         await expect(read('A', 'LOCAL_QUORUM'), {value: 1, nodes: 'BC'});
       },
-      text: '*LOCAL_QUORUM* works on both sides. But the two quorums cannot overlap, so east reads a stale row.',
+      text: '*LOCAL_QUORUM* needs a majority in one data centre: 1 of 1 in west, 2 of 2 in east. ' +
+        'The two sets cannot overlap, so east reads a stale row.',
     },
     {
       button: 'Heal the network',

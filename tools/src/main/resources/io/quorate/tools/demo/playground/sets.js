@@ -44,7 +44,8 @@ function formula(write, read, n) {
     const mustOverlap = write.needs + read.needs > n;
     return [r(358), sign(410, '+'), w(462), sign(514, mustOverlap ? '>' : '≤', mustOverlap ? 'good' : 'bad'), all(562)];
   }
-  return write || read ? [write ? w(405) : r(405), sign(455, 'of', 'word'), all(505)] : all(455);
+  const needs = sign(350, 'needs', 'word');
+  return write || read ? [needs, write ? w(425) : r(425), sign(475, 'of', 'word'), all(525)] : all(455);
 }
 
 /**
