@@ -123,7 +123,10 @@ public final class CredentialOptions {
         && variable("QUORATE_TOKEN") == null
         && !hasCertificate()) {
       user = profile.username();
-      passwordFile = passwordFile == null ? profile.passwordFile() : passwordFile;
+      if (path(passwordFile, "QUORATE_PASSWORD_FILE") == null
+          && variable("QUORATE_PASSWORD") == null) {
+        passwordFile = profile.passwordFile();
+      }
       certificate = profile.certificateFile();
       key = profile.keyFile();
     }

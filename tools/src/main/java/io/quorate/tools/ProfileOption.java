@@ -1,6 +1,7 @@
 package io.quorate.tools;
 
 import io.quorate.tools.cluster.Contact;
+import io.quorate.tools.cluster.InstalledNode;
 import java.nio.file.Path;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -38,16 +39,28 @@ public final class ProfileOption {
   /** Returns the node to contact if the user names none. */
   public Contact contact(@Nullable Path dir) {
     Profile profile = profile(dir);
-    return profile == null ? Contact.of(dir) : profile.contact();
+    if (profile != null) {
+      return profile.contact();
+    }
+    return mayUseInstalled(dir) ? InstalledNode.contactOr(Contact.of(null)) : Contact.of(dir);
+  }
+
+  /** A cluster of {@code quorate up} must not get the password of this server's node. */
+  private static boolean mayUseInstalled(@Nullable Path dir) {
+    return dir == null && !Contact.hasDefaultCluster();
   }
 
   /** Returns the credentials for a port. Options and variables take precedence over a profile. */
   public ClientCredentials credentials(
       CredentialOptions login, @Nullable Path dir, String host, int port) {
     Profile profile = profile(dir);
-    return profile == null
-        ? login.resolve(Contact.loginAt(dir, host, port))
-        : login.resolve(profile);
+    if (profile != null) {
+      return login.resolve(profile);
+    }
+    return login.resolve(
+        mayUseInstalled(dir)
+            ? InstalledNode.loginIfInstalled(host, port)
+            : Contact.loginAt(dir, host, port));
   }
 
   private @Nullable Profile profile(@Nullable Path dir) {

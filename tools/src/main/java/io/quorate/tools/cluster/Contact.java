@@ -5,18 +5,21 @@ import io.quorate.tools.CommandFailed;
 import io.quorate.tools.LocalLogin;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The node that commands connect to by default: the first running node of the cluster in a
- * directory. Without such a cluster it is the {@link InstalledNode}, or else 127.0.0.1 with the
- * default ports.
+ * directory, or 127.0.0.1 with the default ports if there is no such cluster.
  *
  * @param host an address
  */
 public record Contact(String host, int nativePort, int adminPort) {
   /** Description for the help of commands. */
-  public static final String DEFAULT =
+  public static final String DEFAULT = "a running node in .quorate, or else 127.0.0.1";
+
+  /** The same for the commands that also find the {@link InstalledNode}. */
+  public static final String DEFAULT_OR_INSTALLED =
       "a running node in .quorate, the node of this server, or else 127.0.0.1";
 
   /** Directory of a cluster, relative to the working directory. */
@@ -24,7 +27,7 @@ public record Contact(String host, int nativePort, int adminPort) {
 
   /**
    * Returns the login for a port. Only a running node of the cluster in the directory gets that
-   * cluster's password. The {@link InstalledNode} has its own rule.
+   * cluster's password.
    *
    * @param directory of the cluster; null for the default one
    */
@@ -35,7 +38,33 @@ public record Contact(String host, int nativePort, int adminPort) {
         .map(node -> node.loginAt(host, port))
         .filter(login -> !login.equals(LocalLogin.NONE))
         .findFirst()
-        .orElseGet(() -> InstalledNode.loginIfInstalled(host, port));
+        .orElse(LocalLogin.NONE);
+  }
+
+  /** Returns whether the working directory has a cluster of {@code quorate up}. */
+  public static boolean hasDefaultCluster() {
+    return !LocalCluster.nodes(DEFAULT_DIRECTORY.toAbsolutePath().normalize()).isEmpty();
+  }
+
+  /**
+   * Finds a node of a running cluster by the name that reports give it. An address that the nodes
+   * share names the first one.
+   *
+   * @param directory of the cluster; null for the default one
+   */
+  public static Optional<Contact> named(@Nullable Path directory, String name) {
+    Path wanted = directory == null ? DEFAULT_DIRECTORY : directory;
+    List<NodeDirectory> nodes = LocalCluster.nodes(wanted.toAbsolutePath().normalize());
+    return nodes.stream()
+        .filter(_ -> nodes.stream().anyMatch(NodeDirectory::isMember))
+        .map(NodeDirectory::config)
+        .filter(node -> name.equals(node.internode().brief()) || name.equals(node.listenAddress()))
+        .findFirst()
+        .map(Contact::ofNode);
+  }
+
+  private static Contact ofNode(NodeConfig config) {
+    return new Contact(config.listenAddress(), config.nativeTransportPort(), config.adminPort());
   }
 
   /**
@@ -52,8 +81,7 @@ public record Contact(String host, int nativePort, int adminPort) {
         throw new CommandFailed("there is no cluster in " + directory);
       }
       NodeAddresses usual = NodeAddresses.DEFAULT;
-      return InstalledNode.contactOr(
-          new Contact(usual.first(), usual.nativePort(), usual.adminPort()));
+      return new Contact(usual.first(), usual.nativePort(), usual.adminPort());
     }
     NodeDirectory node =
         nodes.stream()
@@ -66,7 +94,6 @@ public record Contact(String host, int nativePort, int adminPort) {
                         + " is not running: start it (quorate up"
                         + (directory == null ? "" : " --dir " + directory)
                         + "), or name a node"));
-    NodeConfig config = node.config();
-    return new Contact(config.listenAddress(), config.nativeTransportPort(), config.adminPort());
+    return ofNode(node.config());
   }
 }

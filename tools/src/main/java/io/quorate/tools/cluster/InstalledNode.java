@@ -12,14 +12,20 @@ import io.quorate.node.config.TlsConfig;
 import io.quorate.tools.CommandFailed;
 import io.quorate.tools.LocalLogin;
 import java.io.IOException;
+import java.io.InputStream;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.cert.CertificateFactory;
+import java.security.cert.X509Certificate;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The node of this server, as its configuration describes it: {@code /etc/quorate/quorate.yaml}, or
@@ -64,7 +70,7 @@ public record InstalledNode(NodeConfig config) {
   }
 
   /** Returns the address of the node. Without a node that this user can find, returns the other. */
-  static Contact contactOr(Contact loopback) {
+  public static Contact contactOr(Contact loopback) {
     Optional<InstalledNode> installed = find();
     boolean isHidden = !Files.exists(OF_PACKAGE) && !Files.notExists(OF_PACKAGE);
     if (installed.isEmpty() && isHidden && !listens(loopback)) {
@@ -77,7 +83,7 @@ public record InstalledNode(NodeConfig config) {
   }
 
   /** A mistake in the file of this server must not keep its operator away from the other nodes. */
-  static LocalLogin loginIfInstalled(String host, int port) {
+  public static LocalLogin loginIfInstalled(String host, int port) {
     try {
       return find().map(node -> node.loginAt(host, port)).orElse(LocalLogin.NONE);
     } catch (CommandFailed e) {
@@ -106,27 +112,71 @@ public record InstalledNode(NodeConfig config) {
 
   /**
    * Returns the files that the configuration names for a port of this node or of a seed. Any other
-   * host may belong to another cluster, and must not get the password.
+   * host may belong to another cluster, and must not get the password. A seed gets it only over
+   * TLS, because its address may have passed to somebody else.
    */
   public LocalLogin loginAt(String host, int port) {
     boolean isAdmin = port == config.adminPort();
+    TlsConfig tls = config.security().tls();
+    boolean hasTls = (isAdmin ? tls.admin() : tls.clients()) != TlsMode.OFF;
     boolean isKnown =
-        host.equals(contact().host())
-            || config.seeds().stream().anyMatch(seed -> seed.host().equals(host));
+        isSame(host, contact().host())
+            || (hasTls && config.seeds().stream().anyMatch(seed -> isSame(host, seed.host())));
     if (!isKnown || !(isAdmin || port == config.nativeTransportPort())) {
       return LocalLogin.NONE;
     }
     AccessConfig access = config.security().access();
-    TlsConfig tls = config.security().tls();
-    Optional<Path> authority =
-        Stream.of(tls.caFile(), tls.clientCaFile(), tls.certificateFile())
-            .filter(Objects::nonNull)
-            .findFirst();
     return new LocalLogin(
         !access.allowsAnonymous()
                 && access.superuserPassword() instanceof SecretSource.InFile password
             ? password.file()
             : null,
-        (isAdmin ? tls.admin() : tls.clients()) == TlsMode.OFF ? null : authority.orElse(null));
+        hasTls ? issuer(tls) : null);
+  }
+
+  /** An IPv6 address has several spellings. */
+  private static boolean isSame(String host, String other) {
+    try {
+      return host.equals(other) || InetAddress.ofLiteral(host).equals(InetAddress.ofLiteral(other));
+    } catch (IllegalArgumentException isName) {
+      return false;
+    }
+  }
+
+  /**
+   * The authority for clients may vouch for nodes only if it has signed this node's certificate.
+   */
+  private static @Nullable Path issuer(TlsConfig tls) {
+    Path own = tls.certificateFile();
+    Path ofClients = tls.clientCaFile();
+    if (tls.caFile() != null) {
+      return tls.caFile();
+    }
+    return own != null && ofClients != null && hasSigned(ofClients, own) ? ofClients : own;
+  }
+
+  private static List<X509Certificate> certificates(Path file)
+      throws IOException, GeneralSecurityException {
+    try (InputStream in = Files.newInputStream(file)) {
+      return CertificateFactory.getInstance("X.509").generateCertificates(in).stream()
+          .map(X509Certificate.class::cast)
+          .toList();
+    }
+  }
+
+  private static boolean hasSigned(Path authority, Path certificate) {
+    try {
+      List<X509Certificate> chain = certificates(certificate);
+      for (X509Certificate issuer : certificates(authority)) {
+        if (!chain.isEmpty()
+            && issuer.getSubjectX500Principal().equals(chain.getLast().getIssuerX500Principal())) {
+          chain.getLast().verify(issuer.getPublicKey());
+          return true;
+        }
+      }
+      return false;
+    } catch (IOException | GeneralSecurityException notProven) {
+      return false; // the connection then reports what is wrong with the certificate
+    }
   }
 }

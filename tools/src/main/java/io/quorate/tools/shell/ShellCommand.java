@@ -63,7 +63,7 @@ public final class ShellCommand implements Callable<Integer> {
       index = "0",
       arity = "0..1",
       paramLabel = "HOST[:PORT]",
-      description = "the node to contact (default: " + Contact.DEFAULT + ")")
+      description = "the node to contact (default: " + Contact.DEFAULT_OR_INSTALLED + ")")
   private @Nullable String node;
 
   @Parameters(

@@ -109,4 +109,25 @@ class InitCommandTest {
     assertThat(node.loginAt("10.0.0.9", 7081)).isEqualTo(LocalLogin.NONE);
     assertThat(node.loginAt("10.0.0.2", 8080)).isEqualTo(LocalLogin.NONE);
   }
+
+  @Test
+  void aSeedGetsNoPasswordWithoutTls() {
+    init(THREE + " --set admin_tls=off");
+    InstalledNode node = InstalledNode.read(file("10.0.0.2/quorate.yaml"));
+    assertThat(node.loginAt("10.0.0.2", 7080)).isNotEqualTo(LocalLogin.NONE);
+    assertThat(node.loginAt("10.0.0.3", 7080)).isEqualTo(LocalLogin.NONE);
+  }
+
+  @Test
+  void anAuthorityForClientsAloneDoesNotVouchForNodes() throws IOException {
+    init(THREE);
+    Path other = Files.createDirectories(file("other"));
+    assertThat(Quorate.commandLine().execute("certificates", "--dir", other.toString())).isZero();
+    Files.write(file("10.0.0.2/ca.crt"), Files.readAllBytes(other.resolve("ca.crt")));
+    InstalledNode node = InstalledNode.read(file("10.0.0.2/quorate.yaml"));
+    assertThat(node.loginAt("10.0.0.2", 9042))
+        .isEqualTo(
+            new LocalLogin(
+                file("10.0.0.2/password"), node.config().security().tls().certificateFile()));
+  }
 }
