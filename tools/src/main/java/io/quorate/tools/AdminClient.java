@@ -4,6 +4,7 @@ import io.quorate.environment.Endpoint;
 import io.quorate.node.api.ClusterAnswers.NodeStatus;
 import io.quorate.node.api.ClusterAnswers.Status;
 import io.quorate.node.api.Json;
+import io.quorate.node.api.NodeAnswers.InfoAnswer;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.ConnectException;
@@ -18,6 +19,7 @@ import java.security.cert.CertPathBuilderException;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.Map;
+import java.util.UUID;
 import javax.net.ssl.HttpsURLConnection;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
@@ -74,6 +76,14 @@ public final class AdminClient {
             .sum();
     return new AdminClient(
         address.host(), Math.clamp(port + offset, 1, 0xffff), otherReadMillis, credentials);
+  }
+
+  /** Returns this client, if it reaches a certain node: {@link #at} only guesses the port. */
+  public AdminClient requireNode(UUID hostId) {
+    if (!get("/v1/info", InfoAnswer.class).hostId().equals(hostId)) {
+      throw new CommandFailed("another node answers at " + new Endpoint(host, port));
+    }
+    return this;
   }
 
   public ClientCredentials credentials() {

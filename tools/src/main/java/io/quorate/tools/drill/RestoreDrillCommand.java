@@ -89,7 +89,7 @@ final class RestoreDrillCommand implements Callable<Integer> {
   @Parameters(
       arity = "0..1",
       paramLabel = "HOST",
-      description = "a node of the running cluster (default: " + Contact.DEFAULT + ")")
+      description = "a node of the running cluster (default: " + Contact.DEFAULT_OR_INSTALLED + ")")
   private @Nullable String host;
 
   @Option(
@@ -248,10 +248,10 @@ final class RestoreDrillCommand implements Callable<Integer> {
     if (credentialsFile == null && bucket != null) {
       credentialsFile = bucket.credentialsFile();
     }
-    if (keyFile == null
-        && keyCommand == null
-        && config.security().encryptionKeys() instanceof KeySource.InFile keys) {
-      keyFile = keys.file();
+    if (keyFile == null && keyCommand == null) {
+      KeySource keys = config.security().encryptionKeys();
+      keyFile = keys instanceof KeySource.InFile source ? source.file() : null;
+      keyCommand = keys instanceof KeySource.FromCommand source ? source.command() : null;
     }
   }
 
@@ -426,7 +426,10 @@ final class RestoreDrillCommand implements Callable<Integer> {
           least =
               Math.min(
                   least,
-                  admin.get("/v1/backup/backdated", question, Backdated.class).leastMicros());
+                  admin
+                      .requireNode(node.hostId())
+                      .get("/v1/backup/backdated", question, Backdated.class)
+                      .leastMicros());
         } catch (CommandFailed unknown) {
           least = Long.MIN_VALUE;
         }

@@ -90,7 +90,7 @@ public final class NodeTool implements Callable<Integer> {
   @Option(
       names = {"-h", "-H", "--host"},
       scope = ScopeType.INHERIT,
-      description = "the node to contact (default: " + Contact.DEFAULT + ")")
+      description = "the node to contact (default: " + Contact.DEFAULT_OR_INSTALLED + ")")
   private @Nullable String host;
 
   @Option(
@@ -171,6 +171,13 @@ public final class NodeTool implements Callable<Integer> {
       Contact contact = profile.contact(dir);
       host = Objects.requireNonNullElse(host, contact.host());
       port = Objects.requireNonNullElse(port, contact.adminPort());
+    }
+    if (host != null && port == null) {
+      Contact.named(dir, host)
+          .ifPresent(node -> {
+            host = node.host();
+            port = node.adminPort();
+          });
     }
     host = Objects.requireNonNullElse(host, "127.0.0.1");
     port = Objects.requireNonNullElse(port, 7080);

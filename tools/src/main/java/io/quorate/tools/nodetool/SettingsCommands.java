@@ -122,7 +122,7 @@ final class SettingsCommands extends CommandGroup {
                 : CompletableFuture.supplyAsync(
                     () ->
                         changeAt(
-                            contacted.at(node.address(), status, OTHERS_MILLIS), host, key, value),
+                            contacted.at(node.address(), status, OTHERS_MILLIS), node, key, value),
                     threads));
       }
     }
@@ -138,9 +138,11 @@ final class SettingsCommands extends CommandGroup {
   }
 
   private static AtNode changeAt(
-      AdminClient node, String host, String key, @Nullable String value) {
+      AdminClient client, NodeStatus node, String key, @Nullable String value) {
+    String host = node.address().brief();
     try {
-      return new AtNode(host, post(node, key, value, true).setting(), null);
+      return new AtNode(
+          host, post(client.requireNode(node.hostId()), key, value, true).setting(), null);
     } catch (CommandFailed failure) {
       return new AtNode(host, null, failure.getMessage());
     }

@@ -31,6 +31,7 @@ class OneAddressTest {
       until ss -ltn | grep -q :7000; do sleep 0.1; done
       "$@" up
       "$@" nodetool status
+      "$@" nodetool -h 127.0.0.1:7101 info
       /usr/bin/python3 "$EACH_NODE"
       """;
 
@@ -61,6 +62,7 @@ class OneAddressTest {
         .contains("node3  127.0.0.1:9044  http://127.0.0.1:7082")
         .contains(List.of("UN  127.0.0.1:7100", "UN  127.0.0.1:7101", "UN  127.0.0.1:7102"))
         .doesNotContain("UN*")
+        .containsPattern("(?s)UN  127.0.0.1:7101 [^%]+% {2}(\\S{36}).*Host ID +\\1")
         .contains("coordinators [9042, 9043, 9044]");
   }
 
