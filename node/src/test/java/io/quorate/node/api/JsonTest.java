@@ -85,6 +85,7 @@ class JsonTest {
     Set<String> lines = new TreeSet<>();
     Stream.of(
             NodeAnswers.class,
+            CheckupAnswers.class,
             ClusterAnswers.class,
             OverviewAnswers.class,
             HistoryAnswers.class,

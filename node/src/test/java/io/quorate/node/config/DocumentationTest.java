@@ -28,17 +28,18 @@ class DocumentationTest {
 
   /** The defaults that the page describes in words, as values for {@link #HEAP_BYTES} and so on. */
   private static final Map<String, String> IN_WORDS =
-      Map.of(
-          "this node", "127.0.0.1",
-          "as `listen_address`", "127.0.0.1",
-          "as `broadcast_address`", "127.0.0.1",
-          "as `native_transport_port`", "9042",
-          "as `seeds`", "127.0.0.1",
-          "the number of cores", "4",
-          "half of the cores but at least 2", "2",
-          "a quarter of the heap", Long.toString(HEAP_BYTES / 4),
-          "the size of the heap", Long.toString(HEAP_BYTES),
-          "a sixth of the heap", Long.toString(HEAP_BYTES / 6));
+      Map.ofEntries(
+          Map.entry("this node", "127.0.0.1"),
+          Map.entry("as `listen_address`", "127.0.0.1"),
+          Map.entry("as `broadcast_address`", "127.0.0.1"),
+          Map.entry("as `internode_port`", "7000"),
+          Map.entry("as `native_transport_port`", "9042"),
+          Map.entry("as `seeds`", "127.0.0.1"),
+          Map.entry("the number of cores", "4"),
+          Map.entry("half of the cores but at least 2", "2"),
+          Map.entry("a quarter of the heap", Long.toString(HEAP_BYTES / 4)),
+          Map.entry("the size of the heap", Long.toString(HEAP_BYTES)),
+          Map.entry("a sixth of the heap", Long.toString(HEAP_BYTES / 6)));
 
   private static final Pattern KEY =
       Pattern.compile(
@@ -58,6 +59,7 @@ class DocumentationTest {
           "the restored cluster has a total of",
           "and its schema and roles",
           "because the archived log of",
+          "clients can connect without",
           "state of the contacted node",
           "problems of the contacted node");
 
@@ -134,6 +136,9 @@ class DocumentationTest {
             .collect(Collectors.joining(" "));
     int names = 0;
     for (Path page : pages()) {
+      if (page.endsWith("cassandra-metrics.md")) {
+        continue; // its names are those of Cassandra
+      }
       List<String> named =
           CLASS
               .matcher(prose(Files.readString(page)))
