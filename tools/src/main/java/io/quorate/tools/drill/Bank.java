@@ -137,9 +137,10 @@ final class Bank implements Drill {
   }
 
   /** Stops the cluster. A new node takes the address of its first node, and gets all rows. */
-  private static void restore(Stage stage, long transfersBeforeBackup) {
+  private void restore(Stage stage, long transfersBeforeBackup) {
     NodeConfig old = stage.nodes().getFirst().config();
     stage.cluster().kill(stage.nodes());
+    proxies.forEach(FaultProxy::close); // they have the ports for nodes
     PrintWriter nowhere = new PrintWriter(Writer.nullWriter());
     LocalCluster copy =
         new LocalCluster(stage.cluster().directory().resolve("restored"), "256m", nowhere);
