@@ -166,7 +166,7 @@ class PlaygroundTest {
   void updatesAreLostWithoutIfOrTransactions() throws Exception {
     press("Lost updates", "deposit is lost");
     shows(".total", "110 of 120");
-    press("Try with IF", "Paxos");
+    press("Try with IF", "in one step");
     shows(".total", "120 of 120");
     press("Send money in batches", "overwrites");
     shows(".total", "270 of 300");
