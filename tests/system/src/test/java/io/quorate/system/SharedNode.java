@@ -16,29 +16,34 @@ import org.junit.jupiter.api.extension.ExtensionContext;
  * and each finds the node without keyspaces. A class that changes settings or roles, or reads
  * metrics, starts a node of its own.
  */
-public final class SharedNode implements BeforeAllCallback, AfterAllCallback {
+public final class SharedNode {
   public static final String ADDRESS = Subnet.reserve().address(1);
 
   private static InProcessNode node;
 
-  @Override
-  public void beforeAll(ExtensionContext context) throws IOException {
-    if (node == null) {
-      Path directory = Files.createTempDirectory("quorate-shared");
-      node = new InProcessNode(directory, ADDRESS, "");
-      Runtime.getRuntime().addShutdownHook(new Thread(() -> delete(directory)));
-    }
-    node.awaitReady();
-  }
+  private SharedNode() {}
 
-  @Override
-  public void afterAll(ExtensionContext context) {
-    try (Session session = Clients.connect(ADDRESS)) {
-      for (KeyspaceMetadata keyspace : node.metadata().keyspaces()) {
-        session.execute("DROP KEYSPACE \"" + keyspace.name() + '"');
+  /** A class of its own, because JUnit also creates it where there is no {@link #ADDRESS}. */
+  public static final class Extension implements BeforeAllCallback, AfterAllCallback {
+    @Override
+    public void beforeAll(ExtensionContext context) throws IOException {
+      if (node == null) {
+        Path directory = Files.createTempDirectory("quorate-shared");
+        node = new InProcessNode(directory, ADDRESS, "");
+        Runtime.getRuntime().addShutdownHook(new Thread(() -> delete(directory)));
       }
+      node.awaitReady();
     }
-    node.assertNoTaskFailed();
+
+    @Override
+    public void afterAll(ExtensionContext context) {
+      try (Session session = Clients.connect(ADDRESS)) {
+        for (KeyspaceMetadata keyspace : node.metadata().keyspaces()) {
+          session.execute("DROP KEYSPACE \"" + keyspace.name() + '"');
+        }
+      }
+      node.assertNoTaskFailed();
+    }
   }
 
   private static void delete(Path directory) {

@@ -18,7 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** If this breaks, {@code quorate bench} cannot run one of its workloads. */
-@ExtendWith(SharedNode.class)
+@ExtendWith(SharedNode.Extension.class)
 class BenchCommandTest {
   private static final String ADDRESS = SharedNode.ADDRESS;
 

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** If this breaks, {@code quorate bench suite} cannot run a shape, or measures wrong answers. */
-@ExtendWith(SharedNode.class)
+@ExtendWith(SharedNode.Extension.class)
 @Tag("slow")
 class SuiteCommandTest {
   private static final String ADDRESS = SharedNode.ADDRESS;

@@ -41,7 +41,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
  * Batches, records, streams, the schema and observers of the Java driver, on a real node. If this
  * breaks, an application loses writes or rows, or gets values in the wrong place.
  */
-@ExtendWith(SharedNode.class)
+@ExtendWith(SharedNode.Extension.class)
 class DriverFeaturesTest {
   private static final String ADDRESS = SharedNode.ADDRESS;
   private static final String INSERT = "INSERT INTO t (k, c, v) VALUES (?, ?, ?)";

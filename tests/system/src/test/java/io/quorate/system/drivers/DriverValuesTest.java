@@ -36,7 +36,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 
 /** If this breaks, an application reads another value than the one that it has written. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-@ExtendWith(SharedNode.class)
+@ExtendWith(SharedNode.Extension.class)
 class DriverValuesTest {
   private static final String ADDRESS = SharedNode.ADDRESS;
   private static final UUID RANDOM = UUID.fromString("a2b1f3f4-5d7c-4c0e-9b3e-0d7c7a1e5f10");

@@ -33,7 +33,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** If this breaks, applications with the mapper of Apache's Java driver do not work. */
-@ExtendWith(SharedNode.class)
+@ExtendWith(SharedNode.Extension.class)
 public class MapperTest {
   @TempDir Path directory;
 

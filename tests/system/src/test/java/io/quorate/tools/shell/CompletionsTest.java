@@ -18,7 +18,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** If this breaks, the Tab key offers words that cannot stand at the cursor, or leaves some out. */
-@ExtendWith(SharedNode.class)
+@ExtendWith(SharedNode.Extension.class)
 class CompletionsTest {
   private static final String ADDRESS = SharedNode.ADDRESS;
 

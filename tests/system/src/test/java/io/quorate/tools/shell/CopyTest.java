@@ -27,7 +27,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** If this breaks, {@code COPY} loses or changes rows. */
-@ExtendWith(SharedNode.class)
+@ExtendWith(SharedNode.Extension.class)
 class CopyTest {
   private static final String ADDRESS = SharedNode.ADDRESS;
 

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
 /** If this breaks, scripts that use the shell get other output, or do not notice an error. */
-@ExtendWith(SharedNode.class)
+@ExtendWith(SharedNode.Extension.class)
 class ShellCommandTest {
   private static final String ADDRESS = SharedNode.ADDRESS;
 
