@@ -142,7 +142,7 @@ final class CongestedLink implements Drill {
     report.step(
         "congested", (end - begin) / 1e9, "the link carried " + rate / 1_000 + " kB/s each way");
     report.timeLimit(
-        rate >= LINK_BYTES_PER_SECOND * 3 / 4, "the clients were too slow to congest the link");
+        rate >= LINK_BYTES_PER_SECOND * 3 / 4, "the clients fill at least 75 % of the link");
     int downs = stage.eventLog().all(begin, end, event -> event.type() == EventType.DOWN).size();
     report.promise(downs == 0, "a node was reported DOWN " + downs + " times");
     report.promise(wrongClocks.isEmpty(), wrongClocks.size() + " nodes reported a wrong clock");
