@@ -8,7 +8,7 @@ import io.quorate.environment.Shard;
 import io.quorate.metadata.ChangeOutcome;
 import io.quorate.metadata.MetadataChange;
 import io.quorate.metadata.NodeInfo;
-import io.quorate.metadata.TableMetadata;
+import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.protocol.ConsistencyLevel;
 import java.util.ArrayList;
 import java.util.List;

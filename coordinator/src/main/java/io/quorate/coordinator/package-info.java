@@ -7,7 +7,8 @@
  *
  * <pre>
  * coordinator             the entry point, TRUNCATE, the lookup of traces
- * coordinator.repair      anti-entropy repair, and streaming
+ * coordinator.stream      streaming of token ranges to this node
+ * coordinator.repair      anti-entropy repair
  * coordinator.transaction transactions over several partitions
  * coordinator.paxos       conditional updates (lightweight transactions), SERIAL reads
  * coordinator.lock        the locks and intents of one partition

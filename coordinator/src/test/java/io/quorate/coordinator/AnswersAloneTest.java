@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.coordinator.SimulatedReplicas.Peer;
 import io.quorate.metadata.MetadataChange;
-import io.quorate.metadata.Replication;
 import io.quorate.metadata.Transition;
+import io.quorate.metadata.schema.Replication;
 import io.quorate.protocol.ConsistencyLevel;
 import java.io.IOException;
 import org.junit.jupiter.api.Test;

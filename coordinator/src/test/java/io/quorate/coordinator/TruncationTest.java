@@ -8,7 +8,7 @@ import io.quorate.coordinator.write.BatchLogTest;
 import io.quorate.environment.Done;
 import io.quorate.environment.simulated.RecordedAnswer;
 import io.quorate.metadata.MetadataChange;
-import io.quorate.metadata.Replication;
+import io.quorate.metadata.schema.Replication;
 import io.quorate.protocol.ConsistencyLevel;
 import java.io.IOException;
 import java.util.List;

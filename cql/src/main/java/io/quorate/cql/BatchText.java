@@ -2,7 +2,7 @@ package io.quorate.cql;
 
 import io.quorate.cql.parser.Fingerprint;
 import io.quorate.cql.request.ExecutedStatement;
-import io.quorate.metadata.TableMetadata;
+import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.protocol.Request;
 import java.util.Arrays;
 import java.util.HashSet;

@@ -16,7 +16,7 @@ import io.quorate.cql.write.BatchMerge;
 import io.quorate.cql.write.BoundModification;
 import io.quorate.cql.write.ModificationPlan;
 import io.quorate.cql.write.StoredCells;
-import io.quorate.metadata.TableMetadata;
+import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.protocol.BoundValues;
 import io.quorate.protocol.types.InvalidValueException;
 import io.quorate.sstable.row.CellSelection;

@@ -6,7 +6,7 @@ import io.quorate.cql.read.SelectPlan;
 import io.quorate.cql.system.VirtualTable;
 import io.quorate.cql.transaction.TransactionPlan;
 import io.quorate.cql.write.ModificationPlan;
-import io.quorate.metadata.TableMetadata;
+import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.protocol.ResultMetadata;
 import java.util.List;
 

@@ -1,7 +1,7 @@
 package io.quorate.cql;
 
 import io.quorate.cql.read.SelectPlan;
-import io.quorate.metadata.TableMetadata;
+import io.quorate.metadata.schema.TableMetadata;
 import java.util.stream.Collectors;
 
 /** Describes the plans of traced statements. */

@@ -6,7 +6,7 @@ import io.quorate.cql.request.ExecutedStatement;
 import io.quorate.cql.system.SystemTables;
 import io.quorate.cql.write.ModificationPlan;
 import io.quorate.metadata.ClusterMetadata;
-import io.quorate.metadata.TableMetadata;
+import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.protocol.BoundValues;
 import io.quorate.protocol.Md5;
 import io.quorate.protocol.ResultMetadata;

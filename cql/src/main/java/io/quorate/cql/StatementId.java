@@ -1,7 +1,7 @@
 package io.quorate.cql;
 
 import io.quorate.metadata.ClusterMetadata;
-import io.quorate.metadata.KeyspaceMetadata;
+import io.quorate.metadata.schema.KeyspaceMetadata;
 import io.quorate.protocol.ColumnSpec;
 import io.quorate.protocol.Md5;
 import io.quorate.protocol.types.ByteSink;

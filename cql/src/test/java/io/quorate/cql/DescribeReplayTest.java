@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.cql.parser.CqlParser;
 import io.quorate.cql.schema.Descriptions;
-import io.quorate.metadata.KeyspaceMetadata;
+import io.quorate.metadata.schema.KeyspaceMetadata;
 import io.quorate.protocol.types.CqlType.Scalar;
 import java.util.List;
 import java.util.Locale;

@@ -2,7 +2,7 @@ package io.quorate.cql;
 
 import io.quorate.cql.system.NodeActivity;
 import io.quorate.sstable.maintenance.CompactionHistory;
-import io.quorate.sstable.maintenance.SnapshotManifest;
+import io.quorate.sstable.snapshot.SnapshotManifest;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

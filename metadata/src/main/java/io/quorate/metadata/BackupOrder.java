@@ -1,5 +1,7 @@
 package io.quorate.metadata;
 
+import io.quorate.metadata.schema.KeyspaceMetadata;
+
 /**
  * The request for a backup.
  *

@@ -1,6 +1,12 @@
 package io.quorate.metadata;
 
-import io.quorate.metadata.ColumnMetadata.Kind;
+import io.quorate.metadata.schema.ColumnMetadata;
+import io.quorate.metadata.schema.ColumnMetadata.Kind;
+import io.quorate.metadata.schema.InternalTable;
+import io.quorate.metadata.schema.KeyspaceMetadata;
+import io.quorate.metadata.schema.Replication;
+import io.quorate.metadata.schema.TableMetadata;
+import io.quorate.metadata.schema.TableOptions;
 import io.quorate.protocol.types.CqlType.Scalar;
 import java.util.Collection;
 import java.util.List;

@@ -3,6 +3,10 @@ package io.quorate.metadata;
 import io.quorate.metadata.roles.Resource;
 import io.quorate.metadata.roles.Role;
 import io.quorate.metadata.roles.Roles;
+import io.quorate.metadata.schema.KeyspaceMetadata;
+import io.quorate.metadata.schema.LifetimeLimits;
+import io.quorate.metadata.schema.Replication;
+import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.sstable.row.Lifetime;
 import io.quorate.sstable.row.TokenRange;
 import java.nio.charset.StandardCharsets;
@@ -75,7 +79,7 @@ public final class ClusterMetadata {
    * @param schemaEpoch epoch of the last schema change
    * @param features enabled features
    */
-  ClusterMetadata(
+  public ClusterMetadata(
       long epoch,
       long schemaEpoch,
       SortedMap<String, KeyspaceMetadata> keyspaces,
@@ -206,7 +210,7 @@ public final class ClusterMetadata {
     return epoch;
   }
 
-  long schemaEpoch() {
+  public long schemaEpoch() {
     return schemaEpoch;
   }
 
@@ -289,7 +293,7 @@ public final class ClusterMetadata {
     return members.get(hostId);
   }
 
-  Topology topology() {
+  public Topology topology() {
     return topology;
   }
 

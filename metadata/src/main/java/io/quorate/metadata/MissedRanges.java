@@ -37,7 +37,7 @@ public final class MissedRanges {
    *
    * @param isGained false if the node has lost the range
    */
-  record Missed(UUID hostId, String keyspace, TokenRange tokens, boolean isGained) {}
+  public record Missed(UUID hostId, String keyspace, TokenRange tokens, boolean isGained) {}
 
   private final List<Missed> all;
 
@@ -47,7 +47,7 @@ public final class MissedRanges {
   private final boolean hasGained;
   private final NavigableSet<Long> boundaries = new TreeSet<>();
 
-  MissedRanges(List<Missed> all) {
+  public MissedRanges(List<Missed> all) {
     this.all = List.copyOf(all);
     this.hasGained = all.stream().anyMatch(Missed::isGained);
     for (Missed missed : all) {
@@ -61,7 +61,7 @@ public final class MissedRanges {
     }
   }
 
-  List<Missed> all() {
+  public List<Missed> all() {
     return all;
   }
 

@@ -1,5 +1,6 @@
 package io.quorate.metadata;
 
+import io.quorate.metadata.schema.KeyspaceMetadata;
 import io.quorate.sstable.row.TokenRange;
 import java.util.ArrayList;
 import java.util.Collection;

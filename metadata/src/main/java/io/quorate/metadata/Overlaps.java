@@ -1,5 +1,6 @@
 package io.quorate.metadata;
 
+import io.quorate.metadata.schema.KeyspaceMetadata;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;

@@ -1,5 +1,7 @@
 package io.quorate.metadata;
 
+import io.quorate.metadata.schema.KeyspaceMetadata;
+import io.quorate.metadata.schema.Replication;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;

@@ -2,6 +2,8 @@ package io.quorate.metadata;
 
 import io.quorate.metadata.MetadataChange.TransactionChange;
 import io.quorate.metadata.TransactionPause.Step;
+import io.quorate.metadata.schema.KeyspaceMetadata;
+import io.quorate.metadata.schema.Replication;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;

@@ -2,6 +2,7 @@ package io.quorate.metadata;
 
 import io.quorate.environment.PersistentMap;
 import io.quorate.metadata.HeldRanges.Hold;
+import io.quorate.metadata.schema.LifetimeLimits;
 import io.quorate.sstable.row.TokenRange;
 import java.util.ArrayList;
 import java.util.Collection;

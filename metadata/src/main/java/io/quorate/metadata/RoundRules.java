@@ -10,6 +10,7 @@ import io.quorate.metadata.MetadataChange.LeaveOutOfRound;
 import io.quorate.metadata.MetadataChange.RoundChange;
 import io.quorate.metadata.RepairRound.Step;
 import io.quorate.metadata.RepairRounds.Absence;
+import io.quorate.metadata.schema.KeyspaceMetadata;
 import java.util.Collection;
 import java.util.List;
 import java.util.Objects;

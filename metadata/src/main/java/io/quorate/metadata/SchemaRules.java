@@ -1,5 +1,12 @@
 package io.quorate.metadata;
 
+import io.quorate.metadata.schema.ColumnMetadata;
+import io.quorate.metadata.schema.IndexMetadata;
+import io.quorate.metadata.schema.KeyspaceMetadata;
+import io.quorate.metadata.schema.LifetimeLimits;
+import io.quorate.metadata.schema.TableMetadata;
+import io.quorate.metadata.schema.UserTypes;
+import io.quorate.metadata.schema.ViewMetadata;
 import io.quorate.protocol.types.CqlType;
 import io.quorate.protocol.types.CqlType.UserType;
 import java.util.ArrayList;

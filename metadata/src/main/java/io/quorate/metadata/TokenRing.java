@@ -1,6 +1,7 @@
 package io.quorate.metadata;
 
 import io.quorate.environment.Endpoint;
+import io.quorate.metadata.schema.Replication;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;

@@ -3,6 +3,7 @@ package io.quorate.metadata;
 import io.quorate.environment.PersistentMap;
 import io.quorate.environment.PersistentSet;
 import io.quorate.metadata.Transition.Step;
+import io.quorate.metadata.schema.KeyspaceMetadata;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -31,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  *     are refused
  * @param removed host IDs of removed nodes, which can never rejoin
  */
-record Topology(
+public record Topology(
     SortedMap<UUID, NodeInfo> nodes,
     List<Transition> transitions,
     SortedMap<UUID, Newcomer> newcomers,
@@ -43,7 +44,7 @@ record Topology(
       new Topology(
           new TreeMap<>(), List.of(), new TreeMap<>(), MissedRanges.NONE, 0, new TreeSet<>());
 
-  Topology {
+  public Topology {
     nodes = PersistentMap.copyOf(nodes);
     transitions = List.copyOf(transitions);
     newcomers = PersistentMap.copyOf(newcomers);

@@ -1,5 +1,6 @@
 package io.quorate.metadata;
 
+import io.quorate.metadata.schema.TableMetadata;
 import java.util.Collections;
 import java.util.SortedSet;
 import java.util.TreeSet;

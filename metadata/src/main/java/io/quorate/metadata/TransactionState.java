@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param fence the last epoch at which a pause began to drain; see {@link ClusterMetadata#fence}
  */
 public record TransactionState(SortedSet<UUID> tables, List<TransactionPause> pauses, long fence) {
-  static final TransactionState NONE = new TransactionState(new TreeSet<>(), List.of(), 0);
+  public static final TransactionState NONE = new TransactionState(new TreeSet<>(), List.of(), 0);
 
   public TransactionState {
     tables = Collections.unmodifiableSortedSet(new TreeSet<>(tables));

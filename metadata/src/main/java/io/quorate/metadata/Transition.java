@@ -1,6 +1,8 @@
 package io.quorate.metadata;
 
 import io.quorate.environment.PersistentSet;
+import io.quorate.metadata.schema.KeyspaceMetadata;
+import io.quorate.metadata.schema.Replication;
 import java.util.Collections;
 import java.util.List;
 import java.util.NavigableSet;

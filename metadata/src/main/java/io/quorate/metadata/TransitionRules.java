@@ -4,6 +4,8 @@ import io.quorate.metadata.Receivers.Fetch;
 import io.quorate.metadata.Topology.Outcome;
 import io.quorate.metadata.Transition.Kind;
 import io.quorate.metadata.Transition.Step;
+import io.quorate.metadata.schema.KeyspaceMetadata;
+import io.quorate.metadata.schema.Replication;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashSet;

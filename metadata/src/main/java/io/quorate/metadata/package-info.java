@@ -1,34 +1,23 @@
 /**
  * Cluster metadata: schema, roles, nodes and token ownership, as one immutable value with an epoch.
  *
+ * <p>Each package may use only the packages below it:
+ *
+ * <pre>
+ * metadata.restore  the changes that bring back the schema of a backup
+ * metadata.codec    the encoding
+ * metadata          the value, its changes and their rules
+ * metadata.roles    roles and permissions
+ * metadata.schema   keyspaces, tables, views and types
+ * </pre>
+ *
  * <ul>
  *   <li>{@link io.quorate.metadata.ClusterMetadata}: the value; {@code apply} returns the next one.
  *   <li>{@link io.quorate.metadata.MetadataChange}: a command of the metadata ring's log. {@link
  *       io.quorate.metadata.ChangeOutcome}: its result.
  *   <li>{@link io.quorate.metadata.ClusterSettings}: settings that were changed at run time.
  *   <li>{@link io.quorate.metadata.Feature}: names of features that the previous release lacks.
- *   <li>{@link io.quorate.metadata.MetadataCodec}: the encoding in the log, in snapshots and in
- *       backups. {@code SchemaCodec}, {@code TypeCodec}, {@code RolesCodec} and {@code RoundsCodec}
- *       encode its parts, with {@code MetadataOutput} and {@code MetadataInput}.
- * </ul>
- *
- * <p>Schema:
- *
- * <ul>
- *   <li>{@link io.quorate.metadata.KeyspaceMetadata}, {@link io.quorate.metadata.TableMetadata},
- *       {@link io.quorate.metadata.ColumnMetadata}, {@link io.quorate.metadata.TableOptions}:
- *       keyspaces, tables, columns and options. A column may have a {@link
- *       io.quorate.metadata.ColumnMask}.
- *   <li>{@link io.quorate.metadata.ViewMetadata}, {@link io.quorate.metadata.ViewRestriction}: a
- *       materialized view. {@link io.quorate.metadata.ViewKeys} computes the key of a row in it,
- *       and {@code ViewFilter} tests the restrictions.
- *   <li>{@link io.quorate.metadata.RowCopies}: the memory that keys and views add to a mutation.
  *   <li>{@code SchemaRules}: applies the changes of the schema.
- *   <li>{@code UserTypes}: finds and replaces user types inside other types.
- *   <li>{@link io.quorate.metadata.SchemaRestore}: plans the changes that bring back the schema of
- *       a backup. {@link io.quorate.metadata.RestoredTable} matches the columns of one table.
- *       {@link io.quorate.metadata.Renaming} gives the schema other names, and {@link
- *       io.quorate.metadata.RoleRestore} brings back the roles.
  * </ul>
  *
  * <p>Ownership:
@@ -37,8 +26,8 @@
  *   <li>{@link io.quorate.metadata.NodeInfo}: a node. {@code Topology}: all nodes, and the changes
  *       of ownership in progress.
  *   <li>{@link io.quorate.metadata.TokenRing}: the ranges, and the replicas that follow from a
- *       {@link io.quorate.metadata.Replication}. {@code Ownership}: the replicas of each keyspace,
- *       computed in advance.
+ *       {@link io.quorate.metadata.schema.Replication}. {@code Ownership}: the replicas of each
+ *       keyspace, computed in advance.
  *   <li>{@link io.quorate.metadata.Transition}: a change of ownership, in steps. {@code
  *       TransitionRules} begins it and takes its steps. {@code Overlaps} decides which changes may
  *       run at the same time. {@code MovingRange} says whether a range has its quorums, and {@code
@@ -53,17 +42,16 @@
  * <p>Repair: {@link io.quorate.metadata.RepairRounds} says until when the replicas are equal, and
  * which tombstones can be purged. {@link io.quorate.metadata.RepairRound} is the round in progress.
  * {@link io.quorate.metadata.HeldRanges} are the ranges that wait for a comparison after a move.
- * {@code RoundRules} applies the changes of the rounds. {@code LifetimeLimits} lets expired values
- * go while a replica is absent.
+ * {@code RoundRules} applies the changes of the rounds.
  *
  * <p>Backups: {@link io.quorate.metadata.BackupState} has the {@link
  * io.quorate.metadata.BackupSchedule}, the {@link io.quorate.metadata.RunningBackup} and each
  * {@link io.quorate.metadata.KeptBackup}. A {@link io.quorate.metadata.BackupOrder} asks for one.
- * {@code BackupRules} applies the changes, and {@code BackupCodec} encodes them.
+ * {@code BackupRules} applies the changes.
  *
  * <p>Transactions: {@link io.quorate.metadata.TransactionState} has the tables that may have
  * intents, and each {@link io.quorate.metadata.TransactionPause}. {@code PauseRules} applies the
- * changes, and {@code TransactionStateCodec} encodes them.
+ * changes.
  *
  * <p>Invariants:
  *

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.environment.Endpoint;
 import io.quorate.metadata.MetadataChange.BackupChange;
+import io.quorate.metadata.codec.MetadataCodec;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;

@@ -5,7 +5,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.within;
 
 import io.quorate.environment.Endpoint;
-import io.quorate.metadata.ColumnMetadata.Kind;
+import io.quorate.metadata.codec.MetadataCodec;
+import io.quorate.metadata.schema.ColumnMetadata;
+import io.quorate.metadata.schema.ColumnMetadata.Kind;
+import io.quorate.metadata.schema.KeyspaceMetadata;
+import io.quorate.metadata.schema.Replication;
+import io.quorate.metadata.schema.TableMetadata;
+import io.quorate.metadata.schema.TableOptions;
 import io.quorate.protocol.types.CqlType.ListType;
 import io.quorate.protocol.types.CqlType.Scalar;
 import io.quorate.protocol.types.CqlType.UserType;

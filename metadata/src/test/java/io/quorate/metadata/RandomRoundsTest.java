@@ -15,6 +15,8 @@ import io.quorate.metadata.MetadataChange.FinishStreaming;
 import io.quorate.metadata.MetadataChange.LeaveOutOfRound;
 import io.quorate.metadata.MetadataChange.LeaveOutOfTransition;
 import io.quorate.metadata.MetadataChange.RegisterNode;
+import io.quorate.metadata.schema.KeyspaceMetadata;
+import io.quorate.metadata.schema.Replication;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;

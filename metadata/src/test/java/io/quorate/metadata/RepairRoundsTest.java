@@ -9,6 +9,7 @@ import io.quorate.metadata.MetadataChange.EndComparison;
 import io.quorate.metadata.MetadataChange.LeaveOutOfRound;
 import io.quorate.metadata.MetadataChange.RegisterNode;
 import io.quorate.metadata.RepairRound.Step;
+import io.quorate.metadata.codec.MetadataCodec;
 import java.util.List;
 import java.util.TreeSet;
 import java.util.UUID;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.environment.Endpoint;
 import io.quorate.metadata.TokenAllocation.Goal;
+import io.quorate.metadata.schema.Replication;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;

@@ -8,7 +8,7 @@ import io.quorate.environment.Environment;
 import io.quorate.environment.FileFailure;
 import io.quorate.environment.Shard;
 import io.quorate.metadata.Feature;
-import io.quorate.metadata.InternalTable;
+import io.quorate.metadata.schema.InternalTable;
 import io.quorate.node.clients.MetadataEvents;
 import io.quorate.node.config.NodeConfig;
 import io.quorate.node.config.StartupException;

@@ -10,7 +10,7 @@ import io.quorate.environment.Messaging;
 import io.quorate.environment.Shard;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.NodeInfo;
-import io.quorate.metadata.TableMetadata;
+import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.node.admin.AdminPort;
 import io.quorate.node.clients.Queries;
 import io.quorate.node.config.AccessConfig;

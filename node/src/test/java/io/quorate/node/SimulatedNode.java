@@ -9,7 +9,7 @@ import io.quorate.environment.Environment;
 import io.quorate.environment.MemoryBudget;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.environment.simulated.SimulatedWorld;
-import io.quorate.metadata.TableMetadata;
+import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.node.clients.CqlServer;
 import io.quorate.node.config.ConfigFile;
 import io.quorate.node.config.Machine;

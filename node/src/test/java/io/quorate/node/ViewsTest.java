@@ -2,7 +2,7 @@ package io.quorate.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.metadata.ViewMetadata;
+import io.quorate.metadata.schema.ViewMetadata;
 import io.quorate.node.SimulatedNode.Between;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.QueryParameters;

@@ -1,5 +1,6 @@
 package io.quorate.simulation;
 
+import io.quorate.simulation.cluster.Story;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 

@@ -13,6 +13,8 @@ import io.quorate.node.backup.BackupControl;
 import io.quorate.node.backup.BackupFolder;
 import io.quorate.node.backup.BackupSweep;
 import io.quorate.protocol.ConsistencyLevel;
+import io.quorate.simulation.cluster.SimulatedBackups;
+import io.quorate.simulation.cluster.Story;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -49,7 +51,7 @@ final class BackupClients extends SimulatedBackups implements Actor {
   }
 
   @Override
-  ObjectStore store() {
+  public ObjectStore store() {
     return storeWithKeys;
   }
 

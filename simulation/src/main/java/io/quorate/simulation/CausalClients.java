@@ -5,8 +5,10 @@ import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.environment.simulated.SimulatedWorld;
 import io.quorate.protocol.CausalContext;
 import io.quorate.protocol.ConsistencyLevel;
-import io.quorate.simulation.History.Operation;
-import io.quorate.simulation.History.Outcome;
+import io.quorate.simulation.cluster.Registers;
+import io.quorate.simulation.model.History;
+import io.quorate.simulation.model.History.Operation;
+import io.quorate.simulation.model.History.Outcome;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -32,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  * <p>If the nodes in the context are down, a request is refused. The client then begins again with
  * an empty context and without expectations.
  */
-final class CausalClients implements Actor {
+public final class CausalClients implements Actor {
   private static final int REGISTERS_PER_CLIENT = 2;
 
   private final SimulatedWorld world;
@@ -63,7 +65,7 @@ final class CausalClients implements Actor {
   /**
    * @param hosts returns the host to which a client sends its next request
    */
-  CausalClients(
+  public CausalClients(
       SimulatedWorld world,
       Registers registers,
       int firstRegister,
@@ -90,7 +92,7 @@ final class CausalClients implements Actor {
     begin();
   }
 
-  void begin() {
+  public void begin() {
     clients.forEach(Client::work);
   }
 
@@ -108,16 +110,16 @@ final class CausalClients implements Actor {
     violations.forEach(run.story::violate);
   }
 
-  boolean haveContexts() {
+  public boolean haveContexts() {
     return haveContexts;
   }
 
-  List<Operation> operations() {
+  public List<Operation> operations() {
     return operations;
   }
 
   /** Returns descriptions of the reads that returned an older value than expected. */
-  List<String> violations() {
+  public List<String> violations() {
     return violations;
   }
 

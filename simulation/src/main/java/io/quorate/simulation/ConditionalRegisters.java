@@ -12,7 +12,7 @@ import io.quorate.environment.simulated.Linearizability.Operation;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.environment.simulated.SimulatedWorld;
 import io.quorate.metadata.MetadataChange;
-import io.quorate.metadata.TableMetadata;
+import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.protocol.BoundValues;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.ErrorCode;
@@ -24,6 +24,11 @@ import io.quorate.protocol.Request;
 import io.quorate.protocol.RequestCodec;
 import io.quorate.protocol.types.ByteSink;
 import io.quorate.protocol.types.CqlType.Scalar;
+import io.quorate.simulation.cluster.KeyedTables;
+import io.quorate.simulation.cluster.Registers;
+import io.quorate.simulation.cluster.SimulatedCluster;
+import io.quorate.simulation.model.ElleHistory;
+import io.quorate.simulation.model.RecordedOperation;
 import io.quorate.sstable.row.FragmentWriter;
 import io.quorate.sstable.row.Lifetime;
 import io.quorate.sstable.row.ReadLimits;
@@ -39,7 +44,7 @@ import org.jspecify.annotations.Nullable;
  * history of each register must be linearisable. Each value is written only once, so the history
  * shows which update a read has seen.
  */
-final class ConditionalRegisters implements Actor {
+public final class ConditionalRegisters implements Actor {
   private static final UUID TABLE_ID = new UUID(0x7265676973746572L, 3);
   private static final int REGISTERS = 6;
   private static final long REQUEST_NANOS = TimeUnit.SECONDS.toNanos(2);
@@ -65,7 +70,7 @@ final class ConditionalRegisters implements Actor {
   }
 
   /** The change that creates the table. The keyspace must exist. */
-  static MetadataChange creation() {
+  public static MetadataChange creation() {
     return new MetadataChange.CreateTable(TABLE, false);
   }
 
@@ -164,7 +169,7 @@ final class ConditionalRegisters implements Actor {
   }
 
   /** Reads a register at a node. */
-  static void read(
+  public static void read(
       SimulatedCluster cluster,
       SimulatedHost host,
       int register,
@@ -215,7 +220,7 @@ final class ConditionalRegisters implements Actor {
   }
 
   /** Sends a conditional update to a node. */
-  static void swap(
+  public static void swap(
       SimulatedCluster cluster,
       SimulatedHost host,
       Swap statement,
@@ -241,7 +246,7 @@ final class ConditionalRegisters implements Actor {
   }
 
   /** {@code UPDATE … SET v = next WHERE k = register IF v = expected}; no row counts as 0. */
-  record Swap(int register, long expected, long next) implements SerialStatement {
+  public record Swap(int register, long expected, long next) implements SerialStatement {
     /** Encodes the statement as CQL, as the node of a client does. */
     @Override
     public long longestLifetimeSeconds() {

@@ -10,10 +10,13 @@ import io.quorate.environment.Done;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.environment.simulated.SimulatedWorld;
 import io.quorate.metadata.MetadataChange;
-import io.quorate.metadata.TableMetadata;
+import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.Murmur3;
 import io.quorate.protocol.types.CqlType.Scalar;
+import io.quorate.simulation.cluster.KeyedTables;
+import io.quorate.simulation.cluster.Registers;
+import io.quorate.simulation.cluster.SimulatedCluster;
 import io.quorate.sstable.row.FragmentReader;
 import io.quorate.sstable.row.FragmentWriter;
 import io.quorate.sstable.row.ReadLimits;
@@ -30,7 +33,7 @@ import java.util.concurrent.TimeUnit;
  * nodes. At the end each counter must have all increments that were acknowledged at QUORUM, and
  * none that was refused.
  */
-final class Counters implements Actor {
+public final class Counters implements Actor {
   private static final UUID TABLE_ID = new UUID(0x636F756E74657273L, 1);
   private static final byte[] ROW_KEY = {0x40};
   private static final int COUNTERS = 6;
@@ -62,7 +65,7 @@ final class Counters implements Actor {
   }
 
   /** The change that creates the table. The keyspace must exist. */
-  static MetadataChange creation() {
+  public static MetadataChange creation() {
     return new MetadataChange.CreateTable(TABLE, false);
   }
 
@@ -120,7 +123,7 @@ final class Counters implements Actor {
   }
 
   /** Adds 1 to a counter. */
-  static void add(
+  public static void add(
       SimulatedCluster cluster,
       SimulatedHost host,
       int counter,
@@ -180,7 +183,7 @@ final class Counters implements Actor {
   }
 
   /** Reads a counter from all replicas. Returns -1 when that fails. */
-  static long read(SimulatedCluster cluster, int counter) {
+  public static long read(SimulatedCluster cluster, int counter) {
     SimulatedWorld world = cluster.world();
     long[] found = {-1};
     List<SimulatedHost> hosts = cluster.dataHosts();

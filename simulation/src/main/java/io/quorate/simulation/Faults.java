@@ -2,6 +2,7 @@ package io.quorate.simulation;
 
 import io.quorate.environment.Randomness;
 import io.quorate.environment.simulated.SimulatedHost;
+import io.quorate.simulation.cluster.Operator;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;

@@ -6,6 +6,8 @@ import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.ErrorCode;
 import io.quorate.protocol.QueryParameters;
 import io.quorate.protocol.Response;
+import io.quorate.simulation.cluster.CqlClient;
+import io.quorate.simulation.cluster.Story;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;

@@ -3,7 +3,7 @@ package io.quorate.simulation;
 import io.quorate.environment.Answer;
 import io.quorate.environment.Randomness;
 import io.quorate.environment.simulated.SimulatedWorld;
-import io.quorate.metadata.TableMetadata;
+import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.node.RunningNode;
 import io.quorate.protocol.Response;
 import java.util.ArrayList;

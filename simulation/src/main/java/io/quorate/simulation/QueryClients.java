@@ -5,6 +5,8 @@ import io.quorate.protocol.BoundValues;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.QueryParameters;
 import io.quorate.protocol.Response;
+import io.quorate.simulation.model.ModelQuery;
+import io.quorate.simulation.model.TableModel;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.SequencedSet;

@@ -2,7 +2,9 @@ package io.quorate.simulation;
 
 import com.fasterxml.jackson.jr.ob.JSON;
 import io.quorate.environment.Randomness;
-import io.quorate.simulation.TableModel.Row;
+import io.quorate.simulation.model.ModelQuery;
+import io.quorate.simulation.model.TableModel;
+import io.quorate.simulation.model.TableModel.Row;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;

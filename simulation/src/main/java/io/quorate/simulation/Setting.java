@@ -5,6 +5,7 @@ import io.quorate.environment.encrypted.KeySource;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.node.metadata.VoterPolicy;
 import io.quorate.node.ownership.OwnershipPolicy;
+import io.quorate.simulation.cluster.SimulatedCluster;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;

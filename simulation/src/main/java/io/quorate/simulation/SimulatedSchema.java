@@ -1,11 +1,14 @@
 package io.quorate.simulation;
 
 import io.quorate.environment.simulated.SimulatedHost;
-import io.quorate.metadata.KeyspaceMetadata;
 import io.quorate.metadata.MetadataChange;
-import io.quorate.metadata.Replication;
-import io.quorate.metadata.TableMetadata;
+import io.quorate.metadata.schema.KeyspaceMetadata;
+import io.quorate.metadata.schema.Replication;
+import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.protocol.ConsistencyLevel;
+import io.quorate.simulation.cluster.Registers;
+import io.quorate.simulation.cluster.SimulatedCluster;
+import io.quorate.simulation.model.History;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -10,6 +10,8 @@ import io.quorate.protocol.CustomPayload;
 import io.quorate.protocol.ErrorCode;
 import io.quorate.protocol.QueryParameters;
 import io.quorate.protocol.Response;
+import io.quorate.simulation.cluster.CqlClient;
+import io.quorate.simulation.cluster.SimulatedCluster;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;

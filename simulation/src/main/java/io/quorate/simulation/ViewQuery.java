@@ -2,7 +2,9 @@ package io.quorate.simulation;
 
 import io.quorate.environment.Randomness;
 import io.quorate.protocol.Murmur3;
-import io.quorate.simulation.TableModel.Row;
+import io.quorate.simulation.model.ModelQuery;
+import io.quorate.simulation.model.TableModel;
+import io.quorate.simulation.model.TableModel.Row;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Comparator;

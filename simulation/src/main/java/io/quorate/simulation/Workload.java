@@ -1,5 +1,6 @@
 package io.quorate.simulation;
 
+import io.quorate.simulation.cluster.Story;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;

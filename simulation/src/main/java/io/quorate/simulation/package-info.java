@@ -2,8 +2,16 @@
  * Simulations of whole clusters of real nodes in one thread, with faults, workloads, histories and
  * checkers.
  *
+ * <p>Each package may use only the packages below it:
+ *
+ * <pre>
+ * simulation.lab      experiments that explain the store, and its costs in large clusters
+ * simulation          scenarios, workloads and faults
+ * simulation.cluster  the simulated cluster, its clients and its operator
+ * simulation.model    histories and models, which check answers and need no cluster
+ * </pre>
+ *
  * <ul>
- *   <li>{@link io.quorate.simulation.SimulatedCluster}: nodes on simulated hosts.
  *   <li>{@link io.quorate.simulation.Scenario}: draws the {@link io.quorate.simulation.Recipe} of a
  *       seed from {@link io.quorate.simulation.Workload}, {@link io.quorate.simulation.Fault} and
  *       {@link io.quorate.simulation.Setting}, by the rules of {@code Combinations}. Tests add a
@@ -18,9 +26,9 @@
  *   <li>{@code Actor}: the clients of a workload and their checker. {@code SimulatedSchema} creates
  *       their tables.
  *   <li>{@code RegisterClients} and {@code CausalClients} use {@code Registers}, and record a
- *       {@link io.quorate.simulation.History}. {@code Counters}, {@code ConditionalRegisters},
- *       {@code MetadataRegister}, {@code SchemaClient} and {@code DeletedRows} have tables of their
- *       own.
+ *       {@link io.quorate.simulation.model.History}. {@code Counters}, {@code
+ *       ConditionalRegisters}, {@code MetadataRegister}, {@code SchemaClient} and {@code
+ *       DeletedRows} have tables of their own.
  *   <li>{@code ModelClients} compare answers with a model: {@code QueryClients} those to a {@code
  *       RandomQuery} or a {@code ViewQuery} with a {@code TableModel}, and {@code SearchClients}
  *       those to vector searches.
@@ -29,17 +37,6 @@
  *       strict serializability.
  *   <li>{@code BackupClients} and {@code BankRestores} check backups, with {@code SimulatedBackups}
  *       and {@code SimulatedRestore}.
- *   <li>{@link io.quorate.simulation.SizeSimulation}: measures the costs of a node in a cluster of
- *       up to a thousand nodes.
- *   <li>{@link io.quorate.simulation.AbsenceLab}: shows a long absence on two tables, one of which
- *       purges tombstones by age.
- *   <li>{@link io.quorate.simulation.BankLab}: compares transfers between {@code Accounts} by
- *       logged batches and by transactions.
- *   <li>{@link io.quorate.simulation.Lab}: compares the consistency levels and the metadata ring in
- *       a network partition. {@code Additions}: clients that add to the same numbers. {@link
- *       io.quorate.simulation.Strip}: their requests over time.
- *   <li>{@link io.quorate.simulation.ElleHistory}: the conditional updates or transactions of a
- *       run, as input for {@code elle-cli}.
  * </ul>
  *
  * <p>Everything is single-threaded. A run depends only on its seed.

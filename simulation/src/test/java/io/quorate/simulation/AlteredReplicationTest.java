@@ -4,12 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.environment.simulated.Seeds;
 import io.quorate.environment.simulated.SimulatedHost;
-import io.quorate.metadata.KeyspaceMetadata;
 import io.quorate.metadata.MetadataChange;
-import io.quorate.metadata.Replication;
+import io.quorate.metadata.schema.KeyspaceMetadata;
+import io.quorate.metadata.schema.Replication;
 import io.quorate.simulation.FlawedMessaging.Flaw;
-import io.quorate.simulation.History.Outcome;
 import io.quorate.simulation.OwnershipRun.Moment;
+import io.quorate.simulation.cluster.Registers;
+import io.quorate.simulation.model.History.Outcome;
 import io.quorate.sstable.commitlog.SyncMode;
 import java.util.ArrayList;
 import java.util.List;

@@ -28,7 +28,7 @@ final class BackupMistakes {
               2,
               "lacks rows",
               new Edit(
-                  "sstable.maintenance.Snapshots",
+                  "sstable.snapshot.Snapshots",
                   "request.tables().keySet()::contains",
                   "id -> false")),
           new PlantedMistake(

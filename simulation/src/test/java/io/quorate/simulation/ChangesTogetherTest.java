@@ -4,14 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.metadata.ClusterMetadata;
-import io.quorate.metadata.KeyspaceMetadata;
 import io.quorate.metadata.MetadataChange;
 import io.quorate.metadata.NodeInfo;
-import io.quorate.metadata.Replication;
 import io.quorate.metadata.Transition;
+import io.quorate.metadata.schema.KeyspaceMetadata;
+import io.quorate.metadata.schema.Replication;
 import io.quorate.simulation.FlawedMessaging.Flaw;
-import io.quorate.simulation.History.Outcome;
 import io.quorate.simulation.OwnershipRun.Moment;
+import io.quorate.simulation.cluster.Registers;
+import io.quorate.simulation.model.History.Outcome;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;

@@ -15,6 +15,7 @@ import io.quorate.node.api.HistoryAnswers.Event;
 import io.quorate.node.api.HistoryAnswers.MetricSeries;
 import io.quorate.node.api.Json;
 import io.quorate.raft.RaftRole;
+import io.quorate.simulation.cluster.SimulatedCluster;
 import java.io.IOException;
 import java.util.List;
 import java.util.Objects;

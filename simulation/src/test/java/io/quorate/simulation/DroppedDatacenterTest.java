@@ -7,6 +7,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.environment.simulated.SimulatedWorld;
 import io.quorate.protocol.ConsistencyLevel;
+import io.quorate.simulation.cluster.Accounts;
+import io.quorate.simulation.cluster.SimulatedCluster;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

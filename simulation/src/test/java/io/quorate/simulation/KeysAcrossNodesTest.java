@@ -8,6 +8,8 @@ import io.quorate.protocol.QueryParameters;
 import io.quorate.protocol.Response;
 import io.quorate.protocol.types.CqlType;
 import io.quorate.protocol.types.ValueFormat;
+import io.quorate.simulation.cluster.CqlClient;
+import io.quorate.simulation.cluster.SimulatedCluster;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

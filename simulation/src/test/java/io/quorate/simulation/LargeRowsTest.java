@@ -12,6 +12,8 @@ import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.QueryParameters;
 import io.quorate.protocol.Response;
 import io.quorate.protocol.types.ValueFormat;
+import io.quorate.simulation.cluster.CqlClient;
+import io.quorate.simulation.cluster.SimulatedCluster;
 import io.quorate.sstable.row.RowSizes;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

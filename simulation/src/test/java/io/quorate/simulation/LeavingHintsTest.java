@@ -10,7 +10,7 @@ import io.quorate.metadata.Transition;
 import io.quorate.node.state.NodeState;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.simulation.FlawedMessaging.Flaw;
-import io.quorate.simulation.History.Outcome;
+import io.quorate.simulation.model.History.Outcome;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;

@@ -6,6 +6,7 @@ import io.netty.buffer.Unpooled;
 import io.quorate.coordinator.internode.Verb;
 import io.quorate.environment.Messaging;
 import io.quorate.environment.simulated.SimulatedHost;
+import io.quorate.simulation.cluster.MessageTap;
 import java.util.Arrays;
 import net.jpountz.lz4.LZ4Factory;
 

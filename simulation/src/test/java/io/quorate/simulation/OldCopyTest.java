@@ -6,6 +6,9 @@ import io.quorate.environment.simulated.SimulatedFileSystem;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.environment.simulated.SimulatedWorld;
 import io.quorate.node.state.NodeState;
+import io.quorate.simulation.cluster.Registers;
+import io.quorate.simulation.cluster.SimulatedCluster;
+import io.quorate.simulation.model.History;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 

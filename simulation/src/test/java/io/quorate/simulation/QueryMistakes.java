@@ -108,7 +108,9 @@ final class QueryMistakes {
               "KEEPS_AN_EXPIRED_KEY",
               1,
               new Edit(
-                  "metadata.ViewKeys", "row.isLiveCell(nowSeconds)", "row.isLiveCell(ANY_TIME)"),
+                  "metadata.schema.ViewKeys",
+                  "row.isLiveCell(nowSeconds)",
+                  "row.isLiveCell(ANY_TIME)"),
               new Edit("coordinator.replica.ViewWalk", "request.limits().nowSeconds()", "0")),
           mistake(
               Scenario.VIEWS,

@@ -7,6 +7,7 @@ import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.simulation.Mutant.Edit;
+import io.quorate.simulation.cluster.SmallRows;
 import java.util.Collection;
 import java.util.List;
 import java.util.UUID;

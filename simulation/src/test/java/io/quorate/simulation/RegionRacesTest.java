@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.simulation.RegionsCluster.Result;
+import io.quorate.simulation.cluster.MessageTap;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;

@@ -55,7 +55,7 @@ final class RepairMistakes {
               1,
               List.of(Fault.IMPORTS),
               new Edit(
-                  "sstable.maintenance.SnapshotImport",
+                  "sstable.snapshot.SnapshotImport",
                   "oldestMicros(piece) < purgedMicros",
                   "false")),
           mistake(

@@ -11,6 +11,7 @@ import io.quorate.metadata.MetadataChange;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.metadata.roles.Role;
 import io.quorate.metadata.roles.Roles;
+import io.quorate.simulation.cluster.SimulatedCluster;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;

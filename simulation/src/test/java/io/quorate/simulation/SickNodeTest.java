@@ -8,6 +8,7 @@ import io.quorate.node.monitor.AdministeredNode;
 import io.quorate.node.monitor.ProblemWatch;
 import io.quorate.node.state.Problem;
 import io.quorate.raft.RaftRole;
+import io.quorate.simulation.cluster.SimulatedCluster;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;

@@ -22,6 +22,8 @@ import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.Murmur3;
 import io.quorate.protocol.QueryParameters;
 import io.quorate.protocol.Response;
+import io.quorate.simulation.cluster.CqlClient;
+import io.quorate.simulation.cluster.SimulatedCluster;
 import io.quorate.sstable.ReadCommand;
 import io.quorate.sstable.StorageEngine;
 import io.quorate.sstable.row.ReadLimits;

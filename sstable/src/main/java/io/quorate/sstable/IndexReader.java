@@ -2,8 +2,8 @@ package io.quorate.sstable;
 
 import io.quorate.environment.Answer;
 import io.quorate.environment.Shard;
-import io.quorate.sstable.file.BlockBuffers;
-import io.quorate.sstable.file.BlockNotResident;
+import io.quorate.sstable.block.BlockBuffers;
+import io.quorate.sstable.block.BlockNotResident;
 import io.quorate.sstable.file.SSTable;
 import io.quorate.sstable.index.CandidateSearch;
 import io.quorate.sstable.index.Candidates;

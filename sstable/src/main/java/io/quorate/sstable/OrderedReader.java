@@ -1,8 +1,8 @@
 package io.quorate.sstable;
 
 import io.quorate.environment.Answer;
-import io.quorate.sstable.file.BlockBuffers;
-import io.quorate.sstable.file.BlockNotResident;
+import io.quorate.sstable.block.BlockBuffers;
+import io.quorate.sstable.block.BlockNotResident;
 import io.quorate.sstable.file.SSTable;
 import io.quorate.sstable.index.OrderedSearch;
 import io.quorate.sstable.index.ScannedPostings;

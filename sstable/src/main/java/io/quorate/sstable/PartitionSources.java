@@ -1,6 +1,6 @@
 package io.quorate.sstable;
 
-import io.quorate.sstable.file.BlockBuffers;
+import io.quorate.sstable.block.BlockBuffers;
 import io.quorate.sstable.file.SSTable;
 import io.quorate.sstable.file.SSTableStatistics;
 import io.quorate.sstable.memtable.Memtable;

@@ -2,7 +2,7 @@ package io.quorate.sstable;
 
 import io.quorate.environment.Answer;
 import io.quorate.environment.Shard;
-import io.quorate.sstable.file.BlockBuffers;
+import io.quorate.sstable.block.BlockBuffers;
 import io.quorate.sstable.file.SSTable;
 import io.quorate.sstable.index.OrderedSearch;
 import io.quorate.sstable.index.ScannedPostings;

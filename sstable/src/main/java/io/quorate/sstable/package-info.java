@@ -6,11 +6,13 @@
  * <pre>
  * sstable              the engine: writes, reads, flushes, recovery
  * sstable.transfer     SSTables that move between nodes
- * sstable.maintenance  compaction, verification, snapshots
+ * sstable.snapshot     snapshots, and their export and import
+ * sstable.maintenance  compaction, cleanup, verification
  * sstable.table        the SSTables and settings of each table
  * sstable.compaction   the decisions which SSTables are merged
  * sstable.commitlog    durability of writes, replay
  * sstable.file         SSTables
+ * sstable.block        the blocks of SSTables, and their cache
  * sstable.memtable     recent updates in memory
  * sstable.index        terms and searches of secondary indexes
  * sstable.row          the encoding of rows, and merging

@@ -1,7 +1,7 @@
 package io.quorate.sstable;
 
 import io.quorate.environment.FileSystem;
-import io.quorate.sstable.file.BlockCache;
+import io.quorate.sstable.block.BlockCache;
 import io.quorate.sstable.file.SSTable;
 import io.quorate.sstable.memtable.Memtable;
 import io.quorate.sstable.row.EntryCursor;

@@ -1,8 +1,8 @@
 package io.quorate.sstable;
 
+import io.quorate.sstable.block.BlockCompression;
 import io.quorate.sstable.commitlog.SyncMode;
 import io.quorate.sstable.compaction.CompactionSettings;
-import io.quorate.sstable.file.BlockCompression;
 import io.quorate.sstable.maintenance.CompactionOptions;
 import io.quorate.sstable.row.RowSizes;
 import io.quorate.sstable.table.TableSettings;

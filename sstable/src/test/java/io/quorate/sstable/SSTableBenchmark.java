@@ -2,8 +2,8 @@ package io.quorate.sstable;
 
 import io.quorate.environment.FileSystem;
 import io.quorate.environment.real.RealEnvironment;
-import io.quorate.sstable.file.BlockBuffers;
-import io.quorate.sstable.file.BlockCache;
+import io.quorate.sstable.block.BlockBuffers;
+import io.quorate.sstable.block.BlockCache;
 import io.quorate.sstable.file.SSTable;
 import io.quorate.sstable.memtable.Memtable;
 import io.quorate.sstable.row.FragmentAssembler;

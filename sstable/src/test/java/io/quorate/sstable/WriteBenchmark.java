@@ -4,7 +4,7 @@ import io.quorate.environment.Answer;
 import io.quorate.environment.FileSystem;
 import io.quorate.environment.Shard;
 import io.quorate.environment.real.RealEnvironment;
-import io.quorate.sstable.file.BlockCache;
+import io.quorate.sstable.block.BlockCache;
 import io.quorate.sstable.file.BlockLimit;
 import io.quorate.sstable.file.SSTable;
 import io.quorate.sstable.memtable.Memtable;

@@ -1,7 +1,7 @@
 package io.quorate.tools;
 
-import io.quorate.simulation.Strip;
-import io.quorate.simulation.Strip.Second;
+import io.quorate.simulation.lab.Strip;
+import io.quorate.simulation.lab.Strip.Second;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;

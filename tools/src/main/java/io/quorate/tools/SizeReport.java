@@ -1,8 +1,8 @@
 package io.quorate.tools;
 
-import io.quorate.simulation.SizeSimulation;
-import io.quorate.simulation.SizeSimulation.Costs;
-import io.quorate.simulation.SizeSimulation.Phase;
+import io.quorate.simulation.lab.SizeSimulation;
+import io.quorate.simulation.lab.SizeSimulation.Costs;
+import io.quorate.simulation.lab.SizeSimulation.Phase;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

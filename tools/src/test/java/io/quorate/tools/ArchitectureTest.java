@@ -17,6 +17,7 @@ import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.lang.ArchRule;
 import io.quorate.sstable.StorageEngine;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -82,13 +83,32 @@ class ArchitectureTest {
           "io.quorate.sstable.row",
           "io.quorate.sstable.index",
           "io.quorate.sstable.memtable",
+          "io.quorate.sstable.block",
           "io.quorate.sstable.file",
           "io.quorate.sstable.commitlog",
           "io.quorate.sstable.compaction",
           "io.quorate.sstable.table",
           "io.quorate.sstable.maintenance",
+          "io.quorate.sstable.snapshot",
           "io.quorate.sstable.transfer",
           "io.quorate.sstable");
+
+  /** The packages of the metadata, in the same order. */
+  private static final List<String> METADATA_PACKAGES =
+      List.of(
+          "io.quorate.metadata.schema",
+          "io.quorate.metadata.roles",
+          "io.quorate.metadata",
+          "io.quorate.metadata.codec",
+          "io.quorate.metadata.restore");
+
+  /** The packages of the simulation, in the same order. */
+  private static final List<String> SIMULATION_PACKAGES =
+      List.of(
+          "io.quorate.simulation.model",
+          "io.quorate.simulation.cluster",
+          "io.quorate.simulation",
+          "io.quorate.simulation.lab");
 
   /** The packages of the coordinator, in the same order. */
   private static final List<String> COORDINATOR_PACKAGES =
@@ -106,6 +126,7 @@ class ArchitectureTest {
           "io.quorate.coordinator.paxos",
           "io.quorate.coordinator.transaction",
           "io.quorate.coordinator.repair",
+          "io.quorate.coordinator.stream",
           "io.quorate.coordinator");
 
   /** The packages of the language, in the same order. */
@@ -164,13 +185,13 @@ class ArchitectureTest {
           "io.quorate.sstable.maintenance.CompactionHistory",
           "io.quorate.sstable.maintenance.CompactionOptions",
           "io.quorate.sstable.maintenance.CompactionStats",
-          "io.quorate.sstable.maintenance.Exports",
-          "io.quorate.sstable.maintenance.LaterWrites",
+          "io.quorate.sstable.snapshot.Exports",
+          "io.quorate.sstable.snapshot.LaterWrites",
           "io.quorate.sstable.maintenance.Maintenance",
-          "io.quorate.sstable.maintenance.SnapshotExport",
-          "io.quorate.sstable.maintenance.SnapshotImport",
-          "io.quorate.sstable.maintenance.SnapshotManifest",
-          "io.quorate.sstable.maintenance.Snapshots",
+          "io.quorate.sstable.snapshot.SnapshotExport",
+          "io.quorate.sstable.snapshot.SnapshotImport",
+          "io.quorate.sstable.snapshot.SnapshotManifest",
+          "io.quorate.sstable.snapshot.Snapshots",
           "io.quorate.sstable.transfer.Chunk",
           "io.quorate.sstable.transfer.FileTransfers",
           "io.quorate.sstable.transfer.IncomingFiles",
@@ -256,6 +277,16 @@ class ArchitectureTest {
   }
 
   @Test
+  void packagesOfTheMetadataUseOnlyLowerPackages() {
+    useOnlyLowerPackages(METADATA_PACKAGES);
+  }
+
+  @Test
+  void packagesOfTheSimulationUseOnlyLowerPackages() {
+    useOnlyLowerPackages(SIMULATION_PACKAGES);
+  }
+
+  @Test
   void packagesOfTheCoordinatorUseOnlyLowerPackages() {
     useOnlyLowerPackages(COORDINATOR_PACKAGES);
   }
@@ -272,7 +303,7 @@ class ArchitectureTest {
 
   private static void useOnlyLowerPackages(List<String> packages) {
     Set<String> found = classes.stream().map(JavaClass::getPackageName).collect(Collectors.toSet());
-    String top = packages.getLast();
+    String top = Collections.min(packages);
     assertThat(packages)
         .as("all packages of %s", top)
         .containsExactlyInAnyOrderElementsOf(

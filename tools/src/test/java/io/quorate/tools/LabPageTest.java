@@ -2,8 +2,8 @@ package io.quorate.tools;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.simulation.Strip;
-import io.quorate.simulation.Strip.Second;
+import io.quorate.simulation.lab.Strip;
+import io.quorate.simulation.lab.Strip.Second;
 import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.Test;

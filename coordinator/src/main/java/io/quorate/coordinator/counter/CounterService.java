@@ -14,7 +14,7 @@ import io.quorate.environment.Clock;
 import io.quorate.environment.Done;
 import io.quorate.environment.Endpoint;
 import io.quorate.environment.Environment;
-import io.quorate.metadata.TableMetadata;
+import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.sstable.row.Mutation;
 import java.util.concurrent.atomic.AtomicLong;

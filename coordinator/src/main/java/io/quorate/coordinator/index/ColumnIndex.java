@@ -1,10 +1,10 @@
 package io.quorate.coordinator.index;
 
-import io.quorate.metadata.ColumnMetadata;
-import io.quorate.metadata.ColumnMetadata.Kind;
-import io.quorate.metadata.IndexMetadata;
-import io.quorate.metadata.IndexMetadata.Target;
-import io.quorate.metadata.TableMetadata;
+import io.quorate.metadata.schema.ColumnMetadata;
+import io.quorate.metadata.schema.ColumnMetadata.Kind;
+import io.quorate.metadata.schema.IndexMetadata;
+import io.quorate.metadata.schema.IndexMetadata.Target;
+import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.protocol.Murmur3;
 import io.quorate.protocol.types.BigEndian;
 import io.quorate.protocol.types.ByteComparable;

@@ -1,6 +1,6 @@
 package io.quorate.coordinator.index;
 
-import io.quorate.metadata.IndexMetadata;
+import io.quorate.metadata.schema.IndexMetadata;
 import java.nio.charset.StandardCharsets;
 import java.text.Normalizer;
 import java.util.List;

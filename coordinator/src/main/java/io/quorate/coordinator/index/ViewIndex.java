@@ -1,7 +1,7 @@
 package io.quorate.coordinator.index;
 
-import io.quorate.metadata.TableMetadata;
-import io.quorate.metadata.ViewKeys;
+import io.quorate.metadata.schema.TableMetadata;
+import io.quorate.metadata.schema.ViewKeys;
 import io.quorate.sstable.index.SecondaryIndex;
 import io.quorate.sstable.row.RowReader;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.quorate.coordinator.lock;
 
 import io.quorate.metadata.ClusterMetadata;
-import io.quorate.metadata.TableMetadata;
+import io.quorate.metadata.schema.TableMetadata;
 import java.util.List;
 import java.util.UUID;
 

@@ -1,8 +1,8 @@
 package io.quorate.coordinator.lock;
 
 import io.quorate.coordinator.request.RequestFailure;
-import io.quorate.metadata.ColumnMetadata;
-import io.quorate.metadata.TableMetadata;
+import io.quorate.metadata.schema.ColumnMetadata;
+import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.protocol.types.CqlType;
 import io.quorate.sstable.row.FragmentOverlap;
 import io.quorate.sstable.row.Mutation;

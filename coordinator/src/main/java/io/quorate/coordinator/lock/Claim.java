@@ -1,8 +1,8 @@
 package io.quorate.coordinator.lock;
 
 import io.quorate.coordinator.request.Transaction;
-import io.quorate.metadata.ColumnMetadata;
-import io.quorate.metadata.TableMetadata;
+import io.quorate.metadata.schema.ColumnMetadata;
+import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.sstable.row.ReadLimits;
 import io.quorate.sstable.row.RowKeys;
 import io.quorate.sstable.row.Slice;

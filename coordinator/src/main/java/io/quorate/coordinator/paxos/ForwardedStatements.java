@@ -15,7 +15,7 @@ import io.quorate.coordinator.request.SerialStatement.Outcome;
 import io.quorate.environment.Answer;
 import io.quorate.environment.Endpoint;
 import io.quorate.metadata.NodeInfo;
-import io.quorate.metadata.TableMetadata;
+import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.sstable.row.ReadLimits;
 import java.util.Arrays;
 import java.util.concurrent.atomic.AtomicLong;

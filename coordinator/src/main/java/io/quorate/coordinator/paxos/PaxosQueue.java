@@ -24,7 +24,7 @@ import io.quorate.environment.Shard;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.Feature;
 import io.quorate.metadata.NodeInfo;
-import io.quorate.metadata.TableMetadata;
+import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.WriteType;
 import io.quorate.sstable.row.FragmentDiff;

@@ -10,7 +10,7 @@ import io.quorate.coordinator.replica.AwaitedRange;
 import io.quorate.coordinator.replica.AwaitedUpdates;
 import io.quorate.coordinator.replica.ReadCodec;
 import io.quorate.metadata.ClusterMetadata;
-import io.quorate.metadata.TableMetadata;
+import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.Murmur3;
 import io.quorate.sstable.row.Digest;

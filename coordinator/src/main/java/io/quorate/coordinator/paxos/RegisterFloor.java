@@ -8,7 +8,7 @@ import io.quorate.environment.Clock;
 import io.quorate.environment.Done;
 import io.quorate.environment.Shard;
 import io.quorate.environment.Shards;
-import io.quorate.metadata.InternalTable;
+import io.quorate.metadata.schema.InternalTable;
 import io.quorate.protocol.Murmur3;
 import io.quorate.sstable.ReadCommand;
 import io.quorate.sstable.commitlog.SyncStart;

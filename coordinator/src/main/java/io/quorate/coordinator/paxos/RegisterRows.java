@@ -4,7 +4,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.quorate.coordinator.request.StatementOutcome;
-import io.quorate.metadata.InternalTable;
+import io.quorate.metadata.schema.InternalTable;
 import io.quorate.sstable.row.ByteReader;
 import io.quorate.sstable.row.FragmentReader;
 import io.quorate.sstable.row.FragmentWriter;

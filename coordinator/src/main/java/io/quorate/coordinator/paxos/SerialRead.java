@@ -2,7 +2,7 @@ package io.quorate.coordinator.paxos;
 
 import io.quorate.coordinator.request.PartitionRead;
 import io.quorate.coordinator.request.SerialStatement;
-import io.quorate.metadata.TableMetadata;
+import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.sstable.row.ReadLimits;
 
 /** A read at SERIAL or LOCAL_SERIAL: a conditional update that never changes anything. */

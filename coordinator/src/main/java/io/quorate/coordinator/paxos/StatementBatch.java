@@ -9,7 +9,7 @@ import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.coordinator.request.SerialStatement;
 import io.quorate.coordinator.request.SerialStatement.Outcome;
 import io.quorate.coordinator.request.StatementOutcome;
-import io.quorate.metadata.RowCopies;
+import io.quorate.metadata.schema.RowCopies;
 import io.quorate.sstable.row.FragmentMerger;
 import io.quorate.sstable.row.FragmentReader;
 import io.quorate.sstable.row.Mutation;

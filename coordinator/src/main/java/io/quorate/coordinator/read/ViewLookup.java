@@ -12,7 +12,7 @@ import io.quorate.coordinator.request.RequestContext;
 import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.environment.Answer;
 import io.quorate.metadata.ClusterMetadata;
-import io.quorate.metadata.TableMetadata;
+import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.sstable.index.KeyRange;
 import io.quorate.sstable.row.PartitionRows;
 import io.quorate.sstable.row.ReadLimits;

@@ -2,7 +2,7 @@ package io.quorate.coordinator.read;
 
 import io.quorate.coordinator.replica.ViewRow;
 import io.quorate.coordinator.request.Coordinator;
-import io.quorate.metadata.ViewKeys;
+import io.quorate.metadata.schema.ViewKeys;
 import io.quorate.sstable.index.KeyRange;
 import io.quorate.sstable.row.FragmentReader;
 import io.quorate.sstable.row.FragmentWriter;

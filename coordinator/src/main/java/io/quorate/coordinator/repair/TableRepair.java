@@ -18,7 +18,7 @@ import io.quorate.environment.Throttle;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.metadata.RepairRounds;
-import io.quorate.metadata.TableMetadata;
+import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.sstable.row.Digest;
 import io.quorate.sstable.row.Purge;
 import io.quorate.sstable.row.RangePosition;

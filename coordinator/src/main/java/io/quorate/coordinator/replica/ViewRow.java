@@ -1,6 +1,6 @@
 package io.quorate.coordinator.replica;
 
-import io.quorate.metadata.ViewKeys;
+import io.quorate.metadata.schema.ViewKeys;
 import io.quorate.sstable.index.KeyRange;
 import io.quorate.sstable.row.ByteWriter;
 import io.quorate.sstable.row.CellSelection;

@@ -6,7 +6,7 @@ import io.quorate.environment.Answer;
 import io.quorate.environment.MemoryBudget;
 import io.quorate.environment.Shard;
 import io.quorate.environment.Shards;
-import io.quorate.metadata.ViewKeys;
+import io.quorate.metadata.schema.ViewKeys;
 import io.quorate.sstable.OrderedCommand;
 import io.quorate.sstable.ReadCommand;
 import io.quorate.sstable.StorageEngine;

@@ -3,7 +3,7 @@ package io.quorate.coordinator.request;
 import io.quorate.coordinator.index.IndexCondition;
 import io.quorate.environment.Answer;
 import io.quorate.environment.Done;
-import io.quorate.metadata.TableMetadata;
+import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.Murmur3;
 import io.quorate.sstable.index.Candidates;

@@ -1,6 +1,6 @@
 package io.quorate.coordinator.request;
 
-import io.quorate.metadata.TableMetadata;
+import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.sstable.row.ReadLimits;
 
 /** A read of one partition. */

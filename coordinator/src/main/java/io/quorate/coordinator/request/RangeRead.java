@@ -1,6 +1,6 @@
 package io.quorate.coordinator.request;
 
-import io.quorate.metadata.TableMetadata;
+import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.sstable.row.RangePosition;
 import io.quorate.sstable.row.ReadLimits;
 import org.jspecify.annotations.Nullable;

@@ -1,7 +1,7 @@
 package io.quorate.coordinator.request;
 
 import io.quorate.environment.Answer;
-import io.quorate.metadata.TableMetadata;
+import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.sstable.row.Lifetime;
 import io.quorate.sstable.row.ReadLimits;
 import io.quorate.sstable.row.ReadResult;

@@ -17,7 +17,7 @@ import io.quorate.environment.Clock;
 import io.quorate.environment.Done;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.NodeInfo;
-import io.quorate.metadata.TableMetadata;
+import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.sstable.row.Digest;
 import io.quorate.sstable.row.Mutation;
 import java.util.ArrayList;

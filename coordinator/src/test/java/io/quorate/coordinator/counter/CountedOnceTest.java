@@ -13,7 +13,7 @@ import io.quorate.environment.Done;
 import io.quorate.environment.Invariant;
 import io.quorate.environment.simulated.RecordedAnswer;
 import io.quorate.metadata.NodeInfo;
-import io.quorate.metadata.Replication;
+import io.quorate.metadata.schema.Replication;
 import io.quorate.protocol.ConsistencyLevel;
 import java.io.IOException;
 import java.util.ArrayList;

@@ -3,12 +3,12 @@ package io.quorate.coordinator.index;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.metadata.ColumnMetadata;
-import io.quorate.metadata.ColumnMetadata.Kind;
-import io.quorate.metadata.IndexMetadata;
-import io.quorate.metadata.IndexMetadata.Target;
-import io.quorate.metadata.TableMetadata;
-import io.quorate.metadata.TableOptions;
+import io.quorate.metadata.schema.ColumnMetadata;
+import io.quorate.metadata.schema.ColumnMetadata.Kind;
+import io.quorate.metadata.schema.IndexMetadata;
+import io.quorate.metadata.schema.IndexMetadata.Target;
+import io.quorate.metadata.schema.TableMetadata;
+import io.quorate.metadata.schema.TableOptions;
 import io.quorate.protocol.types.BigEndian;
 import io.quorate.protocol.types.CqlType.MapType;
 import io.quorate.protocol.types.CqlType.Scalar;

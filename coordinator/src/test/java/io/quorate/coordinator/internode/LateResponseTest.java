@@ -7,7 +7,7 @@ import io.quorate.coordinator.SimulatedReplicas.Peer;
 import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.environment.Done;
 import io.quorate.environment.simulated.RecordedAnswer;
-import io.quorate.metadata.Replication;
+import io.quorate.metadata.schema.Replication;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.ErrorDetails;
 import java.io.IOException;

@@ -15,7 +15,7 @@ import io.quorate.coordinator.request.SerialStatement;
 import io.quorate.environment.FileSystem;
 import io.quorate.environment.simulated.RecordedAnswer;
 import io.quorate.metadata.NodeInfo;
-import io.quorate.metadata.Replication;
+import io.quorate.metadata.schema.Replication;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.ErrorCode;
 import io.quorate.sstable.EngineOptions;

@@ -10,7 +10,7 @@ import io.quorate.coordinator.request.SerialStatement.Outcome;
 import io.quorate.environment.Answer;
 import io.quorate.environment.simulated.RecordedAnswer;
 import io.quorate.metadata.NodeInfo;
-import io.quorate.metadata.Replication;
+import io.quorate.metadata.schema.Replication;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.sstable.row.ReadResult;
 import java.io.IOException;

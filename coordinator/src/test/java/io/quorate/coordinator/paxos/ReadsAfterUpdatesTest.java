@@ -13,7 +13,7 @@ import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.coordinator.request.SerialStatement;
 import io.quorate.environment.simulated.RecordedAnswer;
 import io.quorate.metadata.NodeInfo;
-import io.quorate.metadata.Replication;
+import io.quorate.metadata.schema.Replication;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.sstable.RangeCommand;
 import io.quorate.sstable.row.RangePosition;

@@ -15,7 +15,7 @@ import io.quorate.environment.Randomness;
 import io.quorate.environment.simulated.Linearizability;
 import io.quorate.environment.simulated.Linearizability.Action;
 import io.quorate.environment.simulated.Linearizability.Operation;
-import io.quorate.metadata.Replication;
+import io.quorate.metadata.schema.Replication;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.sstable.row.PartitionRows;
 import io.quorate.sstable.row.RangePosition;

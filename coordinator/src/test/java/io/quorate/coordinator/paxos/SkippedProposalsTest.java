@@ -14,7 +14,7 @@ import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.coordinator.request.SerialStatement;
 import io.quorate.environment.Answer;
 import io.quorate.environment.simulated.RecordedAnswer;
-import io.quorate.metadata.Replication;
+import io.quorate.metadata.schema.Replication;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.sstable.ReadCommand;
 import io.quorate.sstable.row.ReadLimits;

@@ -11,7 +11,7 @@ import io.quorate.coordinator.request.StatementOutcome;
 import io.quorate.environment.Shard;
 import io.quorate.environment.simulated.RecordedAnswer;
 import io.quorate.environment.simulated.SimulatedWorld;
-import io.quorate.metadata.TableMetadata;
+import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.sstable.ReadEffort;
 import io.quorate.sstable.row.FragmentWriter;

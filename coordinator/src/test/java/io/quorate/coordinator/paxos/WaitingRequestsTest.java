@@ -12,7 +12,7 @@ import io.quorate.coordinator.replica.AwaitedUpdates;
 import io.quorate.coordinator.replica.ReadCodec;
 import io.quorate.coordinator.request.PartitionRead;
 import io.quorate.coordinator.request.RangeRead;
-import io.quorate.metadata.Replication;
+import io.quorate.metadata.schema.Replication;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.sstable.EngineOptions;
 import io.quorate.sstable.ReadEffort;

@@ -9,7 +9,7 @@ import io.quorate.coordinator.request.RangeRead;
 import io.quorate.coordinator.request.RequestContext;
 import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.environment.simulated.RecordedAnswer;
-import io.quorate.metadata.Replication;
+import io.quorate.metadata.schema.Replication;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.sstable.row.FragmentReader;
 import io.quorate.sstable.row.FragmentWriter;

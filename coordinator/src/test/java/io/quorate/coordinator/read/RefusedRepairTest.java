@@ -9,7 +9,7 @@ import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.environment.Done;
 import io.quorate.environment.FileSystem.Operation;
 import io.quorate.environment.simulated.RecordedAnswer;
-import io.quorate.metadata.Replication;
+import io.quorate.metadata.schema.Replication;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.ErrorDetails;
 import io.quorate.sstable.row.ReadResult;

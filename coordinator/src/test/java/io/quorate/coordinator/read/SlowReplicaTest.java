@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.coordinator.SimulatedReplicas;
 import io.quorate.coordinator.SimulatedReplicas.Peer;
 import io.quorate.environment.Answer;
-import io.quorate.metadata.Replication;
+import io.quorate.metadata.schema.Replication;
 import io.quorate.protocol.ConsistencyLevel;
 import java.io.IOException;
 import java.util.ArrayList;

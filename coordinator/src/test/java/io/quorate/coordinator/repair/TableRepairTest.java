@@ -11,7 +11,7 @@ import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.MetadataChange.BeginRound;
 import io.quorate.metadata.MetadataChange.CloseRound;
 import io.quorate.metadata.MetadataChange.EndComparison;
-import io.quorate.metadata.Replication;
+import io.quorate.metadata.schema.Replication;
 import io.quorate.sstable.row.FragmentWriter;
 import io.quorate.sstable.row.Purge;
 import io.quorate.sstable.row.RowKeys;

@@ -1,7 +1,7 @@
 package io.quorate.cql.expression;
 
-import io.quorate.metadata.ColumnMetadata;
-import io.quorate.metadata.TableMetadata;
+import io.quorate.metadata.schema.ColumnMetadata;
+import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.protocol.types.RowKey;
 import java.util.Arrays;
 import java.util.List;

@@ -2,8 +2,8 @@ package io.quorate.cql.expression;
 
 import io.quorate.cql.functions.ScalarFunction;
 import io.quorate.cql.request.Permissions;
-import io.quorate.metadata.TableMetadata;
 import io.quorate.metadata.roles.Permission;
+import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.protocol.types.BigEndian;
 import io.quorate.protocol.types.ByteSink;
 import io.quorate.protocol.types.CqlType;

@@ -2,7 +2,7 @@ package io.quorate.cql.expression;
 
 import io.quorate.cql.request.ExecutionContext;
 import io.quorate.cql.request.Work;
-import io.quorate.metadata.ColumnMetadata;
+import io.quorate.metadata.schema.ColumnMetadata;
 import io.quorate.protocol.types.ByteSink;
 import java.util.ArrayList;
 import java.util.Arrays;

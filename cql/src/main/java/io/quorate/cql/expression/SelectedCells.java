@@ -1,7 +1,7 @@
 package io.quorate.cql.expression;
 
 import io.quorate.cql.request.ExecutionContext;
-import io.quorate.metadata.ColumnMetadata;
+import io.quorate.metadata.schema.ColumnMetadata;
 import io.quorate.sstable.row.CellSelection;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

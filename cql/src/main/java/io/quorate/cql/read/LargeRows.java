@@ -5,7 +5,7 @@ import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.cql.expression.RowSource;
 import io.quorate.cql.request.ExecutionContext;
 import io.quorate.environment.Answer;
-import io.quorate.metadata.TableMetadata;
+import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.sstable.row.CellSelection;
 import io.quorate.sstable.row.FragmentReader;
 import io.quorate.sstable.row.PartitionRows;

@@ -6,7 +6,7 @@ import io.quorate.cql.expression.WantedCells;
 import io.quorate.cql.request.ExecutionContext;
 import io.quorate.cql.request.RequestException;
 import io.quorate.cql.where.RowFilter;
-import io.quorate.metadata.ColumnMetadata;
+import io.quorate.metadata.schema.ColumnMetadata;
 import io.quorate.sstable.row.FragmentMerger;
 import io.quorate.sstable.row.ReadLimits;
 import io.quorate.sstable.row.Slice;

@@ -4,7 +4,7 @@ import io.quorate.cql.expression.Aggregate;
 import io.quorate.cql.expression.ColumnValue;
 import io.quorate.cql.functions.Aggregates;
 import io.quorate.cql.where.RowFilter;
-import io.quorate.metadata.ColumnMetadata;
+import io.quorate.metadata.schema.ColumnMetadata;
 import io.quorate.sstable.row.ByteReader;
 import io.quorate.sstable.row.ByteWriter;
 import io.quorate.sstable.row.MalformedException;

@@ -9,7 +9,7 @@ import io.quorate.cql.system.VirtualTable;
 import io.quorate.cql.where.ClusteringSlices;
 import io.quorate.cql.where.RowFilter;
 import io.quorate.environment.Answer;
-import io.quorate.metadata.ColumnMetadata;
+import io.quorate.metadata.schema.ColumnMetadata;
 import io.quorate.protocol.Response;
 import io.quorate.protocol.types.ByteSink;
 import io.quorate.protocol.types.CqlType;

@@ -1,6 +1,6 @@
 package io.quorate.cql.request;
 
-import io.quorate.metadata.RowCopies;
+import io.quorate.metadata.schema.RowCopies;
 
 /**
  * The total size of the changes that one request writes. It is limited because a short request can

@@ -1,7 +1,7 @@
 package io.quorate.cql.request;
 
 import io.quorate.coordinator.request.Coordinator.TableMutation;
-import io.quorate.metadata.TableMetadata;
+import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.protocol.ErrorCode;
 import io.quorate.protocol.ErrorDetails;
 import io.quorate.sstable.row.Mutation;

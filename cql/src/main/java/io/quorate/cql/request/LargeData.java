@@ -2,8 +2,8 @@ package io.quorate.cql.request;
 
 import io.quorate.cql.system.OutlierText;
 import io.quorate.metadata.ClusterMetadata;
-import io.quorate.metadata.KeyspaceMetadata;
-import io.quorate.metadata.TableMetadata;
+import io.quorate.metadata.schema.KeyspaceMetadata;
+import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.sstable.row.Mutation;
 import io.quorate.sstable.row.Outlier;
 import io.quorate.sstable.row.Outlier.Kind;

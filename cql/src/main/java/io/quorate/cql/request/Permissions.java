@@ -1,9 +1,9 @@
 package io.quorate.cql.request;
 
-import io.quorate.metadata.TableMetadata;
 import io.quorate.metadata.roles.Access;
 import io.quorate.metadata.roles.Permission;
 import io.quorate.metadata.roles.Resource;
+import io.quorate.metadata.schema.TableMetadata;
 
 /** Checks single permissions of a client. Stateless. */
 public final class Permissions {

@@ -2,9 +2,9 @@ package io.quorate.cql.schema;
 
 import io.quorate.cql.request.RequestException;
 import io.quorate.metadata.ClusterMetadata;
-import io.quorate.metadata.KeyspaceMetadata;
 import io.quorate.metadata.NodeInfo;
-import io.quorate.metadata.Replication;
+import io.quorate.metadata.schema.KeyspaceMetadata;
+import io.quorate.metadata.schema.Replication;
 import io.quorate.sstable.commitlog.SyncMode;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.quorate.cql.schema;
 
-import io.quorate.metadata.TableOptions;
+import io.quorate.metadata.schema.TableOptions;
 import io.quorate.sstable.compaction.CompactionSettings;
 import java.util.ArrayList;
 import java.util.List;

@@ -9,9 +9,9 @@ import io.quorate.cql.parser.ParsedStatement;
 import io.quorate.cql.parser.QualifiedName;
 import io.quorate.cql.request.Permissions;
 import io.quorate.cql.request.Schema;
-import io.quorate.metadata.TableMetadata;
 import io.quorate.metadata.roles.Access;
 import io.quorate.metadata.roles.Resource;
+import io.quorate.metadata.schema.TableMetadata;
 
 /** The permissions that changes of the schema need. They are the same as in Cassandra 5.0. */
 final class SchemaAuthorization {

@@ -1,8 +1,8 @@
 package io.quorate.cql.system;
 
 import io.quorate.coordinator.request.ClusterView;
-import io.quorate.metadata.KeyspaceMetadata;
-import io.quorate.metadata.TableMetadata;
+import io.quorate.metadata.schema.KeyspaceMetadata;
+import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.sstable.row.Outlier;
 import java.util.EnumMap;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.quorate.cql.system;
 
 import io.quorate.sstable.maintenance.CompactionHistory;
-import io.quorate.sstable.maintenance.SnapshotManifest;
+import io.quorate.sstable.snapshot.SnapshotManifest;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Map;

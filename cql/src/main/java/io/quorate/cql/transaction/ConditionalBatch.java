@@ -11,7 +11,7 @@ import io.quorate.cql.request.RequestException;
 import io.quorate.cql.request.Work;
 import io.quorate.cql.write.BoundModification;
 import io.quorate.cql.write.ModificationPlan;
-import io.quorate.metadata.TableMetadata;
+import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.protocol.ColumnSpec;
 import io.quorate.protocol.Response;
 import io.quorate.protocol.ResultMetadata;

@@ -3,7 +3,7 @@ package io.quorate.cql.where;
 import io.quorate.cql.parser.Relation.Operator;
 import io.quorate.cql.request.ExecutionContext;
 import io.quorate.cql.request.RequestException;
-import io.quorate.metadata.ColumnMetadata;
+import io.quorate.metadata.schema.ColumnMetadata;
 import io.quorate.protocol.types.ByteSink;
 import io.quorate.protocol.types.InvalidValueException;
 import io.quorate.protocol.types.RowKey;

@@ -4,7 +4,7 @@ import io.quorate.cql.parser.Relation.Operator;
 import io.quorate.cql.request.ExecutionContext;
 import io.quorate.cql.request.PartitionKeyFormat;
 import io.quorate.cql.request.RequestException;
-import io.quorate.metadata.ColumnMetadata;
+import io.quorate.metadata.schema.ColumnMetadata;
 import io.quorate.protocol.types.KeyForms;
 import io.quorate.protocol.types.RowKey;
 import java.util.ArrayList;

@@ -11,7 +11,7 @@ import io.quorate.cql.request.ExecutionContext;
 import io.quorate.cql.request.RequestException;
 import io.quorate.cql.request.ValueSlot;
 import io.quorate.cql.request.Work;
-import io.quorate.metadata.ColumnMetadata;
+import io.quorate.metadata.schema.ColumnMetadata;
 import io.quorate.protocol.types.ByteComparable;
 import io.quorate.protocol.types.ByteSink;
 import io.quorate.protocol.types.CqlType;

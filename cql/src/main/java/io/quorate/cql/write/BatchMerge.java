@@ -2,7 +2,7 @@ package io.quorate.cql.write;
 
 import io.quorate.coordinator.request.Coordinator.TableMutation;
 import io.quorate.cql.request.Work;
-import io.quorate.metadata.TableMetadata;
+import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.sstable.row.FragmentDiff;
 import io.quorate.sstable.row.FragmentMerger;
 import io.quorate.sstable.row.Mutation;

@@ -1,8 +1,8 @@
 package io.quorate.cql.write;
 
 import io.quorate.cql.request.RequestException;
-import io.quorate.metadata.ColumnMetadata;
-import io.quorate.metadata.TableMetadata;
+import io.quorate.metadata.schema.ColumnMetadata;
+import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.sstable.row.Slice;
 import java.nio.ByteBuffer;
 import java.util.Arrays;

@@ -2,8 +2,8 @@ package io.quorate.cql.write;
 
 import io.quorate.coordinator.request.Coordinator.TableMutation;
 import io.quorate.cql.request.ExecutionContext;
-import io.quorate.metadata.RowCopies;
-import io.quorate.metadata.TableMetadata;
+import io.quorate.metadata.schema.RowCopies;
+import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.protocol.types.ByteSink;
 import io.quorate.sstable.row.FragmentWriter;
 import io.quorate.sstable.row.Mutation;

@@ -11,7 +11,7 @@ import io.quorate.cql.request.RequestException;
 import io.quorate.cql.request.Work;
 import io.quorate.cql.where.ClusteringSlices;
 import io.quorate.environment.Answer;
-import io.quorate.metadata.TableMetadata;
+import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.Response;
 import io.quorate.sstable.row.FragmentWriter;

@@ -3,7 +3,7 @@ package io.quorate.cql.write;
 import io.quorate.cql.expression.RowSource;
 import io.quorate.cql.request.ChangeSize;
 import io.quorate.cql.request.RequestException;
-import io.quorate.metadata.TableMetadata;
+import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.sstable.row.FragmentReader;
 import io.quorate.sstable.row.RowReader;
 import io.quorate.sstable.row.Slice;

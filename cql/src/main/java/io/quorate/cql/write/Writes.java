@@ -9,7 +9,7 @@ import io.quorate.cql.request.ResponseReceiver;
 import io.quorate.cql.request.Timeouts;
 import io.quorate.environment.Answer;
 import io.quorate.environment.Done;
-import io.quorate.metadata.TableMetadata;
+import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.Response;
 import io.quorate.sstable.row.FragmentWriter;

@@ -5,7 +5,7 @@ import io.quorate.environment.Bucket;
 import io.quorate.environment.Done;
 import io.quorate.metadata.BackupOrder;
 import io.quorate.metadata.BackupSchedule;
-import io.quorate.metadata.TableMetadata;
+import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.node.admin.AdminServer.Reply;
 import io.quorate.node.admin.AdminServer.Request;
 import io.quorate.node.api.RestoreAnswers.Backdated;

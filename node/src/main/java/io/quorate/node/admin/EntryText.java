@@ -1,7 +1,7 @@
 package io.quorate.node.admin;
 
 import io.quorate.metadata.MetadataChange;
-import io.quorate.metadata.MetadataCodec;
+import io.quorate.metadata.codec.MetadataCodec;
 import io.quorate.node.api.RingAnswers.DescribedEntry;
 import io.quorate.raft.Entry;
 import org.jspecify.annotations.Nullable;

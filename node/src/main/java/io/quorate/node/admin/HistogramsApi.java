@@ -1,7 +1,7 @@
 package io.quorate.node.admin;
 
 import io.quorate.cql.request.RequestKind;
-import io.quorate.metadata.TableMetadata;
+import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.node.admin.AdminServer.Request;
 import io.quorate.node.api.TableAnswers.Distribution;
 import io.quorate.node.api.TableAnswers.RequestDistributions;

@@ -4,7 +4,7 @@ import io.quorate.environment.Answer;
 import io.quorate.environment.Environment;
 import io.quorate.environment.FileFailure;
 import io.quorate.metadata.ClusterMetadata;
-import io.quorate.metadata.TableMetadata;
+import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.node.admin.AdminServer.Reply;
 import io.quorate.node.admin.AdminServer.Request;
 import io.quorate.node.api.TaskAnswers.Compactions;

@@ -3,7 +3,7 @@ package io.quorate.node.admin;
 import io.quorate.cql.system.OutlierText;
 import io.quorate.environment.Answer;
 import io.quorate.metadata.ClusterMetadata;
-import io.quorate.metadata.TableMetadata;
+import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.node.admin.AdminServer.Reply;
 import io.quorate.node.admin.AdminServer.Request;
 import io.quorate.node.api.TableAnswers.Largest;

@@ -11,7 +11,7 @@ import io.quorate.node.api.RestoreAnswers.RestorePlan;
 import io.quorate.node.backup.RestoreScope;
 import io.quorate.node.backup.RestoreSource;
 import io.quorate.node.monitor.AdministeredNode;
-import io.quorate.sstable.maintenance.Exports;
+import io.quorate.sstable.snapshot.Exports;
 import java.io.IOException;
 import java.time.Instant;
 import java.time.OffsetDateTime;

@@ -5,7 +5,7 @@ import io.quorate.environment.ObjectStore;
 import io.quorate.sstable.commitlog.ArchivePart;
 import io.quorate.sstable.commitlog.ArchivePart.Content;
 import io.quorate.sstable.commitlog.CommitLogArchive.Doubt;
-import io.quorate.sstable.maintenance.Exports;
+import io.quorate.sstable.snapshot.Exports;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;

@@ -8,7 +8,7 @@ import io.quorate.metadata.BackupState;
 import io.quorate.node.metadata.PauseMember;
 import io.quorate.node.metadata.RaftMetadataRing;
 import io.quorate.node.state.Lifecycle;
-import io.quorate.sstable.maintenance.Snapshots;
+import io.quorate.sstable.snapshot.Snapshots;
 import io.quorate.sstable.table.StorageTask;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;

@@ -5,7 +5,7 @@ import io.quorate.environment.MissingKeyException;
 import io.quorate.environment.ObjectStore;
 import io.quorate.metadata.BackupState;
 import io.quorate.metadata.KeptBackup;
-import io.quorate.sstable.maintenance.SnapshotManifest.SavedTable;
+import io.quorate.sstable.snapshot.SnapshotManifest.SavedTable;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -1,9 +1,9 @@
 package io.quorate.node.backup;
 
 import io.quorate.metadata.ClusterMetadata;
-import io.quorate.metadata.KeyspaceMetadata;
 import io.quorate.metadata.NodeInfo;
-import io.quorate.metadata.Replication;
+import io.quorate.metadata.schema.KeyspaceMetadata;
+import io.quorate.metadata.schema.Replication;
 import io.quorate.node.backup.ArchivedLogs.Part;
 import java.util.HashMap;
 import java.util.List;

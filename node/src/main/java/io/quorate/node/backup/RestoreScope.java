@@ -1,8 +1,8 @@
 package io.quorate.node.backup;
 
-import io.quorate.metadata.KeyspaceMetadata;
-import io.quorate.metadata.Renaming;
-import io.quorate.metadata.TableMetadata;
+import io.quorate.metadata.schema.KeyspaceMetadata;
+import io.quorate.metadata.schema.Renaming;
+import io.quorate.metadata.schema.TableMetadata;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 

@@ -2,10 +2,10 @@ package io.quorate.node.backup;
 
 import io.quorate.cql.schema.Descriptions;
 import io.quorate.metadata.ClusterMetadata;
-import io.quorate.metadata.KeyspaceMetadata;
-import io.quorate.metadata.MetadataCodec;
-import io.quorate.metadata.TableMetadata;
-import io.quorate.sstable.maintenance.SnapshotManifest;
+import io.quorate.metadata.codec.MetadataCodec;
+import io.quorate.metadata.schema.KeyspaceMetadata;
+import io.quorate.metadata.schema.TableMetadata;
+import io.quorate.sstable.snapshot.SnapshotManifest;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;

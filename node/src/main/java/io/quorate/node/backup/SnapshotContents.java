@@ -1,11 +1,11 @@
 package io.quorate.node.backup;
 
 import io.quorate.metadata.ClusterMetadata;
-import io.quorate.metadata.KeyspaceMetadata;
 import io.quorate.metadata.NodeInfo;
-import io.quorate.sstable.maintenance.SnapshotManifest;
-import io.quorate.sstable.maintenance.Snapshots;
+import io.quorate.metadata.schema.KeyspaceMetadata;
 import io.quorate.sstable.row.TokenRange;
+import io.quorate.sstable.snapshot.SnapshotManifest;
+import io.quorate.sstable.snapshot.Snapshots;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

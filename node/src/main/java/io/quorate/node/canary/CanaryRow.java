@@ -3,7 +3,7 @@ package io.quorate.node.canary;
 import io.netty.buffer.ByteBuf;
 import io.quorate.coordinator.request.PartitionRead;
 import io.quorate.metadata.CanaryTable;
-import io.quorate.metadata.InternalTable;
+import io.quorate.metadata.schema.InternalTable;
 import io.quorate.protocol.Murmur3;
 import io.quorate.sstable.row.FragmentReader;
 import io.quorate.sstable.row.FragmentWriter;

@@ -2,9 +2,9 @@ package io.quorate.node.clients;
 
 import io.quorate.environment.Endpoint;
 import io.quorate.metadata.ClusterMetadata;
-import io.quorate.metadata.KeyspaceMetadata;
 import io.quorate.metadata.NodeInfo;
-import io.quorate.metadata.TableMetadata;
+import io.quorate.metadata.schema.KeyspaceMetadata;
+import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.protocol.Response;
 import io.quorate.protocol.Response.StatusEvent.Status;
 import io.quorate.protocol.Response.TopologyEvent.Membership;

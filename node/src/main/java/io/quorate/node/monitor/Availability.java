@@ -2,8 +2,8 @@ package io.quorate.node.monitor;
 
 import io.quorate.coordinator.quorum.RequestQuorum;
 import io.quorate.metadata.ClusterMetadata;
-import io.quorate.metadata.KeyspaceMetadata;
 import io.quorate.metadata.NodeInfo;
+import io.quorate.metadata.schema.KeyspaceMetadata;
 import io.quorate.node.api.OverviewAnswers.KeyspaceAvailability;
 import io.quorate.node.api.OverviewAnswers.LevelShares;
 import io.quorate.protocol.ConsistencyLevel;

@@ -1,7 +1,7 @@
 package io.quorate.node.monitor;
 
-import io.quorate.metadata.ColumnMetadata;
-import io.quorate.metadata.TableMetadata;
+import io.quorate.metadata.schema.ColumnMetadata;
+import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.protocol.types.CompositeKey;
 import io.quorate.protocol.types.CqlType;
 import io.quorate.protocol.types.InvalidValueException;

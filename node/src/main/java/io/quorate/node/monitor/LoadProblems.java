@@ -1,7 +1,7 @@
 package io.quorate.node.monitor;
 
 import io.quorate.metadata.ClusterMetadata;
-import io.quorate.metadata.TableMetadata;
+import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.node.state.Alert;
 import io.quorate.node.state.Problem;
 import io.quorate.sstable.UsedPartitions;

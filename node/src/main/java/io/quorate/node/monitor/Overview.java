@@ -3,7 +3,7 @@ package io.quorate.node.monitor;
 import io.quorate.environment.Endpoint;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.NodeInfo;
-import io.quorate.metadata.TableMetadata;
+import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.node.api.OverviewAnswers.ClusterOverview;
 import io.quorate.node.api.OverviewAnswers.NodeOverview;
 import io.quorate.node.api.OverviewAnswers.NodeWork;

@@ -7,7 +7,7 @@ import io.quorate.node.state.Problem;
 import io.quorate.raft.RaftStatus;
 import io.quorate.sstable.StorageEngine;
 import io.quorate.sstable.StorageMetrics;
-import io.quorate.sstable.maintenance.Snapshots;
+import io.quorate.sstable.snapshot.Snapshots;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -12,7 +12,7 @@ import io.prometheus.metrics.model.snapshots.Labels;
 import io.prometheus.metrics.model.snapshots.MetricSnapshots;
 import io.quorate.environment.Histogram;
 import io.quorate.metadata.ClusterMetadata;
-import io.quorate.metadata.TableMetadata;
+import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.sstable.row.Outlier;
 import io.quorate.sstable.table.TableHistograms;
 import io.quorate.sstable.table.TableUse;

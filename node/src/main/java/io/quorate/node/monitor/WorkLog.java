@@ -1,6 +1,6 @@
 package io.quorate.node.monitor;
 
-import io.quorate.metadata.InternalTable;
+import io.quorate.metadata.schema.InternalTable;
 import io.quorate.sstable.table.StorageTask;
 import io.quorate.sstable.table.StorageTask.Kind;
 import io.quorate.sstable.table.StorageTask.State;

@@ -2,9 +2,9 @@ package io.quorate.node.ownership;
 
 import io.quorate.environment.Shard;
 import io.quorate.metadata.ClusterMetadata;
-import io.quorate.metadata.KeyspaceMetadata;
 import io.quorate.metadata.NodeInfo;
-import io.quorate.metadata.Replication;
+import io.quorate.metadata.schema.KeyspaceMetadata;
+import io.quorate.metadata.schema.Replication;
 import io.quorate.node.metadata.RaftMetadataRing;
 import io.quorate.sstable.table.StorageTask;
 import java.util.ArrayList;

@@ -1,7 +1,7 @@
 package io.quorate.node.ownership;
 
-import io.quorate.coordinator.repair.FileFetch;
-import io.quorate.coordinator.repair.RangeFetch;
+import io.quorate.coordinator.stream.FileFetch;
+import io.quorate.coordinator.stream.RangeFetch;
 import io.quorate.environment.Answer;
 import io.quorate.environment.Backoff;
 import io.quorate.environment.Clock;
@@ -10,11 +10,11 @@ import io.quorate.environment.Done;
 import io.quorate.environment.Randomness;
 import io.quorate.environment.Shard;
 import io.quorate.metadata.ClusterMetadata;
-import io.quorate.metadata.KeyspaceMetadata;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.metadata.Receivers.Fetch;
-import io.quorate.metadata.TableMetadata;
 import io.quorate.metadata.Transition;
+import io.quorate.metadata.schema.KeyspaceMetadata;
+import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.sstable.row.RangePosition;
 import io.quorate.sstable.row.TokenRange;
 import io.quorate.sstable.table.StorageTask;

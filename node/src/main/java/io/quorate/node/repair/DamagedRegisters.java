@@ -1,15 +1,15 @@
 package io.quorate.node.repair;
 
-import io.quorate.coordinator.repair.RangeFetch;
+import io.quorate.coordinator.stream.RangeFetch;
 import io.quorate.environment.Answer;
 import io.quorate.environment.Done;
 import io.quorate.environment.FileFailure;
 import io.quorate.metadata.ClusterMetadata;
-import io.quorate.metadata.InternalTable;
-import io.quorate.metadata.KeyspaceMetadata;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.metadata.RepairRound;
-import io.quorate.metadata.TableMetadata;
+import io.quorate.metadata.schema.InternalTable;
+import io.quorate.metadata.schema.KeyspaceMetadata;
+import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.node.state.NodeService;
 import io.quorate.sstable.row.RangePosition;
 import io.quorate.sstable.row.TokenRange;

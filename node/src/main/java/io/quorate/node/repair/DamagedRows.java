@@ -1,16 +1,16 @@
 package io.quorate.node.repair;
 
-import io.quorate.coordinator.repair.RangeFetch;
+import io.quorate.coordinator.stream.RangeFetch;
 import io.quorate.environment.Answer;
 import io.quorate.environment.Backoff;
 import io.quorate.environment.Done;
 import io.quorate.environment.Environment;
 import io.quorate.environment.Shard;
 import io.quorate.metadata.ClusterMetadata;
-import io.quorate.metadata.InternalTable;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.metadata.RepairRounds;
-import io.quorate.metadata.TableMetadata;
+import io.quorate.metadata.schema.InternalTable;
+import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.node.metadata.RaftMetadataRing;
 import io.quorate.node.state.Lifecycle;
 import io.quorate.node.state.NodeService;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.environment.Endpoint;
 import io.quorate.raft.PeerId;
-import io.quorate.sstable.maintenance.SnapshotImport;
+import io.quorate.sstable.snapshot.SnapshotImport;
 import java.io.IOException;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.RecordComponent;

@@ -8,7 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.NodeInfo;
-import io.quorate.metadata.Replication;
+import io.quorate.metadata.schema.Replication;
 import io.quorate.node.backup.ArchivedLogs.Part;
 import io.quorate.sstable.commitlog.ArchivePart;
 import java.util.List;

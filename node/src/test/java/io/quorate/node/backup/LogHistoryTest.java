@@ -8,13 +8,13 @@ import static io.quorate.node.backup.BackupFixture.ORDERS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.metadata.MetadataChange;
-import io.quorate.metadata.MetadataCodec;
-import io.quorate.metadata.Replication;
+import io.quorate.metadata.codec.MetadataCodec;
+import io.quorate.metadata.schema.Replication;
 import io.quorate.node.backup.ArchivedLogs.Part;
 import io.quorate.protocol.types.ByteSink;
 import io.quorate.sstable.commitlog.ArchivePart;
 import io.quorate.sstable.commitlog.SyncMode;
-import io.quorate.sstable.maintenance.SnapshotManifest;
+import io.quorate.sstable.snapshot.SnapshotManifest;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;

@@ -9,7 +9,7 @@ import io.quorate.metadata.ChangeOutcome;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.ClusterSettings;
 import io.quorate.metadata.MetadataChange;
-import io.quorate.metadata.MetadataCodec;
+import io.quorate.metadata.codec.MetadataCodec;
 import io.quorate.node.ownership.OwnershipPolicy;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -2,8 +2,8 @@ package io.quorate.node.ownership;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.coordinator.repair.FileFetch;
-import io.quorate.coordinator.repair.RangeFetch;
+import io.quorate.coordinator.stream.FileFetch;
+import io.quorate.coordinator.stream.RangeFetch;
 import io.quorate.environment.Answer;
 import io.quorate.environment.Done;
 import io.quorate.environment.Endpoint;

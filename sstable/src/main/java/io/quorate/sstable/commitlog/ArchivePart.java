@@ -2,7 +2,7 @@ package io.quorate.sstable.commitlog;
 
 import io.quorate.environment.CheckedFile;
 import io.quorate.environment.CorruptFileException;
-import io.quorate.sstable.file.BlockCompression;
+import io.quorate.sstable.block.BlockCompression;
 import io.quorate.sstable.row.ByteReader;
 import io.quorate.sstable.row.ByteWriter;
 import io.quorate.sstable.row.MalformedException;

@@ -2,6 +2,9 @@ package io.quorate.sstable.file;
 
 import io.quorate.environment.CorruptFileException;
 import io.quorate.environment.FileSystem.StoredFile;
+import io.quorate.sstable.block.BlockCursor;
+import io.quorate.sstable.block.BlockUnpacker;
+import io.quorate.sstable.block.StoredBlock;
 import io.quorate.sstable.row.ByteReader;
 import io.quorate.sstable.row.ByteWriter;
 import io.quorate.sstable.row.MalformedException;

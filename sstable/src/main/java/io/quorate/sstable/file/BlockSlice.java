@@ -1,6 +1,9 @@
 package io.quorate.sstable.file;
 
 import io.quorate.environment.Invariant;
+import io.quorate.sstable.block.BlockPacker;
+import io.quorate.sstable.block.KeyStep;
+import io.quorate.sstable.block.PackedEntries;
 import io.quorate.sstable.row.ByteWriter;
 import io.quorate.sstable.row.StoreKey;
 import io.quorate.sstable.row.TokenRange;

@@ -2,6 +2,7 @@ package io.quorate.sstable.file;
 
 import io.quorate.environment.CorruptFileException;
 import io.quorate.environment.FileSystem.StoredFile;
+import io.quorate.sstable.block.StoredBlock;
 import io.quorate.sstable.row.ByteWriter;
 import io.quorate.sstable.row.RowKeys;
 import java.io.EOFException;

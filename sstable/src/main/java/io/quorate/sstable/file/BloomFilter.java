@@ -1,6 +1,10 @@
 package io.quorate.sstable.file;
 
 import io.quorate.environment.CorruptFileException;
+import io.quorate.sstable.block.BlockBuffers;
+import io.quorate.sstable.block.BlockCache;
+import io.quorate.sstable.block.BlockFile;
+import io.quorate.sstable.block.StoredBlock;
 import io.quorate.sstable.row.ByteReader;
 import io.quorate.sstable.row.ByteWriter;
 import io.quorate.sstable.row.TokenSet;

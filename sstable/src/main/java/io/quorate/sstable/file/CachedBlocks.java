@@ -1,5 +1,9 @@
 package io.quorate.sstable.file;
 
+import io.quorate.sstable.block.BlockBuffers;
+import io.quorate.sstable.block.BlockFile;
+import io.quorate.sstable.block.BlockNotResident;
+import io.quorate.sstable.block.BlockReader;
 import io.quorate.sstable.row.ByteWriter;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;

@@ -1,5 +1,8 @@
 package io.quorate.sstable.file;
 
+import io.quorate.sstable.block.BlockBuffers;
+import io.quorate.sstable.block.BlockFile;
+import io.quorate.sstable.block.StoredBlock;
 import io.quorate.sstable.index.CodeList;
 import io.quorate.sstable.index.CodeSearch;
 import io.quorate.sstable.row.ByteReader;

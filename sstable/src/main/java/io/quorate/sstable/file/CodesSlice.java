@@ -1,5 +1,6 @@
 package io.quorate.sstable.file;
 
+import io.quorate.sstable.block.BlockFile;
 import io.quorate.sstable.index.CodeList;
 import io.quorate.sstable.row.StoreKey;
 import io.quorate.sstable.row.TokenSet;

@@ -1,5 +1,6 @@
 package io.quorate.sstable.file;
 
+import io.quorate.sstable.block.KeyStep;
 import io.quorate.sstable.row.Outlier;
 import io.quorate.sstable.row.Outlier.Kind;
 import io.quorate.sstable.row.Outlier.Place;

@@ -1,5 +1,7 @@
 package io.quorate.sstable.file;
 
+import io.quorate.sstable.block.BlockCompression;
+import io.quorate.sstable.block.BlockUnpacker;
 import io.quorate.sstable.index.PostingKeys;
 import io.quorate.sstable.row.ByteWriter;
 import java.io.IOException;

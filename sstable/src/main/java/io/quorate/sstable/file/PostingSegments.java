@@ -1,6 +1,7 @@
 package io.quorate.sstable.file;
 
 import io.quorate.environment.FileSystem.StoredFile;
+import io.quorate.sstable.block.StoredBlock;
 import io.quorate.sstable.index.CandidateSearch;
 import io.quorate.sstable.index.OrderedSearch;
 import io.quorate.sstable.index.TermRange;

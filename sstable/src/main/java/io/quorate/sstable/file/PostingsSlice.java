@@ -1,5 +1,8 @@
 package io.quorate.sstable.file;
 
+import io.quorate.sstable.block.BlockCursor;
+import io.quorate.sstable.block.BlockFile;
+import io.quorate.sstable.block.StoredBlock;
 import io.quorate.sstable.index.PostingKeys;
 import io.quorate.sstable.row.ByteWriter;
 import io.quorate.sstable.row.StoreKey;

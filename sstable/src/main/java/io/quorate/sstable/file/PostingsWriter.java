@@ -1,5 +1,6 @@
 package io.quorate.sstable.file;
 
+import io.quorate.sstable.block.BlockCompression;
 import io.quorate.sstable.index.SecondaryIndex;
 import io.quorate.sstable.memtable.PostingSorter;
 import io.quorate.sstable.row.ByteWriter;

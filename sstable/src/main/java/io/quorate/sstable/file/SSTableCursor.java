@@ -1,6 +1,10 @@
 package io.quorate.sstable.file;
 
 import io.quorate.environment.CorruptFileException;
+import io.quorate.sstable.block.BlockCursor;
+import io.quorate.sstable.block.BlockPacker;
+import io.quorate.sstable.block.BlockUnpacker;
+import io.quorate.sstable.block.PackedEntries;
 import io.quorate.sstable.row.ByteWriter;
 import io.quorate.sstable.row.EntryCursor;
 import io.quorate.sstable.row.MalformedException;

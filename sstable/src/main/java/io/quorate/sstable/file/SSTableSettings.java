@@ -1,5 +1,6 @@
 package io.quorate.sstable.file;
 
+import io.quorate.sstable.block.BlockCompression;
 import io.quorate.sstable.row.ByteReader;
 import io.quorate.sstable.row.ByteWriter;
 import io.quorate.sstable.row.MalformedException;

@@ -1,6 +1,8 @@
 package io.quorate.sstable.file;
 
 import io.quorate.environment.Invariant;
+import io.quorate.sstable.block.BlockPacker;
+import io.quorate.sstable.block.KeyStep;
 import io.quorate.sstable.index.SecondaryIndex;
 import io.quorate.sstable.index.VectorSpace;
 import io.quorate.sstable.row.Partitioner;

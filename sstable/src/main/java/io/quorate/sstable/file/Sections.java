@@ -3,6 +3,8 @@ package io.quorate.sstable.file;
 import io.quorate.environment.CorruptFileException;
 import io.quorate.environment.FileSystem.StoredFile;
 import io.quorate.environment.OtherVersionException;
+import io.quorate.sstable.block.BlockCompression;
+import io.quorate.sstable.block.StoredBlock;
 import io.quorate.sstable.row.ByteReader;
 import io.quorate.sstable.row.ByteWriter;
 import io.quorate.sstable.row.MalformedException;

@@ -1,6 +1,7 @@
 package io.quorate.sstable.file;
 
 import io.quorate.environment.FileSystem.StoredFile;
+import io.quorate.sstable.block.StoredBlock;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashMap;

@@ -3,10 +3,9 @@
  *
  * <ul>
  *   <li>{@link io.quorate.sstable.file.SSTableWriter}: writes one SSTable from entries in order.
- *       {@code BlockPacker} packs the entries into data blocks, {@code StoredBlock} compresses a
- *       block and adds its checksum. {@code CompressionBackoff} skips data that does not compress.
- *       {@code StatisticsCollector} gathers the {@link io.quorate.sstable.file.SSTableStatistics};
- *       {@code OutlierCollector} finds the largest partitions, rows and collections for them.
+ *       {@code CompressionBackoff} skips data that does not compress. {@code StatisticsCollector}
+ *       gathers the {@link io.quorate.sstable.file.SSTableStatistics}; {@code OutlierCollector}
+ *       finds the largest partitions, rows and collections for them.
  *   <li>{@link io.quorate.sstable.file.SSTable}: an open SSTable. Only its named {@code Sections}
  *       are in memory: the statistics, the {@code TokenSamples}, and the top levels of its indexes
  *       and its filter.
@@ -15,9 +14,8 @@
  *   <li>{@code BloomFilter}: tells which partitions an SSTable lacks. {@code FilterWriter} writes
  *       its pages.
  *   <li>{@code CachedBlocks}: reads blocks and pages through the {@link
- *       io.quorate.sstable.file.BlockCache}.
- *   <li>{@code SSTableCursor}: searches for rows. {@code BlockUnpacker} makes a block searchable,
- *       {@code BlockCursor} searches in it.
+ *       io.quorate.sstable.block.BlockCache}.
+ *   <li>{@code SSTableCursor}: searches for rows.
  *   <li>{@code SSTableScan}: reads a whole SSTable from its start, for compaction. It bypasses the
  *       cache and reads many blocks at once.
  *   <li>{@code PostingsWriter}: writes a secondary index into the same file, in segments of {@code
@@ -44,9 +42,7 @@
  *   <li>A file is closed and deleted after its last reader has given its reference back.
  * </ul>
  *
- * <p>Threads: an open SSTable and the block cache are safe for concurrent use. Cursors and writers
- * belong to one thread. A shard reads from the cache only: {@link
- * io.quorate.sstable.file.BlockNotResident} tells it to continue on another thread.
+ * <p>Threads: an open SSTable is safe for concurrent use. Cursors and writers belong to one thread.
  */
 @NullMarked
 package io.quorate.sstable.file;

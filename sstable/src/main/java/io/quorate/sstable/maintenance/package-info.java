@@ -1,6 +1,5 @@
 /**
- * Background work on the SSTables of tables: compaction, the requests of administrators, and
- * snapshots.
+ * Background work on the SSTables of tables: compaction, and the requests of administrators.
  *
  * <ul>
  *   <li>{@code Compaction}: runs the compactions that are due, within its {@code Throughput}, which
@@ -12,10 +11,6 @@
  *       SSTables, a {@code CleanupJob} removes the rows of other nodes, a {@code VerifyJob} checks
  *       one, and a {@code ScrubJob} recovers the rows of a damaged one. A {@code RestoreWritesJob}
  *       brings back writes that a flush has set aside.
- *   <li>{@link io.quorate.sstable.maintenance.Snapshots}: keeps links to the SSTables of tables,
- *       which a {@link io.quorate.sstable.maintenance.SnapshotManifest} lists. {@code
- *       SnapshotExport} and {@code SnapshotImport} copy them to and from {@code Exports}, with
- *       {@code CheckedCopy}. An import can add {@code LaterWrites}.
  * </ul>
  *
  * <p>Invariants:
@@ -26,8 +21,7 @@
  *       covers.
  * </ul>
  *
- * <p>Threads: one thread decides on compactions, and worker threads run the jobs. Snapshots have a
- * thread of their own.
+ * <p>Threads: one thread decides on compactions, and worker threads run the jobs.
  */
 @NullMarked
 package io.quorate.sstable.maintenance;

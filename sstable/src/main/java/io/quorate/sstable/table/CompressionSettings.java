@@ -1,7 +1,7 @@
 package io.quorate.sstable.table;
 
+import io.quorate.sstable.block.BlockCompression;
 import io.quorate.sstable.compaction.OptionReader;
-import io.quorate.sstable.file.BlockCompression;
 import java.util.Map;
 
 /**

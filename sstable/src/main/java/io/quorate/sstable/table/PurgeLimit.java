@@ -1,6 +1,6 @@
 package io.quorate.sstable.table;
 
-import io.quorate.sstable.file.BlockBuffers;
+import io.quorate.sstable.block.BlockBuffers;
 import io.quorate.sstable.file.SSTable;
 import java.io.IOException;
 import java.util.List;

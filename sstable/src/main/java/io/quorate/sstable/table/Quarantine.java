@@ -2,8 +2,8 @@ package io.quorate.sstable.table;
 
 import io.quorate.environment.CheckedFile;
 import io.quorate.environment.FileSystem;
+import io.quorate.sstable.block.BlockCache;
 import io.quorate.sstable.commitlog.CommitLogReplay;
-import io.quorate.sstable.file.BlockCache;
 import io.quorate.sstable.file.SSTable;
 import io.quorate.sstable.file.SalvagedTable;
 import io.quorate.sstable.row.ByteReader;

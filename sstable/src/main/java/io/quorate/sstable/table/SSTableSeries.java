@@ -1,7 +1,7 @@
 package io.quorate.sstable.table;
 
 import io.quorate.environment.FileSystem;
-import io.quorate.sstable.file.BlockCache;
+import io.quorate.sstable.block.BlockCache;
 import io.quorate.sstable.file.NewFile;
 import io.quorate.sstable.file.SSTable;
 import io.quorate.sstable.file.SSTableWriter;

@@ -6,7 +6,7 @@ import io.quorate.environment.Done;
 import io.quorate.environment.Environment;
 import io.quorate.environment.FileSystem;
 import io.quorate.environment.ObjectStore;
-import io.quorate.sstable.file.BlockCache;
+import io.quorate.sstable.block.BlockCache;
 import io.quorate.sstable.file.NewFile;
 import io.quorate.sstable.file.SSTable;
 import io.quorate.sstable.file.SSTableSink;

@@ -1,8 +1,8 @@
 package io.quorate.sstable.table;
 
+import io.quorate.sstable.block.BlockCompression;
 import io.quorate.sstable.commitlog.SyncMode;
 import io.quorate.sstable.compaction.CompactionSettings;
-import io.quorate.sstable.file.BlockCompression;
 import io.quorate.sstable.file.SSTableSettings;
 
 /**

@@ -1,5 +1,7 @@
 package io.quorate.sstable.file;
 
+import io.quorate.sstable.block.BlockCompression;
+import io.quorate.sstable.block.StoredBlock;
 import io.quorate.sstable.row.ByteWriter;
 import java.io.IOException;
 import java.nio.file.Path;

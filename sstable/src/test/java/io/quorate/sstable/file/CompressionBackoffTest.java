@@ -2,6 +2,7 @@ package io.quorate.sstable.file;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.sstable.block.BlockCompression;
 import io.quorate.sstable.row.ByteWriter;
 import java.io.IOException;
 import java.util.Random;

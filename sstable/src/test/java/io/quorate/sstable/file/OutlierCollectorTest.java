@@ -3,6 +3,7 @@ package io.quorate.sstable.file;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
+import io.quorate.sstable.block.KeyStep;
 import io.quorate.sstable.row.ByteWriter;
 import io.quorate.sstable.row.Outlier;
 import io.quorate.sstable.row.Outlier.Kind;

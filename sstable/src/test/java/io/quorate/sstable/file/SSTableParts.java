@@ -2,6 +2,7 @@ package io.quorate.sstable.file;
 
 import io.quorate.environment.FileSystem;
 import io.quorate.environment.FileSystem.StoredFile;
+import io.quorate.sstable.block.StoredBlock;
 import io.quorate.sstable.row.ByteReader;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -3,6 +3,8 @@ package io.quorate.sstable.file;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.sstable.BenchmarkRows;
+import io.quorate.sstable.block.BlockCompression;
+import io.quorate.sstable.block.KeyStep;
 import io.quorate.sstable.memtable.Memtable;
 import io.quorate.sstable.row.EntryCursor;
 import io.quorate.sstable.row.FragmentWriter;

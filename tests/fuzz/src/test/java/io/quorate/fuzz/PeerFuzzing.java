@@ -2,7 +2,7 @@ package io.quorate.fuzz;
 
 import io.quorate.coordinator.internode.Verb;
 import io.quorate.fuzz.FuzzTarget.Parser;
-import io.quorate.metadata.MetadataCodec;
+import io.quorate.metadata.codec.MetadataCodec;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.sstable.commitlog.ArchivePart;
 import java.io.IOException;

@@ -1,7 +1,7 @@
 package io.quorate.system;
 
 import io.quorate.client.Session;
-import io.quorate.metadata.KeyspaceMetadata;
+import io.quorate.metadata.schema.KeyspaceMetadata;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

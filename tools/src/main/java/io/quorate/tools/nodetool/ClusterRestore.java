@@ -14,7 +14,7 @@ import io.quorate.node.api.SnapshotAnswers.SchemaProgress;
 import io.quorate.node.api.TaskAnswers.StartedTasks;
 import io.quorate.node.api.TaskAnswers.Task;
 import io.quorate.node.backup.RestoreSource;
-import io.quorate.sstable.maintenance.SnapshotImport.Imported;
+import io.quorate.sstable.snapshot.SnapshotImport.Imported;
 import io.quorate.tools.AdminClient;
 import io.quorate.tools.CommandFailed;
 import java.io.PrintWriter;

@@ -32,7 +32,7 @@ import io.quorate.node.api.TaskAnswers.StartedTasks;
 import io.quorate.node.api.TaskAnswers.Task;
 import io.quorate.node.api.TransactionAnswers.TransactionLoad;
 import io.quorate.node.config.LogLevels;
-import io.quorate.sstable.maintenance.SnapshotImport.Imported;
+import io.quorate.sstable.snapshot.SnapshotImport.Imported;
 import io.quorate.tools.AdminClient;
 import io.quorate.tools.ClientCredentials;
 import io.quorate.tools.CommandFailed;

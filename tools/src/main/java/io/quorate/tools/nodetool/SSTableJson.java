@@ -1,7 +1,7 @@
 package io.quorate.tools.nodetool;
 
-import io.quorate.metadata.ColumnMetadata;
-import io.quorate.metadata.TableMetadata;
+import io.quorate.metadata.schema.ColumnMetadata;
+import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.protocol.types.BigEndian;
 import io.quorate.protocol.types.ByteSink;
 import io.quorate.protocol.types.CompositeKey;

@@ -6,7 +6,7 @@ import io.quorate.node.api.SnapshotAnswers.Exported;
 import io.quorate.node.api.SnapshotAnswers.Intact;
 import io.quorate.node.api.SnapshotAnswers.ListedSnapshot;
 import io.quorate.node.api.SnapshotAnswers.Verified;
-import io.quorate.sstable.maintenance.SnapshotImport.Imported;
+import io.quorate.sstable.snapshot.SnapshotImport.Imported;
 import io.quorate.tools.Amounts;
 import io.quorate.tools.TextTable;
 import java.time.Instant;

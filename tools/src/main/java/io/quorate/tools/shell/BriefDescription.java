@@ -1,7 +1,7 @@
 package io.quorate.tools.shell;
 
 import io.quorate.cql.schema.Descriptions;
-import io.quorate.metadata.TableOptions;
+import io.quorate.metadata.schema.TableOptions;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.cql.parser.CqlText;
 import io.quorate.cql.parser.ParsedStatement;
-import io.quorate.metadata.IndexMetadata;
-import io.quorate.metadata.KeyspaceMetadata;
-import io.quorate.metadata.TableMetadata;
+import io.quorate.metadata.schema.IndexMetadata;
+import io.quorate.metadata.schema.KeyspaceMetadata;
+import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.system.TestCluster;
 import java.lang.reflect.Field;

@@ -24,7 +24,7 @@ import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.QueryParameters;
 import io.quorate.protocol.Request;
 import io.quorate.protocol.Response;
-import io.quorate.simulation.SimulatedCluster;
+import io.quorate.simulation.cluster.SimulatedCluster;
 import io.quorate.sstable.table.StorageTask;
 import io.quorate.system.size.Costs.Measure;
 import java.io.IOException;

@@ -1,0 +1,442 @@
+package io.quorate.coordinator.stream;
+
+import io.netty.buffer.ByteBuf;
+import io.quorate.coordinator.internode.Internode;
+import io.quorate.coordinator.internode.ReplicaRefusal;
+import io.quorate.coordinator.internode.Verb;
+import io.quorate.coordinator.paxos.Acceptor;
+import io.quorate.coordinator.paxos.RegisterFloor;
+import io.quorate.coordinator.paxos.RegisterRows;
+import io.quorate.coordinator.replica.AwaitedUpdates;
+import io.quorate.coordinator.replica.LocalReplica;
+import io.quorate.coordinator.replica.ReadCodec;
+import io.quorate.coordinator.replica.Reconciliation;
+import io.quorate.coordinator.request.Coordinator.RangeRows;
+import io.quorate.coordinator.request.MetadataRing;
+import io.quorate.environment.Answer;
+import io.quorate.environment.Backoff;
+import io.quorate.environment.Clock;
+import io.quorate.environment.Done;
+import io.quorate.environment.Randomness;
+import io.quorate.environment.Shard;
+import io.quorate.environment.Throttle;
+import io.quorate.metadata.NodeInfo;
+import io.quorate.metadata.schema.InternalTable;
+import io.quorate.metadata.schema.RowCopies;
+import io.quorate.metadata.schema.TableMetadata;
+import io.quorate.sstable.ReadCommand;
+import io.quorate.sstable.row.FragmentDiff;
+import io.quorate.sstable.row.Mutation;
+import io.quorate.sstable.row.PartitionRows;
+import io.quorate.sstable.row.RangePosition;
+import io.quorate.sstable.row.ReadLimits;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.UUID;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Copies a token range of one table from another node to this one, row by row. It serves where a
+ * {@link FileFetch} does not: for registers, for refills, and for few or missing rows.
+ *
+ * <p>Reads pages of rows and tombstones by range reads and applies them as writes. The next page is
+ * requested only when the previous one has been applied, which bounds memory, and within the rate
+ * limit. Applying a page twice has no effect, so a fetch can restart at any position that was
+ * reported. A node that has most of the rows can write only those that it lacks, which saves disk
+ * space. Partitions for which the memtables have no room are applied again after a pause, without
+ * the rest of their page.
+ *
+ * <p>Owned by the shard on which it was started.
+ */
+public final class RangeFetch {
+  private static final long PAGE_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(10);
+  private static final long DISTANT_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
+  private static final int FIRST_ROW_LIMIT = 1_024;
+
+  /** At least the bytes that a mutation has beside its key and its rows. */
+  private static final int MUTATION_HEAD_BYTES = 64;
+
+  /** The token under which a node stores its promise for all deleted registers. */
+  public static final long FLOOR_TOKEN = RegisterFloor.PARTITION.token();
+
+  /** Receives the progress. Called on the shard. */
+  public interface Listener {
+    /**
+     * Everything before a position has been copied.
+     *
+     * @param bytes copied since the last call
+     */
+    void reached(RangePosition position, long bytes);
+
+    void done();
+
+    /** A fetch of registers has received those of a token. */
+    default void receivedRegisters(long token) {}
+
+    /**
+     * The fetch has failed and does not retry.
+     *
+     * @param why one line
+     */
+    void failed(String why);
+
+    /**
+     * As {@link #failed}: the source has refused, for example because its rows are damaged.
+     *
+     * @param why one line
+     */
+    default void refused(String why) {
+      failed(why);
+    }
+  }
+
+  /**
+   * The services of the node that a fetch uses.
+   *
+   * @param throttle the budget of the node for all fetches and repairs
+   */
+  public record Services(
+      Clock clock,
+      Randomness random,
+      Shard shard,
+      MetadataRing ring,
+      Internode internode,
+      LocalReplica local,
+      Acceptor acceptor,
+      Throttle throttle,
+      StreamPace pace) {
+    /** Returns whether a source is so far away that several requests have to be in flight. */
+    public boolean isDistant(NodeInfo source) {
+      return internode.peers().isInOtherRegion(source.internode())
+          && internode.peers().roundTripNanos(source) >= DISTANT_NANOS;
+    }
+
+    /** Pays for fetched bytes. Returns the pause before the next request. */
+    long pauseNanos(long bytes) {
+      return Math.max(throttle.pauseNanos(bytes), pace.pauseNanos(bytes));
+    }
+  }
+
+  private final Clock clock;
+  private final Shard shard;
+  private final Internode internode;
+  private final LocalReplica local;
+  private final Acceptor acceptor;
+  private final NodeInfo source;
+  private final UUID table;
+  private final boolean ofRegisters;
+  private final boolean onlyMissing;
+  private final long lastToken;
+  private final Services node;
+  private final Listener listener;
+  private final Backoff backoff;
+  private List<UUID> registerTables;
+  private boolean acceptsDamage;
+  private boolean stopped;
+
+  /** The limit of rows in a page. It is lowered if a partition is too large for one write. */
+  private int pageRows = Integer.MAX_VALUE;
+
+  /** Whether this node has the promise of the source for the registers that were deleted. */
+  private boolean hasFloor;
+
+  /**
+   * @param ofRegisters whether the registers of the table's conditional updates are fetched, in
+   *     place of its rows
+   * @param onlyMissing whether rows are compared with those of this node, and not written if it has
+   *     them
+   */
+  public RangeFetch(
+      Services node,
+      NodeInfo source,
+      UUID table,
+      boolean ofRegisters,
+      boolean onlyMissing,
+      long lastToken,
+      Listener listener) {
+    this.clock = node.clock;
+    this.shard = node.shard;
+    this.internode = node.internode;
+    this.local = node.local;
+    this.acceptor = node.acceptor;
+    this.source = source;
+    this.table = table;
+    this.registerTables = List.of(table);
+    this.ofRegisters = ofRegisters;
+    this.onlyMissing = onlyMissing;
+    this.lastToken = lastToken;
+    this.node = node;
+    this.listener = listener;
+    this.backoff = Backoff.afterRefusal(node.random);
+  }
+
+  /** Also fetches tokens whose data is damaged at the source, as far as it is readable. */
+  public RangeFetch acceptingDamage() {
+    acceptsDamage = true;
+    return this;
+  }
+
+  /** Makes a fetch of registers take those of several tables of one keyspace. */
+  public RangeFetch withRegistersOf(List<UUID> tables) {
+    registerTables = tables;
+    return this;
+  }
+
+  /** Starts at a position that was reported before, or at the beginning of the range. */
+  public void start(RangePosition from) {
+    if (stopped) {
+      return;
+    }
+    long epoch = internode.epoch();
+    if (!ofRegisters) {
+      read(
+          table,
+          from,
+          lastToken,
+          ReadLimits.allInParts(clock.wallSeconds()),
+          epoch,
+          page -> received(page, from, epoch));
+    } else if (hasFloor) {
+      read(
+          InternalTable.REGISTERS.id(),
+          from,
+          lastToken,
+          registersOf(registerTables),
+          epoch,
+          page -> received(page, from, epoch));
+    } else {
+      read(
+          InternalTable.REGISTERS.id(),
+          RangePosition.startOf(FLOOR_TOKEN),
+          FLOOR_TOKEN,
+          registersOf(List.of(RegisterRows.FLOOR_TABLE)),
+          epoch,
+          page -> receivedFloor(page, from));
+    }
+  }
+
+  private ReadLimits registersOf(List<UUID> tables) {
+    return new ReadLimits(
+        RegisterRows.ofTables(tables), false, false, Integer.MAX_VALUE, clock.wallSeconds());
+  }
+
+  private void read(
+      UUID from,
+      RangePosition first,
+      long last,
+      ReadLimits limits,
+      long epoch,
+      Consumer<Page> received) {
+    Consumer<ByteBuf> payload =
+        request -> {
+          ReadCodec.writeUuid(request, from);
+          ReadCodec.writePosition(request, first);
+          request.writeLong(last);
+          request.writeInt(pageRows);
+          ReadCodec.writeUpdates(request, AwaitedUpdates.NONE);
+          ReadCodec.writeLimits(request, limits);
+          request.writeLong(Long.MIN_VALUE).writeBoolean(acceptsDamage);
+        };
+    internode.askInBackground(
+        source,
+        ofRegisters ? Verb.READ_REGISTERS : Verb.READ_RANGE,
+        payload,
+        epoch,
+        PAGE_TIMEOUT_NANOS,
+        in -> new Page(in.readableBytes(), ReadCodec.readRows(in)),
+        Answer.of(received, this::refused));
+  }
+
+  private record Page(long sizeBytes, RangeRows rows) {}
+
+  /** Stops requesting pages and calling the listener. */
+  public void stop() {
+    stopped = true;
+  }
+
+  private void refused(ReplicaRefusal refusal) {
+    if (refusal.kind() == ReplicaRefusal.Kind.FAILED && !stopped) {
+      stopped = true;
+      listener.refused(source.internode() + ": " + refusal.why());
+    } else {
+      fail(refusal.why());
+    }
+  }
+
+  private void fail(String why) {
+    if (!stopped) {
+      stopped = true;
+      listener.failed(source.internode() + ": " + why);
+    }
+  }
+
+  /**
+   * With small segments of the commit log, a write cannot have as many bytes as a page. Long keys
+   * and views can also make a write too large for a memtable.
+   */
+  private boolean isTooLarge(PartitionRows partition) {
+    TableMetadata schema = ofRegisters ? null : node.ring.metadata().table(table);
+    return partition.fragment().length + partition.key().length + MUTATION_HEAD_BYTES
+            > local.maxMutationBytes()
+        || (schema != null && RowCopies.bytes(schema, partition) > RowCopies.MAX_BYTES);
+  }
+
+  /** Applies the rows of one page. */
+  private final class Application {
+    private final RangeRows rows;
+    private final long epoch;
+    private final long bytes;
+
+    /** The time at which a partition was applied last. */
+    private long progressNanos = clock.nanos();
+
+    /** Number of partitions that are being applied, plus one. */
+    private int open;
+
+    private List<PartitionRows> withoutRoom = new ArrayList<>();
+    private @Nullable String failure;
+
+    /**
+     * @param epoch of this node when it requested the page; the source had applied it before it
+     *     answered
+     */
+    Application(RangeRows rows, long epoch, long bytes) {
+      this.rows = rows;
+      this.epoch = epoch;
+      this.bytes = bytes;
+    }
+
+    void apply(List<PartitionRows> partitions) {
+      if (stopped) {
+        return;
+      }
+      open = partitions.size() + 1;
+      withoutRoom = new ArrayList<>();
+      for (PartitionRows partition : partitions) {
+        Answer<Done, ReplicaRefusal> answer =
+            Answer.of(done -> applied(), refusal -> refused(partition, refusal));
+        if (ofRegisters) {
+          acceptor.applyFetched(partition, node.ring.metadata(), answer);
+        } else if (onlyMissing) {
+          applyMissing(partition, epoch, answer);
+        } else {
+          local.apply(
+              Mutation.of(table, partition.token(), partition.key(), partition.fragment()),
+              epoch,
+              answer);
+        }
+      }
+      answered();
+    }
+
+    private void applied() {
+      progressNanos = clock.nanos();
+      answered();
+    }
+
+    private void refused(PartitionRows partition, ReplicaRefusal refusal) {
+      if (refusal.isOverload() && clock.nanos() - progressNanos < PAGE_TIMEOUT_NANOS) {
+        withoutRoom.add(partition);
+      } else {
+        failure = refusal.why();
+      }
+      answered();
+    }
+
+    private void answered() {
+      if (--open > 0 || stopped) {
+        return;
+      }
+      if (failure != null) {
+        fail("cannot apply a page of rows: " + failure);
+      } else if (withoutRoom.isEmpty()) {
+        pageApplied(rows, bytes);
+      } else {
+        shard.schedule(backoff.nextNanos(), () -> apply(withoutRoom));
+      }
+    }
+  }
+
+  private void applyMissing(
+      PartitionRows partition, long epoch, Answer<Done, ReplicaRefusal> applied) {
+    ReadLimits all = ReadLimits.allInParts(clock.wallSeconds());
+    local.read(
+        new ReadCommand(table, partition.token(), partition.key(), all),
+        Answer.of(
+            own -> {
+              byte[] fetched = partition.fragment();
+              // A read of a large partition ends early, and then says nothing about the rest.
+              byte[] missing =
+                  own.reached() != null
+                      ? fetched
+                      : FragmentDiff.missing(
+                          Reconciliation.mergeUpTo(List.of(fetched, own.fragment()), all, null),
+                          own.fragment());
+              if (missing == null) {
+                applied.succeeded(Done.DONE);
+              } else {
+                local.apply(
+                    Mutation.of(table, partition.token(), partition.key(), missing),
+                    epoch,
+                    applied);
+              }
+            },
+            applied::failed));
+  }
+
+  private void pageApplied(RangeRows rows, long bytes) {
+    backoff.reset();
+    RangePosition next = rows.next();
+    listener.reached(next == null ? RangePosition.startOf(lastToken) : next, bytes);
+    // The last page is paid for, too. Otherwise many small fetches would have no limit.
+    Runnable then = next == null ? this::end : () -> start(next);
+    long pause = node.pauseNanos(bytes);
+    if (pause > 0) {
+      shard.schedule(pause, then);
+    } else {
+      then.run();
+    }
+  }
+
+  private void end() {
+    if (!stopped) {
+      stopped = true;
+      listener.done();
+    }
+  }
+
+  /** Stores the {@link RegisterFloor} of the source. The registers are fetched afterwards. */
+  private void receivedFloor(Page page, RangePosition next) {
+    Runnable fetchRegisters =
+        () -> {
+          hasFloor = true;
+          start(next);
+        };
+    if (page.rows.partitions().isEmpty()) {
+      fetchRegisters.run();
+    } else {
+      acceptor.applyFetched(
+          page.rows.partitions().getFirst(),
+          node.ring.metadata(),
+          Answer.of(done -> fetchRegisters.run(), refusal -> fail(refusal.why())));
+    }
+  }
+
+  private void received(Page page, RangePosition from, long epoch) {
+    if (stopped) {
+      return;
+    }
+    List<PartitionRows> partitions = page.rows.partitions();
+    if (pageRows > 1 && partitions.stream().anyMatch(this::isTooLarge)) {
+      pageRows = Math.min(pageRows / 4 + 1, FIRST_ROW_LIMIT);
+      start(from);
+      return;
+    }
+    if (ofRegisters) {
+      partitions.forEach(partition -> listener.receivedRegisters(partition.token()));
+    }
+    new Application(page.rows, epoch, page.sizeBytes).apply(partitions);
+  }
+}

@@ -1,0 +1,216 @@
+package io.quorate.metadata.schema;
+
+import io.quorate.environment.PersistentMap;
+import io.quorate.protocol.types.CqlType.UserType;
+import io.quorate.sstable.commitlog.SyncMode;
+import java.util.Comparator;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A keyspace with its tables and types, sorted by name. Immutable.
+ *
+ * @param durableWrites true if writes go to the commit log
+ * @param commitLogSync when writes are acknowledged, if they go to the commit log
+ * @param truncations epoch of the last truncation by table ID
+ * @param typeEpochs epoch of the creation by the name of a type. It tells a type that was altered
+ *     from one that was created again
+ * @param lifetimeLimits the {@link LifetimeLimits} by table ID; tables without a limit are missing
+ */
+public record KeyspaceMetadata(
+    String name,
+    Replication replication,
+    boolean durableWrites,
+    SyncMode commitLogSync,
+    SortedMap<String, TableMetadata> tables,
+    SortedMap<String, UserType> types,
+    SortedMap<UUID, Long> truncations,
+    SortedMap<String, Long> typeEpochs,
+    SortedMap<UUID, Long> lifetimeLimits) {
+
+  public KeyspaceMetadata {
+    tables = PersistentMap.copyOf(tables);
+    types = PersistentMap.copyOf(types);
+    truncations = PersistentMap.copyOf(truncations);
+    typeEpochs = PersistentMap.copyOf(typeEpochs);
+    lifetimeLimits = PersistentMap.copyOf(lifetimeLimits);
+  }
+
+  public KeyspaceMetadata(String name, Replication replication, boolean durableWrites) {
+    this(name, replication, durableWrites, SyncMode.DEFAULT);
+  }
+
+  public KeyspaceMetadata(
+      String name, Replication replication, boolean durableWrites, SyncMode commitLogSync) {
+    this(
+        name,
+        replication,
+        durableWrites,
+        commitLogSync,
+        new TreeMap<>(),
+        new TreeMap<>(),
+        new TreeMap<>(),
+        new TreeMap<>(),
+        new TreeMap<>());
+  }
+
+  public @Nullable TableMetadata table(String tableName) {
+    return tables.get(tableName);
+  }
+
+  /** Returns a materialized view of one of the tables; null if there is no such view. */
+  public @Nullable TableMetadata view(String viewName) {
+    for (TableMetadata table : tables.values()) {
+      TableMetadata view = table.views().isEmpty() ? null : table.view(viewName);
+      if (view != null) {
+        return view;
+      }
+    }
+    return null;
+  }
+
+  /** Returns whether a table or a materialized view has a name. */
+  public boolean hasTableOrView(String wanted) {
+    return table(wanted) != null || view(wanted) != null;
+  }
+
+  /** Returns the materialized views of all tables, sorted by name. */
+  public List<TableMetadata> views() {
+    return tables.values().stream()
+        .flatMap(table -> table.views().stream())
+        .sorted(Comparator.comparing(TableMetadata::name))
+        .toList();
+  }
+
+  /** Returns the table that has a secondary index; null if there is no such index. */
+  public @Nullable TableMetadata tableOfIndex(String index) {
+    return tables.values().stream()
+        .filter(each -> each.index(index) != null)
+        .findAny()
+        .orElse(null);
+  }
+
+  public @Nullable UserType type(String typeName) {
+    return types.get(typeName);
+  }
+
+  /**
+   * Returns the tables and views that prevent a user type from getting a new field: those with the
+   * type in their partition key, whose bytes determine the location of a row.
+   */
+  public List<TableMetadata> tablesBlockingNewField(UserType type) {
+    return Stream.concat(tables.values().stream(), views().stream())
+        .filter(
+            table -> table.partitionKey().stream().anyMatch(column -> column.type().mentions(type)))
+        .toList();
+  }
+
+  public KeyspaceMetadata with(TableMetadata table) {
+    return with(PersistentMap.copyOf(tables).with(table.name(), table), types);
+  }
+
+  public KeyspaceMetadata withoutTable(String tableName) {
+    TableMetadata gone = tables.get(tableName);
+    SortedMap<String, TableMetadata> changed = PersistentMap.copyOf(tables).without(tableName);
+    SortedMap<UUID, Long> truncated =
+        gone == null ? truncations : PersistentMap.copyOf(truncations).without(gone.id());
+    return new KeyspaceMetadata(
+        name,
+        replication,
+        durableWrites,
+        commitLogSync,
+        changed,
+        types,
+        truncated,
+        typeEpochs,
+        gone == null ? lifetimeLimits : PersistentMap.copyOf(lifetimeLimits).without(gone.id()));
+  }
+
+  public KeyspaceMetadata withNewType(UserType type, long epoch) {
+    return new KeyspaceMetadata(
+        name,
+        replication,
+        durableWrites,
+        commitLogSync,
+        tables,
+        PersistentMap.copyOf(types).with(type.name(), type),
+        truncations,
+        PersistentMap.copyOf(typeEpochs).with(type.name(), epoch),
+        lifetimeLimits);
+  }
+
+  public KeyspaceMetadata withoutType(String typeName) {
+    return new KeyspaceMetadata(
+        name,
+        replication,
+        durableWrites,
+        commitLogSync,
+        tables,
+        PersistentMap.copyOf(types).without(typeName),
+        truncations,
+        PersistentMap.copyOf(typeEpochs).without(typeName),
+        lifetimeLimits);
+  }
+
+  public KeyspaceMetadata withTruncations(SortedMap<UUID, Long> others) {
+    return new KeyspaceMetadata(
+        name,
+        replication,
+        durableWrites,
+        commitLogSync,
+        tables,
+        types,
+        others,
+        typeEpochs,
+        lifetimeLimits);
+  }
+
+  public KeyspaceMetadata withLifetimeLimits(SortedMap<UUID, Long> others) {
+    return new KeyspaceMetadata(
+        name,
+        replication,
+        durableWrites,
+        commitLogSync,
+        tables,
+        types,
+        truncations,
+        typeEpochs,
+        others);
+  }
+
+  public KeyspaceMetadata withReplication(Replication other) {
+    return new KeyspaceMetadata(
+        name,
+        other,
+        durableWrites,
+        commitLogSync,
+        tables,
+        types,
+        truncations,
+        typeEpochs,
+        lifetimeLimits);
+  }
+
+  public KeyspaceMetadata truncated(UUID table, long epoch) {
+    return withTruncations(PersistentMap.copyOf(truncations).with(table, epoch));
+  }
+
+  /** Returns this keyspace with other tables and types. */
+  public KeyspaceMetadata with(
+      SortedMap<String, TableMetadata> newTables, SortedMap<String, UserType> newTypes) {
+    return new KeyspaceMetadata(
+        name,
+        replication,
+        durableWrites,
+        commitLogSync,
+        newTables,
+        newTypes,
+        truncations,
+        typeEpochs,
+        lifetimeLimits);
+  }
+}

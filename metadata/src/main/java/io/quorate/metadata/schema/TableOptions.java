@@ -1,0 +1,102 @@
+package io.quorate.metadata.schema;
+
+import java.util.Collections;
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * The options of a table ({@code WITH} in CQL). Names and defaults are those of Cassandra, for the
+ * sake of tools that compare schemas.
+ */
+public record TableOptions(
+    String comment,
+    double bloomFilterFpChance,
+    Map<String, String> caching,
+    boolean cdc,
+    Map<String, String> compaction,
+    Map<String, String> compression,
+    double crcCheckChance,
+    int defaultTimeToLiveSeconds,
+    int gcGraceSeconds,
+    int memtableFlushPeriodMillis,
+    int minIndexInterval,
+    int maxIndexInterval,
+    String memtable,
+    String readRepair,
+    String speculativeRetry,
+    String additionalWritePolicy,
+    boolean allowAutoSnapshot,
+    boolean incrementalBackups) {
+
+  /** The package of Cassandra's compaction strategies. */
+  public static final String STRATEGIES = "org.apache.cassandra.db.compaction.";
+
+  /** The package of Cassandra's compressors. */
+  public static final String COMPRESSORS = "org.apache.cassandra.io.compress.";
+
+  public static final TableOptions DEFAULT =
+      new TableOptions(
+          "",
+          0.01,
+          Map.of("keys", "ALL", "rows_per_partition", "NONE"),
+          false,
+          Map.of("class", STRATEGIES + "UnifiedCompactionStrategy"),
+          Map.of("chunk_length_in_kb", "4", "class", COMPRESSORS + "LZ4Compressor"),
+          1.0,
+          0,
+          864_000,
+          0,
+          128,
+          2048,
+          "",
+          "BLOCKING",
+          "99p",
+          "99p",
+          true,
+          true);
+
+  public TableOptions {
+    caching = sorted(caching);
+    compaction = sorted(compaction);
+    compression = sorted(compression);
+  }
+
+  /** Returns {@code compaction} as clients see it: with the full class name and the thresholds. */
+  public Map<String, String> fullCompaction() {
+    Map<String, String> full = new TreeMap<>(compaction);
+    String name = className(STRATEGIES, compaction);
+    full.put("class", name);
+    if (!name.contains("Unified")) {
+      full.putIfAbsent("min_threshold", "4");
+      full.putIfAbsent("max_threshold", "32");
+    }
+    return full;
+  }
+
+  /** Returns {@code compression} as clients see it: with the full class name and the block size. */
+  public Map<String, String> fullCompression() {
+    if (compression.isEmpty() || "false".equalsIgnoreCase(compression.get("enabled"))) {
+      return Map.of("enabled", "false");
+    }
+    Map<String, String> full = new TreeMap<>(compression);
+    full.remove("enabled");
+    full.put("class", className(COMPRESSORS, full));
+    DEFAULT.compression.forEach(full::putIfAbsent);
+    return full;
+  }
+
+  /** Returns whether a read sends the rows that it has merged to the replicas that lack them. */
+  public boolean repairsOnRead() {
+    return !readRepair.equals("NONE");
+  }
+
+  /** Returns the option {@code class}. A name without a package gets the usual one. */
+  public static String className(String usualPackage, Map<String, String> options) {
+    String name = options.getOrDefault("class", "");
+    return name.contains(".") ? name : usualPackage + name;
+  }
+
+  private static Map<String, String> sorted(Map<String, String> map) {
+    return Collections.unmodifiableSortedMap(new TreeMap<>(map));
+  }
+}

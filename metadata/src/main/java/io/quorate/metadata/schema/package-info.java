@@ -1,0 +1,22 @@
+/**
+ * The schema: keyspaces, tables, views and types, as immutable values.
+ *
+ * <ul>
+ *   <li>{@link KeyspaceMetadata}, {@link TableMetadata}, {@link ColumnMetadata}, {@link
+ *       TableOptions}: keyspaces, tables, columns and options. A keyspace has a {@link
+ *       Replication}. A column may have a {@link ColumnMask}, and a table an {@link IndexMetadata}.
+ *   <li>{@link ViewMetadata}, {@link ViewRestriction}: a materialized view. {@link ViewKeys}
+ *       computes the key of a row in it, and {@code ViewFilter} tests the restrictions.
+ *   <li>{@link RowCopies}: the memory that keys and views add to a mutation.
+ *   <li>{@link UserTypes}: finds and replaces user types inside other types.
+ *   <li>{@link Renaming}: gives a schema other names.
+ *   <li>{@link LifetimeLimits}: lets expired values go while a replica is absent.
+ *   <li>{@link InternalTable}: the tables that a node keeps for itself.
+ * </ul>
+ *
+ * <p>Threading: everything here is immutable, or belongs to one call.
+ */
+@NullMarked
+package io.quorate.metadata.schema;
+
+import org.jspecify.annotations.NullMarked;

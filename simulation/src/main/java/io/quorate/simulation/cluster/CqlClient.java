@@ -1,0 +1,90 @@
+package io.quorate.simulation.cluster;
+
+import io.quorate.cql.QueryProcessor;
+import io.quorate.cql.request.ClientState;
+import io.quorate.environment.MemoryBudget;
+import io.quorate.environment.simulated.SimulatedHost;
+import io.quorate.environment.simulated.SimulatedWorld;
+import io.quorate.protocol.ColumnSpec;
+import io.quorate.protocol.ErrorCode;
+import io.quorate.protocol.QueryParameters;
+import io.quorate.protocol.Request;
+import io.quorate.protocol.Response;
+import io.quorate.protocol.types.JavaValues;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.StringJoiner;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** Sends CQL statements to simulated nodes, without a connection. */
+public final class CqlClient {
+  /** Longer than the time limits of the nodes, so it ends only requests to nodes that stop. */
+  private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(6);
+
+  private static final Response NO_ANSWER = new Response.Failure(ErrorCode.OVERLOADED, "no answer");
+  private static final int MEMORY_BYTES = 1 << 20;
+
+  private final SimulatedCluster cluster;
+  private final SimulatedWorld world;
+
+  public CqlClient(SimulatedCluster cluster) {
+    this.cluster = cluster;
+    this.world = cluster.world();
+  }
+
+  /** Returns a random node that serves and knows a table; null if there is none. */
+  public @Nullable SimulatedHost anyWith(String keyspace, String table) {
+    List<SimulatedHost> hosts =
+        cluster.dataHosts().stream()
+            .filter(cluster::serves)
+            .filter(
+                host -> cluster.node(host).coordinator().metadata().table(keyspace, table) != null)
+            .toList();
+    return hosts.isEmpty() ? null : hosts.get(world.random().nextInt(hosts.size()));
+  }
+
+  /** Sends a statement to a node that serves. {@code then} is called once, outside of the node. */
+  public void send(
+      SimulatedHost host, String cql, QueryParameters parameters, Consumer<Response> then) {
+    boolean[] isOver = new boolean[1];
+    Consumer<Response> once =
+        response -> {
+          if (!isOver[0]) {
+            isOver[0] = true;
+            then.accept(response);
+          }
+        };
+    world.after(cluster.limit(PATIENCE_NANOS), () -> once.accept(NO_ANSWER));
+    QueryProcessor processor = cluster.node(host).queries().processor();
+    ClientState client = new ClientState(new MemoryBudget(MEMORY_BYTES).open(), null);
+    cluster
+        .shard(host, world.random().nextInt(2))
+        .execute(() ->
+            processor.process(
+                new Request.Query(cql, parameters),
+                client,
+                response -> world.after(0, () -> once.accept(response))));
+  }
+
+  /** Returns the rows of a page as texts, with {@code " | "} between the values. */
+  public static List<String> lines(Response.Rows page) {
+    ByteBuffer bytes = ByteBuffer.wrap(page.rows(), 0, page.rowsLength());
+    List<String> lines = new ArrayList<>();
+    while (lines.size() < page.rowCount()) {
+      StringJoiner line = new StringJoiner(" | ");
+      for (ColumnSpec column : page.metadata().columns()) {
+        int length = bytes.getInt();
+        byte[] value = length < 0 ? null : new byte[length];
+        if (value != null) {
+          bytes.get(value);
+        }
+        line.add(String.valueOf(JavaValues.decode(column.type(), value)));
+      }
+      lines.add(line.toString());
+    }
+    return lines;
+  }
+}

@@ -1,0 +1,352 @@
+package io.quorate.simulation.cluster;
+
+import io.quorate.coordinator.RingCoordinator;
+import io.quorate.coordinator.request.CausalSession;
+import io.quorate.coordinator.request.Coordinator;
+import io.quorate.coordinator.request.PartitionRead;
+import io.quorate.coordinator.request.RequestContext;
+import io.quorate.coordinator.request.RequestFailure;
+import io.quorate.environment.Answer;
+import io.quorate.environment.simulated.SimulatedHost;
+import io.quorate.environment.simulated.SimulatedWorld;
+import io.quorate.metadata.ChangeOutcome;
+import io.quorate.metadata.MetadataChange;
+import io.quorate.metadata.schema.KeyspaceMetadata;
+import io.quorate.metadata.schema.Replication;
+import io.quorate.metadata.schema.TableMetadata;
+import io.quorate.protocol.ConsistencyLevel;
+import io.quorate.protocol.Murmur3;
+import io.quorate.protocol.QueryParameters;
+import io.quorate.protocol.types.CqlType.Scalar;
+import io.quorate.simulation.model.History;
+import io.quorate.simulation.model.History.Kind;
+import io.quorate.simulation.model.History.Operation;
+import io.quorate.simulation.model.History.Outcome;
+import io.quorate.sstable.row.FragmentReader;
+import io.quorate.sstable.row.FragmentWriter;
+import io.quorate.sstable.row.ReadLimits;
+import io.quorate.sstable.row.RowReader;
+import java.nio.ByteBuffer;
+import java.util.UUID;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A table of registers {@code (k int PRIMARY KEY, v bigint)}, with the operations of clients. An
+ * operation is passed to the coordinator of one node. It ends with the answer or the client's
+ * timeout.
+ *
+ * <p>Writes carry a client timestamp, as drivers send them. It equals the value, so that a later
+ * write never loses against an earlier one because of different clocks. After {@link
+ * #useNodeTimestamps}, the coordinators assign the timestamps.
+ */
+public final class Registers {
+  static final UUID TABLE_ID = new UUID(0x7265676973746572L, 1);
+  private static final long CLIENT_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(3);
+  private static final byte[] ROW_KEY = {0x40};
+  public static final String KEYSPACE = "registers";
+
+  private final SimulatedCluster cluster;
+  private final SimulatedWorld world;
+  private final History history;
+  private final TableMetadata table;
+  private boolean usesNodeTimestamps;
+
+  public Registers(SimulatedCluster cluster, History history) {
+    this.cluster = cluster;
+    this.world = cluster.world();
+    this.history = history;
+    this.table = KeyedTables.of(TABLE_ID, KEYSPACE, "r", Scalar.BIGINT);
+  }
+
+  public TableMetadata table() {
+    return table;
+  }
+
+  /** Lets the coordinators assign the timestamps of writes from now on. */
+  public void useNodeTimestamps() {
+    usesNodeTimestamps = true;
+  }
+
+  public void create(int replicationFactor) {
+    create(new Replication.Simple(replicationFactor));
+  }
+
+  /** Creates the keyspace and the table, or throws an exception. */
+  public void create(Replication replication) {
+    change(
+        new MetadataChange.CreateKeyspace(
+            new KeyspaceMetadata(KEYSPACE, replication, true), false));
+    change(new MetadataChange.CreateTable(table, false));
+    boolean everywhere =
+        world.runUntil(
+            () ->
+                cluster.hosts().stream()
+                    .allMatch(host ->
+                        cluster.node(host).coordinator().metadata().table(TABLE_ID) != null),
+            cluster.limit(TimeUnit.SECONDS.toNanos(10)));
+    if (!everywhere) {
+      throw new IllegalStateException("seed " + world.seed() + ": not all nodes have the table");
+    }
+  }
+
+  /** Changes the metadata through the first node, or throws an exception. */
+  public void change(MetadataChange change) {
+    boolean[] done = new boolean[1];
+    SimulatedHost host = cluster.hosts().getFirst();
+    attempt(host, change, outcome -> done[0] = outcome == Outcome.OK);
+    if (!world.runUntil(() -> done[0], cluster.limit(TimeUnit.SECONDS.toNanos(30)))) {
+      throw new IllegalStateException("seed " + world.seed() + ": " + change + " failed");
+    }
+  }
+
+  /** Tries to change the metadata through one node. */
+  public void attempt(SimulatedHost host, MetadataChange change, Consumer<Outcome> done) {
+    RingCoordinator coordinator = cluster.node(host).coordinator();
+    Once once = new Once(done);
+    cluster
+        .shard(host, 0)
+        .execute(() ->
+            coordinator.change(
+                change,
+                world.nowNanos() + cluster.limit(CLIENT_TIMEOUT_NANOS),
+                Answer.of(
+                    outcome ->
+                        once.end(
+                            outcome instanceof ChangeOutcome.Applied
+                                    || outcome instanceof ChangeOutcome.Unchanged
+                                ? Outcome.OK
+                                : Outcome.REFUSED),
+                    failure -> once.end(outcome(failure)))));
+    world.after(cluster.limit(CLIENT_TIMEOUT_NANOS), () -> once.end(Outcome.UNKNOWN));
+  }
+
+  /** Truncates the table through one node. */
+  public void truncate(SimulatedHost host, Consumer<Outcome> done) {
+    RingCoordinator coordinator = cluster.node(host).coordinator();
+    Once once = new Once(done);
+    cluster
+        .shard(host, 0)
+        .execute(() ->
+            coordinator.truncate(
+                table,
+                world.nowNanos() + cluster.limit(CLIENT_TIMEOUT_NANOS),
+                Answer.of(applied -> once.end(Outcome.OK), failure -> once.end(outcome(failure)))));
+    world.after(cluster.limit(CLIENT_TIMEOUT_NANOS), () -> once.end(Outcome.UNKNOWN));
+  }
+
+  private static byte[] key(int register) {
+    return ByteBuffer.allocate(4).putInt(register).array();
+  }
+
+  /** Writes a value. {@code done} receives the operation that was added to the history. */
+  public void write(
+      int client,
+      SimulatedHost host,
+      int register,
+      long value,
+      ConsistencyLevel level,
+      Consumer<Operation> done) {
+    write(client, host, register, value, level, null, done);
+  }
+
+  /**
+   * Writes a value.
+   *
+   * @param session the causal context of the client; null for none
+   */
+  public void write(
+      int client,
+      SimulatedHost host,
+      int register,
+      long value,
+      ConsistencyLevel level,
+      @Nullable CausalSession session,
+      Consumer<Operation> done) {
+    long begin = world.nowNanos();
+    Once once =
+        new Once(outcome ->
+            record(
+                new Operation(
+                    client,
+                    Kind.WRITE,
+                    register,
+                    value,
+                    level,
+                    host.name(),
+                    begin,
+                    world.nowNanos(),
+                    outcome),
+                done));
+    if (!cluster.serves(host)) {
+      once.end(Outcome.REFUSED);
+      return;
+    }
+    Coordinator coordinator = cluster.node(host).coordinator();
+    long micros = usesNodeTimestamps ? coordinator.nextTimestampMicros() : value;
+    if (micros == QueryParameters.NO_TIMESTAMP) {
+      once.end(Outcome.REFUSED);
+      return;
+    }
+    byte[] mutation = mutation(register, value, micros);
+    int shard = world.random().nextInt(2);
+    cluster
+        .shard(host, shard)
+        .execute(() ->
+            coordinator.write(
+                table,
+                mutation,
+                new RequestContext(
+                    level,
+                    world.nowNanos() + cluster.limit(TimeUnit.SECONDS.toNanos(1)),
+                    null,
+                    session),
+                Answer.of(applied -> once.end(Outcome.OK), failure -> once.end(outcome(failure)))));
+    world.after(cluster.limit(CLIENT_TIMEOUT_NANOS), () -> once.end(Outcome.UNKNOWN));
+  }
+
+  private static byte[] mutation(int register, long value, long micros) {
+    byte[] key = key(register);
+    return new FragmentWriter()
+        .begin(TABLE_ID, Murmur3.token(key), key)
+        .beginRow(ROW_KEY)
+        .rowLiveness(micros)
+        .cell(1, null, micros, ByteBuffer.allocate(8).putLong(value).array())
+        .endRow()
+        .finish();
+  }
+
+  /** Reads a register. */
+  public void read(
+      int client,
+      SimulatedHost host,
+      int register,
+      ConsistencyLevel level,
+      Consumer<Operation> done) {
+    read(client, host, register, level, null, done);
+  }
+
+  /**
+   * Reads a register.
+   *
+   * @param session the causal context of the client; null for none
+   */
+  public void read(
+      int client,
+      SimulatedHost host,
+      int register,
+      ConsistencyLevel level,
+      @Nullable CausalSession session,
+      Consumer<Operation> done) {
+    byte[] key = key(register);
+    long begin = world.nowNanos();
+    long[] value = new long[1];
+    Once once =
+        new Once(outcome ->
+            record(
+                new Operation(
+                    client,
+                    Kind.READ,
+                    register,
+                    value[0],
+                    level,
+                    host.name(),
+                    begin,
+                    world.nowNanos(),
+                    outcome),
+                done));
+    if (!cluster.serves(host)) {
+      once.end(Outcome.REFUSED);
+      return;
+    }
+    Coordinator coordinator = cluster.node(host).coordinator();
+    PartitionRead read =
+        new PartitionRead(table, Murmur3.token(key), key, ReadLimits.all(1_800_000_000L));
+    cluster
+        .shard(host, world.random().nextInt(2))
+        .execute(() ->
+            coordinator.read(
+                read,
+                new RequestContext(
+                    level,
+                    world.nowNanos() + cluster.limit(TimeUnit.SECONDS.toNanos(2)),
+                    null,
+                    session),
+                Answer.of(
+                    result -> {
+                      value[0] = value(result.fragment());
+                      once.end(Outcome.OK);
+                    },
+                    failure -> once.end(outcome(failure)))));
+    world.after(cluster.limit(CLIENT_TIMEOUT_NANOS), () -> once.end(Outcome.UNKNOWN));
+  }
+
+  /** Reads a register from all its replicas. Returns -1 if twenty attempts fail. */
+  public long readAtAll(int register) {
+    long[] found = {-1};
+    for (int attempt = 0; attempt < 20 && found[0] < 0; attempt++) {
+      boolean[] ended = new boolean[1];
+      read(
+          -1,
+          cluster.hosts().getFirst(),
+          register,
+          ConsistencyLevel.ALL,
+          operation -> {
+            ended[0] = true;
+            if (operation.outcome() == Outcome.OK) {
+              found[0] = operation.value();
+            }
+          });
+      world.runUntil(() -> ended[0], cluster.limit(TimeUnit.SECONDS.toNanos(10)));
+    }
+    return found[0];
+  }
+
+  public static long value(byte[] fragment) {
+    FragmentReader entries = new FragmentReader().reset(fragment);
+    RowReader row = new RowReader();
+    while (true) {
+      switch (entries.next()) {
+        case END -> {
+          return 0;
+        }
+        case ROW -> {
+          if (entries.row(row).nextCell() && !row.isTombstone()) {
+            return ByteBuffer.wrap(row.bytes()).getLong(row.valueOffset());
+          }
+        }
+        case RANGE_TOMBSTONE -> {
+          // These tests delete nothing.
+        }
+      }
+    }
+  }
+
+  private static Outcome outcome(RequestFailure failure) {
+    return failure.hasNoEffect() ? Outcome.REFUSED : Outcome.UNKNOWN;
+  }
+
+  private void record(Operation operation, Consumer<Operation> done) {
+    history.add(operation);
+    world.mix(operation.value() * 31 + operation.outcome().name().hashCode());
+    done.accept(operation);
+  }
+
+  /** Passes on the first result of an operation: the answer or the client's timeout. */
+  private static final class Once {
+    private @Nullable Consumer<Outcome> done;
+
+    Once(Consumer<Outcome> done) {
+      this.done = done;
+    }
+
+    void end(Outcome outcome) {
+      Consumer<Outcome> waiting = done;
+      done = null;
+      if (waiting != null) {
+        waiting.accept(outcome);
+      }
+    }
+  }
+}

@@ -1,0 +1,20 @@
+/**
+ * A cluster of real nodes on simulated hosts, and the means to use it.
+ *
+ * <ul>
+ *   <li>{@link SimulatedCluster}: the nodes. Its {@link Story} tells what has happened to them.
+ *   <li>{@link CqlClient}: sends statements. {@link Registers}, {@link SmallRows} and {@link
+ *       Accounts} read and write the tables of workloads.
+ *   <li>{@link Operator}: adds, removes and replaces nodes. {@link SimulatedBackups} and {@link
+ *       SimulatedRestore} take and restore backups.
+ *   <li>{@link MessageTap}: sees and loses single messages. {@link StalledFetches} uses it.
+ *   <li>{@link MetadataChecker}: checks each epoch of each node. {@link Convergence} checks that
+ *       the replicas become equal.
+ * </ul>
+ *
+ * <p>Everything is single-threaded.
+ */
+@NullMarked
+package io.quorate.simulation.cluster;
+
+import org.jspecify.annotations.NullMarked;

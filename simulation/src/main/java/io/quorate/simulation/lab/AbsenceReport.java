@@ -1,0 +1,80 @@
+package io.quorate.simulation.lab;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+
+/**
+ * The results of {@link AbsenceLab}.
+ *
+ * @param byProof the table whose tombstones are purged when all replicas have them
+ * @param byAge the table whose tombstones are purged after {@code gc_grace_seconds}
+ * @param broken descriptions of broken promises; empty when all promises were kept
+ */
+public record AbsenceReport(
+    long seed, Table byProof, Table byAge, List<String> broken, long traceHash) {
+  /**
+   * The rows of a table at the end.
+   *
+   * @param deletedRowsBack deleted rows that a read at QUORUM returns
+   * @param missingChanges changed rows with their old value
+   * @param equalAfterMillis time from the start of the node until all replicas returned the same
+   *     rows; -1: never
+   */
+  public record Table(int deletedRowsBack, int missingChanges, long equalAfterMillis) {}
+
+  static AbsenceReport of(long seed, Table byProof, Table byAge, long traceHash) {
+    List<String> broken = new ArrayList<>();
+    if (byProof.deletedRowsBack > 0) {
+      broken.add(byProof.deletedRowsBack + " deleted rows are back");
+    }
+    if (byProof.missingChanges > 0) {
+      broken.add(byProof.missingChanges + " changes are lost");
+    }
+    if (byProof.equalAfterMillis < 0) {
+      broken.add("the replicas did not become equal");
+    }
+    return new AbsenceReport(seed, byProof, byAge, broken, traceHash);
+  }
+
+  /** Formats the report as text of at most 80 columns. */
+  public String text() {
+    StringBuilder out = new StringBuilder();
+    line(out, "One of three nodes is down for %d s.".formatted(AbsenceLab.AWAY_SECONDS));
+    line(
+        out,
+        "The others keep hints for %d s. Later, %d rows are deleted and %d are changed."
+            .formatted(AbsenceLab.HINT_WINDOW_SECONDS, AbsenceLab.DELETED, AbsenceLab.CHANGED));
+    line(out, "Seed " + seed + ".");
+    line(out, "");
+    String row = "%-36s %13s %13s %13s";
+    line(out, row.formatted("", "deleted rows", "changes", "replicas are"));
+    line(
+        out,
+        row.formatted("tombstones are purged", "that are back", "that are lost", "equal after"));
+    line(out, row(row, "when all replicas have them", byProof));
+    line(out, row(row, "after gc_grace_seconds = " + AbsenceLab.GRACE_SECONDS, byAge));
+    line(out, "");
+    if (broken.isEmpty()) {
+      line(out, "As promised: the node gets all writes that it missed, and no deleted row comes");
+      line(out, "back. Cassandra purges tombstones after gc_grace_seconds.");
+    } else {
+      broken.forEach(promise -> line(out, "BROKEN  " + promise));
+    }
+    return out.toString();
+  }
+
+  private static String row(String format, String name, Table table) {
+    return format.formatted(
+        name,
+        table.deletedRowsBack,
+        table.missingChanges,
+        table.equalAfterMillis < 0
+            ? "never"
+            : String.format(Locale.ROOT, "%.1f s", table.equalAfterMillis / 1e3));
+  }
+
+  private static void line(StringBuilder out, String text) {
+    out.append(text.stripTrailing()).append('\n');
+  }
+}

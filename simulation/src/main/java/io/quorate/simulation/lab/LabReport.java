@@ -1,0 +1,280 @@
+package io.quorate.simulation.lab;
+
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * The results of the lab. The counts of the two sides are for requests that began during the
+ * partition.
+ *
+ * @param broken descriptions of broken promises; empty when all promises were kept
+ */
+public record LabReport(
+    long seed,
+    List<Level> levels,
+    List<Sum> sums,
+    List<Expectations> expectations,
+    Metadata metadata,
+    List<String> broken,
+    long traceHash) {
+
+  /**
+   * The requests on one side of the partition.
+   *
+   * @param seconds the requests of the whole scenario
+   */
+  public record Side(long ok, long refused, long unknown, List<Strip.Second> seconds) {
+    /** Returns a character for each second. */
+    public String picture() {
+      return Strip.picture(seconds);
+    }
+
+    long total() {
+      return ok + refused + unknown;
+    }
+
+    int percentOk() {
+      return total() == 0 ? 0 : (int) (100 * ok / total());
+    }
+  }
+
+  /** The results of one consistency level, which is used for writes and reads. */
+  public record Level(
+      String name,
+      Side majority,
+      Side minority,
+      long reads,
+      long staleReads,
+      long acknowledgedWrites,
+      long lostWrites,
+      long convergedAfterMillis) {}
+
+  /**
+   * The results of the clients that add 1 to the same numbers.
+   *
+   * @param lost acknowledged additions that are missing at the end
+   * @param surplus additions that counted twice
+   */
+  public record Sum(
+      Additions.Way way, Side majority, Side minority, long acknowledged, long lost, long surplus) {
+    /** The name of the way in the report. */
+    public String name() {
+      return switch (way) {
+        case READ_AND_WRITE -> "QUORUM";
+        case CONDITIONAL -> "IF";
+        case COUNTER -> "counter";
+      };
+    }
+  }
+
+  /**
+   * The results of clients that use ONE, and expect that no read returns an older value than
+   * before.
+   *
+   * @param haveContexts whether they send a causal context
+   * @param violations reads that returned an older value than expected
+   */
+  public record Expectations(
+      boolean haveContexts, Side majority, Side minority, long reads, long violations) {
+    /** The name of the clients in the report. */
+    public String name() {
+      return haveContexts ? "scope" : "ONE";
+    }
+  }
+
+  /** The results of the metadata ring. */
+  public record Metadata(Side majority, Side minority, long slowestRefusalMillis) {}
+
+  static LabReport of(
+      long seed,
+      List<Level> levels,
+      List<Sum> sums,
+      List<Expectations> expectations,
+      Metadata metadata,
+      long traceHash) {
+    List<String> broken = new ArrayList<>();
+    for (Level level : levels) {
+      if (level.lostWrites > 0) {
+        broken.add(level.name + ": " + level.lostWrites + " acknowledged writes lost");
+      }
+      if (level.convergedAfterMillis < 0) {
+        broken.add(level.name + ": replicas did not converge");
+      }
+      switch (level.name) {
+        case "ONE" -> {
+          if (level.majority.percentOk() < 90 || level.minority.percentOk() < 90) {
+            broken.add("ONE: not available on both sides");
+          }
+        }
+        case "QUORUM" -> {
+          if (level.staleReads > 0) {
+            broken.add("QUORUM: " + level.staleReads + " stale reads");
+          }
+          if (level.minority.ok > 0) {
+            broken.add("QUORUM: served in the minority");
+          }
+          if (level.majority.percentOk() < 90) {
+            broken.add("QUORUM: not available in the majority");
+          }
+        }
+        default -> {
+          if (level.staleReads > 0) {
+            broken.add(level.name + ": " + level.staleReads + " stale reads");
+          }
+        }
+      }
+    }
+    for (Sum sum : sums) {
+      if (sum.surplus > 0) {
+        broken.add(sum.name() + ": " + sum.surplus + " additions counted twice");
+      }
+      if (sum.way != Additions.Way.READ_AND_WRITE) {
+        if (sum.lost > 0) {
+          broken.add(sum.name() + ": " + sum.lost + " additions lost");
+        }
+        if (sum.minority.ok > 0) {
+          broken.add(sum.name() + ": served in the minority");
+        }
+        if (sum.majority.percentOk() < 90) {
+          broken.add(sum.name() + ": not available in the majority");
+        }
+      }
+    }
+    for (Expectations clients : expectations) {
+      if (clients.haveContexts && clients.violations > 0) {
+        broken.add("causal scope: " + clients.violations + " reads returned an older value");
+      }
+    }
+    if (metadata.minority.ok > 0) {
+      broken.add("metadata: changed in the minority");
+    }
+    if (metadata.majority.ok == 0) {
+      broken.add("metadata: not available in the majority");
+    }
+    return new LabReport(seed, levels, sums, expectations, metadata, broken, traceHash);
+  }
+
+  /** Returns the requests over time, by clients and side of the cut. */
+  public List<Strip> strips() {
+    List<Strip> strips = new ArrayList<>();
+    levels.forEach(level -> add(strips, level.name, level.majority, level.minority));
+    // The first way of adding uses QUORUM, which has its strips already.
+    sums.stream().skip(1).forEach(sum -> add(strips, sum.name(), sum.majority, sum.minority));
+    add(strips, "schema (Raft)", metadata.majority, metadata.minority);
+    return strips;
+  }
+
+  private static void add(List<Strip> strips, String clients, Side majority, Side minority) {
+    strips.add(new Strip(clients, "majority", majority.seconds));
+    strips.add(new Strip(clients, "minority", minority.seconds));
+  }
+
+  /** Formats the report as a table of at most 80 columns, with the availability over time. */
+  public String text() {
+    StringBuilder out = new StringBuilder();
+    line(
+        out,
+        "Three nodes, RF 3: %d s whole, %d s cut 2|1, %d s healed. Seed %d."
+            .formatted(
+                seconds(Timeline.CALM_NANOS),
+                seconds(Timeline.CUT_NANOS),
+                seconds(Timeline.HEALED_NANOS),
+                seed));
+    line(out, "");
+    line(
+        out,
+        "%-9s %20s %20s %7s %6s %10s"
+            .formatted("", "served while cut, in", "", "stale", "lost", "converged"));
+    line(
+        out,
+        "%-9s %20s %20s %7s %6s %10s"
+            .formatted("W and R", "majority", "minority", "reads", "writes", "after heal"));
+    for (Level level : levels) {
+      line(
+          out,
+          "%-9s %20s %20s %7d %6d %10s"
+              .formatted(
+                  level.name,
+                  percent(level.majority),
+                  percent(level.minority),
+                  level.staleReads,
+                  level.lostWrites,
+                  level.convergedAfterMillis < 0 ? "never" : level.convergedAfterMillis + " ms"));
+    }
+    line(
+        out,
+        "%-9s %20s %20s %7s %6s %10s"
+            .formatted(
+                "metadata", percent(metadata.majority), percent(metadata.minority), "-", "-", "-"));
+    line(out, "");
+    line(out, "Several clients add 1 to the same number:");
+    line(out, "%-9s %20s %20s %9s %5s".formatted("", "majority", "minority", "additions", "lost"));
+    for (Sum sum : sums) {
+      line(
+          out,
+          "%-9s %20s %20s %9d %5d  %s"
+              .formatted(
+                  sum.name(),
+                  percent(sum.majority),
+                  percent(sum.minority),
+                  sum.acknowledged,
+                  sum.lost,
+                  statement(sum.way)));
+    }
+    line(out, "");
+    line(out, "Users at ONE expect to find their own writes, and nothing older than before:");
+    line(out, "%-9s %20s %20s %9s %5s".formatted("", "majority", "minority", "reads", "older"));
+    for (Expectations clients : expectations) {
+      line(
+          out,
+          "%-9s %20s %20s %9d %5d"
+              .formatted(
+                  clients.name(),
+                  percent(clients.majority),
+                  percent(clients.minority),
+                  clients.reads,
+                  clients.violations));
+    }
+    line(out, "");
+    Strip.draw(strips()).forEach(text -> line(out, text));
+    line(out, "");
+    if (broken.isEmpty()) {
+      line(out, "As promised: QUORUM is never stale and loses nothing; ONE serves both sides, may");
+      line(out, "be stale, and converges; the metadata ring serves the majority only (a refusal");
+      line(
+          out,
+          "took %d ms at most, once the minority had noticed)."
+              .formatted(metadata.slowestRefusalMillis));
+      line(out, "To add to a number, use IF or a counter. A client that reads it at QUORUM, and");
+      line(out, "writes the next number, overwrites the additions of other clients.");
+      line(out, "In a causal scope, users at ONE see nothing older than before. Requests that");
+      line(out, "need a node on the other side of the cut fail.");
+    } else {
+      broken.forEach(promise -> line(out, "BROKEN  %s".formatted(promise)));
+    }
+    return out.toString();
+  }
+
+  private static String statement(Additions.Way way) {
+    return switch (way) {
+      case READ_AND_WRITE -> "read, write";
+      case CONDITIONAL -> "IF n = 7";
+      case COUNTER -> "n = n + 1";
+    };
+  }
+
+  private static long seconds(long nanos) {
+    return nanos / 1_000_000_000;
+  }
+
+  private static String percent(Side side) {
+    return side.percentOk()
+        + " % of "
+        + side.total()
+        + (side.refused + side.unknown == 0 ? "" : side.refused > side.unknown ? " (-)" : " (?)");
+  }
+
+  private static void line(StringBuilder out, String text) {
+    out.append(text.stripTrailing()).append('\n');
+  }
+}

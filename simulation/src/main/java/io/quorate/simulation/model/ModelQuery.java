@@ -1,0 +1,23 @@
+package io.quorate.simulation.model;
+
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** A SELECT whose answer can be computed from a full scan of the {@link TableModel}. */
+public interface ModelQuery {
+  String cql();
+
+  /** Returns whether an error says that the index or view of the query does not exist. */
+  boolean isExplainedByDrop(String error);
+
+  /**
+   * Compares an answer with a full scan. Returns null if it is right, and otherwise the difference.
+   *
+   * @param changing partitions that were written during the query. They may have any rows
+   */
+  @Nullable String mistake(List<String> answer, List<TableModel.Row> scan, Set<Integer> changing);
+
+  /** Returns the names under which a checked answer is counted. */
+  List<String> kinds();
+}

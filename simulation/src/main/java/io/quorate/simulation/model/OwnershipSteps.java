@@ -1,0 +1,155 @@
+package io.quorate.simulation.model;
+
+import io.quorate.metadata.ClusterMetadata;
+import io.quorate.metadata.NodeInfo;
+import io.quorate.metadata.schema.KeyspaceMetadata;
+import io.quorate.raft.SafetyChecker;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.UUID;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+
+/**
+ * Checks the steps of ownership changes. Each step must keep one of the replica sets of every
+ * range, so that requests before and after it overlap in a replica. And when reads move to new
+ * replicas, no quorum of the old ones may still accept writes for the old set alone.
+ *
+ * <p>Steps are recorded from any node that publishes them. Some nodes learn of them late.
+ */
+public final class OwnershipSteps {
+  /** The number of epochs that are kept for comparison. */
+  private static final int KEPT = 64;
+
+  private final TreeMap<Long, ClusterMetadata> known = new TreeMap<>();
+
+  /**
+   * Records the metadata that a node has published.
+   *
+   * @param serving returns the metadata of the nodes that serve requests now
+   * @throws SafetyChecker.Violation if a step breaks a rule
+   */
+  public void take(ClusterMetadata metadata, Supplier<Map<UUID, ClusterMetadata>> serving) {
+    if (known.putIfAbsent(metadata.epoch(), metadata) != null) {
+      return;
+    }
+    ClusterMetadata before = known.get(metadata.epoch() - 1);
+    ClusterMetadata after = known.get(metadata.epoch() + 1);
+    if (before != null) {
+      checkSets(before, metadata);
+      if (before.ownershipEpoch() != metadata.ownershipEpoch()) {
+        checkFence(before, metadata, serving.get());
+      }
+    }
+    if (after != null) {
+      checkSets(metadata, after);
+    }
+    if (known.size() > KEPT) {
+      known.pollFirstEntry();
+    }
+  }
+
+  /** Checks that the old replicas that have missed a change are no quorum when its reads move. */
+  static void checkFence(
+      ClusterMetadata before, ClusterMetadata after, Map<UUID, ClusterMetadata> serving) {
+    for (KeyspaceMetadata keyspace : after.keyspaces()) {
+      String name = keyspace.name();
+      for (long token : keyspace.tables().isEmpty() ? Set.<Long>of() : tokens(before, after)) {
+        Set<UUID> old = ids(before.replicas(name, token));
+        if (old.isEmpty() || old.equals(ids(after.replicas(name, token)))) {
+          continue;
+        }
+        List<UUID> unfenced =
+            old.stream()
+                .filter(serving::containsKey)
+                .filter(hostId ->
+                    after.transitions().stream().noneMatch(each -> each.dead().contains(hostId)))
+                .filter(hostId ->
+                    sets(Objects.requireNonNull(serving.get(hostId)), name, token)
+                        .equals(Set.of(old)))
+                .sorted()
+                .toList();
+        if (unfenced.size() > old.size() / 2) {
+          throw new SafetyChecker.Violation(
+              "at epoch "
+                  + after.epoch()
+                  + " reads of token "
+                  + token
+                  + " of keyspace "
+                  + name
+                  + " move, but a quorum of its old replicas has missed the change: "
+                  + unfenced);
+        }
+      }
+    }
+  }
+
+  private static Set<Long> tokens(ClusterMetadata before, ClusterMetadata after) {
+    Set<Long> tokens = new TreeSet<>();
+    for (ClusterMetadata metadata : List.of(before, after)) {
+      metadata.members().forEach(node -> tokens.addAll(node.tokens()));
+      metadata.nodesAfter().forEach(node -> tokens.addAll(node.tokens()));
+    }
+    return tokens;
+  }
+
+  /**
+   * Checks that each range keeps one of its replica sets, so that quorums before and after overlap.
+   */
+  static void checkSets(ClusterMetadata before, ClusterMetadata after) {
+    Set<Long> tokens = tokens(before, after);
+    // One epoch can cancel a change and begin another. Both need the old replicas.
+    boolean givesWay =
+        after.transition(after.epoch()) != null
+            && after.transitions().size() <= before.transitions().size();
+    for (KeyspaceMetadata keyspace : after.keyspaces()) {
+      KeyspaceMetadata known = before.keyspace(keyspace.name());
+      if (known == null || known.tables().isEmpty()) {
+        continue;
+      }
+      for (long token : tokens) {
+        Set<Set<UUID>> old = sets(before, keyspace.name(), token);
+        Set<Set<UUID>> updated = sets(after, keyspace.name(), token);
+        boolean keepsOld =
+            givesWay
+                && before
+                    .replicas(keyspace.name(), token)
+                    .equals(after.replicas(keyspace.name(), token));
+        if (!old.containsAll(updated) && !updated.containsAll(old) && !keepsOld) {
+          throw new SafetyChecker.Violation(
+              "at epoch "
+                  + after.epoch()
+                  + " token "
+                  + token
+                  + " of keyspace "
+                  + keyspace.name()
+                  + " has different replica sets after one step: "
+                  + old
+                  + ", then "
+                  + updated
+                  + ", during these changes: "
+                  + after.transitions());
+        }
+      }
+    }
+  }
+
+  private static Set<Set<UUID>> sets(ClusterMetadata metadata, String keyspace, long token) {
+    Set<Set<UUID>> sets = new HashSet<>();
+    sets.add(ids(metadata.replicas(keyspace, token)));
+    List<NodeInfo> others = metadata.otherReplicas(keyspace, token);
+    if (!others.isEmpty()) {
+      sets.add(ids(others));
+    }
+    return sets;
+  }
+
+  private static Set<UUID> ids(List<NodeInfo> nodes) {
+    return nodes.stream().map(NodeInfo::hostId).collect(Collectors.toSet());
+  }
+}

@@ -1,0 +1,18 @@
+/**
+ * Histories and models. They say whether the answers of a cluster were right, and need no cluster
+ * themselves.
+ *
+ * <ul>
+ *   <li>{@link History}: the reads and writes of registers, and their checkers.
+ *   <li>{@link AppendHistory}: checks transactions for strict serializability.
+ *   <li>{@link ElleHistory}: the conditional updates or transactions of a run, as input for {@code
+ *       elle-cli}.
+ *   <li>{@link TableModel}: the rows that a table must have. A {@link ModelQuery} computes its
+ *       answer from them.
+ *   <li>{@link OwnershipSteps}: the steps that a change of ownership may take.
+ * </ul>
+ */
+@NullMarked
+package io.quorate.simulation.model;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,147 @@
+package io.quorate.sstable.block;
+
+import io.quorate.environment.CorruptFileException;
+import io.quorate.environment.FileSystem.StoredFile;
+import io.quorate.sstable.row.ByteReader;
+import io.quorate.sstable.row.ByteWriter;
+import java.io.EOFException;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.zip.CRC32C;
+
+/**
+ * The form in which all blocks of an SSTable are stored.
+ *
+ * <pre>
+ * StoredBlock := content | contentLength u32 | compression u8 (0 none, 1 LZ4, 2 zstd) | crc32c u32
+ * </pre>
+ *
+ * <p>The content is compressed when that saves at least an eighth. {@code contentLength} is the
+ * length before compression. The checksum covers everything before it.
+ */
+public final class StoredBlock {
+  public static final int TRAILER_BYTES = 9;
+
+  /** Greater than the content of every block that is written. */
+  private static final int MAX_CONTENT_BYTES = 1 << 30;
+
+  /** A smaller block is read without asking for the size of the file, which is a system call. */
+  private static final int MAX_UNCHECKED_BYTES = 1 << 20;
+
+  private StoredBlock() {}
+
+  /** Appends a block to {@code out} and returns its stored length. */
+  public static int append(
+      ByteWriter out, byte[] content, int contentLength, BlockCompression wanted) {
+    int start = out.length();
+    BlockCompression used = wanted;
+    if (wanted != BlockCompression.NONE
+        && wanted.compress(content, contentLength, out) >= contentLength - contentLength / 8) {
+      out.setLength(start);
+      used = BlockCompression.NONE;
+    }
+    if (used == BlockCompression.NONE) {
+      out.put(content, 0, contentLength);
+    }
+    out.putInt(contentLength);
+    out.putByte(used.code());
+    CRC32C crc = new CRC32C();
+    crc.update(out.bytes(), start, out.length() - start);
+    out.putInt((int) crc.getValue());
+    return out.length() - start;
+  }
+
+  /** Verifies a stored block and returns its content. */
+  public static byte[] content(Path file, long position, byte[] stored, int offset, int length)
+      throws IOException {
+    BlockCompression compression = verify(file, position, stored, offset, length);
+    byte[] content = new byte[contentLength(stored, offset, length)];
+    decompress(compression, file, position, stored, offset, length, content, content.length);
+    return content;
+  }
+
+  /** Verifies a stored block and replaces the content of {@code out} by that of the block. */
+  public static void content(
+      Path file, long position, byte[] stored, int offset, int length, ByteWriter out)
+      throws IOException {
+    BlockCompression compression = verify(file, position, stored, offset, length);
+    int contentLength = contentLength(stored, offset, length);
+    out.clear();
+    out.reserve(contentLength);
+    decompress(compression, file, position, stored, offset, length, out.bytes(), contentLength);
+    out.setLength(contentLength);
+  }
+
+  /** Returns the length of the content before compression, which is not verified yet. */
+  static int contentLength(byte[] stored, int offset, int length) {
+    return ByteReader.intAt(stored, offset + length - TRAILER_BYTES);
+  }
+
+  private static void decompress(
+      BlockCompression compression,
+      Path file,
+      long position,
+      byte[] stored,
+      int offset,
+      int length,
+      byte[] content,
+      int contentLength)
+      throws IOException {
+    int got =
+        compression.decompress(stored, offset, length - TRAILER_BYTES, content, contentLength);
+    if (got != contentLength) {
+      throw new CorruptFileException(file, "block at " + position + " does not decompress");
+    }
+  }
+
+  /** Verifies the checksum and the trailer of a stored block, and returns its compression. */
+  public static BlockCompression verify(
+      Path file, long position, byte[] stored, int offset, int length) throws IOException {
+    if (length < TRAILER_BYTES) {
+      throw new CorruptFileException(file, "block of " + length + " bytes at " + position);
+    }
+    CRC32C crc = new CRC32C();
+    crc.update(stored, offset, length - Integer.BYTES);
+    if ((int) crc.getValue() != ByteReader.intAt(stored, offset + length - Integer.BYTES)) {
+      throw new CorruptFileException(file, "checksum of the block at " + position + " is wrong");
+    }
+    int contentLength = contentLength(stored, offset, length);
+    BlockCompression compression =
+        BlockCompression.ofCode(stored[offset + length - Integer.BYTES - 1]);
+    boolean plausible =
+        compression == BlockCompression.NONE
+            ? contentLength == length - TRAILER_BYTES
+            : contentLength > 0 && contentLength <= MAX_CONTENT_BYTES;
+    if (compression == null
+        || !plausible
+        || !compression.canExpand(length - TRAILER_BYTES, contentLength)) {
+      throw new CorruptFileException(file, "block at " + position + " has a wrong trailer");
+    }
+    return compression;
+  }
+
+  /** Refuses the place of a block before memory is allocated for it. */
+  public static void checkExtent(Path path, StoredFile file, long position, int length)
+      throws IOException {
+    if (position < 0
+        || length < 0
+        || position + length < 0
+        || (length > MAX_UNCHECKED_BYTES && length > file.size() - position)) {
+      throw new CorruptFileException(path, "the file ends within the block at " + position);
+    }
+  }
+
+  /** Reads a block from the file and verifies it. */
+  public static byte[] read(Path path, StoredFile file, long position, int length)
+      throws IOException {
+    checkExtent(path, file, position, length);
+    byte[] stored = new byte[length];
+    try {
+      file.readFully(ByteBuffer.wrap(stored), position);
+    } catch (EOFException e) {
+      throw new CorruptFileException(path, "the file ends within the block at " + position);
+    }
+    return content(path, position, stored, 0, length);
+  }
+}

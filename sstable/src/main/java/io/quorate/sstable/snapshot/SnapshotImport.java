@@ -1,0 +1,625 @@
+package io.quorate.sstable.snapshot;
+
+import io.quorate.environment.CorruptFileException;
+import io.quorate.environment.FileSystem;
+import io.quorate.environment.ObjectStore;
+import io.quorate.sstable.commitlog.CommitLogArchive;
+import io.quorate.sstable.file.SSTable;
+import io.quorate.sstable.file.SSTableStatistics;
+import io.quorate.sstable.maintenance.Compaction;
+import io.quorate.sstable.memtable.Memtable;
+import io.quorate.sstable.row.ColumnMapping;
+import io.quorate.sstable.row.EntryCursor;
+import io.quorate.sstable.row.Lifetime;
+import io.quorate.sstable.row.Mutation;
+import io.quorate.sstable.row.Purge;
+import io.quorate.sstable.row.RowMerger;
+import io.quorate.sstable.row.TokenRange;
+import io.quorate.sstable.snapshot.SnapshotManifest.DataFile;
+import io.quorate.sstable.snapshot.SnapshotManifest.SavedTable;
+import io.quorate.sstable.table.PartitionCopy;
+import io.quorate.sstable.table.SSTableSeries;
+import io.quorate.sstable.table.StorageTask;
+import io.quorate.sstable.table.Table;
+import io.quorate.sstable.table.TableFiles;
+import io.quorate.sstable.table.Version;
+import java.io.IOException;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.UUID;
+import java.util.function.LongSupplier;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Imports the rows of an exported snapshot that this node owns. It uses the snapshots of all nodes
+ * in the directory that have the given name. An SSTable is copied when the node owns all of its
+ * tokens, and its columns have the same ids. Otherwise the owned rows are written to a new SSTable.
+ *
+ * <p>First every checksum is verified, then all new SSTables are written. Only then are they added
+ * to the tables, one table at a time. A failure before that changes nothing. The rows merge with
+ * existing rows by their timestamps, as all writes do. To return to the state of the snapshot,
+ * truncate the table first.
+ *
+ * <p>A snapshot may have rows that were deleted later. If their tombstones may have been purged,
+ * the rows would come back. So such a snapshot is refused ({@link PurgedTombstones}).
+ */
+public final class SnapshotImport {
+  /** The memory for the {@link LaterWrites} of each table, which an empty memtable half fills. */
+  private static final long BYTES_PER_TABLE = 16 << 10;
+
+  /** This number of SSTables with later writes of a table is merged into one. */
+  private static final int MERGED_FILES = 8;
+
+  private final FileSystem files;
+  private final TableFiles tableFiles;
+  private final Compaction compaction;
+  private final Map<UUID, Table> tables;
+  private final Request request;
+  private final CommitLogArchive archive;
+
+  /** Further memory for the later writes of all tables. */
+  private final long sharedBytes;
+
+  private final ObjectStore store;
+  private final Map<UUID, Staged> staged = new TreeMap<>();
+  private final Set<String> omissions = new TreeSet<>();
+  private int copiedFiles;
+  private int rewrittenFiles;
+  private int missingFiles;
+  private long replayedBytes;
+
+  /**
+   * The parameters of an import.
+   *
+   * @param wanted selects tables by their names in the snapshot
+   * @param targets gives the tables that receive the rows
+   * @param onlyVerify whether to end after the checksums were verified, without importing anything
+   * @param skipDamaged whether to continue without damaged files. Exports of other replicas may
+   *     have their rows
+   * @param later null to import only the snapshot
+   */
+  public record Request(
+      Exports exports,
+      String name,
+      Predicate<String> wanted,
+      Targets targets,
+      boolean onlyVerify,
+      boolean skipDamaged,
+      @Nullable LaterWrites later) {
+
+    /** Imports everything, or nothing when a file is damaged. */
+    public Request(Exports exports, String name, Predicate<String> wanted, Targets targets) {
+      this(exports, name, wanted, targets, false, false, null);
+    }
+  }
+
+  /** Finds the tables that receive rows. Called on a background thread. */
+  @FunctionalInterface
+  public interface Targets {
+    /**
+     * @param table its name in the snapshot
+     * @throws IOException when there is no table that can take the rows, with the reason
+     */
+    Target of(SnapshotManifest.Origin origin, String table) throws IOException;
+  }
+
+  /**
+   * A table of this node.
+   *
+   * @param columns converts the rows of the snapshot; null if they need no conversion
+   * @param omissions sentences about values of the snapshot that the table will not show
+   * @param owned the tokens that this node owns
+   * @param purged tells which tombstones cannot delete imported rows any more
+   */
+  public record Target(
+      UUID id,
+      @Nullable ColumnMapping columns,
+      List<String> omissions,
+      List<TokenRange> owned,
+      PurgedTombstones purged) {
+
+    /** A table with the same columns as in the snapshot. */
+    public Target(UUID id, List<TokenRange> owned, PurgedTombstones purged) {
+      this(id, null, List.of(), owned, purged);
+    }
+  }
+
+  /** The tombstones that a snapshot may lack, and that the table may have purged. */
+  @FunctionalInterface
+  public interface PurgedTombstones {
+    /** Accepts that deleted rows come back. */
+    PurgedTombstones IGNORED = (origin, table, isEmpty) -> Long.MIN_VALUE;
+
+    /**
+     * Returns a timestamp above all these tombstones; {@link Long#MIN_VALUE} if there are none. The
+     * result can grow during an import. Called on a background thread.
+     *
+     * @param isEmpty whether the table had no SSTables when the import began
+     */
+    long belowMicros(SnapshotManifest.Origin origin, SavedTable table, boolean isEmpty);
+  }
+
+  /**
+   * The result of an import.
+   *
+   * @param hosts nodes whose snapshots were found
+   * @param absentHosts nodes of the cluster whose snapshots were not found
+   * @param copiedFiles number of SSTables that were copied
+   * @param rewrittenFiles number of SSTables of which some rows were imported
+   * @param missingFiles number of SSTables that were damaged already when the snapshot was made
+   * @param damagedFiles number of damaged copies that were skipped
+   * @param omissions see {@link Target}
+   */
+  public record Imported(
+      List<UUID> hosts,
+      List<UUID> absentHosts,
+      List<String> tables,
+      int copiedFiles,
+      int rewrittenFiles,
+      int missingFiles,
+      int damagedFiles,
+      long bytes,
+      List<String> omissions) {}
+
+  /** New SSTables that were not yet added to their table. */
+  private record Staged(Table table, int generation, List<SSTable> sstables) {}
+
+  /**
+   * A file to import.
+   *
+   * @param purgedMicros gives the result of {@link PurgedTombstones} for the file
+   */
+  private record Piece(
+      String key,
+      DataFile file,
+      Table table,
+      @Nullable ColumnMapping columns,
+      List<TokenRange> owned,
+      LongSupplier purgedMicros) {
+    boolean isWhole() {
+      return columns == null && TokenRange.allContain(owned, file.minToken(), file.maxToken());
+    }
+  }
+
+  SnapshotImport(
+      FileSystem files,
+      TableFiles tableFiles,
+      Compaction compaction,
+      CommitLogArchive archive,
+      long memtableBytes,
+      Map<UUID, Table> tables,
+      Request request) {
+    this.files = files;
+    this.tableFiles = tableFiles;
+    this.compaction = compaction;
+    this.archive = archive;
+    this.sharedBytes = memtableBytes / 4;
+    this.tables = tables;
+    this.request = request;
+    this.store = request.exports().store();
+  }
+
+  /** Returns the longest {@link Lifetime} of the values that each table would get. */
+  Map<UUID, Long> longestLifetimes() throws IOException {
+    Map<UUID, Long> longest = new TreeMap<>();
+    for (Piece piece : pieces(sources(), new TreeSet<>())) {
+      try {
+        longest.merge(
+            piece.table().id(), statistics(piece).expiries().longestLifetimeSeconds(), Math::max);
+      } catch (CorruptFileException | NoSuchFileException e) {
+        // The file is damaged or missing, so the import will refuse or skip it.
+      }
+    }
+    for (LaterWrites.Written table : laterTables()) {
+      longest.merge(table.target().id(), table.lifetimeSeconds(), Math::max);
+    }
+    return longest;
+  }
+
+  private List<LaterWrites.Written> laterTables() throws IOException {
+    LaterWrites later = request.later();
+    return later == null ? List.of() : later.tables();
+  }
+
+  private List<SnapshotManifest> sources() throws IOException {
+    List<SnapshotManifest> sources = request.exports().named(request.name());
+    if (sources.isEmpty()) {
+      throw request.exports().missing(request.name());
+    }
+    return sources;
+  }
+
+  /**
+   * Returns the files to import.
+   *
+   * @param names receives the names of their tables
+   */
+  private List<Piece> pieces(List<SnapshotManifest> sources, Set<String> names) throws IOException {
+    List<Piece> pieces = new ArrayList<>();
+    Map<UUID, List<TokenRange>> unowned = unownedTokens(sources);
+    for (SnapshotManifest source : sources) {
+      for (SavedTable table : source.tables()) {
+        if (request.wanted().test(table.name())) {
+          names.add(table.name());
+          List<TokenRange> current = new ArrayList<>(table.owned());
+          current.addAll(unowned.getOrDefault(table.id(), List.of()));
+          addPieces(source.origin(), table, current, pieces);
+        }
+      }
+    }
+    if (names.isEmpty() && request.later() == null) {
+      throw new IOException("snapshot " + request.name() + " has no such table");
+    }
+    return pieces;
+  }
+
+  Imported run(StorageTask task) throws IOException {
+    List<SnapshotManifest> sources = sources();
+    Set<String> names = new TreeSet<>();
+    List<Piece> pieces = pieces(sources, names);
+    LaterWrites later = request.later();
+    Map<UUID, Replayed> replayed = new TreeMap<>();
+    for (LaterWrites.Written table : laterTables()) {
+      names.add(table.name());
+      replayed.put(table.sourceId(), new Replayed(sources.getFirst().origin(), table));
+    }
+    long fileBytes = pieces.stream().mapToLong(piece -> piece.file().bytes()).sum();
+    long bytes = fileBytes + (later == null ? 0 : later.bytes());
+    task.begin(request.onlyVerify() ? bytes : bytes + fileBytes);
+    CheckedCopy copy = new CheckedCopy(files, task);
+    int damagedFiles = verify(pieces, copy);
+    refuseDeletedRows(pieces);
+    if (request.onlyVerify()) {
+      pieces.clear();
+      staged.clear();
+    }
+    // Told before and after, so that neither a crash nor a concurrent snapshot hides the import.
+    staged.keySet().forEach(archive::noteImport);
+    try {
+      for (Piece piece : pieces) {
+        stage(piece, copy, task);
+      }
+      if (later != null) {
+        damagedFiles +=
+            request.onlyVerify()
+                ? later.read(task, request.skipDamaged(), mutation -> {})
+                : replay(later, replayed, task);
+      }
+      refuseDeletedRows(pieces); // more tombstones may have been purged meanwhile
+
+    } catch (IOException e) {
+      staged.values().forEach(one -> tableFiles.discard(one.sstables()));
+      throw e;
+    }
+    publish();
+    staged.keySet().forEach(archive::noteImport);
+    return new Imported(
+        sources.stream().map(manifest -> manifest.origin().hostId()).toList(),
+        absent(sources),
+        List.copyOf(names),
+        copiedFiles,
+        rewrittenFiles,
+        missingFiles,
+        damagedFiles,
+        bytes,
+        List.copyOf(omissions));
+  }
+
+  /**
+   * Verifies the checksums of all files, and removes damaged ones from the list.
+   *
+   * @return number of damaged files
+   * @throws CorruptFileException when a file is damaged and damaged files must not be skipped
+   */
+  private int verify(List<Piece> pieces, CheckedCopy copy) throws IOException {
+    List<Piece> damaged = new ArrayList<>();
+    for (Piece piece : pieces) {
+      String problem = copy.problem(() -> store.open(piece.key()), piece.file());
+      if (problem != null && !request.skipDamaged()) {
+        throw new CorruptFileException(Path.of(store.describe(piece.key())), problem);
+      }
+      if (problem != null) {
+        damaged.add(piece);
+      }
+    }
+    pieces.removeAll(damaged);
+    return damaged.size();
+  }
+
+  /** Fails if a file may have rows whose tombstones were purged. */
+  private void refuseDeletedRows(List<Piece> pieces) throws IOException {
+    for (Piece piece : pieces) {
+      long purgedMicros = piece.purgedMicros().getAsLong();
+      if (purgedMicros != Long.MIN_VALUE && oldestMicros(piece) < purgedMicros) {
+        throw deletedRowsCouldReturn();
+      }
+    }
+  }
+
+  private IOException deletedRowsCouldReturn() {
+    return new IOException(
+        "rows that were deleted after snapshot "
+            + request.name()
+            + " could come back: TRUNCATE the tables first, or accept this with --merge");
+  }
+
+  private long oldestMicros(Piece piece) throws IOException {
+    return statistics(piece).minTimestampMicros();
+  }
+
+  private SSTableStatistics statistics(Piece piece) throws IOException {
+    SSTable source = tableFiles.openElsewhere(store, piece.key());
+    try {
+      return source.statistics();
+    } finally {
+      source.release();
+    }
+  }
+
+  private static List<UUID> absent(List<SnapshotManifest> sources) {
+    TreeSet<UUID> absent = new TreeSet<>();
+    sources.forEach(manifest -> absent.addAll(manifest.origin().hosts()));
+    sources.forEach(manifest -> absent.remove(manifest.origin().hostId()));
+    return List.copyOf(absent);
+  }
+
+  /**
+   * Returns the tokens that no node owned, by table. They exist if rows moved between two
+   * snapshots, and their rows are taken from all nodes.
+   */
+  private static Map<UUID, List<TokenRange>> unownedTokens(List<SnapshotManifest> sources) {
+    Map<UUID, List<TokenRange>> tokens = new TreeMap<>();
+    if (absent(sources).isEmpty()) {
+      for (SnapshotManifest manifest : sources) {
+        for (SavedTable table : manifest.tables()) {
+          tokens.computeIfAbsent(table.id(), id -> new ArrayList<>()).addAll(table.owned());
+        }
+      }
+      tokens.replaceAll((id, owned) -> TokenRange.complement(owned));
+    }
+    return tokens;
+  }
+
+  private void addPieces(
+      SnapshotManifest.Origin origin,
+      SavedTable table,
+      List<TokenRange> current,
+      List<Piece> pieces)
+      throws IOException {
+    Target target = request.targets().of(origin, table.name());
+    Table own = tableOf(target, table.name());
+    List<TokenRange> owned = TokenRange.intersection(target.owned(), current);
+    boolean isEmpty = isEmpty(own);
+
+    for (DataFile file : table.files()) {
+      if (!TokenRange.anyMeets(owned, file.minToken(), file.maxToken())) {
+        continue;
+      }
+      if (file.missing()) {
+        missingFiles++;
+      } else {
+
+        pieces.add(
+            new Piece(
+                request.exports().fileKey(origin.hostId(), table, file),
+                file,
+                own,
+                target.columns(),
+                owned,
+                () -> target.purged().belowMicros(origin, table, isEmpty)));
+      }
+    }
+  }
+
+  /** Returns the table of a target, which takes part in the import from now on. */
+  private Table tableOf(Target target, String name) throws IOException {
+    Table own = tables.get(target.id());
+    if (own == null) {
+      throw new IOException("table " + name + " was dropped, or could not be created");
+    }
+    omissions.addAll(target.omissions());
+    staged.computeIfAbsent(own.id(), id -> new Staged(own, own.generation(), new ArrayList<>()));
+    return own;
+  }
+
+  private static boolean isEmpty(Table table) {
+    Version present = table.version();
+    return present.tables().isEmpty() && present.quarantined().isEmpty();
+  }
+
+  /** Writes the later writes of the owned tokens to new SSTables. Counts the damaged objects. */
+  private int replay(LaterWrites later, Map<UUID, Replayed> replayed, StorageTask task)
+      throws IOException {
+    long limitBytes = sharedBytes + BYTES_PER_TABLE * replayed.size();
+    int damaged =
+        later.read(
+            task,
+            request.skipDamaged(),
+            mutation -> {
+              Objects.requireNonNull(replayed.get(mutation.tableId())).put(mutation);
+              if (replayedBytes > limitBytes) {
+                // A table with few writes waits, so that it gets no tiny files.
+                flush(replayed.values(), replayedBytes / replayed.size() / 2, task);
+              }
+            });
+    flush(replayed.values(), 0, task);
+    for (Replayed table : replayed.values()) {
+      if (table.oldestMicros < table.purgedMicros.getAsLong()) {
+        throw deletedRowsCouldReturn();
+      }
+    }
+    return damaged;
+  }
+
+  private void flush(Collection<Replayed> replayed, long leastBytes, StorageTask task)
+      throws IOException {
+    for (Replayed table : replayed) {
+      table.flush(leastBytes, task);
+    }
+  }
+
+  /**
+   * The later writes of a table. Its files are merged like the digits of a counter: 8 flushes give
+   * one file, and 8 of these give one again. So long logs leave few open files.
+   */
+  private final class Replayed {
+    private final Target target;
+    private final Table table;
+    private final LongSupplier purgedMicros;
+    private @Nullable Memtable memtable;
+    private long flushes;
+    private long oldestMicros = Long.MAX_VALUE;
+
+    Replayed(SnapshotManifest.Origin origin, LaterWrites.Written written) throws IOException {
+      this.target = written.target();
+      this.table = tableOf(target, written.name());
+      boolean isEmpty = isEmpty(table);
+      SavedTable source = new SavedTable(written.sourceId(), written.name(), List.of(), List.of());
+      this.purgedMicros = () -> target.purged().belowMicros(origin, source, isEmpty);
+    }
+
+    void put(Mutation mutation) {
+      if (TokenRange.anyContains(target.owned(), mutation.token())) {
+        long before = memtable == null ? 0 : memtable.memoryBytes();
+        memtable = memtable == null ? new Memtable() : memtable;
+        memtable.put(mutation);
+        replayedBytes += memtable.memoryBytes() - before;
+      }
+    }
+
+    void flush(long leastBytes, StorageTask task) throws IOException {
+      Memtable full = memtable;
+      if (full == null || full.memoryBytes() < leastBytes) {
+        return;
+      }
+      memtable = null;
+      replayedBytes -= full.memoryBytes();
+      full.freeze();
+      oldestMicros = Math.min(oldestMicros, full.minTimestampMicros());
+      requireSpace(table, full.memoryBytes());
+      List<SSTable> made = Objects.requireNonNull(staged.get(table.id())).sstables();
+      if (made.addAll(
+          convert(List.of(full.scanCursor()), table, target.columns(), target.owned(), task))) {
+        flushes++;
+        for (long digits = flushes; digits % MERGED_FILES == 0; digits /= MERGED_FILES) {
+          merge(made.subList(made.size() - MERGED_FILES, made.size()), task);
+        }
+      }
+    }
+
+    /** Replaces the files in a list by one. It is never empty, because nothing is purged. */
+    private void merge(List<SSTable> last, StorageTask task) throws IOException {
+      List<SSTable> sources = List.copyOf(last);
+      requireSpace(table, sources.stream().mapToLong(SSTable::fileBytes).sum());
+      List<EntryCursor> cursors = new ArrayList<>();
+      for (SSTable source : sources) {
+        cursors.add(source.scanCursor(bytes -> {}));
+      }
+      List<SSTable> merged = convert(cursors, table, null, target.owned(), task);
+      last.clear();
+      last.addAll(merged);
+      tableFiles.discard(sources);
+    }
+  }
+
+  private void requireSpace(Table table, long bytes) throws IOException {
+    long free = tableFiles.usableBytes(table.directory());
+    if (free < bytes) {
+      throw new IOException(
+          table.directory() + ": No space left on device: " + bytes + " bytes, " + free + " free");
+    }
+  }
+
+  private void stage(Piece piece, CheckedCopy copy, StorageTask task) throws IOException {
+    Table table = piece.table();
+    requireSpace(table, piece.file().bytes());
+    List<SSTable> made = Objects.requireNonNull(staged.get(table.id())).sstables();
+    if (piece.isWhole()) {
+      made.add(
+          tableFiles.adopt(table, path -> copy.download(store, piece.key(), path, piece.file())));
+      copiedFiles++;
+      return;
+    }
+    List<SSTable> rewritten = rewrite(piece, task);
+    made.addAll(rewritten);
+    rewrittenFiles += rewritten.isEmpty() ? 0 : 1;
+    copy.advance(piece.file().bytes());
+  }
+
+  private List<SSTable> rewrite(Piece piece, StorageTask task) throws IOException {
+    SSTable source = tableFiles.openElsewhere(store, piece.key());
+    try {
+      return convert(
+          List.of(source.scanCursor(bytes -> {})),
+          piece.table(),
+          piece.columns(),
+          piece.owned(),
+          task);
+    } finally {
+      source.release();
+    }
+  }
+
+  /** Writes the owned rows to new SSTables of a table, with its columns. */
+  private List<SSTable> convert(
+      List<EntryCursor> rows,
+      Table table,
+      @Nullable ColumnMapping columns,
+      List<TokenRange> owned,
+      StorageTask task)
+      throws IOException {
+    SSTableSeries out = tableFiles.newTables(table);
+    try {
+      PartitionCopy copy =
+          new PartitionCopy(
+              rows,
+              out,
+              RowMerger.NEVER_SECONDS,
+              token -> Purge.NONE,
+              token -> TokenRange.anyContains(owned, token));
+      copy.convertRows(columns);
+      if (!copy.copy(task::isCancelled)) {
+        task.failIfCancelled();
+      }
+      return out.finish();
+    } finally {
+      out.abandon();
+    }
+  }
+
+  private void publish() throws IOException {
+    for (Staged one : staged.values()) {
+      for (SSTable sstable : one.sstables()) {
+        tableFiles.arrivals().expect(one.table().id(), sstable.statistics().minTimestampMicros());
+      }
+    }
+    List<Staged> waiting = new ArrayList<>(staged.values());
+    try {
+      while (!waiting.isEmpty()) {
+        Staged next = waiting.getFirst();
+        for (SSTable sstable : next.sstables()) {
+          tableFiles.arrivals().add(next.table().id(), sstable.statistics().minTimestampMicros());
+        }
+        waiting.removeFirst();
+        if (!next.table().replace(next.generation(), List.of(), next.sstables())) {
+          tableFiles.discard(next.sstables());
+          throw new IOException(
+              next.table().directory() + " was truncated or dropped while it was imported to");
+        }
+        compaction.consider(next.table());
+      }
+    } finally {
+      // A table whose manifest could not be stored owns its new SSTables. The others are deleted.
+      waiting.forEach(one -> tableFiles.discard(one.sstables()));
+    }
+  }
+}

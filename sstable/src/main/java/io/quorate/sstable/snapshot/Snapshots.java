@@ -1,0 +1,716 @@
+package io.quorate.sstable.snapshot;
+
+import io.quorate.environment.Answer;
+import io.quorate.environment.Clock;
+import io.quorate.environment.CorruptFileException;
+import io.quorate.environment.Done;
+import io.quorate.environment.Environment;
+import io.quorate.environment.FileSystem;
+import io.quorate.environment.Timer;
+import io.quorate.sstable.commitlog.CommitLogArchive;
+import io.quorate.sstable.file.SSTable;
+import io.quorate.sstable.file.SSTableStatistics;
+import io.quorate.sstable.maintenance.Compaction;
+import io.quorate.sstable.row.EntryCursor;
+import io.quorate.sstable.row.RowKeys;
+import io.quorate.sstable.row.TokenRange;
+import io.quorate.sstable.snapshot.SnapshotManifest.DataFile;
+import io.quorate.sstable.snapshot.SnapshotManifest.Origin;
+import io.quorate.sstable.snapshot.SnapshotManifest.SavedTable;
+import io.quorate.sstable.table.StorageEvents;
+import io.quorate.sstable.table.StorageTask;
+import io.quorate.sstable.table.Table;
+import io.quorate.sstable.table.TableFiles;
+import io.quorate.sstable.table.TableManifest;
+import io.quorate.sstable.table.Version;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.UUID;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Snapshots of tables. A snapshot links the SSTables of a table under a name. The links need no
+ * space until the table deletes its SSTables.
+ *
+ * <pre>
+ * snapshots/&lt;name&gt;/UNFINISHED         as long as it is made or removed
+ * snapshots/&lt;name&gt;/MANIFEST           see {@link SnapshotManifest}; written last
+ * snapshots/&lt;name&gt;/&lt;id&gt;/MANIFEST      the table's own, see {@link TableManifest}
+ * snapshots/&lt;name&gt;/&lt;id&gt;/&lt;n&gt;.sst       links
+ * </pre>
+ *
+ * <p>A snapshot begins with a flush and has the data of that moment. Then every file is read once:
+ * its blocks are verified, so that no snapshot has damaged data, and the checksum of the file is
+ * stored.
+ *
+ * <p>Safe for concurrent use. One thread does the work in order and calls back. Exports and imports
+ * have another one, so that a slow object store does not hold up snapshots.
+ */
+public final class Snapshots {
+  private static final String UNFINISHED = "UNFINISHED";
+  private static final long LONGEST_WAIT_NANOS = TimeUnit.HOURS.toNanos(6);
+
+  private final FileSystem files;
+  private final Clock clock;
+  private final Environment environment;
+  private final TableFiles tableFiles;
+  private final Compaction compaction;
+  private final Flusher flusher;
+
+  private final CommitLogArchive archive;
+  private final long memtableBytes;
+
+  private final StorageEvents events;
+  private final Path directory;
+  private final Executor thread;
+  private final Executor transfers;
+
+  // Used by the snapshots thread only.
+  private @Nullable Timer expiry;
+  private boolean closed;
+
+  /**
+   * The files of the last snapshot for a backup, by number. The next one does not read them again.
+   */
+  private Map<Long, DataFile> backedUp = Map.of();
+
+  /**
+   * The result of verifying a snapshot.
+   *
+   * @param problems a line for each damaged file
+   */
+  public record Verified(String name, List<String> problems) {
+    public Verified {
+      problems = List.copyOf(problems);
+    }
+  }
+
+  /**
+   * The parameters of a new snapshot.
+   *
+   * @param series when {@code keep} is above 0, older snapshots of the series are deleted until
+   *     this number is left; empty for no series
+   * @param lifetimeMillis time after which the snapshot is deleted; 0 for never
+   * @param tables the tables by id
+   * @param isCurrent whether {@code origin} still describes the tables. Called on a thread of the
+   *     engine after their SSTables were retained
+   */
+  public record Request(
+      String name,
+      String series,
+      int keep,
+      long lifetimeMillis,
+      Origin origin,
+      Map<UUID, Named> tables,
+      BooleanSupplier isCurrent) {
+
+    /** A snapshot that ignores changes of the schema. */
+    public Request(
+        String name,
+        String series,
+        int keep,
+        long lifetimeMillis,
+        Origin origin,
+        Map<UUID, Named> tables) {
+      this(name, series, keep, lifetimeMillis, origin, tables, () -> true);
+    }
+  }
+
+  /** The name and the owned tokens of a table; see {@link SavedTable}. */
+  public record Named(String name, List<TokenRange> owned) {}
+
+  /**
+   * An existing snapshot.
+   *
+   * @param manifest null when it is damaged
+   * @param ownBytes size of the files that no table uses any more. Deleting the snapshot frees them
+   * @param newBytes size of the files that the previous snapshot does not have
+   */
+  public record Listed(
+      String name, @Nullable SnapshotManifest manifest, long ownBytes, long newBytes) {}
+
+  /** Flushes the memtables of the chosen tables. */
+  public interface Flusher {
+    void flush(Predicate<UUID> tables, Answer<Done, IOException> answer);
+  }
+
+  /**
+   * @param memtableBytes the memory of the node's memtables
+   */
+  public Snapshots(
+      Environment environment,
+      TableFiles tableFiles,
+      Compaction compaction,
+      Flusher flusher,
+      CommitLogArchive archive,
+      long memtableBytes,
+      Path directory,
+      StorageEvents events) {
+    this.environment = environment;
+    this.files = environment.files();
+    this.clock = environment.clock();
+    this.tableFiles = tableFiles;
+    this.compaction = compaction;
+    this.flusher = flusher;
+    this.archive = archive;
+    this.memtableBytes = memtableBytes;
+    this.events = events;
+    this.directory = directory;
+    this.thread = environment.background().serial("snapshots");
+    this.transfers = environment.background().serial("exports");
+  }
+
+  /** Removes incomplete snapshots. Called at start; blocks. */
+  public void recover() {
+    try {
+      for (String name : files.list(directory)) {
+        List<String> entries = files.list(directory.resolve(name));
+        // Without either file, the manifest was lost. The snapshot is kept and listed as damaged.
+        if (!entries.contains(SnapshotManifest.FILE_NAME)
+            && (entries.isEmpty() || entries.contains(UNFINISHED))) {
+          remove(name);
+        }
+      }
+    } catch (IOException e) {
+      events.backgroundWorkFailed("removing snapshots that were not completed", e);
+    }
+    thread.execute(this::clearExpired);
+  }
+
+  public void close() {
+    thread.execute(() -> {
+      closed = true;
+      if (expiry != null) {
+        expiry.cancel();
+      }
+    });
+  }
+
+  private interface Work<T> {
+    T run() throws IOException;
+  }
+
+  private <T> void answer(Answer<T, IOException> answer, Work<T> work) {
+    answer(thread, answer, work);
+  }
+
+  private static <T> void answer(Executor executor, Answer<T, IOException> answer, Work<T> work) {
+    executor.execute(() -> {
+      T value;
+      try {
+        value = work.run();
+      } catch (IOException e) {
+        answer.failed(e);
+        return;
+      }
+      answer.succeeded(value);
+    });
+  }
+
+  private StorageTask began(StorageTask.Kind kind, String name) {
+    StorageTask task = new StorageTask(kind, name);
+    events.taskBegan(task);
+    return task;
+  }
+
+  /** Runs long work, unless it was cancelled while it waited. */
+  private <T> void answer(StorageTask task, Answer<T, IOException> answer, Work<T> work) {
+    run(
+        task,
+        answer,
+        () -> {
+          task.failIfCancelled();
+          return work.run();
+        });
+  }
+
+  private <T> void run(StorageTask task, Answer<T, IOException> answer, Work<T> work) {
+    boolean isTransfer =
+        task.kind() == StorageTask.Kind.EXPORT || task.kind() == StorageTask.Kind.IMPORT;
+    Executor executor = isTransfer ? transfers : thread;
+    executor.execute(() -> {
+      T value;
+      try {
+        value = work.run();
+      } catch (IOException e) {
+        task.fail(e);
+        answer.failed(e);
+        return;
+      }
+      task.succeed(value);
+      answer.succeeded(value);
+    });
+  }
+
+  // ---- creation ----
+
+  /** Flushes some tables in advance, so that a snapshot of them soon has its files. */
+  public void prepare(Predicate<UUID> tables, Answer<Done, IOException> answer) {
+    flusher.flush(tables, answer);
+  }
+
+  /** Flushes the tables and makes a snapshot of them. */
+  public StorageTask create(Request request, Answer<SnapshotManifest, IOException> answer) {
+    StorageTask task = began(StorageTask.Kind.SNAPSHOT, request.name());
+    long beganMillis = nowMillis();
+    archive.noteTime();
+    flusher.flush(
+        request.tables().keySet()::contains,
+        Answer.of(
+            flushed ->
+                tableFiles.execute(
+                    () -> create(request, beganMillis, tableFiles.tables(), task, answer)),
+            failure -> {
+              task.fail(failure);
+              answer.failed(failure);
+            }));
+    return task;
+  }
+
+  private void create(
+      Request request,
+      long beganMillis,
+      Map<UUID, Table> tables,
+      StorageTask task,
+      Answer<SnapshotManifest, IOException> answer) {
+    List<Kept> kept = new ArrayList<>();
+    request
+        .tables()
+        .forEach((id, named) -> {
+          Table table = tables.get(id);
+          if (table != null) {
+            kept.add(new Kept(table, named, table.retainAll()));
+          }
+        });
+    boolean isCurrent = request.isCurrent().getAsBoolean();
+    run(task, answer, () -> make(request, beganMillis, kept, isCurrent, task));
+  }
+
+  /** The SSTables of a table, retained until the snapshot is complete. */
+  private record Kept(Table table, Named named, List<SSTable> sstables) {}
+
+  private SnapshotManifest make(
+      Request request, long beganMillis, List<Kept> kept, boolean isCurrent, StorageTask task)
+      throws IOException {
+    try {
+      task.failIfCancelled();
+      if (!isCurrent) {
+        throw new IOException("the schema or the owners of rows changed meanwhile; try again");
+      }
+      Path target = directory.resolve(request.name());
+      if (files.exists(target.resolve(SnapshotManifest.FILE_NAME))) {
+        throw new IOException("there is a snapshot " + request.name() + " already");
+      }
+      if (kept.size() < request.tables().size()) {
+        throw new IOException("a table of the snapshot was dropped meanwhile");
+      }
+      remove(request.name());
+      SnapshotManifest manifest = write(request, beganMillis, kept, target, task);
+      keepNewest(request.series(), request.keep());
+      clearExpired();
+      return manifest;
+    } finally {
+      kept.forEach(one -> tableFiles.release(one.sstables()));
+    }
+  }
+
+  private SnapshotManifest write(
+      Request request, long beganMillis, List<Kept> kept, Path target, StorageTask task)
+      throws IOException {
+    try {
+      files.createDirectories(target);
+      files.open(target.resolve(UNFINISHED), FileSystem.Mode.CREATE).close();
+      files.syncDirectory(target);
+      for (Kept one : kept) {
+        link(one, target.resolve(one.table().id().toString()));
+      }
+      task.begin(
+          kept.stream()
+              .flatMap(one -> one.sstables().stream())
+              .mapToLong(SSTable::fileBytes)
+              .sum());
+      boolean isOfBackup = Exports.isOfBackup(request.name());
+      List<SavedTable> tables = new ArrayList<>();
+      for (Kept one : kept) {
+        tables.add(describe(one, isOfBackup ? backedUp : Map.of(), task));
+      }
+      if (isOfBackup) {
+        backedUp = new HashMap<>();
+        tables.forEach(table -> table.files().forEach(file -> backedUp.put(file.number(), file)));
+      }
+      long now = nowMillis();
+      long expires = request.lifetimeMillis() == 0 ? 0 : now + request.lifetimeMillis();
+      SnapshotManifest manifest =
+          new SnapshotManifest(
+              request.name(),
+              request.series(),
+              beganMillis,
+              now,
+              expires,
+              request.origin(),
+              tables);
+      files.replace(target.resolve(SnapshotManifest.FILE_NAME), manifest.encode());
+      files.delete(target.resolve(UNFINISHED));
+      return manifest;
+    } catch (IOException e) {
+      try {
+        remove(request.name());
+      } catch (IOException alsoFailed) {
+        e.addSuppressed(alsoFailed);
+      }
+      throw e;
+    }
+  }
+
+  private void link(Kept kept, Path target) throws IOException {
+    files.createDirectories(target);
+    for (SSTable sstable : kept.sstables()) {
+      files.link(sstable.path(), target.resolve(sstable.toString()));
+    }
+    new TableManifest(
+            kept.table().id(),
+            kept.table().settings(),
+            kept.table().generation(),
+            new Version(kept.sstables(), missing(kept)).listed())
+        .store(files, target);
+  }
+
+  /** Quarantined SSTables, which the snapshot does not have. */
+  private static List<TableManifest.Listed> missing(Kept kept) {
+    return kept.table().version().quarantined().stream()
+        .filter(aside -> kept.sstables().stream().noneMatch(s -> s.number() == aside.number()))
+        .toList();
+  }
+
+  private SavedTable describe(Kept kept, Map<Long, DataFile> known, StorageTask task)
+      throws IOException {
+    List<DataFile> described = new ArrayList<>();
+    CheckedCopy reader = new CheckedCopy(files, task);
+    for (SSTable sstable : kept.sstables()) {
+      DataFile file = known.get(sstable.number());
+      if (file != null && !file.missing() && file.bytes() == sstable.fileBytes()) {
+        reader.advance(file.bytes());
+        described.add(file);
+        continue;
+      }
+      verify(kept.table(), sstable);
+      SSTableStatistics statistics = sstable.statistics();
+      described.add(
+          new DataFile(
+              sstable.number(),
+              sstable.fileBytes(),
+              reader.crc(sstable.path()),
+              statistics.minToken(),
+              statistics.maxToken(),
+              false,
+              0));
+    }
+    for (TableManifest.Listed aside : missing(kept)) {
+      described.add(
+          new DataFile(aside.number(), 0, 0, aside.minToken(), aside.maxToken(), true, 0));
+    }
+    Named named = kept.named();
+    return new SavedTable(kept.table().id(), named.name(), described, named.owned());
+  }
+
+  /** Verifies every block of an SSTable. */
+  private void verify(Table table, SSTable sstable) throws IOException {
+    try {
+      sstable.verifySections();
+      EntryCursor entries = sstable.scanCursor(bytes -> {});
+      boolean more = entries.seekAtOrAfter(RowKeys.LOWEST, 0);
+      while (more) {
+        more = entries.next();
+      }
+    } catch (CorruptFileException e) {
+      tableFiles.quarantine(table, e);
+      throw e;
+    }
+  }
+
+  private long nowMillis() {
+    return clock.wallMicros() / 1_000;
+  }
+
+  // ---- listing and verification ----
+
+  /** Tells whether there is a complete snapshot with a name. */
+  public void exists(String name, Answer<Boolean, IOException> answer) {
+    answer(answer, () -> files.exists(directory.resolve(name).resolve(SnapshotManifest.FILE_NAME)));
+  }
+
+  /** Lists all snapshots, oldest first and damaged ones last. */
+  public void list(Answer<List<Listed>, IOException> answer) {
+    tableFiles.execute(() -> {
+      Set<String> live = new TreeSet<>();
+      tableFiles
+          .tables()
+          .forEach((id, table) ->
+              table
+                  .version()
+                  .tables()
+                  .forEach(sstable ->
+                      live.add(id + " " + sstable.number() + " " + sstable.fileBytes())));
+      answer(answer, () -> listed(live));
+    });
+  }
+
+  private List<Listed> listed(Set<String> live) throws IOException {
+    List<Listed> listed = new ArrayList<>();
+    SnapshotManifest before = null;
+    for (SnapshotManifest manifest : manifests()) {
+      long own = 0;
+      for (SavedTable table : manifest.tables()) {
+        for (DataFile file : table.files()) {
+          boolean isLive = live.contains(table.id() + " " + file.number() + " " + file.bytes());
+          own += isLive ? 0 : file.bytes();
+        }
+      }
+      long fresh = before == null ? manifest.bytes() : manifest.bytesNotIn(before);
+      listed.add(new Listed(manifest.name(), manifest, own, fresh));
+      before = manifest;
+    }
+    for (String name : files.list(directory)) {
+      if (listed.stream().noneMatch(one -> one.name().equals(name))) {
+        listed.add(new Listed(name, null, 0, 0));
+      }
+    }
+    return listed;
+  }
+
+  /** The manifests of all undamaged snapshots, oldest first. */
+  private List<SnapshotManifest> manifests() throws IOException {
+    List<SnapshotManifest> manifests = new ArrayList<>();
+    for (String name : files.list(directory)) {
+      try {
+        if (files.exists(directory.resolve(name).resolve(SnapshotManifest.FILE_NAME))) {
+          manifests.add(manifest(name));
+        }
+      } catch (CorruptFileException e) {
+        events.backgroundWorkFailed("reading snapshot " + name, e);
+      }
+    }
+    manifests.sort(
+        Comparator.comparingLong(SnapshotManifest::createdMillis)
+            .thenComparing(SnapshotManifest::name));
+    return manifests;
+  }
+
+  private SnapshotManifest manifest(String name) throws IOException {
+    if (!files.exists(directory.resolve(name).resolve(SnapshotManifest.FILE_NAME))) {
+      throw new IOException("there is no snapshot " + name);
+    }
+    return SnapshotManifest.load(files, directory.resolve(name));
+  }
+
+  /** Verifies the checksums of all files of a snapshot. */
+  public StorageTask verify(String name, Answer<Verified, IOException> answer) {
+    StorageTask task = began(StorageTask.Kind.VERIFY_SNAPSHOT, name);
+    answer(task, answer, () -> verified(name, task));
+    return task;
+  }
+
+  private Verified verified(String name, StorageTask task) throws IOException {
+    SnapshotManifest manifest = manifest(name);
+    task.begin(manifest.bytes());
+    CheckedCopy reader = new CheckedCopy(files, task);
+    List<String> problems = new ArrayList<>();
+    for (SavedTable table : manifest.tables()) {
+      Path path = directory.resolve(name).resolve(table.id().toString());
+      for (DataFile file : table.files()) {
+        String problem =
+            file.missing()
+                ? "it was damaged already when the snapshot was made"
+                : reader.problem(reader.file(path.resolve(file.fileName())), file);
+        if (problem != null) {
+          problems.add(table.name() + " " + file.fileName() + ": " + problem);
+        }
+      }
+    }
+    return new Verified(name, problems);
+  }
+
+  // ---- deletion ----
+
+  /** Deletes a snapshot. It may be damaged. */
+  public void clear(String name, Answer<String, IOException> answer) {
+    answer(
+        answer,
+        () -> {
+          if (!files.list(directory).contains(name)) {
+            throw new IOException("there is no snapshot " + name);
+          }
+          remove(name);
+          return name;
+        });
+  }
+
+  /**
+   * Deletes the snapshots with some names.
+   *
+   * @param chosen called on another thread
+   */
+  public void clearAll(Predicate<String> chosen, Answer<Done, IOException> answer) {
+    answer(
+        answer,
+        () -> {
+          for (String name : files.list(directory)) {
+            if (chosen.test(name)) {
+              remove(name);
+            }
+          }
+          return Done.DONE;
+        });
+  }
+
+  /**
+   * Deletes a snapshot, or the rest of one. The manifest goes first, so that a partly deleted
+   * snapshot is not taken for a complete one.
+   */
+  private void remove(String name) throws IOException {
+    Path snapshot = directory.resolve(name);
+    Path manifest = snapshot.resolve(SnapshotManifest.FILE_NAME);
+    Path unfinished = snapshot.resolve(UNFINISHED);
+    if (files.exists(manifest)) {
+      files.rename(manifest, unfinished);
+      files.syncDirectory(snapshot);
+    }
+    for (String entry : files.list(snapshot)) {
+      if (entry.equals(UNFINISHED)) {
+        continue;
+      }
+      Path path = snapshot.resolve(entry);
+      List<String> kept = files.list(path);
+      for (String file : kept) {
+        files.delete(path.resolve(file));
+      }
+      if (!kept.isEmpty()) {
+        files.syncDirectory(path);
+      }
+      files.delete(path);
+    }
+    if (files.exists(snapshot)) {
+      files.syncDirectory(snapshot);
+      if (files.exists(unfinished)) {
+        files.delete(unfinished);
+      }
+      files.delete(snapshot);
+    }
+  }
+
+  private void keepNewest(String series, int keep) throws IOException {
+    if (series.isEmpty() || keep <= 0) {
+      return;
+    }
+    List<SnapshotManifest> same =
+        manifests().stream().filter(manifest -> manifest.series().equals(series)).toList();
+    for (SnapshotManifest old : same.subList(0, Math.max(0, same.size() - keep))) {
+      remove(old.name());
+    }
+  }
+
+  /** Deletes expired snapshots, and schedules the next time. */
+  private void clearExpired() {
+    if (closed) {
+      return;
+    }
+    if (expiry != null) {
+      expiry.cancel();
+      expiry = null;
+    }
+    try {
+      long now = nowMillis();
+      long next = Long.MAX_VALUE;
+      for (SnapshotManifest manifest : manifests()) {
+        if (manifest.expiresMillis() == 0) {
+          continue;
+        }
+        if (manifest.expiresMillis() <= now) {
+          remove(manifest.name());
+        } else {
+          next = Math.min(next, manifest.expiresMillis() - now);
+        }
+      }
+      if (next < Long.MAX_VALUE) {
+        // The wall clock may jump, so the wait is limited.
+        long wait = Math.min(LONGEST_WAIT_NANOS, TimeUnit.MILLISECONDS.toNanos(next));
+        expiry =
+            environment.shards().get(0).schedule(wait, () -> thread.execute(this::clearExpired));
+      }
+    } catch (IOException e) {
+      events.backgroundWorkFailed("clearing expired snapshots", e);
+    }
+  }
+
+  // ---- export and import ----
+
+  /**
+   * Exports a snapshot to a place that may have the snapshots of many nodes; see {@link
+   * SnapshotExport}.
+   *
+   * @param since an earlier exported snapshot, whose files are not verified again; null for none
+   */
+  public StorageTask export(
+      String name,
+      Exports target,
+      @Nullable String since,
+      Answer<SnapshotExport.Exported, IOException> answer) {
+    StorageTask task = began(StorageTask.Kind.EXPORT, name);
+    answer(task, answer, () -> exportOf(name, target).run(since, task));
+    return task;
+  }
+
+  /** Prepares an export that the caller carries out. Blocks. */
+  public SnapshotExport exportOf(String name, Exports target) throws IOException {
+    return new SnapshotExport(files, directory.resolve(name), manifest(name), target);
+  }
+
+  /** Lets the next snapshot for a backup verify all files, because one has turned out damaged. */
+  public void distrustFiles() {
+    thread.execute(() -> backedUp = Map.of());
+  }
+
+  /**
+   * Gives the longest lifetime of the values that an import would add, by the id of their table.
+   */
+  public void lifetimesOf(
+      SnapshotImport.Request request, Answer<Map<UUID, Long>, IOException> answer) {
+    tableFiles.execute(() -> {
+      Map<UUID, Table> known = new TreeMap<>(tableFiles.tables());
+      answer(
+          transfers,
+          answer,
+          new SnapshotImport(files, tableFiles, compaction, archive, memtableBytes, known, request)
+              ::longestLifetimes);
+    });
+  }
+
+  /** Imports the rows of an exported snapshot that this node owns; see {@link SnapshotImport}. */
+  public StorageTask importFrom(
+      SnapshotImport.Request request, Answer<SnapshotImport.Imported, IOException> answer) {
+    StorageTask task = began(StorageTask.Kind.IMPORT, request.name());
+    tableFiles.execute(() -> {
+      Map<UUID, Table> known = new TreeMap<>(tableFiles.tables());
+      answer(
+          task,
+          answer,
+          () ->
+              new SnapshotImport(
+                      files, tableFiles, compaction, archive, memtableBytes, known, request)
+                  .run(task));
+    });
+    return task;
+  }
+}

@@ -1,0 +1,16 @@
+/**
+ * Snapshots of tables, and their way out of a node and into one.
+ *
+ * <ul>
+ *   <li>{@link Snapshots}: keeps links to the SSTables of tables, which a {@link SnapshotManifest}
+ *       lists.
+ *   <li>{@link SnapshotExport} and {@link SnapshotImport}: copy a snapshot to and from {@link
+ *       Exports}, with {@code CheckedCopy}. An import can add {@link LaterWrites}.
+ * </ul>
+ *
+ * <p>Threads: snapshots have a thread of their own.
+ */
+@NullMarked
+package io.quorate.sstable.snapshot;
+
+import org.jspecify.annotations.NullMarked;
