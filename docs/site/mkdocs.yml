@@ -43,3 +43,17 @@ nav:
       - docs/sstable-format.md
       - docs/commit-log-format.md
       - docs/snapshot-format.md
+  - Internals:
+      - Contents: docs/internals/README.md
+      - docs/internals/requests.md
+      - docs/internals/paxos.md
+      - docs/internals/transactions.md
+      - docs/internals/repair.md
+      - docs/internals/metadata.md
+      - docs/internals/ownership.md
+      - docs/internals/storage.md
+      - docs/internals/backups.md
+      - docs/internals/restore.md
+      - docs/internals/migration.md
+      - docs/internals/monitoring.md
+      - docs/internals/load.md

@@ -15,8 +15,9 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The one timestamp of a conditional update or a transaction (rule T5). It is the time of the
- * cluster's clock, unless the changes replace data that is not older.
+ * The one timestamp of a conditional update or a transaction (rule T5 in
+ * docs/internals/transactions.md). It is the time of the cluster's clock, unless the changes
+ * replace data that is not older.
  *
  * <p>A timestamp far ahead of the clock is a mistake of a client, and makes ordinary writes of its
  * value ineffective. So it must not reach other values. Example: account 1 was written with
