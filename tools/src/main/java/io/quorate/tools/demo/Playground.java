@@ -28,8 +28,9 @@ final class Playground implements AutoCloseable {
 
   /** The data centres of the nodes. Each row has three replicas in both layouts. */
   enum Layout {
-    ONE_DATACENTER(List.of("east", "east", "east", "east", "east"), "'east': 3"),
-    TWO_DATACENTERS(List.of("east", "east", "east", "west", "west"), "'east': 2, 'west': 1");
+    ONE_DATACENTER(List.of("america", "america", "america", "america", "america"), "'america': 3"),
+    TWO_DATACENTERS(
+        List.of("america", "america", "america", "europe", "europe"), "'america': 2, 'europe': 1");
 
     @SuppressWarnings("ImmutableEnumChecker") // made by List.of
     private final List<String> datacenters;

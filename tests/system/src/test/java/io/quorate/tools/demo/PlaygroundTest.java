@@ -128,6 +128,8 @@ class PlaygroundTest {
     assertThat(copies()).containsExactly(2L, 2L, 1L);
     press("Read from two", "always overlap");
     shows("#verdict", "They must overlap: here in C");
+    shows("#data .nodes [data-name=D]", "v1 → v2");
+    shows("#choice [aria-pressed=true]", "D");
     assertThat(copies()).containsExactly(2L, 2L, 2L);
   }
 
@@ -223,8 +225,8 @@ class PlaygroundTest {
   @Test
   @Order(Integer.MAX_VALUE)
   void aDataCentreThatIsCutOffKeepsItsLocalQuorum() throws Exception {
-    press("Two data centres", "two replicas in east");
-    press("Cut off west", "refuses");
+    press("Two data centres", "two replicas in America");
+    press("Cut off Europe", "refuses");
     press("Use LOCAL_QUORUM", "stale");
     assertThat(copies()).containsExactly(1L, 1L, 2L);
     press("Heal the network", "equal again");

@@ -12,6 +12,9 @@ let shown = {row: '', values: {}, hints: {}};
 let sets = {write: null, read: null};
 let lastWritten = 0;
 
+/** The values that the last read has replaced, by node. */
+let repaired = {};
+
 /** Counts the starts and the ends of requests. It is odd while one is shown. */
 export let requestPhase = 0;
 
@@ -21,7 +24,8 @@ const newest = () => Math.max(0, ...Object.values(shown.values).filter(Boolean))
 function copy(name) {
   const value = shown.values[name];
   if (!isRunning(node(name))) return [node(name).phase.toLowerCase(), 'off'];
-  return value === undefined ? null : [label(value), value && value === newest() ? 'newest' : 'old'];
+  const before = name in repaired ? `${label(repaired[name])} → ` : '';
+  return value === undefined ? null : [before + label(value), value && value === newest() ? 'newest' : 'old'];
 }
 
 /**
@@ -38,7 +42,8 @@ function walk(circle, {token, replicas, row}) {
   const end = circle.angles[next[0]] + gap * (next.filter((name) => replicas.includes(name)).length - 1);
   const arc = `A${circle.radius} ${circle.radius} 0 ${end - start > 180 ? 1 : 0} 1`;
   const text = row.key.replace(/-[0-9a-f]{8}$/, '');
-  const [x, y] = onCircle(circle, start, 24 + 4 * text.length * Math.abs(Math.sin(start * Math.PI / 180)));
+  const offset = 24 + 4 * text.length * Math.abs(Math.sin(start * Math.PI / 180));
+  const [x, y] = onCircle(circle, start, circle.box ? -offset : offset); // a box leaves no room outside
   return svg('g', {class: 'walk'},
     svg('path', {class: 'way', d: `M${onCircle(circle, start)}${arc} ${onCircle(circle, end)}`}),
     svg('path', {class: 'key', d: 'M-7-10 10 0-7 10Z', transform: `${at(onCircle(circle, start))} rotate(${start})`}),
@@ -89,6 +94,7 @@ export async function showData(state, phase) {
 
 export function clearRequests() {
   sets = {write: null, read: null};
+  repaired = {};
   ring.clearClients();
   draw();
 }
@@ -150,7 +156,10 @@ async function replay(coordinator, kind, {steps, value}, set, answer) {
       case 'LATE':
         return heard = Promise.all([heard, delivered[name]]);
       case 'REPAIR':
-        return heard = heard.then(() => ring.send(coordinator, name, 'write', label(value))).then(() => store(name));
+        return heard = heard.then(() => ring.send(coordinator, name, 'write', `repair: ${label(value)}`)).then(() => {
+          repaired[name] = shown.values[name] ?? 0;
+          store(name);
+        });
       case 'ENOUGH':
         isEnough = true;
         return kind === 'write' && heard.then(answer);
@@ -166,6 +175,8 @@ const FAILURES = {REFUSED: '✕ refused', UNKNOWN: '? timed out'};
 
 async function request(kind, coordinator, level, value) {
   if (!stage.state.placement) throw new Error('no node is running; restart one');
+  stage.chosen = coordinator;
+  byId('level').value = level;
   const title = kind === 'write' ? `write ${label(value)} at ${level}` : `read at ${level}`;
   const set = {nodes: [], level, needs: needs(level, coordinator), isDone: true};
   const replicas = set.needs === 1 ? '1 replica' : `${set.needs} replicas`;
@@ -203,5 +214,6 @@ export async function write(coordinator, level) {
 
 export function read(coordinator, level) {
   sets.read = null;
+  repaired = {};
   return request('read', coordinator, level, 0);
 }

@@ -77,7 +77,7 @@ function play(action) {
       await refreshed();
     }
     const error = (await action())?.error;
-    say(error ? `The node answered: ${error.replaceAll('*', '')}` : INVITATION, error ? 'quote' : '');
+    say(error ? `The node answered “${error.replaceAll('*', '')}”` : INVITATION, error ? 'quote' : '');
   });
 }
 

@@ -1,6 +1,6 @@
 // The metadata ring: the leader, the Raft log of each node, and schema changes.
 
-import {isRunning, leaderOf, node, refreshed} from './cluster.js';
+import {isRunning, leaderOf, node, refreshed, stage} from './cluster.js';
 import {byId, html, post, say, svg} from './page.js';
 import {Ring, pill} from './ring.js';
 
@@ -24,6 +24,9 @@ function look(each, leader) {
 
 const isRound = (entry) => entry.change === 'repair round';
 
+/** The entries of repair rounds have no text in the scenes that do not explain them. */
+const namesRounds = () => ['Catching up', 'Free play'].includes(document.body.dataset.scene);
+
 /** Returns the last ranges of indexes. A repair round has many entries, which share one column. */
 function columns({nodes}) {
   const entries = nodes.flatMap(({raft}) => raft?.entries ?? []);
@@ -32,16 +35,22 @@ function columns({nodes}) {
     return found.length > 0 && found.every(isRound);
   };
   const ranges = [];
-  for (let last = Math.max(COLUMNS, ...nodes.map(lastIndex)); last > 0 && ranges.length < COLUMNS;) {
+  let room = namesRounds() ? COLUMNS : COLUMNS - 1;
+  for (let last = Math.max(room, ...nodes.map(lastIndex)); last > 0 && room > 0;) {
     let first = last;
     while (rounds(first) && rounds(first - 1)) first--;
-    ranges.unshift([first, last]);
+    const isNarrow = rounds(first) && !namesRounds();
+    ranges.unshift({first, last, isNarrow});
+    if (!isNarrow) room--;
     last = first - 1;
   }
   return ranges;
 }
 
-function cell(raft, [first, last]) {
+const heading = ({first, last, isNarrow}) =>
+  isNarrow ? html('th', {class: 'narrow'}) : html('th', {}, first === last ? `${first}` : `${first}–${last}`);
+
+function cell(raft, {first, last, isNarrow}) {
   const entry = raft?.entries.findLast(({index}) => index >= first && index <= last);
   if (!entry) {
     return first < raft?.entries[0]?.index ? html('td', {class: 'committed'}, '…') : html('td', {class: 'missing'});
@@ -52,7 +61,7 @@ function cell(raft, [first, last]) {
   return html('td', {
     class: isCommitted ? 'committed' : 'appended',
     title: `${text}\nterm ${entry.term}, ${isCommitted ? 'committed' : 'not committed yet'}`,
-  }, text.replace(/^CREATE \w+/, (words) => words.toLowerCase()));
+  }, isNarrow ? '…' : text.replace(/^CREATE \w+/, (words) => words.toLowerCase()));
 }
 
 function draw(state) {
@@ -65,7 +74,7 @@ function draw(state) {
   byId('leader').className = leader ? 'lead' : 'bad';
   const ranges = columns(state);
   const table = html('tbody', {},
-    html('tr', {}, html('th', {}, 'Raft log'), ranges.map((range) => html('th', {}, [...new Set(range)].join('–')))),
+    html('tr', {}, html('th', {}, 'Raft log'), ranges.map(heading)),
     state.nodes.map((each) => html('tr', {'data-name': each.name, class: each === leader ? 'leader' : isRunning(each) ? '' : 'down'},
       html('th', {}, html('span', {}, each.name)), ranges.map((range) => cell(each.raft, range)))));
   if (!table.isEqualNode(byId('logs').firstChild)) byId('logs').replaceChildren(table);
@@ -99,6 +108,7 @@ export const clearChanges = () => ring.clearClients();
 /** A table that was refused is tried again under the same name. */
 export async function createTable(coordinator) {
   let table, result;
+  stage.chosen = coordinator;
   say('Waiting for 3 of the 5 nodes to store the new table in their logs', 'waiting');
   ring.client(coordinator, 'create table');
   try {

@@ -1,6 +1,6 @@
 // The drawing that both rings share: five nodes, their links, the cuts, clients and messages.
 
-import {LINKS, NAMES, isCut, isRunning, stage} from './cluster.js';
+import {LINKS, NAMES, isCut, isRunning, node, stage} from './cluster.js';
 import {list, svg} from './page.js';
 
 /** The circle of each data centre, the angle of each node on it, and the place of its client. */
@@ -11,10 +11,10 @@ const LAYOUTS = {
   },
   TWO_DATACENTERS: {
     circles: [
-      {centre: [-105, 0], radius: 110, angles: {A: 150, B: 270, C: 390}},
-      {centre: [165, 0], radius: 95, angles: {D: 0, E: 180}},
+      {centre: [-115, 0], radius: 105, angles: {A: 150, B: 270, C: 390}, box: {x: -297, width: 337}},
+      {centre: [175, 0], radius: 91, angles: {D: 0, E: 180}, box: {x: 72, width: 245}},
     ],
-    clients: {A: [-80, 178], B: [-218, -160], C: [-55, -178], D: [165, -178], E: [165, 178]},
+    clients: {A: [-70, 174], B: [-196, -140], C: [-70, -168], D: [175, -161], E: [175, 174]},
   },
 };
 
@@ -100,13 +100,18 @@ export class Ring {
     this.#wall = parts && crossed.length === 2
       ? crossed.map(([one, other]) => between(this.place(one), this.place(other), 0.5)) : null;
     const middle = (names) => names.reduce((sum, name) => sum + this.place(name)[0], 0) / names.length;
-    const titles = this.circles.length > 1 ? ['east', 'west']
-      : parts?.toSorted((one, other) => middle(one) - middle(other))
-        .map((names) => `${names.length > NAMES.length / 2 ? 'majority' : 'minority'}: ${list(names)}`) ?? [];
+    const title = (names) => {
+      const voters = names.filter((name) => isRunning(node(name, state)));
+      return voters.length === 0 ? '' : `${voters.length > NAMES.length / 2 ? 'majority' : 'minority'}: ${list(voters)}`;
+    };
+    const boxes = this.circles.map(({box}) => box).filter(Boolean);
+    const titles = boxes.length > 0 ? ['America', 'Europe']
+      : parts?.toSorted((one, other) => middle(one) - middle(other)).map(title) ?? [];
     const beyond = this.#wall && 62 / Math.hypot(this.#wall[0][0] - this.#wall[1][0], this.#wall[0][1] - this.#wall[1][1]);
     this.fill(this.layers.wall,
+      boxes.map((box) => svg('rect', {class: 'datacenter', ...box, y: -213, height: 421, rx: 14})),
       this.#wall ? line(between(...this.#wall, -beyond), between(...this.#wall, 1 + beyond), '') : [],
-      titles.map((title, index) => svg('text', {class: index ? 'end' : 'start', x: index ? 313 : -293, y: -206}, title)));
+      titles.map((text, index) => svg('text', {class: index ? 'end' : 'start', x: index ? 307 : -287, y: boxes.length ? -200 : -206}, text)));
   }
 
   /**
@@ -138,10 +143,12 @@ export class Ring {
 
   /** Shows the request of a client beside its coordinator, and the answer. */
   client(name, request, answer = '…', kind = 'open') {
-    const place = this.#layout.clients[name];
+    const width = request.includes('LOCAL_QUORUM') ? 200 : 154;
+    const [x, y] = this.#layout.clients[name];
+    const place = [Math.min(Math.max(x, width / 2 - 293), 313 - width / 2), y];
     this.#clients.set(name, svg('g', {class: kind, 'data-name': name}, line(place, this.place(name), ''),
-      svg('g', {transform: at(place)}, svg('rect', {x: -75, y: -26, width: 150, height: 52, rx: 9}),
-        svg('text', {y: -10, ...request.length > 19 && {textLength: 140, lengthAdjust: 'spacingAndGlyphs'}}, request),
+      svg('g', {transform: at(place)}, svg('rect', {x: -width / 2, y: -26, width, height: 52, rx: 9}),
+        svg('text', {y: -10}, request),
         svg('text', {class: 'answer', y: 11}, answer))));
     this.layers.clients.replaceChildren(...this.#clients.values());
   }
@@ -159,8 +166,11 @@ export class Ring {
     const height = text ? 22 : 16;
     const message = this.layers.messages.appendChild(svg('g', {class: kind},
       svg('rect', {x: -width / 2, y: -height / 2, width, height, rx: height / 2}), svg('text', {}, text)));
-    const [start, end] = [0, share].map((part) => {
-      const [x, y] = between(this.place(from), this.place(to), part);
+    const [one, other] = [from, to].map((name) => this.place(name));
+    // A message keeps its distance from both nodes, so that their letters stay readable.
+    const margin = (22 + width / 2) / Math.hypot(one[0] - other[0], one[1] - other[1]);
+    const [start, end] = [Math.min(margin, share), Math.min(1 - margin, share)].map((part) => {
+      const [x, y] = between(one, other, part);
       return `translate(${x}px, ${y}px)`;
     });
     await message.animate({transform: [start, end]}, {duration: HOP_MILLIS, easing: 'ease-in-out', fill: 'forwards'}).finished;

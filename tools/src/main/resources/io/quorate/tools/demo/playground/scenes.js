@@ -5,7 +5,7 @@ import {NAMES, isRunning, keyOn, leaderOf, linksAround, node, refreshed, stage, 
 import {clearRequests, read, resetRow, showRow, write} from './data.js';
 import {runClients, showLedger} from './ledger.js';
 import {clearChanges, createTable, lastIndex} from './metadata.js';
-import {post, say} from './page.js';
+import {byId, post, say} from './page.js';
 
 export const cut = (links) => post('links', {cut: links.join(',')}).then(refreshed);
 
@@ -38,6 +38,8 @@ async function prepare(replicas, layout = 'ONE_DATACENTER') {
   clearRequests();
   clearChanges();
   showLedger();
+  stage.chosen = 'A';
+  byId('level').value = 'QUORUM';
   await untilReady();
   if (stage.state.layout !== layout) {
     let isStarted = false;
@@ -66,7 +68,7 @@ async function expect(result, wanted) {
 
 const total = async (...run) => ({total: await runClients(...run)});
 const leader = () => leaderOf(stage.state)?.name;
-const west = () => stage.state.placement.replicas.includes('D') ? {replica: 'D', other: 'E'} : {replica: 'E', other: 'D'};
+const europe = () => stage.state.placement.replicas.includes('D') ? {replica: 'D', other: 'E'} : {replica: 'E', other: 'D'};
 
 export const SCENES = {
   'Two rings': [
@@ -109,7 +111,10 @@ export const SCENES = {
     },
     {
       button: 'Write to two', only: 'data',
-      run: () => expect(write('B', 'QUORUM'), {outcome: 'DONE', nodes: 'BC'}),
+      run: async () => {
+        await expect(write('B', 'QUORUM'), {outcome: 'DONE', nodes: 'BC'});
+        await until('B to give up on D', () => node('B').hints > 0);
+      },
       text: 'The write reached B and C. That is enough for *W = 2*. D still has the old version. ' +
         'B keeps the write for D, as a *hint*.',
     },
@@ -121,7 +126,7 @@ export const SCENES = {
     {
       button: 'Read from two', only: 'data',
       run: () => expect(read('D', 'QUORUM'), {value: 2, nodes: 'CD'}),
-      text: 'Any two of three replicas include B or C, so this read finds v2 at C. Then it replaces D’s v1.\n' +
+      text: 'Any two of three replicas include B or C, so this read finds v2 at C. It also gives v2 to D: a *read repair*.\n' +
         '*If R + W > N, the two sets always overlap.*',
     },
   ],
@@ -254,37 +259,37 @@ export const SCENES = {
   'Two data centres': [
     {
       run: () => prepare('BC', 'TWO_DATACENTERS'),
-      text: 'Each data centre has its own ring. This row has two replicas in east, and one in west.',
+      text: 'Each data centre has its own ring. This row has two replicas in America, and one in Europe.',
     },
     {
-      button: 'Cut off west',
+      button: 'Cut off Europe',
       run: async () => {
         await cut(linksAround('DE'));
         await untilSides('gossip to notice the partition', 'ABC', 'DE');
-        await until('a leader in east', () => [...'ABC'].includes(leader()));
-        await expect(write(west().other, 'QUORUM'), {outcome: 'REFUSED'});
+        await until('a leader in America', () => [...'ABC'].includes(leader()));
+        await expect(write(europe().other, 'QUORUM'), {outcome: 'REFUSED'});
       },
-      text: '*QUORUM* counts the replicas of all data centres. West reaches one of three, and refuses.',
+      text: '*QUORUM* counts the replicas of all data centres. Europe reaches one of three, and refuses.',
     },
     {
       button: 'Use LOCAL_QUORUM',
       run: async () => {
-        await expect(write(west().other, 'LOCAL_QUORUM'), {outcome: 'DONE', nodes: west().replica});
+        await expect(write(europe().other, 'LOCAL_QUORUM'), {outcome: 'DONE', nodes: europe().replica});
         await expect(read('A', 'LOCAL_QUORUM'), {value: 1, nodes: 'BC'});
       },
-      text: '*LOCAL_QUORUM* needs a majority in one data centre: 1 of 1 in west, 2 of 2 in east. ' +
-        'The two sets cannot overlap, so east reads a stale row.',
+      text: '*LOCAL_QUORUM* needs a majority in one data centre: 1 of 1 in Europe, 2 of 2 in America. ' +
+        'The two sets cannot overlap, so America reads a stale row.',
     },
     {
       button: 'Heal the network',
       run: async () => {
         clearRequests();
         await healAll();
-        await untilCopies(`${west().other} to deliver its hints`, 2);
+        await untilCopies(`${europe().other} to deliver its hints`, 2);
         await untilNoHints();
         await untilLogsAreEqual();
       },
-      text: 'The hints have carried the write to east. All replicas are equal again.',
+      text: 'The hints have carried the write to America. All replicas are equal again.',
     },
   ],
 };

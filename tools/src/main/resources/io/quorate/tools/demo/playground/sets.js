@@ -69,7 +69,7 @@ export function showSets(replicas, write, read, copy) {
   const [text, kind] = verdict(write, read, replicas);
   byId('sets').replaceChildren(...[
     outline(ends(write), 37, 'write'), outline(ends(read), 42, 'read'),
-    label(write, 'write', 17, 'write reached'), label(read, 'read', 125, 'read asked'),
+    label(write, 'write', 17, 'write reached'), label(read, 'read', 125, read?.isDone ? 'read asked' : 'answered'),
     order.map((name) => svg('g', {class: 'replica', transform: at([place(name)[0], 66])},
       svg('circle', {class: 'body', r: 20}), svg('text', {class: 'name', y: -1}, name),
       copy(name) ? pill(copy(name)[0], 22, copy(name)[1]) : [])),
