@@ -11,7 +11,7 @@ import io.quorate.environment.real.ImpairedEnvironment;
 import io.quorate.environment.real.Impairment;
 import io.quorate.environment.real.PrivateFiles;
 import io.quorate.environment.real.RealEnvironment;
-import io.quorate.node.access.AuditSettings;
+import io.quorate.node.config.AuditSettings;
 import io.quorate.node.config.ConfigFile;
 import io.quorate.node.config.ConfigFile.ConfigException;
 import io.quorate.node.config.Machine;

@@ -6,8 +6,8 @@ import io.quorate.gossip.Member;
 import io.quorate.gossip.Membership;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.node.clients.Clients;
-import io.quorate.node.metadata.RaftMetadataRing;
-import io.quorate.node.repair.HintedHandoff;
+import io.quorate.node.core.RaftMetadataRing;
+import io.quorate.node.data.HintedHandoff;
 import java.util.Arrays;
 
 /**

@@ -11,13 +11,15 @@
  * node.backup      backups of the whole cluster
  * node.api         the JSON of the admin port, as records
  * node.clients     the server for CQL clients
- * node.keys        certificates for TLS, and keys for encryption at rest
- * node.config      quorate.yaml, and changes of its settings at run time
  * node.access      logins, and the audit log
- * node.repair      anti-entropy: hints, and repair rounds
+ * node.repair      anti-entropy: repair rounds, and the refill of damaged rows
  * node.canary      rows with which the node tests the cluster
  * node.ownership   changes of ownership: joining, leaving, streaming
- * node.metadata    this node's member of the metadata ring
+ * node.data        this node's part in the data ring: replica, coordinator, hints
+ * node.metadata    this node's part in the metadata ring: votes, recovery, pauses
+ * node.core        the parts that all features use, and the form of background work
+ * node.keys        certificates for TLS, and keys for encryption at rest
+ * node.config      quorate.yaml, and changes of its settings at run time
  * node.state       the life cycle of the node and of its services, and its problems
  * </pre>
  *
@@ -37,7 +39,6 @@
  * <p>Other nodes:
  *
  * <ul>
- *   <li>{@code KnownAddresses}: the addresses whose requests this node answers.
  *   <li>{@code PeerEvents}: tells hints, clock and clients that a node is up or down.
  * </ul>
  *

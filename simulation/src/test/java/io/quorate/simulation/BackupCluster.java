@@ -6,7 +6,7 @@ import io.quorate.environment.simulated.SimulatedWorld;
 import io.quorate.metadata.MetadataChange;
 import io.quorate.metadata.schema.KeyspaceMetadata;
 import io.quorate.metadata.schema.Replication;
-import io.quorate.node.ownership.OwnershipPolicy;
+import io.quorate.node.config.OwnershipPolicy;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.simulation.cluster.SimulatedBackups;
 import io.quorate.simulation.cluster.SimulatedCluster;

@@ -7,7 +7,7 @@ import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.metadata.MetadataChange;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.metadata.schema.Replication;
-import io.quorate.node.ownership.OwnershipPolicy;
+import io.quorate.node.config.OwnershipPolicy;
 import io.quorate.simulation.FlawedMessaging.Flaw;
 import io.quorate.simulation.OwnershipRun.Moment;
 import io.quorate.simulation.model.History.Outcome;

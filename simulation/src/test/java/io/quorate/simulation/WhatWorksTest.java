@@ -16,7 +16,7 @@ import io.quorate.node.api.OverviewAnswers.ClusterOverview;
 import io.quorate.node.api.OverviewAnswers.KeyspaceAvailability;
 import io.quorate.node.api.OverviewAnswers.LevelShares;
 import io.quorate.node.api.OverviewAnswers.WhatWorks;
-import io.quorate.node.ownership.OwnershipPolicy;
+import io.quorate.node.config.OwnershipPolicy;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.ErrorCode;
 import io.quorate.protocol.Murmur3;

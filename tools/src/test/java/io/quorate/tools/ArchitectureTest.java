@@ -149,13 +149,15 @@ class ArchitectureTest {
   private static final List<String> NODE_PACKAGES =
       List.of(
           "io.quorate.node.state",
+          "io.quorate.node.config",
+          "io.quorate.node.keys",
+          "io.quorate.node.core",
           "io.quorate.node.metadata",
+          "io.quorate.node.data",
           "io.quorate.node.ownership",
           "io.quorate.node.canary",
           "io.quorate.node.repair",
           "io.quorate.node.access",
-          "io.quorate.node.config",
-          "io.quorate.node.keys",
           "io.quorate.node.clients",
           "io.quorate.node.api",
           "io.quorate.node.backup",

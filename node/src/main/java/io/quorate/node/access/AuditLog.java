@@ -3,6 +3,7 @@ package io.quorate.node.access;
 import io.quorate.cql.request.ExecutedStatement;
 import io.quorate.environment.Environment;
 import io.quorate.node.access.AuditEvent.Kind;
+import io.quorate.node.config.AuditSettings;
 import io.quorate.protocol.ErrorCode;
 import io.quorate.protocol.Response;
 import java.util.concurrent.Executor;

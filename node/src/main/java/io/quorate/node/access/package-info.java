@@ -9,7 +9,7 @@
  *       creates the first superuser.
  *   <li>{@link io.quorate.node.access.AuditLog}: chooses the {@link
  *       io.quorate.node.access.AuditEvent}s to record, by the {@link
- *       io.quorate.node.access.AuditSettings}. {@code AuditFile} writes them.
+ *       io.quorate.node.config.AuditSettings}. {@code AuditFile} writes them.
  * </ul>
  *
  * <p>The roles are in {@code metadata.roles}. The module {@code cql} checks the permissions.

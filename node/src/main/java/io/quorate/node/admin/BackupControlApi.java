@@ -15,7 +15,7 @@ import io.quorate.node.backup.BackupControl;
 import io.quorate.node.backup.BackupLeader;
 import io.quorate.node.backup.SnapshotContents;
 import io.quorate.node.monitor.AdministeredNode;
-import io.quorate.node.monitor.Tasks;
+import io.quorate.node.state.Tasks;
 import java.util.List;
 import java.util.Objects;
 import java.util.UUID;

@@ -17,7 +17,7 @@ import io.quorate.node.keys.Encryption;
 import io.quorate.node.keys.Encryption.Amount;
 import io.quorate.node.keys.Encryption.Group;
 import io.quorate.node.monitor.AdministeredNode;
-import io.quorate.node.monitor.Tasks;
+import io.quorate.node.state.Tasks;
 import io.quorate.sstable.table.StorageTask;
 import java.io.IOException;
 import java.util.ArrayList;

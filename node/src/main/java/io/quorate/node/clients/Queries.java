@@ -15,7 +15,7 @@ import io.quorate.metadata.roles.Login;
 import io.quorate.node.access.AuditEvent;
 import io.quorate.node.access.AuditLog;
 import io.quorate.node.access.Authenticator;
-import io.quorate.node.metadata.RaftMetadataRing;
+import io.quorate.node.core.RaftMetadataRing;
 import io.quorate.protocol.CausalContext;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.ErrorCode;

@@ -3,7 +3,6 @@ package io.quorate.node.config;
 import io.netty.util.NetUtil;
 import io.quorate.cql.roles.Passwords;
 import io.quorate.environment.FileSystem;
-import io.quorate.node.access.AuditSettings;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.util.Locale;

@@ -4,8 +4,6 @@ import io.quorate.cql.request.Guardrails;
 import io.quorate.cql.request.LargeData;
 import io.quorate.environment.Endpoint;
 import io.quorate.environment.FileSystem;
-import io.quorate.node.metadata.VoterPolicy;
-import io.quorate.node.ownership.OwnershipPolicy;
 import io.quorate.sstable.commitlog.SyncMode;
 import io.quorate.sstable.maintenance.CompactionOptions;
 import io.quorate.sstable.row.RowSizes;

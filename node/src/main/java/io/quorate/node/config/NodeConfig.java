@@ -1,8 +1,6 @@
 package io.quorate.node.config;
 
 import io.quorate.environment.Endpoint;
-import io.quorate.node.metadata.VoterPolicy;
-import io.quorate.node.ownership.OwnershipPolicy;
 import io.quorate.sstable.commitlog.SyncMode;
 import io.quorate.sstable.maintenance.CompactionOptions;
 import io.quorate.sstable.row.RowSizes;

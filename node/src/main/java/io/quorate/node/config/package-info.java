@@ -8,6 +8,8 @@
  *       and {@code SecurityConfig} with {@code AccessConfig} and {@code TlsConfig}.
  *   <li>{@link io.quorate.node.config.NodeSettings}: the configuration of a running node, with the
  *       changes at run time. {@code ConfigSource} parses the file again for each change.
+ *   <li>{@code VoterPolicy}, {@code OwnershipPolicy}, {@code AuditSettings}: the settings of these
+ *       features.
  *   <li>{@code BackupConfig}: the place of backups.
  *   <li>{@code Diagnostics}: the settings for traces and for the log. {@code LogLevels} applies the
  *       latter.

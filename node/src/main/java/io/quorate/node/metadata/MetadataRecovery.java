@@ -7,6 +7,7 @@ import io.quorate.environment.Endpoint;
 import io.quorate.environment.Environment;
 import io.quorate.environment.Shard;
 import io.quorate.environment.Timer;
+import io.quorate.node.core.RaftMetadataRing;
 import io.quorate.raft.PeerId;
 import io.quorate.raft.RaftNode;
 import io.quorate.raft.RaftStatus;

@@ -5,6 +5,8 @@ import io.quorate.environment.Shard;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.metadata.Transition;
+import io.quorate.node.config.VoterPolicy;
+import io.quorate.node.core.RaftMetadataRing;
 import io.quorate.node.state.NodeService;
 import io.quorate.raft.ConfigurationOutcome;
 import io.quorate.raft.PeerId;

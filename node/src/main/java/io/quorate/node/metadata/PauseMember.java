@@ -10,6 +10,7 @@ import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.MetadataChange.TransactionChange;
 import io.quorate.metadata.TransactionPause;
 import io.quorate.metadata.schema.TableMetadata;
+import io.quorate.node.core.RaftMetadataRing;
 import io.quorate.node.state.Lifecycle;
 import io.quorate.node.state.NodeService;
 import java.util.List;

@@ -1,6 +1,8 @@
 package io.quorate.node.metadata;
 
 import io.quorate.metadata.NodeInfo;
+import io.quorate.node.config.VoterPolicy;
+import io.quorate.node.core.RaftMetadataRing;
 import io.quorate.raft.PeerId;
 import java.util.ArrayList;
 import java.util.Collection;

@@ -6,6 +6,7 @@ import io.quorate.environment.FileFailure;
 import io.quorate.environment.Shard;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.NodeInfo;
+import io.quorate.node.core.RaftMetadataRing;
 import io.quorate.raft.PeerId;
 import io.quorate.raft.RaftNode;
 import io.quorate.raft.RaftStatus;

@@ -4,7 +4,7 @@ import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.node.api.OverviewAnswers.KeyspaceAvailability;
 import io.quorate.node.api.OverviewAnswers.WhatWorks;
-import io.quorate.node.metadata.RaftMetadataRing;
+import io.quorate.node.core.RaftMetadataRing;
 import io.quorate.raft.PeerId;
 import io.quorate.raft.RaftStatus;
 import io.quorate.raft.Refusal;

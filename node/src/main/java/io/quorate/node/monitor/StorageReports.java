@@ -1,5 +1,6 @@
 package io.quorate.node.monitor;
 
+import io.quorate.node.state.Tasks;
 import io.quorate.sstable.table.StorageEvents;
 import io.quorate.sstable.table.StorageTask;
 import java.nio.file.Path;

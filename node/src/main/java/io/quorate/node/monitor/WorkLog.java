@@ -1,6 +1,7 @@
 package io.quorate.node.monitor;
 
 import io.quorate.metadata.schema.InternalTable;
+import io.quorate.node.state.Tasks;
 import io.quorate.sstable.table.StorageTask;
 import io.quorate.sstable.table.StorageTask.Kind;
 import io.quorate.sstable.table.StorageTask.State;

@@ -25,11 +25,9 @@
  *   <li>{@code KeyText}: shows a partition key.
  * </ul>
  *
- * <p>Three parts exist before the storage engine opens:
+ * <p>Two parts exist before the storage engine opens:
  *
  * <ul>
- *   <li>{@link io.quorate.node.monitor.Tasks}: long-running tasks, which can be listed and
- *       cancelled.
  *   <li>{@link io.quorate.node.monitor.StorageWatch}: the state of the disk. {@code StorageReports}
  *       counts the events of the storage engine.
  *   <li>{@code WatchedFiles}: counts the failures of file operations.

@@ -7,7 +7,7 @@ import io.quorate.environment.Shard;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.schema.KeyspaceMetadata;
 import io.quorate.metadata.schema.TableMetadata;
-import io.quorate.node.metadata.RaftMetadataRing;
+import io.quorate.node.core.RaftMetadataRing;
 import io.quorate.node.state.Lifecycle;
 import io.quorate.node.state.NodeService;
 import io.quorate.sstable.StorageEngine;

@@ -11,6 +11,7 @@ import io.quorate.metadata.Newcomer;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.metadata.Transition;
 import io.quorate.metadata.Transition.Kind;
+import io.quorate.node.config.OwnershipPolicy;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;

@@ -14,7 +14,7 @@ import io.quorate.metadata.RepairRounds;
 import io.quorate.metadata.Transition;
 import io.quorate.metadata.schema.InternalTable;
 import io.quorate.metadata.schema.TableMetadata;
-import io.quorate.node.metadata.RaftMetadataRing;
+import io.quorate.node.core.RaftMetadataRing;
 import io.quorate.sstable.StorageEngine;
 import io.quorate.sstable.compaction.CompactionSettings;
 import io.quorate.sstable.row.Mutation;

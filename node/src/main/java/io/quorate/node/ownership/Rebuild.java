@@ -5,7 +5,7 @@ import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.metadata.schema.KeyspaceMetadata;
 import io.quorate.metadata.schema.Replication;
-import io.quorate.node.metadata.RaftMetadataRing;
+import io.quorate.node.core.RaftMetadataRing;
 import io.quorate.sstable.table.StorageTask;
 import java.util.ArrayList;
 import java.util.List;

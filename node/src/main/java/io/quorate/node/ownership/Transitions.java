@@ -8,7 +8,7 @@ import io.quorate.environment.Shard;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.MetadataChange;
 import io.quorate.metadata.Transition;
-import io.quorate.node.metadata.RaftMetadataRing;
+import io.quorate.node.core.RaftMetadataRing;
 import io.quorate.node.state.NodeService;
 import io.quorate.sstable.row.TokenRange;
 import java.util.ArrayList;

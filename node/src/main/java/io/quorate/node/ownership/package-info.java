@@ -9,7 +9,7 @@
  *       the ranges of distant sources among them.
  *   <li>{@link io.quorate.node.ownership.OwnershipLeader}: on the leader of the metadata ring,
  *       proposes the changes that need no operator. {@link io.quorate.node.ownership.NextChange}
- *       chooses them by the {@link io.quorate.node.ownership.OwnershipPolicy}.
+ *       chooses them by the {@link io.quorate.node.config.OwnershipPolicy}.
  *   <li>{@link io.quorate.node.ownership.Rebuild}: fetches the rows of this node from another data
  *       centre.
  *   <li>{@link io.quorate.node.ownership.Streaming}: fetches ranges of rows from other nodes.

@@ -11,7 +11,7 @@ import io.quorate.metadata.NodeInfo;
 import io.quorate.metadata.RepairRounds;
 import io.quorate.metadata.schema.InternalTable;
 import io.quorate.metadata.schema.TableMetadata;
-import io.quorate.node.metadata.RaftMetadataRing;
+import io.quorate.node.core.RaftMetadataRing;
 import io.quorate.node.state.Lifecycle;
 import io.quorate.node.state.NodeService;
 import io.quorate.sstable.StorageEngine;

@@ -10,9 +10,6 @@
  *       second. {@code ComparisonLog} keeps the progress of the second step across a restart.
  *   <li>{@link io.quorate.node.repair.ClosedRound}: the last round that this node has closed, on
  *       disk.
- *   <li>{@link io.quorate.node.repair.LackingNodes}: the nodes that may lack writes that this node
- *       has coordinated.
- *   <li>{@link io.quorate.node.repair.HintedHandoff}: stores and delivers the hints of this node.
  *   <li>{@link io.quorate.node.repair.RoundServices}: the services of the node that the rounds use.
  * </ul>
  *

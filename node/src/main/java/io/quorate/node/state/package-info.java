@@ -8,6 +8,7 @@
  *       stops.
  *   <li>{@link io.quorate.node.state.Problem}: a condition on which an operator has to act. {@link
  *       io.quorate.node.state.Alert} lists the kinds of problems.
+ *   <li>{@link io.quorate.node.state.Tasks}: long-running tasks, which can be listed and cancelled.
  * </ul>
  *
  * <p>Threads: any thread may read the state.

@@ -8,6 +8,7 @@ import io.quorate.environment.FileSystem;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.environment.simulated.SimulatedWorld;
 import io.quorate.node.access.AuditEvent.Kind;
+import io.quorate.node.config.AuditSettings;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

@@ -10,7 +10,6 @@ import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.ClusterSettings;
 import io.quorate.metadata.MetadataChange;
 import io.quorate.metadata.codec.MetadataCodec;
-import io.quorate.node.ownership.OwnershipPolicy;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.environment.Endpoint;
 import io.quorate.metadata.NodeInfo;
+import io.quorate.node.config.VoterPolicy;
+import io.quorate.node.core.RaftMetadataRing;
 import io.quorate.raft.PeerId;
 import java.util.ArrayList;
 import java.util.Collection;

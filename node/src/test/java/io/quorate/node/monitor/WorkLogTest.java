@@ -7,6 +7,7 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import io.quorate.environment.simulated.SimulatedWorld;
+import io.quorate.node.state.Tasks;
 import io.quorate.sstable.table.StorageTask;
 import io.quorate.sstable.table.StorageTask.Kind;
 import io.quorate.sstable.table.StorageTask.State;

@@ -21,6 +21,7 @@ import io.quorate.metadata.schema.KeyspaceMetadata;
 import io.quorate.metadata.schema.Replication;
 import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.metadata.schema.TableOptions;
+import io.quorate.node.config.OwnershipPolicy;
 import io.quorate.protocol.types.CqlType.Scalar;
 import java.util.Collections;
 import java.util.List;

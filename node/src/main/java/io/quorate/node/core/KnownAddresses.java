@@ -1,4 +1,4 @@
-package io.quorate.node;
+package io.quorate.node.core;
 
 import io.quorate.environment.Endpoint;
 import io.quorate.metadata.ClusterMetadata;
@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Safe for concurrent use. Checked for each message; nodes in the metadata are found without a
  * lock.
  */
-final class KnownAddresses implements Predicate<Endpoint> {
+public final class KnownAddresses implements Predicate<Endpoint> {
   /** Limit of addresses that are known only by gossip. */
   private static final int MAX_INTRODUCED = 1_000;
 
@@ -30,19 +30,19 @@ final class KnownAddresses implements Predicate<Endpoint> {
   /** Addresses known by gossip, oldest first. Guarded by itself. */
   private final Set<Endpoint> introduced = new LinkedHashSet<>();
 
-  KnownAddresses(NodeConfig config) {
+  public KnownAddresses(NodeConfig config) {
     Set<Endpoint> all = new TreeSet<>(config.seeds());
     all.addAll(config.metadataVoters());
     all.add(config.internode());
     configured = Set.copyOf(all);
   }
 
-  void metadataChanged(ClusterMetadata metadata) {
+  public void metadataChanged(ClusterMetadata metadata) {
     nodes = metadata.members().stream().map(NodeInfo::internode).collect(Collectors.toSet());
   }
 
   /** Returns whether a node in the metadata has this address. */
-  boolean isNode(Endpoint address) {
+  public boolean isNode(Endpoint address) {
     return nodes.contains(address);
   }
 
@@ -50,7 +50,7 @@ final class KnownAddresses implements Predicate<Endpoint> {
    * Records an address that has gossiped with this node, even if it is in the metadata: if the node
    * is removed while it is down, it will ask for the reason when it is back, and needs an answer.
    */
-  void addIntroduced(Endpoint from) {
+  public void addIntroduced(Endpoint from) {
     if (configured.contains(from)) {
       return;
     }

@@ -1,4 +1,4 @@
-package io.quorate.node.metadata;
+package io.quorate.node.core;
 
 import io.quorate.coordinator.index.ColumnIndex;
 import io.quorate.coordinator.index.ViewIndex;

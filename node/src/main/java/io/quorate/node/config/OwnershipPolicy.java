@@ -1,4 +1,4 @@
-package io.quorate.node.ownership;
+package io.quorate.node.config;
 
 /**
  * How long the cluster waits for nodes that are down. Only the leader of the metadata ring uses it,

@@ -1,4 +1,4 @@
-package io.quorate.node.metadata;
+package io.quorate.node.config;
 
 import java.util.concurrent.TimeUnit;
 
@@ -19,7 +19,7 @@ public record VoterPolicy(int count, long patienceMillis) {
    * cluster of this size has to expect, without more latency than necessary. From 9 nodes on there
    * are always two nodes that can replace a voter.
    */
-  int votersOf(int nodes) {
+  public int votersOf(int nodes) {
     if (count > 0) {
       return count;
     }

@@ -1,4 +1,4 @@
-package io.quorate.node.repair;
+package io.quorate.node.data;
 
 import io.quorate.coordinator.quorum.Hints;
 import io.quorate.coordinator.write.HintDelivery;
@@ -174,12 +174,12 @@ public final class HintedHandoff implements Hints {
   }
 
   /** Finds the number of the last hint file of each target. {@code then} runs on the shard. */
-  void mark(Shard on, Consumer<Map<UUID, Long>> then) {
+  public void mark(Shard on, Consumer<Map<UUID, Long>> then) {
     store.mark(on, then);
   }
 
   /** Returns the targets that still have hints in these files or in older ones. */
-  Set<UUID> undelivered(Map<UUID, Long> upTo) {
+  public Set<UUID> undelivered(Map<UUID, Long> upTo) {
     return store.stats().targets().stream()
         .filter(target -> target.firstFile() <= upTo.getOrDefault(target.target(), 0L))
         .map(HintStats.Target::target)

@@ -1,4 +1,4 @@
-package io.quorate.node.repair;
+package io.quorate.node.data;
 
 import java.util.Collection;
 import java.util.Map;
@@ -37,12 +37,12 @@ public final class LackingNodes {
     }
   }
 
-  void addAll(Collection<UUID> hostIds, long epoch) {
+  public void addAll(Collection<UUID> hostIds, long epoch) {
     hostIds.forEach(hostId -> add(hostId, epoch));
   }
 
   /** Adds nodes that are not known to lack writes. They are no reason for an early round. */
-  void suspect(Collection<UUID> hostIds, long epoch) {
+  public void suspect(Collection<UUID> hostIds, long epoch) {
     hostIds.forEach(hostId -> suspected.merge(hostId, epoch, Math::max));
   }
 
@@ -53,11 +53,11 @@ public final class LackingNodes {
   }
 
   /** Returns whether one of some nodes needs an early round. */
-  boolean hasAny(Predicate<UUID> wanted) {
+  public boolean hasAny(Predicate<UUID> wanted) {
     return epochs.keySet().stream().anyMatch(wanted);
   }
 
-  boolean isEmpty() {
+  public boolean isEmpty() {
     return epochs.isEmpty() && suspected.isEmpty();
   }
 
@@ -67,7 +67,7 @@ public final class LackingNodes {
    * @param roundBefore the last round before the present one. Nodes that were added before it are
    *     forgotten
    */
-  void reported(long roundBefore) {
+  public void reported(long roundBefore) {
     epochs.values().removeIf(epoch -> epoch < roundBefore);
     suspected.values().removeIf(epoch -> epoch < roundBefore);
   }

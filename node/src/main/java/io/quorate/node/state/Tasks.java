@@ -1,4 +1,4 @@
-package io.quorate.node.monitor;
+package io.quorate.node.state;
 
 import io.quorate.environment.Clock;
 import io.quorate.sstable.table.StorageTask;
@@ -100,7 +100,7 @@ public final class Tasks {
     }
   }
 
-  long runningCount() {
+  public long runningCount() {
     return all().stream().filter(task -> !task.isOver()).count();
   }
 }

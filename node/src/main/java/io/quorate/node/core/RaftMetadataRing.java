@@ -1,4 +1,4 @@
-package io.quorate.node.metadata;
+package io.quorate.node.core;
 
 import io.quorate.coordinator.request.MetadataRing;
 import io.quorate.coordinator.request.RequestFailure;
@@ -382,7 +382,7 @@ public final class RaftMetadataRing implements MetadataRing, StateMachine {
    * Returns the metadata after all applied log entries, whether published or not. Owned by the
    * shard.
    */
-  ClusterMetadata ordered() {
+  public ClusterMetadata ordered() {
     return ordered;
   }
 

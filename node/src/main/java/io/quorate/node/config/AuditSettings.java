@@ -1,4 +1,4 @@
-package io.quorate.node.access;
+package io.quorate.node.config;
 
 import java.nio.file.Path;
 import java.util.Set;

@@ -1,4 +1,4 @@
-package io.quorate.node.monitor;
+package io.quorate.node.state;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,0 +1,26 @@
+/**
+ * The parts of a node that all its features use.
+ *
+ * <ul>
+ *   <li>{@link RaftMetadataRing}: applies the changes in the order of the Raft log, and publishes
+ *       the {@link io.quorate.metadata.ClusterMetadata}. It also proposes changes.
+ *   <li>{@code SchemaFollower}: makes the storage engine create, alter, truncate and drop tables
+ *       before new metadata are published.
+ *   <li>{@code KnownAddresses}: the addresses whose requests this node answers.
+ * </ul>
+ *
+ * <p>Invariants:
+ *
+ * <ul>
+ *   <li>All nodes have the same metadata at the same epoch, and the published epoch never
+ *       decreases.
+ *   <li>When an epoch is published, its new tables can be used, and its truncated tables are empty.
+ * </ul>
+ *
+ * <p>Threads: everything belongs to the first shard. The published metadata are immutable, and any
+ * thread may read them.
+ */
+@NullMarked
+package io.quorate.node.core;
+
+import org.jspecify.annotations.NullMarked;
