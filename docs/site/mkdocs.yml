@@ -56,4 +56,5 @@ nav:
       - docs/internals/restore.md
       - docs/internals/migration.md
       - docs/internals/monitoring.md
+      - docs/internals/background-work.md
       - docs/internals/load.md

@@ -1,11 +1,12 @@
 package io.quorate.node;
 
+import io.quorate.environment.Answer;
+import io.quorate.environment.Done;
 import io.quorate.environment.Environment;
 import io.quorate.node.metadata.MembershipRecord;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.Executor;
-import java.util.function.Consumer;
 
 /**
  * Records on disk that this node has become a member of its cluster, or has left it. Safe for
@@ -37,7 +38,7 @@ final class IdentityFile implements MembershipRecord {
   }
 
   @Override
-  public void becomeMember(Runnable done, Consumer<IOException> failed) {
+  public void becomeMember(Answer<Done, IOException> answer) {
     thread.execute(() -> {
       if (isLeaving) {
         return;
@@ -45,24 +46,24 @@ final class IdentityFile implements MembershipRecord {
       try {
         identity.settle(environment.files(), directory);
       } catch (IOException e) {
-        failed.accept(e);
+        answer.failed(e);
         return;
       }
-      done.run();
+      answer.succeeded(Done.DONE);
     });
   }
 
   /** Records that this node has left. It never becomes a member again, even if that fails. */
-  void leave(Runnable done, Consumer<IOException> failed) {
+  void leave(Answer<Done, IOException> answer) {
     thread.execute(() -> {
       isLeaving = true;
       try {
         identity.leave(environment.files(), directory);
       } catch (IOException e) {
-        failed.accept(e);
+        answer.failed(e);
         return;
       }
-      done.run();
+      answer.succeeded(Done.DONE);
     });
   }
 }

@@ -8,6 +8,7 @@ import io.quorate.environment.Shards;
 import io.quorate.gossip.Membership;
 import io.quorate.node.clients.Clients;
 import io.quorate.node.clients.ConnectedClient;
+import io.quorate.node.core.NodeCore;
 import io.quorate.node.data.HintedHandoff;
 import io.quorate.node.state.Tasks;
 import io.quorate.sstable.StorageEngine;
@@ -43,17 +44,12 @@ final class LocalActivity implements NodeActivity {
   /** Set last, because the server for clients needs the tables first. */
   private volatile @Nullable Clients clients;
 
-  LocalActivity(
-      Shards shards,
-      StorageEngine engine,
-      Tasks tasks,
-      Membership membership,
-      HintedHandoff hints) {
-    this.membership = membership;
+  LocalActivity(NodeCore node, HintedHandoff hints) {
+    this.membership = node.membership();
     this.hints = hints;
-    this.shards = shards;
-    this.engine = engine;
-    this.tasks = tasks;
+    this.shards = node.environment().shards();
+    this.engine = node.engine();
+    this.tasks = node.tasks();
   }
 
   void show(Clients server) {

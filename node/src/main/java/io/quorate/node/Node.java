@@ -8,9 +8,11 @@ import io.quorate.environment.Environment;
 import io.quorate.environment.FileFailure;
 import io.quorate.environment.Shard;
 import io.quorate.metadata.Feature;
+import io.quorate.metadata.NodeInfo;
 import io.quorate.metadata.schema.InternalTable;
 import io.quorate.node.clients.MetadataEvents;
 import io.quorate.node.config.NodeConfig;
+import io.quorate.node.config.ReleaseVersion;
 import io.quorate.node.config.StartupException;
 import io.quorate.node.history.NodeHistory;
 import io.quorate.node.keys.Encryption;
@@ -140,8 +142,9 @@ public final class Node {
       }
       Assembly.Opened opened =
           new Assembly.Opened(
-              identity,
-              clientAddress,
+              describe(identity, clientAddress),
+              identity.generation(),
+              new IdentityFile(environment, data, identity),
               superuserPassword,
               tlsKeys,
               encryption,
@@ -164,6 +167,19 @@ public final class Node {
     } catch (RuntimeException e) {
       life.failUnexpectedly(e);
     }
+  }
+
+  private NodeInfo describe(NodeIdentity identity, Endpoint clientAddress) {
+    return new NodeInfo(
+        identity.hostId(),
+        config.internode(),
+        clientAddress,
+        config.datacenter(),
+        config.rack(),
+        ReleaseVersion.OWN,
+        List.of(),
+        features,
+        config.nodeName());
   }
 
   /**
@@ -209,8 +225,8 @@ public final class Node {
     try {
       made =
           new RunningNode(
-              environment,
-              new Assembly(environment, config, features, life, opened),
+              events -> Assembly.make(environment, config, life, opened, events),
+              opened.identityFile(),
               history,
               machine);
     } catch (RuntimeException e) {

@@ -6,7 +6,9 @@ import io.quorate.gossip.Member;
 import io.quorate.gossip.Membership;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.node.clients.Clients;
+import io.quorate.node.core.NodeCore;
 import io.quorate.node.core.RaftMetadataRing;
+import io.quorate.node.data.DataParts;
 import io.quorate.node.data.HintedHandoff;
 import java.util.Arrays;
 
@@ -22,18 +24,12 @@ final class PeerEvents implements Membership.Listener {
   private final Peers peers;
   private final Clients clients;
 
-  PeerEvents(
-      RaftMetadataRing ring,
-      Membership membership,
-      HintedHandoff hints,
-      ClusterClock clock,
-      Peers peers,
-      Clients clients) {
-    this.ring = ring;
-    this.membership = membership;
-    this.hints = hints;
-    this.clock = clock;
-    this.peers = peers;
+  PeerEvents(NodeCore node, DataParts data, Clients clients) {
+    this.ring = node.ring();
+    this.membership = node.membership();
+    this.hints = data.hints();
+    this.clock = data.clock();
+    this.peers = node.internode().peers();
     this.clients = clients;
   }
 

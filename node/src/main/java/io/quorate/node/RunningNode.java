@@ -1,5 +1,8 @@
 package io.quorate.node;
 
+import static io.quorate.node.core.Procedure.NOTHING;
+import static io.quorate.node.core.Procedure.steps;
+
 import io.quorate.coordinator.RingCoordinator;
 import io.quorate.coordinator.index.ViewIndex;
 import io.quorate.environment.Answer;
@@ -11,17 +14,21 @@ import io.quorate.environment.Shard;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.metadata.schema.TableMetadata;
+import io.quorate.node.access.LoginStart;
 import io.quorate.node.admin.AdminPort;
 import io.quorate.node.clients.Queries;
 import io.quorate.node.config.AccessConfig;
 import io.quorate.node.config.NodeConfig;
+import io.quorate.node.core.NodeCore;
+import io.quorate.node.core.Procedure;
 import io.quorate.node.core.RaftMetadataRing;
 import io.quorate.node.history.NodeHistory;
-import io.quorate.node.monitor.AdministeredNode;
 import io.quorate.node.monitor.HistoryRecorder;
+import io.quorate.node.monitor.NodeParts;
 import io.quorate.node.monitor.ProblemWatch;
 import io.quorate.node.ownership.Joining;
 import io.quorate.node.state.Lifecycle;
+import io.quorate.node.state.NodeFeature;
 import io.quorate.node.state.NodeService;
 import io.quorate.node.state.NodeState;
 import io.quorate.node.state.Problem;
@@ -32,12 +39,12 @@ import io.quorate.raft.RingSuperseded;
 import io.quorate.sstable.StorageEngine;
 import io.quorate.sstable.table.StorageTask;
 import java.io.IOException;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -67,7 +74,8 @@ public final class RunningNode {
   private final NodeConfig config;
   private final Lifecycle life;
   private final NodeParts parts;
-  private final AdministeredNode node;
+  private final NodeCore node;
+  private final IdentityFile identityFile;
   private final ProblemWatch problemWatch;
   private final HistoryRecorder recorder;
   private final AdminPort admin;
@@ -80,26 +88,26 @@ public final class RunningNode {
   private List<UUID> builtViews = List.of();
 
   RunningNode(
-      Environment environment,
-      Assembly assembly,
+      Function<Assembly.Events, NodeParts> assembly,
+      IdentityFile identityFile,
       NodeHistory history,
       @Nullable Supplier<List<Problem>> machine) {
-    this.environment = environment;
-    this.shard = environment.shards().get(0);
-    this.parts = assembly.make(events);
-    this.node = parts.node();
+    this.parts = assembly.apply(events);
+    this.node = parts.core();
+    this.identityFile = identityFile;
+    this.environment = node.environment();
+    this.shard = node.shard();
     this.config = node.config();
     this.life = node.life();
-    this.problemWatch = new ProblemWatch(environment, node);
-    this.recorder = new HistoryRecorder(environment, node, problemWatch, history);
+    this.problemWatch = new ProblemWatch(environment, parts);
+    this.recorder = new HistoryRecorder(environment, parts, problemWatch, history);
     this.admin =
         new AdminPort(
-            environment,
-            node,
+            parts,
             problemWatch,
             history,
             machine,
-            done -> shard.execute(() -> drain(done)));
+            done -> shard.execute(() -> steps().then(this::drain).run(done).start(shard)));
   }
 
   // ---------------------------------------------------------------------------------------------
@@ -121,18 +129,20 @@ public final class RunningNode {
     life.enter(NodeState.JOINING);
     recorder.start();
     node.membership().start(config.seeds());
-    node.hints().targetAlive(node.hostId()); // gossip reports only the other nodes
-    node.hints()
+    parts.data().hints().targetAlive(node.hostId()); // gossip reports only the other nodes
+    parts
+        .data()
+        .hints()
         .open(failure -> life.fail("cannot use the hints directory: " + failure.getMessage()));
     node.ring().onNodes(this::followNodes);
     node.ring()
         .onMetadata(metadata ->
             node.membership().updateSelf(self -> self.withSchemaVersion(metadata.schemaVersion())));
     node.ring().onMetadata(_ -> publishBuiltViews());
-    node.votingRight().follow();
+    parts.metadataRing().votingRight().follow();
 
-    node.raft().start();
-    node.clock().start();
+    raft().start();
+    parts.data().clock().start();
     publishLoad();
   }
 
@@ -154,7 +164,7 @@ public final class RunningNode {
     for (UUID gone : metadata.removed()) {
       if (!gone.equals(node.hostId()) && forgotten.add(gone)) {
         node.membership().forget(gone);
-        node.hints().targetAlive(gone); // delivers its hints to the present owners
+        parts.data().hints().targetAlive(gone); // delivers its hints to the present owners
       }
     }
   }
@@ -162,11 +172,12 @@ public final class RunningNode {
   /** Publishes this node's load and metadata epoch by gossip, and looks for problems. */
   private void publishLoad() {
     long epoch = node.metadata().epoch();
-    node.watch()
+    parts
+        .watch()
         .look(
             node.engine(),
             () -> {
-              long load = node.watch().metrics().tableBytes();
+              long load = parts.watch().metrics().tableBytes();
               node.membership()
                   .updateSelf(self -> self.withLoadBytes(load).withMetadataEpoch(epoch));
             });
@@ -179,7 +190,8 @@ public final class RunningNode {
     List<UUID> built =
         node.metadata().keyspaces().stream()
             .flatMap(keyspace -> keyspace.views().stream())
-            .filter(view -> node.coordinator().isBuilt(view.stored(), new ViewIndex(view.keys())))
+            .filter(view ->
+                parts.data().coordinator().isBuilt(view.stored(), new ViewIndex(view.keys())))
             .map(TableMetadata::id)
             .toList();
     if (!built.equals(builtViews)) {
@@ -191,18 +203,9 @@ public final class RunningNode {
   /** Starts the parts that follow the metadata, whose log has been read, and joins the cluster. */
   private void join() {
     RaftMetadataRing ring = node.ring();
-    node.votingRight().logLoaded();
-    parts.metadataServices().forEach(NodeService::start);
-    Joining joining =
-        new Joining(
-            environment,
-            shard,
-            ring,
-            node.self(),
-            config.isWitness() ? 0 : config.numTokens(),
-            config.replaceNode(),
-            node.membership()::isAlive,
-            events);
+    parts.metadataRing().votingRight().logLoaded();
+    services(NodeFeature::metadataServices).forEach(NodeService::start);
+    Joining joining = new Joining(node, events);
     ring.whenPublished(() -> {
       int nodes = ring.metadata().members().size();
       if (config.isAlone() && nodes > 1) {
@@ -216,11 +219,15 @@ public final class RunningNode {
     });
   }
 
+  private Stream<NodeService> services(Function<NodeFeature, List<NodeService>> phase) {
+    return parts.features().stream().map(phase).flatMap(List::stream);
+  }
+
   private void serve() {
     if (life.state() != NodeState.JOINING) {
       return; // stopped meanwhile
     }
-    String oldData = node.rounds().oldData();
+    String oldData = parts.repair().rounds().oldData();
     if (oldData != null) {
       life.fail(oldData);
       return;
@@ -233,80 +240,67 @@ public final class RunningNode {
     }
 
     try {
-      node.clients().listen();
+      parts.clients().server().listen();
     } catch (IOException e) {
       life.fail(String.valueOf(e.getMessage()));
       return;
     }
     life.started();
     log.info("node {} serves clients at {}", hostId, node.self().nativeTransport());
-    if (parts.logins() == null && !AccessConfig.isLoopback(config.listenAddress())) {
+    if (parts.access().logins() == null && !AccessConfig.isLoopback(config.listenAddress())) {
       log.warn("no login is needed: everyone who can reach this node may do everything");
     }
-    parts.dataServices().forEach(NodeService::start);
+    services(NodeFeature::dataServices).forEach(NodeService::start);
   }
 
   // ---------------------------------------------------------------------------------------------
   // End
 
   /** Stops accepting requests and flushes. The node keeps running for administration. */
-  private void drain(Runnable done) {
+  private Procedure drain() {
     if (life.isDraining()) {
-      done.run();
-      return;
+      return NOTHING;
     }
     life.enter(NodeState.DRAINING);
-    node.raft().handOver();
+    raft().handOver();
     node.membership().stop();
-    Runnable drained =
-        () -> {
-          life.drained();
-          done.run();
-        };
-    node.clients().drain(() -> node.engine().drain(Answer.ended(drained)));
+    return steps()
+        .await(parts.clients().server()::drain)
+        .await(this::drainEngine)
+        .run(life::drained);
+  }
+
+  private void drainEngine(Runnable ended) {
+    node.engine().drain(Answer.ended(ended));
   }
 
   /** Drains and stops the node. {@code done} is called when all data is on disk. */
   void stop(Runnable done) {
-    shard.execute(() -> drain(() -> shard.execute(() -> end(done))));
-  }
-
-  private void end(Runnable done) {
-    node.raft().stop();
-    node.hints()
-        .stop(() -> {
-          environment.messaging().stop();
-          admin.close();
-          life.enter(NodeState.STOPPED);
-          stop(
-              Stream.concat(parts.metadataServices().stream(), parts.dataServices().stream())
-                  .toList()
-                  .reversed()
-                  .iterator(),
-              () -> {
-                closeBackupStore();
-                node.engine().close(() -> recorder.stop(() -> node.audit().close(done)));
-              });
-        });
+    List<NodeService> services =
+        Stream.concat(services(NodeFeature::metadataServices), services(NodeFeature::dataServices))
+            .toList();
+    Procedure stop =
+        steps()
+            .then(this::drain)
+            .run(raft()::stop)
+            .await(parts.data().hints()::stop)
+            .run(environment.messaging()::stop)
+            .run(admin::close)
+            .run(() -> life.enter(NodeState.STOPPED))
+            .forEach(services.reversed(), service -> steps().await(service::stop))
+            .run(this::closeBackupStore)
+            .await(node.engine()::close)
+            .await(recorder::stop)
+            .run(() -> parts.access().audit().close(done));
+    shard.execute(() -> stop.start(shard));
   }
 
   private void closeBackupStore() {
     try {
-      node.backupStore().close();
+      parts.backup().store().close();
     } catch (IOException e) {
       log.warn("cannot close the store of backups: {}", FileFailure.describe(e));
     }
-  }
-
-  /** Stops services one after the other. */
-  private void stop(Iterator<NodeService> services, Runnable done) {
-    shard.execute(() -> {
-      if (services.hasNext()) {
-        services.next().stop(() -> stop(services, done));
-      } else {
-        done.run();
-      }
-    });
   }
 
   private final class Events implements Assembly.Events {
@@ -322,12 +316,11 @@ public final class RunningNode {
 
     @Override
     public void joined() {
-      Runnable serve = () -> node.clock().whenSynchronised(RunningNode.this::serve);
-      if (parts.logins() == null || config.isWitness()) {
-        serve.run();
-      } else {
-        parts.logins().ensureSuperuser(life::passwordGenerated, serve);
-      }
+      LoginStart logins = config.isWitness() ? null : parts.access().logins();
+      node.worker()
+          .start(
+              (logins == null ? NOTHING : logins.ensureSuperuser(life::passwordGenerated))
+                  .run(() -> parts.data().clock().whenSynchronised(RunningNode.this::serve)));
     }
 
     @Override
@@ -340,7 +333,7 @@ public final class RunningNode {
     public void refused(String why) {
       if (life.isNormal()) {
         log.error("this node has to stop: {}", why);
-        drain(() -> life.enter(NodeState.STOPPED));
+        drain().run(() -> life.enter(NodeState.STOPPED)).start(shard);
       } else if (!life.isDraining()) {
         life.fail(why);
       }
@@ -363,10 +356,12 @@ public final class RunningNode {
 
     /** Hands this node's vote, batches and hints over to other nodes. */
     @Override
-    public void beforeLeaving(Runnable then) {
-      node.votingRight()
-          .whenVoteTransferred(
-              environment.clock().nanos() + HAND_OVER_NANOS, () -> handOver(HAND_OVER_NANOS, then));
+    public Procedure beforeLeaving() {
+      return parts
+          .metadataRing()
+          .votingRight()
+          .awaitVoteTransfer(node.clock().nanos() + HAND_OVER_NANOS)
+          .then(() -> handOver(HAND_OVER_NANOS));
     }
 
     @Override
@@ -376,9 +371,11 @@ public final class RunningNode {
   }
 
   /** Hands over the batches and hints of this node, which cannot deliver them after it has left. */
-  private void handOver(long patienceNanos, Runnable then) {
-    long deadlineNanos = environment.clock().nanos() + patienceNanos;
-    parts.batchLog().finish(shard, deadlineNanos, () -> node.hints().handOver(deadlineNanos, then));
+  private Procedure handOver(long patienceNanos) {
+    long deadlineNanos = node.clock().nanos() + patienceNanos;
+    return steps()
+        .await(ended -> parts.data().batches().finish(shard, deadlineNanos, ended))
+        .await(ended -> parts.data().hints().handOver(deadlineNanos, ended));
   }
 
   /**
@@ -386,57 +383,56 @@ public final class RunningNode {
    * never serves its data again after a restart, even if it cannot reach the metadata ring.
    */
   private void leave() {
-    Runnable recorded = () -> shard.execute(this::stopServing);
-    parts
-        .identityFile()
-        .leave(
-            recorded,
-            failure -> {
-              log.error(
-                  "cannot record on disk that this node has left the cluster; do not start it"
-                      + " again: {}",
-                  FileFailure.describe(failure));
-              recorded.run();
-            });
+    steps()
+        .io(identityFile::leave)
+        .ifFailed(why ->
+            log.error(
+                "cannot record on disk that this node has left the cluster; do not start it"
+                    + " again: {}",
+                why))
+        .then(this::stopServing)
+        .start(shard);
   }
 
-  private void stopServing() {
+  private Procedure stopServing() {
     UUID hostId = node.hostId();
     if (life.state() == NodeState.JOINING) {
       life.fail(NodeIdentity.removed(hostId));
-      return;
+      return NOTHING;
     }
     log.info("node {} has left the cluster and no longer serves requests", hostId);
     Runnable gone = () -> life.enter(NodeState.DECOMMISSIONED);
     boolean isOfThisRing = node.metadata().isRemoved(hostId);
     if (!life.isNormal() || !isOfThisRing || config.isWitness()) {
-      drain(gone);
-      return;
+      return drain().run(gone);
     }
     life.enter(NodeState.DRAINING);
-    node.raft().handOver();
-    Runnable last =
-        () -> {
-          node.membership().stop();
-          node.engine().drain(Answer.ended(gone));
-        };
-    // Writes that have been acknowledged may still wait for a replica and then create a hint.
-    long waitNanos = node.settings().writeEndNanos();
-    node.clients()
-        .drain(() -> shard.schedule(waitNanos, () -> handOver(LAST_HAND_OVER_NANOS, last)));
+    raft().handOver();
+    return steps()
+        .await(parts.clients().server()::drain)
+        // Writes that have been acknowledged may still wait for a replica and then create a hint.
+        .sleep(node.settings().writeEndNanos())
+        .then(() -> handOver(LAST_HAND_OVER_NANOS))
+        .run(node.membership()::stop)
+        .await(this::drainEngine)
+        .run(gone);
   }
 
   // ---------------------------------------------------------------------------------------------
   // For checkers and tests
 
   /** Returns the parts of this node. */
-  public AdministeredNode parts() {
+  public NodeParts parts() {
+    return parts;
+  }
+
+  public NodeCore core() {
     return node;
   }
 
   /** Returns the entry point for CQL requests, for simulated clients, which have no connection. */
   public Queries queries() {
-    return parts.queries();
+    return parts.clients().queries();
   }
 
   public NodeState state() {
@@ -450,7 +446,7 @@ public final class RunningNode {
 
   /** Returns the coordinator of this node's requests. */
   public RingCoordinator coordinator() {
-    return node.coordinator();
+    return parts.data().coordinator();
   }
 
   /** Returns the storage of this node. */
@@ -465,6 +461,6 @@ public final class RunningNode {
 
   /** Returns this node's member of the metadata ring. */
   public RaftNode raft() {
-    return node.raft();
+    return node.ring().raft();
   }
 }

@@ -29,8 +29,8 @@
  *   <li>{@link io.quorate.node.NodeProcess}: the process.
  *   <li>{@link io.quorate.node.Node}: reads the disk, and then becomes a {@link
  *       io.quorate.node.RunningNode}, which joins the cluster, serves clients, and leaves or stops.
- *   <li>{@code Assembly}: creates the parts of a node ({@code NodeParts}), each after those that it
- *       uses. It lists the background services in the order of their start.
+ *   <li>{@code Assembly}: lists the features of a node, each after those that it uses. Each feature
+ *       builds its own parts.
  *   <li>{@code NodeIdentity}: the host ID and the cluster, as stored on disk. {@code IdentityFile}
  *       records that the node has become a member or has left.
  *   <li>{@code StartReserve}: keeps disk space for the next start.

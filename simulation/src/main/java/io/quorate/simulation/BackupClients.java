@@ -47,7 +47,7 @@ final class BackupClients extends SimulatedBackups implements Actor {
   BackupClients(Simulation run) {
     super(run.cluster);
     story = run.story;
-    storeWithKeys = cluster.node(cluster.hosts().getFirst()).parts().backupStore();
+    storeWithKeys = cluster.node(cluster.hosts().getFirst()).parts().backup().store();
   }
 
   @Override
@@ -74,7 +74,7 @@ final class BackupClients extends SimulatedBackups implements Actor {
   @Override
   public void end() {
     atSomeNode(host -> {
-      BackupControl control = cluster.node(host).parts().backups();
+      BackupControl control = cluster.node(host).parts().backup().control();
       cluster
           .shard(host, 0)
           .execute(() -> control.schedule(BackupSchedule.NONE, Answer.ended(() -> {})));
@@ -110,7 +110,7 @@ final class BackupClients extends SimulatedBackups implements Actor {
   /** Gives a random command. The names of backups are used again and again. */
   private void act(SimulatedHost host) {
     RunningNode node = cluster.node(host);
-    BackupControl control = node.parts().backups();
+    BackupControl control = node.parts().backup().control();
     Answer<Done, String> ignored = Answer.ended(() -> {});
     List<KeptBackup> kept = state().kept();
     String name = "manual" + world.random().nextInt(2);

@@ -92,7 +92,7 @@ final class BankRestores implements Actor {
     SimulatedHost host = RandomQuery.any(run.cluster.hosts(), run.world.random());
     if (run.cluster.serves(host)) {
       BackupOrder order = new BackupOrder("at" + run.world.elapsedNanos(), "", "", false, false);
-      BackupControl control = run.cluster.node(host).parts().backups();
+      BackupControl control = run.cluster.node(host).parts().backup().control();
       run.cluster.shard(host, 0).execute(() -> control.begin(order, Answer.ended(() -> {})));
     }
   }
@@ -107,7 +107,7 @@ final class BankRestores implements Actor {
   @Override
   public void check(Simulation run) throws IOException {
     RunningNode node = run.cluster.node(run.cluster.serving().getFirst());
-    Exports folder = new BackupFolder(node.parts().backupStore(), "").exports();
+    Exports folder = new BackupFolder(node.parts().backup().store(), "").exports();
     for (KeptBackup backup : kept(run).stream().limit(3).toList()) {
       restore(run, RestoreSource.of(folder, backup.name(), null, copy("of_" + backup.number())));
       run.story.count("restored_backups");

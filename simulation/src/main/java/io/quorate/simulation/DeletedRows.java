@@ -308,7 +308,8 @@ final class DeletedRows implements Actor {
                 cluster
                     .node(host)
                     .parts()
-                    .repairs()
+                    .repair()
+                    .tables()
                     .add(all, false, () -> false, token -> {}, then));
     if (report.differences() > 0 || !report.problems().isEmpty()) {
       story.violate("the replicas differ: " + report);

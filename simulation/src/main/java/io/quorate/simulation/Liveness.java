@@ -167,7 +167,7 @@ final class Liveness {
     return cluster.hosts().stream()
         .allMatch(host -> {
           ClusterMetadata metadata = cluster.node(host).coordinator().metadata();
-          return cluster.node(host).parts().hints().stats().targets().stream()
+          return cluster.node(host).parts().data().hints().stats().targets().stream()
               .map(HintStats.Target::target)
               .noneMatch(target -> metadata.member(target) != null || metadata.isRemoved(target));
         });
@@ -188,7 +188,7 @@ final class Liveness {
     StringBuilder waiting = new StringBuilder();
     for (SimulatedHost host : cluster.hosts()) {
       if (cluster.serves(host)) {
-        String what = cluster.node(host).parts().rounds().waitsFor();
+        String what = cluster.node(host).parts().repair().rounds().waitsFor();
         waiting.append(what == null ? "" : "; " + host.name() + " waits for " + what);
       }
     }

@@ -122,7 +122,7 @@ final class MetadataRegister implements Actor {
             attempt.end(new Action.Read(value(node)));
             return;
           }
-          node.parts()
+          node.core()
               .ring()
               .catchUp(
                   world.nowNanos() + cluster.limit(PATIENCE_NANOS),

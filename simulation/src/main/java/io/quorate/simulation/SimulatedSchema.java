@@ -92,7 +92,7 @@ final class SimulatedSchema {
       run.result(
           Simulation.PROGRESS_SECONDS,
           "the sync of the schema",
-          then -> cluster.node(host).parts().ring().whenDurable(() -> then.accept(host)));
+          then -> cluster.node(host).core().ring().whenDurable(() -> then.accept(host)));
     }
   }
 }

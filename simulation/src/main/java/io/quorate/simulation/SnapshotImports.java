@@ -167,12 +167,10 @@ final class SnapshotImports {
             name,
             any -> true,
             (origin, any) -> target);
-    ImportAdmission.start(
-        cluster.clock(host),
-        node.parts().ring(),
-        store,
-        request,
-        then(host, () -> store.importFrom(request, then(host, imported))));
+    ImportAdmission.admit(node.core(), request)
+        .run(() -> store.importFrom(request, then(host, imported)))
+        .ifFailed(why -> story.tell(host.name() + " imports nothing: " + why))
+        .start(node.core().shard());
   }
 
   private <T> Answer<T, IOException> then(SimulatedHost host, Runnable next) {

@@ -14,8 +14,8 @@ import io.quorate.metadata.schema.TableOptions;
 import io.quorate.node.api.Json;
 import io.quorate.node.api.SnapshotAnswers.BackupManifest;
 import io.quorate.node.backup.BackupControl;
+import io.quorate.node.backup.BackupParts;
 import io.quorate.node.config.BackupConfig;
-import io.quorate.node.monitor.AdministeredNode;
 import io.quorate.node.state.Problem;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.simulation.cluster.SimulatedCluster;
@@ -62,7 +62,7 @@ class BackupFaultsTest {
   }
 
   private static List<String> alerts(BackupCluster backups) {
-    BackupControl control = backups.cluster.node(first(backups)).parts().backups();
+    BackupControl control = backups.cluster.node(first(backups)).parts().backup().control();
     return Stream.concat(control.clusterProblems().stream(), control.ownProblems().stream())
         .map(Problem::name)
         .toList();
@@ -167,8 +167,8 @@ class BackupFaultsTest {
   }
 
   private static StorageTask verify(BackupCluster backups, String name) {
-    AdministeredNode node = backups.cluster.node(first(backups)).parts();
-    return node.backups().verify(new Exports(node.backupStore(), ""), name);
+    BackupParts parts = backups.cluster.node(first(backups)).parts().backup();
+    return parts.control().verify(new Exports(parts.store(), ""), name);
   }
 
   @Test

@@ -46,7 +46,7 @@ class BlockedTransactionTest {
             rounds
                 .metadata()
                 .holders("solo", SmallRows.token(k))
-                .contains(cluster.node(lonely).parts().hostId()));
+                .contains(cluster.node(lonely).core().hostId()));
     execute(transaction(1));
     rounds.world.runFor(SECOND / 5);
   }
@@ -67,7 +67,8 @@ class BlockedTransactionTest {
         .shard(host, 0)
         .execute(() ->
             TransactionStatus.ask(
-                cluster.node(host).parts(),
+                cluster.node(host).core(),
+                cluster.node(host).parts().data().serial(),
                 Answer.of(status -> answers.add(status.describe()), why -> {})));
     rounds.await(() -> !answers.isEmpty());
     return answers.getFirst();

@@ -35,13 +35,13 @@ class CanaryTest {
 
   private static long count(SimulatedCluster cluster, Result result) {
     return cluster.hosts().stream()
-        .mapToLong(host -> cluster.node(host).parts().canaries().count(result))
+        .mapToLong(host -> cluster.node(host).parts().canaries().report().count(result))
         .sum();
   }
 
   private static void assertNoLoss(SimulatedCluster cluster) {
     for (SimulatedHost host : cluster.hosts()) {
-      CanaryReport report = cluster.node(host).parts().canaries();
+      CanaryReport report = cluster.node(host).parts().canaries().report();
       assertThat(report.loss()).as("seed %d, %s", cluster.world().seed(), host.name()).isNull();
     }
   }
@@ -88,7 +88,8 @@ class CanaryTest {
       assertThat(count(cluster, Result.OK)).isPositive();
       assertThat(cluster.hosts())
           .allMatch(
-              host -> cluster.node(host).parts().hints().stats().stored() == 0, "keeps no hints");
+              host -> cluster.node(host).parts().data().hints().stats().stored() == 0,
+              "keeps no hints");
     }
   }
 
@@ -126,7 +127,7 @@ class CanaryTest {
             .runUntil(() -> liars.stream().allMatch(cluster::serves), TimeUnit.SECONDS.toNanos(60));
     assertThat(serves).isTrue();
     runFor(cluster, 20);
-    CanaryReport report = cluster.node(cluster.hosts().getFirst()).parts().canaries();
+    CanaryReport report = cluster.node(cluster.hosts().getFirst()).parts().canaries().report();
     assertThat(report.count(Result.LOST) + report.count(Result.STALE) > 0)
         .isEqualTo(report.loss() != null);
     return report.loss();
@@ -135,7 +136,7 @@ class CanaryTest {
   @Test
   void slowReplicasAreReportedUntilTheyAreFastAgain() {
     SimulatedCluster cluster = start(1, 3);
-    CanaryReport report = cluster.node(cluster.hosts().getFirst()).parts().canaries();
+    CanaryReport report = cluster.node(cluster.hosts().getFirst()).parts().canaries().report();
     runFor(cluster, 5);
     assertThat(report.isLate()).isFalse();
     cluster

@@ -56,9 +56,9 @@ class CongestedLinkTest {
       regions.runSeconds(1);
       for (SimulatedHost host : regions.cluster.hosts()) {
         RunningNode node = regions.cluster.node(host);
-        assertThat(node.parts().clock().problem()).isNull();
+        assertThat(node.parts().data().clock().problem()).isNull();
         assertThat(node.coordinator().metadata().members())
-            .allMatch(member -> node.parts().isAlive(member.hostId()), "is up");
+            .allMatch(member -> node.core().isAlive(member.hostId()), "is up");
         assertThat(node.raft().status().term()).isEqualTo(term);
       }
     }
@@ -96,13 +96,13 @@ class CongestedLinkTest {
     for (int second = 0; second < 25; second++) {
       regions.runSeconds(1);
       assertThat(regions.cluster.hosts())
-          .allMatch(host -> regions.cluster.node(host).parts().clock().problem() == null);
+          .allMatch(host -> regions.cluster.node(host).parts().data().clock().problem() == null);
     }
   }
 
   private boolean isANodeDown() {
     return regions.cluster.hosts().stream()
-        .map(host -> regions.cluster.node(host).parts())
+        .map(host -> regions.cluster.node(host).core())
         .anyMatch(node ->
             !node.metadata().members().stream().map(NodeInfo::hostId).allMatch(node::isAlive));
   }

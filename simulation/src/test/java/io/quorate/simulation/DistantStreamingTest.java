@@ -74,7 +74,7 @@ class DistantStreamingTest {
   }
 
   private HintStats hints() {
-    return regions.cluster.node(writer).parts().hints().stats();
+    return regions.cluster.node(writer).parts().data().hints().stats();
   }
 
   private boolean hasNoHints() {
@@ -216,6 +216,7 @@ class DistantStreamingTest {
                 .cluster
                 .node(host)
                 .parts()
+                .ownership()
                 .rebuild()
                 .start("dc1", "ks", begun -> {}, ended::add, () -> ended.add("done")));
     long millis = await(() -> !ended.isEmpty());

@@ -127,7 +127,8 @@ class ExpiryDuringAbsenceTest {
     cluster
         .node(first)
         .parts()
-        .repairs()
+        .repair()
+        .tables()
         .add(
             TableRepair.Scope.ofAll(table().id(), false, () -> 0),
             false,

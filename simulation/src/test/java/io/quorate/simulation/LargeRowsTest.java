@@ -315,7 +315,7 @@ class LargeRowsTest {
         UUID table = node.coordinator().metadata().table("k", "t").id();
         cluster
             .shard(host, 0)
-            .execute(() -> node.parts().engine().flush(table, Answer.ended(() -> {})));
+            .execute(() -> node.core().engine().flush(table, Answer.ended(() -> {})));
       }
     }
     world.runFor(TimeUnit.SECONDS.toNanos(1));

@@ -65,6 +65,7 @@ class MajorityLostTest {
             cluster
                 .node(host)
                 .parts()
+                .metadataRing()
                 .recovery()
                 .recover(outcome ->
                     heard.add(

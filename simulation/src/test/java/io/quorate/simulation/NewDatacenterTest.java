@@ -179,6 +179,7 @@ class NewDatacenterTest {
             cluster
                 .node(host)
                 .parts()
+                .ownership()
                 .rebuild()
                 .start(source, null, begun -> {}, ended::add, () -> ended.add("done")));
   }
@@ -224,6 +225,6 @@ class NewDatacenterTest {
   /** Returns whether a rebuild was in progress. */
   private boolean cancelRebuild(SimulatedHost host) {
     return cluster.node(host).tasks().stream()
-        .anyMatch(cluster.node(host).parts().rebuild()::cancel);
+        .anyMatch(cluster.node(host).parts().ownership().rebuild()::cancel);
   }
 }

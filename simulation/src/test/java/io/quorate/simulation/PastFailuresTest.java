@@ -161,6 +161,6 @@ class PastFailuresTest {
   }
 
   private static NodeInfo info(SimulatedCluster cluster, SimulatedHost host) {
-    return cluster.metadata().node(cluster.node(host).parts().hostId());
+    return cluster.metadata().node(cluster.node(host).core().hostId());
   }
 }

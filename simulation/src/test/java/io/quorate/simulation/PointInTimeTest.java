@@ -215,7 +215,8 @@ class PointInTimeTest {
         .filteredOn(key -> key.endsWith(".nothing"))
         .as("an idle node leaves few objects")
         .hasSizeLessThan(20);
-    this.<Done, String>run(answer -> node().parts().backups().delete("first", false, answer));
+    this.<Done, String>run(
+        answer -> node().parts().backup().control().delete("first", false, answer));
     await(() -> Collections.disjoint(bucket.keys(), old));
     runFor(3);
     assertThat(
@@ -284,7 +285,7 @@ class PointInTimeTest {
     end();
     execute(
         "ALTER KEYSPACE ks WITH replication = {'class': 'SimpleStrategy', 'replication_factor': 1}");
-    await(() -> !node().parts().metadata().isChanging());
+    await(() -> !node().core().metadata().isChanging());
     SimulatedHost down = cluster.hosts().getLast();
     down.crash();
     runFor(10);
@@ -498,16 +499,16 @@ class PointInTimeTest {
   }
 
   private void backUp(BackupOrder order) {
-    this.<Done, String>run(answer -> node().parts().backups().begin(order, answer));
-    await(() -> node().parts().metadata().backups().named(order.name()) != null);
+    this.<Done, String>run(answer -> node().parts().backup().control().begin(order, answer));
+    await(() -> node().core().metadata().backups().named(order.name()) != null);
   }
 
   private void decommission(SimulatedHost leaving) {
-    UUID id = cluster.node(leaving).parts().hostId();
-    await(() -> !node().parts().metadata().isChanging());
+    UUID id = cluster.node(leaving).core().hostId();
+    await(() -> !node().core().metadata().isChanging());
     cluster.mayFail(leaving);
-    change(BeginTransition.of(Transition.Kind.LEAVE, node().parts().metadata().node(id), false));
-    await(() -> node().parts().metadata().isRemoved(id));
+    change(BeginTransition.of(Transition.Kind.LEAVE, node().core().metadata().node(id), false));
+    await(() -> node().core().metadata().isRemoved(id));
     runFor(3);
     cluster.retire(leaving);
   }
@@ -516,7 +517,7 @@ class PointInTimeTest {
     // A node that has just restarted serves rows before the first heartbeat of the leader.
     await(() -> node().raft().status().leader() != null);
     this.<ChangeOutcome, RequestFailure>run(
-        answer -> node().parts().ring().change(change, world.nowNanos() + 10 * SECOND, answer));
+        answer -> node().core().ring().change(change, world.nowNanos() + 10 * SECOND, answer));
   }
 
   private void end() {
@@ -599,7 +600,7 @@ class PointInTimeTest {
   // ---- restores ----
 
   private Exports folder() {
-    return new BackupFolder(node().parts().backupStore(), "").exports();
+    return new BackupFolder(node().parts().backup().store(), "").exports();
   }
 
   private RestoreSource source(long micros, String keyspace) throws IOException {

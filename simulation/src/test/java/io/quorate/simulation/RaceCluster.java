@@ -186,7 +186,7 @@ final class RaceCluster {
     List<SimulatedHost> replicas = new ArrayList<>();
     for (NodeInfo replica : metadata.replicas("ks", SmallRows.token(key))) {
       cluster.hosts().stream()
-          .filter(host -> cluster.node(host).parts().hostId().equals(replica.hostId()))
+          .filter(host -> cluster.node(host).core().hostId().equals(replica.hostId()))
           .forEach(replicas::add);
     }
     return new Row("ks." + table, metadata.table("ks", table).id(), key, 0, replicas);

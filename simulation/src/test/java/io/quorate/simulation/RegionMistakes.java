@@ -60,6 +60,10 @@ final class RegionMistakes {
               new Edit(
                   QUEUE, "node.replicas().roundPatienceNanos(quorum, ROUND_NANOS)", "ROUND_NANOS")),
           mistake(
+              "DOWNTIME_COUNTS_WHILE_CUT_OFF",
+              () -> new DowntimeTest().anOutageOfTheNetworkLeavesNobodyOutOfARound(),
+              new Edit("node.core.Downtime", "node.ring().hasLeader()", "true")),
+          mistake(
               "CONTROL_WAITS_BEHIND_ROWS",
               () -> new CongestedLinkTest().aBurstOfRowsMakesNoNodeSeemDown(),
               new Edit("coordinator.internode.Verb", "Traffic.CONTROL", "Traffic.REQUESTS")),

@@ -64,17 +64,15 @@ final class RepairMistakes {
               List.of(Fault.RESTARTS, Setting.NO_COMMIT_LOG),
               new Edit(
                   "node.repair.RoundClosing",
-                  "node.engine()\n        .flushAll(",
-                  "java.util.function.Consumer<Answer<io.quorate.environment.Done, java.io.IOException>>"
-                      + " flush = ON ? then -> node.engine().flush(new UUID(0, 0), then)"
-                      + " : node.engine()::flushAll; flush.accept(")),
+                  "node.engine()::flushAll",
+                  "ON ? then -> node.engine().flush(new UUID(0, 0), then) : $")),
           mistake(
               "IGNORES_LOST_HINTS",
               3,
               List.of(Fault.BAD_HINTS),
               new Edit(
-                  "node.Assembly",
-                  "lacking.add(target, ring.metadata().epoch())",
+                  "node.data.DataParts",
+                  "lacking.add(target, node.metadata().epoch())",
                   "{ if (!ON) $; }")),
           mistake(
               "IGNORES_CRASHES",
@@ -86,8 +84,8 @@ final class RepairMistakes {
               3,
               List.of(Fault.IMPORTS),
               new Edit(
-                  "node.monitor.AdministeredNode",
-                  "lackingNodes.add(hostId(), metadata().epoch());",
+                  "node.monitor.NodeParts",
+                  "data.lacking().add(core.hostId(), core.metadata().epoch());",
                   "")),
           mistake(
               "KEEPS_ROWS_THAT_IT_GAVE_UP",

@@ -60,7 +60,7 @@ class ResumedComparisonTest {
         table.read(third, row, ConsistencyLevel.ONE, value -> right[0] += value == 1 ? 1 : 0);
       }
       await(() -> right[0] == ROWS);
-      return cluster.node(first).parts().rounds().counters().comparedBytes();
+      return cluster.node(first).parts().repair().rounds().counters().comparedBytes();
     }
 
     private void missWrites() {

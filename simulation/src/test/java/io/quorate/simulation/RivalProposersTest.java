@@ -58,7 +58,7 @@ class RivalProposersTest {
                 .serial()
                 .steps()
                 .send(
-                    metadata.node(cluster.node(host).parts().hostId()),
+                    metadata.node(cluster.node(host).core().hostId()),
                     new Partition(table, row.token(), row.key(), ""),
                     new Step.Query(regions.world.random().nextUuid()),
                     new LockTable.Sender(Hop.LAST, ForwardedSteps.MAX_LEASE_NANOS),

@@ -86,7 +86,7 @@ class RollingUpgradeTest {
         .execute(() ->
             cluster
                 .node(host)
-                .parts()
+                .core()
                 .ring()
                 .change(
                     new MetadataChange.EnableFeatures(NEW),

@@ -152,7 +152,7 @@ final class RoundsCluster {
 
   /** Returns the progress of a node in each change of ownership for which it fetches rows. */
   Stream<Streaming.Progress> progress(SimulatedHost host) {
-    return cluster.node(host).parts().transitions().progress().values().stream();
+    return cluster.node(host).parts().ownership().transitions().progress().values().stream();
   }
 
   /** Returns the reasons why a node cannot fetch, as {@code nodetool cluster status} shows them. */

@@ -4,10 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.metadata.NodeInfo;
-import io.quorate.node.monitor.AdministeredNode;
+import io.quorate.node.core.NodeCore;
 import io.quorate.node.monitor.ProblemWatch;
 import io.quorate.node.state.Problem;
-import io.quorate.raft.RaftRole;
 import io.quorate.simulation.cluster.SimulatedCluster;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -19,7 +18,7 @@ class SickNodeTest {
   private final SimulatedCluster cluster = regions.cluster;
   private final List<ProblemWatch> watches =
       cluster.hosts().stream()
-          .map(host -> new ProblemWatch(cluster.environment(host), node(host)))
+          .map(host -> new ProblemWatch(cluster.environment(host), cluster.node(host).parts()))
           .toList();
 
   @Test
@@ -51,13 +50,13 @@ class SickNodeTest {
         .containsOnly("messages from 10.0.0.1 do not reach 10.0.0.2, although both nodes are up");
   }
 
-  private AdministeredNode node(SimulatedHost host) {
-    return cluster.node(host).parts();
+  private NodeCore node(SimulatedHost host) {
+    return cluster.node(host).core();
   }
 
   private SimulatedHost leader() {
     return cluster.hosts().stream()
-        .filter(host -> node(host).raft().status().role() == RaftRole.LEADER)
+        .filter(host -> node(host).ring().isLeader())
         .findAny()
         .orElseThrow();
   }

@@ -44,7 +44,8 @@ class SlowClusterTest {
     BackupOrder order = new BackupOrder("first", "", "", false, false);
     cluster
         .shard(first, 0)
-        .execute(() -> cluster.node(first).parts().backups().begin(order, Answer.ended(() -> {})));
+        .execute(() ->
+            cluster.node(first).parts().backup().control().begin(order, Answer.ended(() -> {})));
 
     await(regions, "backup", () -> !cluster.metadata().backups().kept().isEmpty());
   }
@@ -79,12 +80,13 @@ class SlowClusterTest {
     regions.runSeconds(5);
     assertThat(cluster.hosts())
         .as("equally slow nodes are not sick")
-        .allMatch(host -> cluster.node(host).parts().internode().peers().own().trouble() == null);
+        .allMatch(host -> cluster.node(host).core().internode().peers().own().trouble() == null);
 
     BackupOrder order = new BackupOrder("first", "", "", false, false);
     cluster
         .shard(first, 0)
-        .execute(() -> cluster.node(first).parts().backups().begin(order, Answer.ended(() -> {})));
+        .execute(() ->
+            cluster.node(first).parts().backup().control().begin(order, Answer.ended(() -> {})));
     await(regions, "backup", () -> !cluster.metadata().backups().kept().isEmpty());
 
     SimulatedHost restarted = regions.host(0, 1);

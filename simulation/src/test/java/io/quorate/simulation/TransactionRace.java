@@ -411,11 +411,11 @@ enum TransactionRace {
         BackupOrder order = new BackupOrder("first", "", "", false, false);
         race.cluster
             .shard(race.coordinator, 0)
-            .execute(() -> node.parts().backups().begin(order, Answer.ended(() -> {})));
+            .execute(() -> node.parts().backup().control().begin(order, Answer.ended(() -> {})));
         race.run(2_000);
         resolutions.open();
         race.await(() -> !node.coordinator().metadata().backups().kept().isEmpty());
-        Exports folder = new BackupFolder(node.parts().backupStore(), "").exports();
+        Exports folder = new BackupFolder(node.parts().backup().store(), "").exports();
         RestoreScope copy = new RestoreScope("ks", null, "copy", null);
         SimulatedRestore.run(race.cluster, RestoreSource.of(folder, "first", null, copy), false);
         assertThat(race.execute(race.coordinator, readBoth(race).replace("ks.", "copy.")))

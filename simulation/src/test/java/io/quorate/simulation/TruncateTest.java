@@ -88,7 +88,7 @@ class TruncateTest {
   }
 
   private static long hints(OwnershipRun run, SimulatedHost host) {
-    return run.cluster.node(host).parts().hints().stats().targets().stream()
+    return run.cluster.node(host).parts().data().hints().stats().targets().stream()
         .mapToLong(target -> target.hints())
         .sum();
   }

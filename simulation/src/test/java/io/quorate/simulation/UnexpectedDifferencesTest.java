@@ -122,8 +122,10 @@ class UnexpectedDifferencesTest {
     world.runFor(TimeUnit.SECONDS.toNanos(downSeconds));
     cluster.start(victim);
     awaitEnd();
-    assertThat(cluster.node(writer).parts().rounds().counters().differences()).isPositive();
-    assertThat(cluster.node(writer).parts().rounds().counters().unexpectedDifferences()).isZero();
+    assertThat(cluster.node(writer).parts().repair().rounds().counters().differences())
+        .isPositive();
+    assertThat(cluster.node(writer).parts().repair().rounds().counters().unexpectedDifferences())
+        .isZero();
   }
 
   /** The negative control: no node knows that two replicas lack this old row. */
@@ -142,7 +144,7 @@ class UnexpectedDifferencesTest {
         () -> cluster.node(victim).engine().apply(Mutation.of(row), shard, outcome -> {}));
     awaitComparison();
     awaitEnd();
-    assertThat(cluster.node(writer).parts().rounds().counters().unexpectedDifferences())
+    assertThat(cluster.node(writer).parts().repair().rounds().counters().unexpectedDifferences())
         .isEqualTo(1);
   }
 }

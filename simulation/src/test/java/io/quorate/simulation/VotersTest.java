@@ -197,6 +197,7 @@ class VotersTest {
       grown
           .node(second)
           .parts()
+          .metadataRing()
           .recovery()
           .recover(outcome -> assertThat(outcome).isInstanceOf(MetadataRecovery.Started.class));
       other.runUntil(() -> grown.failure(first) != null, TimeUnit.SECONDS.toNanos(60));

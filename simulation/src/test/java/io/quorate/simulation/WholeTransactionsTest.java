@@ -113,7 +113,7 @@ class WholeTransactionsTest {
   }
 
   private ClusterMetadata metadata() {
-    return cluster.node(first).parts().metadata();
+    return cluster.node(first).core().metadata();
   }
 
   private boolean isAt(TransactionPause.Step step) {
@@ -130,7 +130,7 @@ class WholeTransactionsTest {
   }
 
   private Exports folder() {
-    return new BackupFolder(cluster.node(first).parts().backupStore(), "").exports();
+    return new BackupFolder(cluster.node(first).parts().backup().store(), "").exports();
   }
 
   private void assertWhole(@Nullable String backup, @Nullable Instant time) throws IOException {

@@ -1,22 +1,25 @@
 package io.quorate.node.access;
 
-import io.quorate.coordinator.request.MetadataRing;
+import static io.quorate.node.core.Procedure.NOTHING;
+import static io.quorate.node.core.Procedure.steps;
+
 import io.quorate.cql.roles.Passwords;
-import io.quorate.environment.Answer;
 import io.quorate.environment.Backoff;
-import io.quorate.environment.Environment;
-import io.quorate.environment.Shard;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.MetadataChange;
 import io.quorate.metadata.roles.Credentials;
 import io.quorate.metadata.roles.Role;
 import io.quorate.metadata.roles.Roles;
+import io.quorate.node.core.NodeCore;
+import io.quorate.node.core.Procedure;
+import io.quorate.node.core.Worker;
 import io.quorate.node.state.NodeService;
 import java.util.List;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -39,9 +42,8 @@ public final class LoginStart implements NodeService {
   private static final String SUPERUSER = "admin";
   private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-  private final Environment environment;
-  private final Shard shard;
-  private final MetadataRing ring;
+  private final NodeCore node;
+  private final Worker worker;
   private final Passwords passwords;
   private final Authenticator authenticator;
   private final @Nullable String password;
@@ -51,39 +53,35 @@ public final class LoginStart implements NodeService {
   /**
    * @param password the password for the first superuser; null to generate one
    */
-  public LoginStart(
-      Environment environment,
-      MetadataRing ring,
-      Passwords passwords,
-      Authenticator authenticator,
-      @Nullable String password) {
-    this.environment = environment;
-    this.shard = environment.shards().get(0);
-    this.ring = ring;
+  LoginStart(
+      NodeCore node, Passwords passwords, Authenticator authenticator, @Nullable String password) {
+    this.node = node;
+    this.worker = node.worker();
     this.passwords = passwords;
     this.authenticator = authenticator;
     this.password = password;
-    this.backoff = Backoff.afterRefusal(environment.random());
+    this.backoff = Backoff.afterRefusal(node.environment().random());
   }
 
   /** Takes the first step. Called when the node has read its log of the metadata. */
   @Override
   public void start() {
-    catchUp(environment.clock().nanos() + PATIENCE_NANOS);
+    worker.start(catchUp(node.clock().nanos() + PATIENCE_NANOS).run(this::open));
   }
 
-  private void catchUp(long deadlineNanos) {
-    ring.catchUp(
-        deadlineNanos,
-        () -> shard.execute(this::open),
-        why -> {
-          if (environment.clock().nanos() - deadlineNanos < 0) {
-            shard.schedule(backoff.nextNanos(), () -> catchUp(deadlineNanos));
-          } else {
-            log.warn("using the roles on the disk until the metadata ring answers: {}", why);
-            shard.execute(this::open);
+  private Procedure catchUp(long deadlineNanos) {
+    return node.catchUp(() -> deadlineNanos)
+        .orElse(why -> {
+          if (node.clock().nanos() - deadlineNanos < 0) {
+            return pause().then(catchUp(deadlineNanos));
           }
+          log.warn("using the roles on the disk until the metadata ring answers: {}", why);
+          return NOTHING;
         });
+  }
+
+  private Procedure pause() {
+    return steps().sleep(backoff.nextNanos());
   }
 
   private void open() {
@@ -92,24 +90,25 @@ public final class LoginStart implements NodeService {
   }
 
   /**
-   * Takes the second step. Called when the node has joined the cluster.
+   * Returns the second step, which ends when a superuser can log in. It follows the join.
    *
    * @param generated receives the name and the generated password, if this node has created them
-   * @param then called on the shard when a superuser can log in
    */
-  public void ensureSuperuser(BiConsumer<String, String> generated, Runnable then) {
-    Runnable again =
-        () -> shard.schedule(backoff.nextNanos(), () -> ensureSuperuser(generated, then));
+  public Procedure ensureSuperuser(BiConsumer<String, String> generated) {
     if (!hasCaughtUp) {
-      again.run();
-    } else if (superuser(ring.metadata().roles()) != null) {
-      then.run();
-    } else {
-      String chosen = password == null ? passwords.generate() : password;
-      Creation creation =
-          new Creation(password == null ? generated : (name, secret) -> {}, chosen, then);
-      passwords.hash(chosen, Answer.of(creation::propose, busy -> again.run()));
+      return pause().then(() -> ensureSuperuser(generated));
+    } else if (superuser(node.metadata().roles()) != null) {
+      return NOTHING;
     }
+    String chosen = password == null ? passwords.generate() : password;
+    UUID id = node.environment().random().nextUuid();
+    Consumer<String> created = password == null ? name -> generated.accept(name, chosen) : _ -> {};
+    return steps()
+        .<String, String>ask(
+            answer -> passwords.hash(chosen, answer),
+            why -> why,
+            hash -> propose(id, hash, created))
+        .orElse(busy -> pause().then(() -> ensureSuperuser(generated)));
   }
 
   private static @Nullable Role superuser(Roles roles) {
@@ -119,47 +118,36 @@ public final class LoginStart implements NodeService {
         .orElse(null);
   }
 
-  /** Proposes the first superuser until the cluster has one. */
-  private final class Creation {
-    private final UUID id = environment.random().nextUuid();
-    private final BiConsumer<String, String> created;
-    private final String password;
-    private final Runnable then;
-
-    Creation(BiConsumer<String, String> created, String password, Runnable then) {
-      this.created = created;
-      this.password = password;
-      this.then = then;
-    }
-
-    void propose(String hash) {
-      ClusterMetadata metadata = ring.metadata();
-      Role found = superuser(metadata.roles());
-      if (found != null) {
-        if (found.id().equals(id)) {
-          log.info("created the first superuser, {}", found.name());
-          created.accept(found.name(), password);
-        }
-        then.run();
-        return;
+  /**
+   * Proposes the first superuser until the cluster has one.
+   *
+   * @param created receives its name if the proposal of this node has won
+   */
+  private Procedure propose(UUID id, String hash, Consumer<String> created) {
+    ClusterMetadata metadata = node.metadata();
+    Role found = superuser(metadata.roles());
+    if (found != null) {
+      if (found.id().equals(id)) {
+        log.info("created the first superuser, {}", found.name());
+        created.accept(found.name());
       }
-      Role role =
-          Role.named(id, freeName(metadata.roles()))
-              .withStatus(true, true)
-              .with(Credentials.NONE.withPasswordHash(hash));
-      Runnable again = () -> shard.schedule(backoff.nextNanos(), () -> propose(hash));
-      ring.change(
-          new MetadataChange.ChangeRoles(metadata.epoch(), List.of(role), new TreeSet<>()),
-          environment.clock().nanos() + PATIENCE_NANOS,
-          Answer.ended(again));
+      return NOTHING;
     }
+    Role role =
+        Role.named(id, freeName(metadata.roles()))
+            .withStatus(true, true)
+            .with(Credentials.NONE.withPasswordHash(hash));
+    return node.offer(
+            new MetadataChange.ChangeRoles(metadata.epoch(), List.of(role), new TreeSet<>()))
+        .then(pause())
+        .then(() -> propose(id, hash, created));
+  }
 
-    private static String freeName(Roles roles) {
-      String name = SUPERUSER;
-      for (int number = 2; roles.named(name) != null; number++) {
-        name = SUPERUSER + number;
-      }
-      return name;
+  private static String freeName(Roles roles) {
+    String name = SUPERUSER;
+    for (int number = 2; roles.named(name) != null; number++) {
+      name = SUPERUSER + number;
     }
+    return name;
   }
 }

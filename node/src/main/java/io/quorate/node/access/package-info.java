@@ -2,6 +2,7 @@
  * Authentication and the audit log. The port for CQL and the admin port both use them.
  *
  * <ul>
+ *   <li>{@code AccessParts}: builds the parts of this package.
  *   <li>{@link io.quorate.node.access.Authenticator}: checks a password, a client certificate or a
  *       token, and gives a {@link io.quorate.node.access.LoginVerdict}.
  *   <li>{@code LoginQueues}: slows down clients that guess passwords.

@@ -4,9 +4,13 @@ import io.quorate.environment.Endpoint;
 import io.quorate.environment.Environment;
 import io.quorate.environment.Network;
 import io.quorate.environment.TlsMode;
+import io.quorate.node.backup.BackupParts;
+import io.quorate.node.clients.Clients;
+import io.quorate.node.core.NodeCore;
 import io.quorate.node.history.NodeHistory;
-import io.quorate.node.monitor.AdministeredNode;
+import io.quorate.node.monitor.NodeParts;
 import io.quorate.node.monitor.ProblemWatch;
+import io.quorate.node.ownership.OwnershipParts;
 import io.quorate.node.state.Problem;
 import java.io.IOException;
 import java.util.List;
@@ -28,40 +32,47 @@ public final class AdminPort {
    * @param drain handles {@code POST /v1/drain}: drains the node, and then runs its argument
    */
   public AdminPort(
-      Environment environment,
-      AdministeredNode node,
+      NodeParts parts,
       ProblemWatch problems,
       NodeHistory history,
       @Nullable Supplier<List<Problem>> machine,
       Consumer<Runnable> drain) {
-    this.environment = environment;
-    AdminAccess access = new AdminAccess(node.authenticator(), node.audit());
+    NodeCore node = parts.core();
+    Clients clients = parts.clients().server();
+    OwnershipParts ownership = parts.ownership();
+    BackupParts backup = parts.backup();
+    this.environment = node.environment();
+    AdminAccess access = new AdminAccess(parts.access().authenticator(), parts.access().audit());
     this.server =
         new AdminServer(environment.shards().count(), node.config().adminHostNames(), access);
-    new StatusApi(environment, node, problems).addTo(server);
+    new StatusApi(environment, parts, problems).addTo(server);
     server.post(
         "/v1/drain", (request, reply) -> drain.accept(() -> reply.accept(AdminServer.Reply.EMPTY)));
     ClusterRoutes cluster = new ClusterRoutes(environment, node, problems.thread(), server);
-    new OverviewApi(environment, node, problems).addTo(server, cluster);
-    new HistoryApi(environment.clock(), node, history, problems.thread()).addTo(cluster);
-    new CheckupApi(environment, node, problems, machine).addTo(cluster);
-    new ClientsApi(environment, node).addTo(server, cluster);
-    server.postStatement("/v1/query", new QueryApi(environment, node));
-    new ThreadsApi(environment, node).addTo(server);
-    new SettingsApi(environment.clock(), node).addTo(server);
+    new OverviewApi(environment, parts, problems).addTo(server, cluster);
+    new HistoryApi(environment.clock(), parts.data().clock(), history, problems.thread())
+        .addTo(cluster);
+    new CheckupApi(environment, node, parts.watch(), problems, machine).addTo(cluster);
+    new ClientsApi(environment, node, clients).addTo(server, cluster);
+    server.postStatement(
+        "/v1/query", new QueryApi(environment, node, clients, parts.clients().tracing()));
+    new ThreadsApi(environment, node, clients).addTo(server);
+    new SettingsApi(environment.clock(), node, parts.data().coordinator()).addTo(server);
     new UpgradeApi(environment.clock(), node).addTo(server);
     new TablesApi(environment, node).addTo(server);
-    new PartitionsApi(node).addTo(cluster);
-    new HistogramsApi(node).addTo(server);
-    new MaintenanceApi(environment, node).addTo(server, cluster);
-    EncryptionApi.addTo(server, environment, node);
-    new OwnershipApi(environment, node).addTo(server);
-    new MetadataRingApi(node).addTo(server);
-    SnapshotApi snapshots = new SnapshotApi(environment, node);
+    new PartitionsApi(node, parts.data().serial()).addTo(cluster);
+    new HistogramsApi(node, clients).addTo(server);
+    new MaintenanceApi(environment, node, ownership.rebuild(), parts.repair().tables())
+        .addTo(server, cluster);
+    EncryptionApi.addTo(server, environment, node, parts.encryption());
+    new OwnershipApi(environment, node, ownership.rebuild(), ownership.transitions()).addTo(server);
+    new MetadataRingApi(node, parts.metadataRing().recovery()).addTo(server);
+    SnapshotApi snapshots = new SnapshotApi(environment, node, backup.store(), parts::rowsImported);
     snapshots.addTo(server);
-    new BackupControlApi(node, snapshots).addTo(server);
+    new BackupControlApi(node, backup.control(), parts.clients().backdatedWrites(), snapshots)
+        .addTo(server);
     new BackupApi(environment, node, snapshots).addTo(server);
-    new RestoreApi(environment, node, snapshots).addTo(server);
+    new RestoreApi(environment, node, backup.archiver(), snapshots).addTo(server);
   }
 
   public void listen(Endpoint endpoint, TlsMode tls) throws IOException {

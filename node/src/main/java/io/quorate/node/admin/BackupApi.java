@@ -10,7 +10,7 @@ import io.quorate.node.api.ClusterAnswers.Epochs;
 import io.quorate.node.api.SnapshotAnswers.FoundBackup;
 import io.quorate.node.backup.BackupFolder;
 import io.quorate.node.backup.SavedSchema;
-import io.quorate.node.monitor.AdministeredNode;
+import io.quorate.node.core.NodeCore;
 import io.quorate.sstable.row.TokenRange;
 import io.quorate.sstable.snapshot.Exports;
 import io.quorate.sstable.snapshot.SnapshotManifest;
@@ -32,13 +32,13 @@ import java.util.function.Consumer;
  */
 final class BackupApi {
 
-  private final AdministeredNode node;
+  private final NodeCore node;
   private final SnapshotApi snapshots;
 
   /** Reads manifests. A slow store must not hold up the shared pool. */
   private final Executor thread;
 
-  BackupApi(Environment environment, AdministeredNode node, SnapshotApi snapshots) {
+  BackupApi(Environment environment, NodeCore node, SnapshotApi snapshots) {
 
     this.node = node;
     this.snapshots = snapshots;

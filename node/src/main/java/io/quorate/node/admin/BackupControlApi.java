@@ -1,5 +1,6 @@
 package io.quorate.node.admin;
 
+import io.quorate.cql.request.BackdatedWrites;
 import io.quorate.environment.Answer;
 import io.quorate.environment.Bucket;
 import io.quorate.environment.Done;
@@ -14,7 +15,7 @@ import io.quorate.node.api.TaskAnswers.StartedTasks;
 import io.quorate.node.backup.BackupControl;
 import io.quorate.node.backup.BackupLeader;
 import io.quorate.node.backup.SnapshotContents;
-import io.quorate.node.monitor.AdministeredNode;
+import io.quorate.node.core.NodeCore;
 import io.quorate.node.state.Tasks;
 import java.util.List;
 import java.util.Objects;
@@ -43,13 +44,19 @@ import java.util.function.Function;
  * </pre>
  */
 final class BackupControlApi {
-  private final AdministeredNode node;
+  private final NodeCore node;
+  private final BackdatedWrites backdatedWrites;
   private final BackupControl backups;
   private final SnapshotApi snapshots;
 
-  BackupControlApi(AdministeredNode node, SnapshotApi snapshots) {
+  BackupControlApi(
+      NodeCore node,
+      BackupControl backups,
+      BackdatedWrites backdatedWrites,
+      SnapshotApi snapshots) {
     this.node = node;
-    this.backups = node.backups();
+    this.backdatedWrites = backdatedWrites;
+    this.backups = backups;
     this.snapshots = snapshots;
   }
 
@@ -84,7 +91,7 @@ final class BackupControlApi {
             new Backdated(
                 table == null
                     ? Long.MIN_VALUE
-                    : node.backdatedWrites().leastSince(table.id(), sinceMicros))));
+                    : backdatedWrites.leastSince(table.id(), sinceMicros))));
   }
 
   private static <T> Answer<T, String> answering(Consumer<Reply> reply, Function<T, Object> body) {

@@ -3,9 +3,10 @@ package io.quorate.node.admin;
 import io.quorate.environment.Environment;
 import io.quorate.node.admin.AdminServer.Reply;
 import io.quorate.node.api.CheckupAnswers.NodeCheckup;
-import io.quorate.node.monitor.AdministeredNode;
+import io.quorate.node.core.NodeCore;
 import io.quorate.node.monitor.Checklist;
 import io.quorate.node.monitor.ProblemWatch;
+import io.quorate.node.monitor.StorageWatch;
 import io.quorate.node.state.Problem;
 import java.util.List;
 import java.util.concurrent.Executor;
@@ -24,17 +25,20 @@ final class CheckupApi {
   private static final int MAX_WAITING = 16;
 
   private final Environment environment;
-  private final AdministeredNode node;
+  private final NodeCore node;
+  private final StorageWatch watch;
   private final ProblemWatch problems;
   private final @Nullable Supplier<List<Problem>> machine;
 
   CheckupApi(
       Environment environment,
-      AdministeredNode node,
+      NodeCore node,
+      StorageWatch watch,
       ProblemWatch problems,
       @Nullable Supplier<List<Problem>> machine) {
     this.environment = environment;
     this.node = node;
+    this.watch = watch;
     this.problems = problems;
     this.machine = machine;
   }
@@ -67,6 +71,6 @@ final class CheckupApi {
   }
 
   private NodeCheckup checkNode() {
-    return Checklist.ofNode(node, problems.all(), machine == null ? null : machine.get());
+    return Checklist.ofNode(node, watch, problems.all(), machine == null ? null : machine.get());
   }
 }

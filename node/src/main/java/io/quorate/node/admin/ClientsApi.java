@@ -7,7 +7,7 @@ import io.quorate.node.admin.AdminServer.Request;
 import io.quorate.node.api.NodeAnswers.ClientList;
 import io.quorate.node.clients.Clients;
 import io.quorate.node.clients.ConnectedClient;
-import io.quorate.node.monitor.AdministeredNode;
+import io.quorate.node.core.NodeCore;
 import java.io.IOException;
 import java.util.Comparator;
 import java.util.List;
@@ -25,11 +25,13 @@ import java.util.function.Consumer;
  */
 final class ClientsApi {
   private final Shard firstShard;
-  private final AdministeredNode node;
+  private final NodeCore node;
+  private final Clients clients;
 
-  ClientsApi(Environment environment, AdministeredNode node) {
+  ClientsApi(Environment environment, NodeCore node, Clients clients) {
     this.firstShard = environment.shards().get(0);
     this.node = node;
+    this.clients = clients;
   }
 
   void addTo(AdminServer server, ClusterRoutes cluster) {
@@ -47,7 +49,7 @@ final class ClientsApi {
 
   private void refuse(Consumer<Reply> reply) {
     if (node.life().isNormal()) {
-      node.clients().drain(() -> reply.accept(Reply.EMPTY));
+      clients.drain(() -> reply.accept(Reply.EMPTY));
     } else { // it may be about to open the port
       reply.accept(Reply.error(409, "this node is " + node.life().state()));
     }
@@ -62,7 +64,7 @@ final class ClientsApi {
           409, "this node is " + node.life().state() + "; it serves clients after a restart");
     }
     try {
-      node.clients().listen();
+      clients.listen();
       return Reply.EMPTY;
     } catch (IOException e) {
       return Reply.error(409, String.valueOf(e.getMessage()));
@@ -70,7 +72,6 @@ final class ClientsApi {
   }
 
   private void list(Request request, Consumer<Reply> reply) {
-    Clients clients = node.clients();
     int count = request.count(Integer.MAX_VALUE);
     clients.describe(open ->
         reply.accept(Reply.json(new ClientList(clients.isListening(), busiest(open, count)))));

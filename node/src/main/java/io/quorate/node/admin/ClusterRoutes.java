@@ -15,7 +15,7 @@ import io.quorate.node.admin.AdminServer.Route;
 import io.quorate.node.api.ClusterAnswers.Combined;
 import io.quorate.node.api.ClusterAnswers.MissingNode;
 import io.quorate.node.api.Json;
-import io.quorate.node.monitor.AdministeredNode;
+import io.quorate.node.core.NodeCore;
 import io.quorate.node.monitor.CollectedAnswers;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -87,7 +87,7 @@ final class ClusterRoutes {
   private final Clock clock;
   private final Shard shard;
   private final Executor thread;
-  private final AdministeredNode node;
+  private final NodeCore node;
   private final AdminServer server;
 
   /** The routes of this node, by name. Complete before the messaging starts. */
@@ -110,8 +110,7 @@ final class ClusterRoutes {
   private record Question(String route, Map<String, String> parameters) {}
 
   /** Registers a message handler, so it must be created before the messaging starts. */
-  ClusterRoutes(
-      Environment environment, AdministeredNode node, Executor thread, AdminServer server) {
+  ClusterRoutes(Environment environment, NodeCore node, Executor thread, AdminServer server) {
     this.clock = environment.clock();
     this.shard = environment.shards().get(0);
     this.thread = thread;

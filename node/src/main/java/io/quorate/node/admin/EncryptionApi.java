@@ -12,11 +12,11 @@ import io.quorate.node.api.NodeAnswers.KeyState;
 import io.quorate.node.api.NodeAnswers.KeyUse;
 import io.quorate.node.api.TaskAnswers.StartedTasks;
 import io.quorate.node.config.BackupConfig;
+import io.quorate.node.core.NodeCore;
 import io.quorate.node.keys.DataFiles.Area;
 import io.quorate.node.keys.Encryption;
 import io.quorate.node.keys.Encryption.Amount;
 import io.quorate.node.keys.Encryption.Group;
-import io.quorate.node.monitor.AdministeredNode;
 import io.quorate.node.state.Tasks;
 import io.quorate.sstable.table.StorageTask;
 import java.io.IOException;
@@ -44,7 +44,7 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  */
 final class EncryptionApi {
-  private final AdministeredNode node;
+  private final NodeCore node;
   private final Encryption encryption;
   private final Executor rotations;
   private final Executor counts;
@@ -52,15 +52,15 @@ final class EncryptionApi {
   /** True while files are counted. That reads each header, so requests must not pile up. */
   private final AtomicBoolean isCounting = new AtomicBoolean();
 
-  private EncryptionApi(Environment environment, AdministeredNode node, Encryption encryption) {
+  private EncryptionApi(Environment environment, NodeCore node, Encryption encryption) {
     this.node = node;
     this.encryption = encryption;
     this.rotations = environment.background().serial("encryption");
     this.counts = environment.background().serial("encryption");
   }
 
-  static void addTo(AdminServer server, Environment environment, AdministeredNode node) {
-    Encryption encryption = node.encryption();
+  static void addTo(
+      AdminServer server, Environment environment, NodeCore node, @Nullable Encryption encryption) {
     if (encryption == null) {
       AdminServer.Route off =
           (request, reply) ->

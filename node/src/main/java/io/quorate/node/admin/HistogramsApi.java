@@ -6,7 +6,8 @@ import io.quorate.node.admin.AdminServer.Request;
 import io.quorate.node.api.TableAnswers.Distribution;
 import io.quorate.node.api.TableAnswers.RequestDistributions;
 import io.quorate.node.api.TableAnswers.TableDistributions;
-import io.quorate.node.monitor.AdministeredNode;
+import io.quorate.node.clients.Clients;
+import io.quorate.node.core.NodeCore;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.sstable.table.TableHistograms;
 import java.util.ArrayList;
@@ -23,10 +24,12 @@ import java.util.function.BiPredicate;
  * </pre>
  */
 final class HistogramsApi {
-  private final AdministeredNode node;
+  private final NodeCore node;
+  private final Clients clients;
 
-  HistogramsApi(AdministeredNode node) {
+  HistogramsApi(NodeCore node, Clients clients) {
     this.node = node;
+    this.clients = clients;
   }
 
   void addTo(AdminServer server) {
@@ -45,7 +48,7 @@ final class HistogramsApi {
   }
 
   private Distribution of(BiPredicate<RequestKind, ConsistencyLevel> wanted) {
-    return Distribution.of(node.clients().requestMicros(wanted));
+    return Distribution.of(clients.requestMicros(wanted));
   }
 
   private List<TableDistributions> tables(Request request) {

@@ -1,5 +1,6 @@
 package io.quorate.node.admin;
 
+import io.quorate.coordinator.internode.ClusterClock;
 import io.quorate.environment.Clock;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.node.admin.AdminServer.Reply;
@@ -12,7 +13,6 @@ import io.quorate.node.history.EventUnion;
 import io.quorate.node.history.MetricSum;
 import io.quorate.node.history.NodeHistory;
 import io.quorate.node.history.Period;
-import io.quorate.node.monitor.AdministeredNode;
 import io.quorate.node.monitor.HistoryRecorder;
 import java.util.List;
 import java.util.Map;
@@ -40,13 +40,13 @@ final class HistoryApi {
   private static final int OBSERVERS = 16;
 
   private final Clock clock;
-  private final AdministeredNode node;
+  private final ClusterClock clusterClock;
   private final NodeHistory history;
   private final Executor thread;
 
-  HistoryApi(Clock clock, AdministeredNode node, NodeHistory history, Executor thread) {
+  HistoryApi(Clock clock, ClusterClock clusterClock, NodeHistory history, Executor thread) {
     this.clock = clock;
-    this.node = node;
+    this.clusterClock = clusterClock;
     this.history = history;
     this.thread = thread;
   }
@@ -73,7 +73,7 @@ final class HistoryApi {
 
   /** Without a parameter, a period ends with the last sample that all running nodes have. */
   private long untilMillis(Request request) {
-    long nowMillis = HistoryRecorder.nowMillis(clock, node);
+    long nowMillis = HistoryRecorder.nowMillis(clock, clusterClock);
     return request.number("until", nowMillis - Period.SAMPLE_MILLIS - SAMPLING_MILLIS);
   }
 

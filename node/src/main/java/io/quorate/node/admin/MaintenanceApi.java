@@ -12,8 +12,11 @@ import io.quorate.node.api.TaskAnswers.EndedCompaction;
 import io.quorate.node.api.TaskAnswers.StartedTasks;
 import io.quorate.node.api.TaskAnswers.Task;
 import io.quorate.node.api.TaskAnswers.Work;
-import io.quorate.node.monitor.AdministeredNode;
+import io.quorate.node.core.NodeCore;
+import io.quorate.node.monitor.OwnMetrics;
 import io.quorate.node.ownership.Cleanup;
+import io.quorate.node.ownership.Rebuild;
+import io.quorate.node.repair.TableRepairs;
 import io.quorate.node.state.Tasks;
 import io.quorate.sstable.maintenance.CompactionOptions;
 import io.quorate.sstable.maintenance.Maintenance;
@@ -43,11 +46,15 @@ import java.util.function.Supplier;
  */
 final class MaintenanceApi {
   private final Environment environment;
-  private final AdministeredNode node;
+  private final NodeCore node;
+  private final Rebuild rebuild;
+  private final TableRepairs repairs;
 
-  MaintenanceApi(Environment environment, AdministeredNode node) {
+  MaintenanceApi(Environment environment, NodeCore node, Rebuild rebuild, TableRepairs repairs) {
     this.environment = environment;
     this.node = node;
+    this.rebuild = rebuild;
+    this.repairs = repairs;
   }
 
   void addTo(AdminServer server, ClusterRoutes cluster) {
@@ -84,7 +91,7 @@ final class MaintenanceApi {
   private void repair(Request request, Consumer<Reply> reply) {
     boolean onlyFirstReplica = request.isTrue("primary");
     LongSupplier bytesPerSecond = () -> node.config().streamBytesPerSecond();
-    each((table, ended) -> node.repairs().add(table.id(), onlyFirstReplica, bytesPerSecond, ended))
+    each((table, ended) -> repairs.add(table.id(), onlyFirstReplica, bytesPerSecond, ended))
         .handle(request, reply);
   }
 
@@ -98,7 +105,8 @@ final class MaintenanceApi {
 
   private Task describe(Tasks.Task task) {
     StorageTask work = task.work();
-    Work progress = node.describe(work); // first, so that a task that is over has its result
+    Work progress =
+        OwnMetrics.describe(node, work); // first, so that a task that is over has its result
     IOException failure = work.failure();
     Object result = work.result();
     return new Task(
@@ -124,7 +132,7 @@ final class MaintenanceApi {
   private Task cancel(Request request) {
     Tasks.Task task = task(request);
     boolean isStream = task.work().kind() == StorageTask.Kind.STREAM;
-    if (isStream && !task.isOver() && !node.rebuild().cancel(task.work())) {
+    if (isStream && !task.isOver() && !rebuild.cancel(task.work())) {
       throw new IllegalArgumentException("to cancel this task, use 'nodetool cluster cancel'");
     }
     task.work().cancel();

@@ -10,9 +10,9 @@ import io.quorate.node.api.RingAnswers.RecentLog;
 import io.quorate.node.api.RingAnswers.Recovered;
 import io.quorate.node.api.RingAnswers.Survey;
 import io.quorate.node.api.RingAnswers.Transfer;
+import io.quorate.node.core.NodeCore;
 import io.quorate.node.core.RaftMetadataRing;
 import io.quorate.node.metadata.MetadataRecovery;
-import io.quorate.node.monitor.AdministeredNode;
 import io.quorate.raft.LogTail;
 import io.quorate.raft.PeerId;
 import io.quorate.raft.RaftStatus;
@@ -43,27 +43,29 @@ final class MetadataRingApi {
   /** A repair round adds two entries for each node. The entries before it should be seen too. */
   private static final int LOG_ENTRIES = 60;
 
-  private final AdministeredNode node;
+  private final NodeCore node;
+  private final MetadataRecovery recovery;
 
-  MetadataRingApi(AdministeredNode node) {
+  MetadataRingApi(NodeCore node, MetadataRecovery recovery) {
     this.node = node;
+    this.recovery = recovery;
   }
 
   void addTo(AdminServer server) {
     server.get("/v1/raft", AdminServer.json(request -> raft()));
     server.get(
         "/v1/raft/log",
-        (request, reply) -> node.raft().tail(LOG_ENTRIES, tail -> reply.accept(log(tail))));
+        (request, reply) -> node.ring().raft().tail(LOG_ENTRIES, tail -> reply.accept(log(tail))));
     server.post("/v1/raft/transfer", this::transfer);
     server.get(
         "/v1/metadata",
         (request, reply) ->
-            node.recovery().collect(findings -> reply.accept(Reply.json(describe(findings)))));
+            recovery.collect(findings -> reply.accept(Reply.json(describe(findings)))));
     server.post("/v1/metadata/recover", this::recover);
   }
 
   private RaftState raft() {
-    RaftStatus status = node.raft().status();
+    RaftStatus status = node.ring().raft().status();
     Map<PeerId, NodeInfo> nodes = nodes();
     return new RaftState(
         status.self(),
@@ -89,7 +91,7 @@ final class MetadataRingApi {
         ? Reply.error(503, "this node's member of the metadata ring is not running")
         : Reply.json(
             new RecentLog(
-                node.raft().status().self(),
+                node.ring().raft().status().self(),
                 tail.role().name(),
                 tail.term(),
                 tail.leader(),
@@ -212,21 +214,20 @@ final class MetadataRingApi {
   }
 
   private void recover(Request request, Consumer<Reply> reply) {
-    node.recovery()
-        .recover(outcome ->
-            reply.accept(
-                switch (outcome) {
-                  case MetadataRecovery.Refused refused ->
-                      Reply.error(409, "nothing was done: " + refused.why());
-                  case MetadataRecovery.Started started ->
-                      Reply.json(
-                          new Recovered(describe(started.findings()), sorted(started.followers())));
-                }));
+    recovery.recover(outcome ->
+        reply.accept(
+            switch (outcome) {
+              case MetadataRecovery.Refused refused ->
+                  Reply.error(409, "nothing was done: " + refused.why());
+              case MetadataRecovery.Started started ->
+                  Reply.json(
+                      new Recovered(describe(started.findings()), sorted(started.followers())));
+            }));
   }
 
   private void transfer(Request request, Consumer<Reply> reply) {
     String to = request.parameter("to");
-    RaftStatus status = node.raft().status();
+    RaftStatus status = node.ring().raft().status();
     PeerId peer = to == null ? null : new PeerId(to);
     if (peer == null || !status.voters().contains(peer)) {
       throw new IllegalArgumentException("'to' must be one of " + status.voters());
@@ -235,7 +236,7 @@ final class MetadataRingApi {
       reply.accept(Reply.error(409, "this node does not lead; ask " + status.leader()));
       return;
     }
-    node.raft().transferLeadership(peer);
+    node.ring().raft().transferLeadership(peer);
     reply.accept(Reply.json(new Transfer(peer)));
   }
 }

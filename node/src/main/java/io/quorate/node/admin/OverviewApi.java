@@ -3,10 +3,11 @@ package io.quorate.node.admin;
 import io.quorate.environment.Environment;
 import io.quorate.node.admin.AdminServer.Reply;
 import io.quorate.node.api.OverviewAnswers.SeenProblem;
-import io.quorate.node.monitor.AdministeredNode;
+import io.quorate.node.core.NodeCore;
 import io.quorate.node.monitor.AvailabilityWatch;
 import io.quorate.node.monitor.ClusterStatements;
 import io.quorate.node.monitor.ClusterStatements.ReportedStatements;
+import io.quorate.node.monitor.NodeParts;
 import io.quorate.node.monitor.Overview;
 import io.quorate.node.monitor.OwnMetrics;
 import io.quorate.node.monitor.ProblemWatch;
@@ -25,18 +26,18 @@ import io.quorate.node.monitor.ReportedMetrics;
  * </pre>
  */
 final class OverviewApi {
-  private final AdministeredNode node;
+  private final NodeCore node;
   private final ProblemWatch problems;
   private final OwnMetrics own;
   private final ClusterStatements statements;
   private final AvailabilityWatch availability;
 
-  OverviewApi(Environment environment, AdministeredNode node, ProblemWatch problems) {
-    this.node = node;
+  OverviewApi(Environment environment, NodeParts parts, ProblemWatch problems) {
+    this.node = parts.core();
     this.problems = problems;
     this.availability = new AvailabilityWatch(node);
-    this.own = new OwnMetrics(environment.clock(), node, problems);
-    this.statements = new ClusterStatements(node, problems.thread());
+    this.own = new OwnMetrics(environment.clock(), parts, problems);
+    this.statements = new ClusterStatements(node, parts.clients().server(), problems.thread());
   }
 
   void addTo(AdminServer server, ClusterRoutes cluster) {

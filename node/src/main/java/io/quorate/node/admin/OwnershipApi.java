@@ -18,11 +18,13 @@ import io.quorate.node.api.OwnershipAnswers.Participant;
 import io.quorate.node.api.OwnershipAnswers.Plan;
 import io.quorate.node.api.OwnershipAnswers.Waiting;
 import io.quorate.node.api.TaskAnswers.StartedTasks;
+import io.quorate.node.core.NodeCore;
 import io.quorate.node.metadata.NodeLookup;
-import io.quorate.node.monitor.AdministeredNode;
 import io.quorate.node.ownership.NextChange;
 import io.quorate.node.ownership.OwnershipPlan;
+import io.quorate.node.ownership.Rebuild;
 import io.quorate.node.ownership.Streaming;
+import io.quorate.node.ownership.Transitions;
 import io.quorate.node.state.Tasks;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -56,11 +58,15 @@ import org.jspecify.annotations.Nullable;
  */
 final class OwnershipApi {
   private final Environment environment;
-  private final AdministeredNode node;
+  private final NodeCore node;
+  private final Rebuild rebuild;
+  private final Transitions transitions;
 
-  OwnershipApi(Environment environment, AdministeredNode node) {
+  OwnershipApi(Environment environment, NodeCore node, Rebuild rebuild, Transitions transitions) {
     this.environment = environment;
     this.node = node;
+    this.rebuild = rebuild;
+    this.transitions = transitions;
   }
 
   void addTo(AdminServer server) {
@@ -76,7 +82,7 @@ final class OwnershipApi {
 
   private Changes transition() {
     ClusterMetadata metadata = node.metadata();
-    Map<Long, Streaming.Progress> fetching = node.transitions().progress();
+    Map<Long, Streaming.Progress> fetching = transitions.progress();
     Streaming.Progress all =
         fetching.values().stream().reduce(Streaming.Progress::and).orElse(null);
     return new Changes(
@@ -93,7 +99,7 @@ final class OwnershipApi {
                     NextChange.whyWaiting(metadata, newcomer, this::isDown)))
             .toList(),
         describe(metadata, metadata.missed().nodes()),
-        all != null ? all : node.rebuild().progress());
+        all != null ? all : rebuild.progress());
   }
 
   private boolean isDown(UUID hostId) {
@@ -250,16 +256,15 @@ final class OwnershipApi {
       throw new IllegalArgumentException(
           "parameter 'source' is missing: the name of a data centre");
     }
-    node.rebuild()
-        .start(
-            source,
-            request.parameter("keyspace"),
-            task -> {
-              Tasks.Task known = Objects.requireNonNull(node.tasks().of(task));
-              reply.accept(Reply.json(new StartedTasks(null, List.of(known.id()))));
-            },
-            why -> reply.accept(Reply.error(409, why)),
-            () -> {});
+    rebuild.start(
+        source,
+        request.parameter("keyspace"),
+        task -> {
+          Tasks.Task known = Objects.requireNonNull(node.tasks().of(task));
+          reply.accept(Reply.json(new StartedTasks(null, List.of(known.id()))));
+        },
+        why -> reply.accept(Reply.error(409, why)),
+        () -> {});
   }
 
   /** Creates the removal of the nodes that a request names. */

@@ -1,5 +1,6 @@
 package io.quorate.node.admin;
 
+import io.quorate.coordinator.paxos.SerialService;
 import io.quorate.cql.system.OutlierText;
 import io.quorate.environment.Answer;
 import io.quorate.metadata.ClusterMetadata;
@@ -10,7 +11,7 @@ import io.quorate.node.api.TableAnswers.Largest;
 import io.quorate.node.api.TableAnswers.TopPartition;
 import io.quorate.node.api.TableAnswers.TopPartitions;
 import io.quorate.node.api.TransactionAnswers.TransactionLoad;
-import io.quorate.node.monitor.AdministeredNode;
+import io.quorate.node.core.NodeCore;
 import io.quorate.node.monitor.KeyText;
 import io.quorate.node.monitor.TransactionStatus;
 import io.quorate.sstable.UsedPartitions;
@@ -43,10 +44,12 @@ final class PartitionsApi {
   /** A partition with fewer requests in the sample may be there by chance. */
   private static final int LEAST_SAMPLES = 3;
 
-  private final AdministeredNode node;
+  private final NodeCore node;
+  private final SerialService serial;
 
-  PartitionsApi(AdministeredNode node) {
+  PartitionsApi(NodeCore node, SerialService serial) {
     this.node = node;
+    this.serial = serial;
   }
 
   void addTo(ClusterRoutes cluster) {
@@ -78,6 +81,7 @@ final class PartitionsApi {
   private void transactions(Request request, Consumer<Reply> reply) {
     TransactionStatus.ask(
         node,
+        serial,
         Answer.of(
             status -> reply.accept(Reply.json(status.describe())),
             why -> reply.accept(Reply.error(503, why))));

@@ -1,14 +1,16 @@
 package io.quorate.node.admin;
 
 import io.quorate.coordinator.tracing.TraceRecord;
+import io.quorate.coordinator.tracing.Tracing;
 import io.quorate.environment.Environment;
 import io.quorate.environment.Network.Connection;
 import io.quorate.environment.TlsMode;
 import io.quorate.node.admin.AdminServer.Reply;
 import io.quorate.node.api.Json;
+import io.quorate.node.clients.Clients;
 import io.quorate.node.config.AccessConfig.QueryEditor;
 import io.quorate.node.config.SecurityConfig;
-import io.quorate.node.monitor.AdministeredNode;
+import io.quorate.node.core.NodeCore;
 import io.quorate.protocol.BoundValues;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.Envelope;
@@ -51,7 +53,9 @@ final class QueryApi implements AdminServer.StatementRoute {
   /** A result may have a generated password, so the browser must not store it. */
   private static final Map<String, String> HEADERS = Map.of("Cache-Control", "no-store");
 
-  private final AdministeredNode node;
+  private final NodeCore node;
+  private final Clients clients;
+  private final Tracing tracing;
   private final Executor formatter;
   private final Semaphore running = new Semaphore(MAX_RUNNING);
 
@@ -101,8 +105,10 @@ final class QueryApi implements AdminServer.StatementRoute {
     }
   }
 
-  QueryApi(Environment environment, AdministeredNode node) {
+  QueryApi(Environment environment, NodeCore node, Clients clients, Tracing tracing) {
     this.node = node;
+    this.clients = clients;
+    this.tracing = tracing;
     this.formatter = environment.background().serial("query-editor");
   }
 
@@ -124,7 +130,7 @@ final class QueryApi implements AdminServer.StatementRoute {
       reply.accept(Reply.error(400, "the body is not a query: " + e.getMessage()));
       return;
     }
-    if (!node.clients().isListening()) {
+    if (!clients.isListening()) {
       reply.accept(Reply.error(503, "this node does not accept clients now; use another node"));
     } else if (!running.tryAcquire()) {
       reply.accept(Reply.error(429, MAX_RUNNING + " statements of editors are running; try again"));
@@ -139,7 +145,7 @@ final class QueryApi implements AdminServer.StatementRoute {
                 running.release();
                 reply.accept(result);
               })
-          .open(node.clients());
+          .open(clients);
     }
   }
 
@@ -163,7 +169,7 @@ final class QueryApi implements AdminServer.StatementRoute {
     Reply result = Reply.error(502, "the result cannot be shown; the node's log has the reason");
     try {
       UUID traceId = ResponseCodec.traceId(response);
-      TraceRecord trace = traceId == null ? null : node.tracing().find(traceId);
+      TraceRecord trace = traceId == null ? null : tracing.find(traceId);
       QueryResult shown =
           QueryResult.of(
               ResponseCodec.decode(response, null), ResponseCodec.warnings(response), trace);

@@ -8,9 +8,10 @@ import io.quorate.node.admin.AdminServer.Request;
 import io.quorate.node.api.RestoreAnswers.RestorableSpan;
 import io.quorate.node.api.RestoreAnswers.RestorableTimes;
 import io.quorate.node.api.RestoreAnswers.RestorePlan;
+import io.quorate.node.backup.LogArchiver;
 import io.quorate.node.backup.RestoreScope;
 import io.quorate.node.backup.RestoreSource;
-import io.quorate.node.monitor.AdministeredNode;
+import io.quorate.node.core.NodeCore;
 import io.quorate.sstable.snapshot.Exports;
 import java.io.IOException;
 import java.time.Instant;
@@ -40,19 +41,21 @@ final class RestoreApi {
   private static final String LATEST = "latest";
 
   private final Environment environment;
-  private final AdministeredNode node;
+  private final NodeCore node;
+  private final LogArchiver archiver;
   private final SnapshotApi snapshots;
 
-  RestoreApi(Environment environment, AdministeredNode node, SnapshotApi snapshots) {
+  RestoreApi(Environment environment, NodeCore node, LogArchiver archiver, SnapshotApi snapshots) {
     this.environment = environment;
     this.node = node;
+    this.archiver = archiver;
     this.snapshots = snapshots;
   }
 
   void addTo(AdminServer server) {
     server.post(
         "/v1/archive",
-        (request, reply) -> node.archiver().uploadNow(() -> reply.accept(Reply.json(Map.of()))));
+        (request, reply) -> archiver.uploadNow(() -> reply.accept(Reply.json(Map.of()))));
     server.get(
         "/v1/restore/times",
         (request, reply) ->

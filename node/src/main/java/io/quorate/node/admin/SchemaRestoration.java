@@ -23,7 +23,7 @@ import io.quorate.node.admin.AdminServer.Request;
 import io.quorate.node.api.SnapshotAnswers.SchemaProgress;
 import io.quorate.node.backup.RestoreScope;
 import io.quorate.node.backup.RestoreSource;
-import io.quorate.node.monitor.AdministeredNode;
+import io.quorate.node.core.NodeCore;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -48,7 +48,7 @@ final class SchemaRestoration implements Answer<ChangeOutcome, RequestFailure> {
   private static final long NANOS_PER_CHANGE = TimeUnit.MILLISECONDS.toNanos(20);
 
   private final Clock clock;
-  private final AdministeredNode node;
+  private final NodeCore node;
   private final String role;
   private final RestoreSource source;
   private final Request request;
@@ -80,7 +80,7 @@ final class SchemaRestoration implements Answer<ChangeOutcome, RequestFailure> {
    */
   SchemaRestoration(
       Environment environment,
-      AdministeredNode node,
+      NodeCore node,
       RestoreSource source,
       Request request,
       Consumer<Reply> reply) {

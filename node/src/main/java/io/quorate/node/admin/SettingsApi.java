@@ -1,5 +1,6 @@
 package io.quorate.node.admin;
 
+import io.quorate.coordinator.RingCoordinator;
 import io.quorate.cql.system.SettingsTable.Setting;
 import io.quorate.environment.Answer;
 import io.quorate.environment.Clock;
@@ -11,7 +12,7 @@ import io.quorate.node.admin.AdminServer.Request;
 import io.quorate.node.api.NodeAnswers.ChangedSetting;
 import io.quorate.node.config.LogLevels;
 import io.quorate.node.config.NodeSettings;
-import io.quorate.node.monitor.AdministeredNode;
+import io.quorate.node.core.NodeCore;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -33,11 +34,13 @@ final class SettingsApi {
   private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(5);
 
   private final Clock clock;
-  private final AdministeredNode node;
+  private final NodeCore node;
+  private final RingCoordinator coordinator;
 
-  SettingsApi(Clock clock, AdministeredNode node) {
+  SettingsApi(Clock clock, NodeCore node, RingCoordinator coordinator) {
     this.clock = clock;
     this.node = node;
+    this.coordinator = coordinator;
   }
 
   void addTo(AdminServer server) {
@@ -80,12 +83,11 @@ final class SettingsApi {
   }
 
   private void awaitNodes(String key, Consumer<Reply> reply) {
-    node.coordinator()
-        .awaitAdoption(
-            clock.nanos() + node.ring().patienceNanos(PATIENCE_NANOS),
-            Answer.of(
-                down -> reply.accept(changed(key, down.isEmpty() ? null : later(down))),
-                failure -> reply.accept(changed(key, failure.message()))));
+    coordinator.awaitAdoption(
+        clock.nanos() + node.ring().patienceNanos(PATIENCE_NANOS),
+        Answer.of(
+            down -> reply.accept(changed(key, down.isEmpty() ? null : later(down))),
+            failure -> reply.accept(changed(key, failure.message()))));
   }
 
   private static String later(List<NodeInfo> down) {

@@ -20,7 +20,7 @@ import io.quorate.node.backup.ImportTargets;
 import io.quorate.node.backup.RestoreSource;
 import io.quorate.node.backup.SnapshotContents;
 import io.quorate.node.config.BackupConfig;
-import io.quorate.node.monitor.AdministeredNode;
+import io.quorate.node.core.NodeCore;
 import io.quorate.node.repair.ImportAdmission;
 import io.quorate.node.state.Tasks;
 import io.quorate.sstable.snapshot.Exports;
@@ -58,20 +58,24 @@ import java.util.function.Function;
  * <p>Directories are relative to the node's {@code backup_directory}, and must be inside it.
  */
 final class SnapshotApi {
-  private static final long CATCH_UP_NANOS = TimeUnit.SECONDS.toNanos(10);
 
   private final Environment environment;
-  private final AdministeredNode node;
+  private final NodeCore node;
+  private final ObjectStore backupStore;
+  private final Runnable rowsImported;
 
   private final ObjectStore store;
 
   /** Reads manifests and logs. A slow store must not hold up the shared pool. */
   private final Executor reader;
 
-  SnapshotApi(Environment environment, AdministeredNode node) {
-    this.store = node.backupStore();
+  SnapshotApi(
+      Environment environment, NodeCore node, ObjectStore backupStore, Runnable rowsImported) {
+    this.store = backupStore;
     this.environment = environment;
     this.node = node;
+    this.backupStore = backupStore;
+    this.rowsImported = rowsImported;
     this.reader = environment.background().serial("restore");
   }
 
@@ -222,11 +226,11 @@ final class SnapshotApi {
    */
   void caughtUp(Consumer<Reply> reply, Runnable then) {
     Shard shard = environment.shards().currentOrFirst();
-    node.ring()
-        .catchUp(
-            environment.clock().nanos() + node.ring().patienceNanos(CATCH_UP_NANOS),
-            () -> shard.execute(() -> attempt(reply, then)),
-            why -> reply.accept(Reply.error(503, "the metadata ring does not answer: " + why)));
+    node.catchUp()
+        .run(() -> attempt(reply, then))
+        .ifFailed(
+            why -> reply.accept(Reply.error(503, "the metadata ring does not answer: " + why)))
+        .start(shard);
   }
 
   private static void attempt(Consumer<Reply> reply, Runnable action) {
@@ -302,11 +306,11 @@ final class SnapshotApi {
                     wanted,
                     Answer.of(
                         imported -> {
-                          node.rowsImported();
+                          rowsImported.run();
                           answer.succeeded(imported);
                         },
                         failure -> {
-                          node.rowsImported(); // some tables may have got their rows
+                          rowsImported.run(); // some tables may have got their rows
                           answer.failed(failure);
                         })));
   }
@@ -342,14 +346,10 @@ final class SnapshotApi {
         new ImportTargets(
                 environment.clock(), node.hostId(), node.ring(), source, request.isTrue("merge"))
             .request(request.isTrue("only_verify"), skipsDamaged);
-    ImportAdmission.start(
-        environment.clock(),
-        node.ring(),
-        snapshots(),
-        wanted,
-        Answer.of(
-            done -> shard.execute(() -> attempt(reply, () -> beginImport(wanted, request, reply))),
-            answering(reply, SnapshotApi::describeResult)::failed));
+    ImportAdmission.admit(node, wanted)
+        .run(() -> attempt(reply, () -> beginImport(wanted, request, reply)))
+        .ifFailed(why -> reply.accept(Reply.error(500, why)))
+        .start(shard);
   }
 
   /** Describes the result of a task on snapshots. */

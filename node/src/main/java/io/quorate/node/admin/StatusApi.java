@@ -21,9 +21,11 @@ import io.quorate.node.api.NodeAnswers.HintCounts;
 import io.quorate.node.api.NodeAnswers.InfoAnswer;
 import io.quorate.node.api.NodeAnswers.Versions;
 import io.quorate.node.config.ReleaseVersion;
+import io.quorate.node.core.NodeCore;
 import io.quorate.node.metadata.NodeLookup;
-import io.quorate.node.monitor.AdministeredNode;
 import io.quorate.node.monitor.Metrics;
+import io.quorate.node.monitor.NodeParts;
+import io.quorate.node.monitor.Overview;
 import io.quorate.node.monitor.ProblemWatch;
 import io.quorate.node.monitor.RepairStatus;
 import io.quorate.node.monitor.StorageWatch;
@@ -56,15 +58,17 @@ final class StatusApi {
   private static final long UPDATE_LIMIT_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   private final Environment environment;
-  private final AdministeredNode node;
+  private final NodeParts parts;
+  private final NodeCore node;
   private final ProblemWatch problems;
 
   private final long startedNanos;
   private volatile @Nullable Metrics metrics;
 
-  StatusApi(Environment environment, AdministeredNode node, ProblemWatch problems) {
+  StatusApi(Environment environment, NodeParts parts, ProblemWatch problems) {
     this.environment = environment;
-    this.node = node;
+    this.parts = parts;
+    this.node = parts.core();
     this.problems = problems;
 
     this.startedNanos = environment.clock().nanos();
@@ -106,7 +110,7 @@ final class StatusApi {
     if (!node.life().isNormal()) {
       return Reply.text(503, "not ready: " + node.life().state() + "\n");
     }
-    if (!node.isServing()) {
+    if (!parts.isServing()) {
       return Reply.text(503, "not ready: the port for clients is closed\n");
     }
     String refusal = node.engine().status().writeRefusal();
@@ -119,7 +123,7 @@ final class StatusApi {
     Metrics known = metrics;
     if (known == null) {
       // Created on the first request: many nodes are never scraped, and this keeps the start fast.
-      known = new Metrics(node, problems, environment);
+      known = new Metrics(parts, problems, environment);
       metrics = known;
     }
     return new Reply(200, "text/plain; version=0.0.4; charset=utf-8", known.scrape());
@@ -139,7 +143,7 @@ final class StatusApi {
               reply.accept(Reply.json(answer.get()));
             }
           };
-      node.watch().updateMetrics(node.engine(), () -> shard.execute(once));
+      parts.watch().updateMetrics(node.engine(), () -> shard.execute(once));
       shard.schedule(UPDATE_LIMIT_NANOS, once);
     };
   }
@@ -184,7 +188,7 @@ final class StatusApi {
               info.datacenter(),
               info.rack(),
               isGone ? "DOWN" : node.statusOf(info),
-              AdministeredNode.ownershipState(metadata, info.hostId(), gossiped),
+              Overview.ownershipState(metadata, info.hostId(), gossiped),
               info.isWitness() ? "witness" : "data",
               member == null ? 0 : member.loadBytes(),
               member == null ? 0 : member.metadataEpoch(),
@@ -198,16 +202,18 @@ final class StatusApi {
         node.hostId(),
         node.life().state().name(),
         metadata.epoch(),
-        node.raft().status().leader(),
+        node.ring().raft().status().leader(),
         nodes,
-        RepairStatus.of(node),
+        RepairStatus.of(node, parts.repair().rounds()),
         problems.ofThisNode().stream().map(Problem::what).toList());
   }
 
   private void truncateHints(Request request, Consumer<Reply> reply) {
     String name = request.parameter("node");
     UUID target = name == null ? null : NodeLookup.find(node.metadata(), name).hostId();
-    node.hints()
+    parts
+        .data()
+        .hints()
         .truncate(
             target,
             deleted ->
@@ -219,9 +225,9 @@ final class StatusApi {
 
   private InfoAnswer info() {
     Runtime runtime = Runtime.getRuntime();
-    HintStats hints = node.hints().stats();
+    HintStats hints = parts.data().hints().stats();
     long pending = hints.targets().stream().mapToLong(HintStats.Target::hints).sum();
-    StorageWatch.Space space = node.watch().space();
+    StorageWatch.Space space = parts.watch().space();
     return new InfoAnswer(
         node.hostId(),
         node.life().state().name(),
@@ -235,15 +241,15 @@ final class StatusApi {
         runtime.totalMemory() - runtime.freeMemory(),
         runtime.maxMemory(),
         environment.shards().count(),
-        node.clients().connectionCount(),
+        parts.clients().server().connectionCount(),
         node.metadata().epoch(),
         node.engine().status().cachedBytes(),
-        node.watch().metrics().indexBytes(),
+        parts.watch().metrics().indexBytes(),
         node.engine().status().replayedRecords(),
-        node.coordinator().digestMismatches(),
-        node.coordinator().readRepairs(),
-        node.clock().offsetSeconds(),
-        node.tlsKeys().status(),
+        parts.data().coordinator().digestMismatches(),
+        parts.data().coordinator().readRepairs(),
+        parts.data().clock().offsetSeconds(),
+        parts.tlsKeys().status(),
         new HintCounts(
             hints.stored(), hints.delivered(), hints.refused(), hints.expired(), pending),
         space.usableBytes(),
@@ -281,7 +287,7 @@ final class StatusApi {
                 owner.datacenter(),
                 owner.rack(),
                 node.statusOf(owner),
-                AdministeredNode.ownershipState(metadata, owner.hostId(), "UNKNOWN"),
+                Overview.ownershipState(metadata, owner.hostId(), "UNKNOWN"),
                 keyspace == null
                     ? null
                     : metadata.replicas(keyspace, token).stream()

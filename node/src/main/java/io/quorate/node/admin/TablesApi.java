@@ -17,7 +17,7 @@ import io.quorate.node.api.TableAnswers.TableDefinition;
 import io.quorate.node.api.TableAnswers.TableInfo;
 import io.quorate.node.api.TableAnswers.TableSchema;
 import io.quorate.node.api.TableAnswers.TableSize;
-import io.quorate.node.monitor.AdministeredNode;
+import io.quorate.node.core.NodeCore;
 import io.quorate.protocol.Murmur3;
 import io.quorate.protocol.types.CompositeKey;
 import io.quorate.protocol.types.CqlType.Scalar;
@@ -51,9 +51,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class TablesApi {
   private final Executor background;
-  private final AdministeredNode node;
+  private final NodeCore node;
 
-  TablesApi(Environment environment, AdministeredNode node) {
+  TablesApi(Environment environment, NodeCore node) {
     this.background = environment.background().pool();
     this.node = node;
   }

@@ -7,8 +7,9 @@ import io.quorate.node.admin.AdminServer.Request;
 import io.quorate.node.api.NodeAnswers.ShardLoad;
 import io.quorate.node.api.NodeAnswers.ShardRequests;
 import io.quorate.node.api.NodeAnswers.Threads;
+import io.quorate.node.clients.Clients;
 import io.quorate.node.clients.ConnectedClient;
-import io.quorate.node.monitor.AdministeredNode;
+import io.quorate.node.core.NodeCore;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -31,11 +32,13 @@ final class ThreadsApi {
   private static final long NOT_KNOWN = -1;
 
   private final Environment environment;
-  private final AdministeredNode node;
+  private final NodeCore node;
+  private final Clients clients;
 
-  ThreadsApi(Environment environment, AdministeredNode node) {
+  ThreadsApi(Environment environment, NodeCore node, Clients clients) {
     this.environment = environment;
     this.node = node;
+    this.clients = clients;
   }
 
   void addTo(AdminServer server) {
@@ -57,7 +60,7 @@ final class ThreadsApi {
             reply.accept(Reply.json(describe(delays, clients)));
           }
         };
-    node.clients().describe(clients -> once.accept(clients));
+    clients.describe(clients -> once.accept(clients));
     environment.shards().currentOrFirst().schedule(LIMIT_NANOS, () -> once.accept(null));
   }
 

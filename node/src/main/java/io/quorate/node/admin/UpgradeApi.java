@@ -9,7 +9,7 @@ import io.quorate.metadata.MetadataChange;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.node.admin.AdminServer.Reply;
 import io.quorate.node.api.ClusterAnswers.Upgrade;
-import io.quorate.node.monitor.AdministeredNode;
+import io.quorate.node.core.NodeCore;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -32,9 +32,9 @@ final class UpgradeApi {
   private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(10);
 
   private final Clock clock;
-  private final AdministeredNode node;
+  private final NodeCore node;
 
-  UpgradeApi(Clock clock, AdministeredNode node) {
+  UpgradeApi(Clock clock, NodeCore node) {
     this.clock = clock;
     this.node = node;
   }

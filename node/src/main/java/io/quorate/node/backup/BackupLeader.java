@@ -1,32 +1,27 @@
 package io.quorate.node.backup;
 
-import io.quorate.environment.Answer;
 import io.quorate.metadata.BackupOrder;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.MetadataChange.BackupChange;
 import io.quorate.metadata.RunningBackup;
 import io.quorate.metadata.RunningBackup.Step;
+import io.quorate.node.core.Downtime;
+import io.quorate.node.core.Worker;
 import io.quorate.node.state.NodeService;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Set;
 import java.util.SortedSet;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
-import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
-import java.util.function.LongSupplier;
 
 /**
  * Begins the scheduled backups, and leaves out nodes that are down. Only the leader of the metadata
  * ring does this. It needs no access to the store, so it may be a witness.
  *
- * <p>Times are counted in looks, so that a pause of this node does not count against the others.
- * Owned by the first shard.
+ * <p>Owned by the first shard.
  */
 public final class BackupLeader implements NodeService {
   /** The names of scheduled backups begin with this. */
@@ -36,7 +31,7 @@ public final class BackupLeader implements NodeService {
       DateTimeFormatter.ofPattern("uuuuMMdd-HHmmss", Locale.ROOT).withZone(ZoneOffset.UTC);
 
   /** The time for which a backup waits for a node without which it would fail. */
-  private static final int NEEDED_NODE_SECONDS = 600;
+  private static final long NEEDED_NODE_MILLIS = 600_000;
 
   /** A node that has just started does not know yet which nodes are up. */
   private static final int WARM_UP_SECONDS = 10;
@@ -45,18 +40,16 @@ public final class BackupLeader implements NodeService {
   private static final int DUE_SECONDS = 60;
 
   private final BackupServices node;
-  private final BooleanSupplier isLeader;
-  private final LongSupplier leaveOutMillis;
+  private final Downtime downtime;
+  private final Worker proposals;
 
-  private final Map<UUID, Integer> downSeconds = new TreeMap<>();
   private long upSeconds;
   private long dueSeconds;
-  private boolean isProposing;
 
-  public BackupLeader(BackupServices node, BooleanSupplier isLeader, LongSupplier leaveOutMillis) {
+  BackupLeader(BackupServices node, Downtime downtime) {
     this.node = node;
-    this.isLeader = isLeader;
-    this.leaveOutMillis = leaveOutMillis;
+    this.downtime = downtime;
+    this.proposals = node.core().worker();
   }
 
   /** Returns the change that begins a backup without the nodes that are down. */
@@ -81,13 +74,12 @@ public final class BackupLeader implements NodeService {
     upSeconds++;
     ClusterMetadata metadata = node.ring().metadata();
     RunningBackup running = metadata.backups().running();
-    boolean leads = isLeader.getAsBoolean();
+    boolean leads = node.ring().isLeader();
     dueSeconds = leads && metadata.backups().isDue(node.wallMillis() / 1_000) ? dueSeconds + 1 : 0;
     if (leads && running != null) {
       watch(metadata, running);
       return;
     }
-    downSeconds.clear();
     if (dueSeconds > 0 && upSeconds > WARM_UP_SECONDS) {
       String name = SCHEDULED + NAME.format(Instant.ofEpochMilli(node.wallMillis()));
       BackupChange.Begin begin = begin(node, new BackupOrder(name, "", "", true, false));
@@ -98,16 +90,11 @@ public final class BackupLeader implements NodeService {
   }
 
   private void watch(ClusterMetadata metadata, RunningBackup running) {
-    Set<UUID> workers = running.workers();
-    downSeconds.keySet().removeIf(host -> !workers.contains(host) || node.isAlive().test(host));
-    for (UUID host : workers) {
-      if (!node.isAlive().test(host)) {
-        int seconds = downSeconds.merge(host, 1, Integer::sum);
-        if (!isProposing
-            && TimeUnit.SECONDS.toMillis(seconds) >= leaveOutMillis.getAsLong()
-            && (seconds >= NEEDED_NODE_SECONDS || !isNeeded(metadata, running, host))) {
-          propose(new BackupChange.LeaveOut(running.number(), host, "it is down"));
-        }
+    for (UUID host : running.workers()) {
+      long millis = downtime.millis(host);
+      if (millis >= node.core().config().ownershipPolicy().leaveOutMillis()
+          && (millis >= NEEDED_NODE_MILLIS || !isNeeded(metadata, running, host))) {
+        propose(new BackupChange.LeaveOut(running.number(), host, "it is down"));
       }
     }
   }
@@ -120,9 +107,8 @@ public final class BackupLeader implements NodeService {
   }
 
   private void propose(BackupChange change) {
-    if (!isProposing) {
-      isProposing = true;
-      node.ring().change(change, node.deadlineNanos(), Answer.ended(() -> isProposing = false));
+    if (proposals.isIdle()) {
+      proposals.start(node.core().offer(change));
     }
   }
 }

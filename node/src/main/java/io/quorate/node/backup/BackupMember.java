@@ -1,9 +1,11 @@
 package io.quorate.node.backup;
 
+import static io.quorate.node.core.Procedure.NOTHING;
+import static io.quorate.node.core.Procedure.steps;
+
 import io.quorate.environment.Answer;
 import io.quorate.environment.Backoff;
 import io.quorate.environment.CorruptFileException;
-import io.quorate.environment.Done;
 import io.quorate.environment.FileFailure;
 import io.quorate.environment.Throttle;
 import io.quorate.metadata.BackupOrder;
@@ -13,6 +15,7 @@ import io.quorate.metadata.MetadataChange.BackupChange;
 import io.quorate.metadata.RunningBackup;
 import io.quorate.metadata.TransactionPause;
 import io.quorate.metadata.schema.TableMetadata;
+import io.quorate.node.core.Worker;
 import io.quorate.node.state.NodeService;
 import io.quorate.sstable.snapshot.SnapshotExport;
 import io.quorate.sstable.snapshot.SnapshotManifest;
@@ -24,9 +27,11 @@ import java.io.IOException;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.UUID;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -61,6 +66,7 @@ public final class BackupMember implements NodeService {
   private final BackupFolder folder;
   private final Throttle throttle;
   private final Executor thread;
+  private final Worker worker;
 
   private @Nullable Job job;
 
@@ -73,6 +79,7 @@ public final class BackupMember implements NodeService {
     this.node = node;
     this.folder = node.folder();
     this.throttle = throttle;
+    this.worker = node.core().worker();
     this.thread = node.environment().background().serial("backup-uploads");
   }
 
@@ -301,27 +308,23 @@ public final class BackupMember implements NodeService {
 
     private void prepare(TransactionPause pause) {
       ClusterMetadata metadata = node.ring().metadata();
-      Answer<Done, String> unblocked =
-          Answer.of(
-              done -> {
+      Predicate<UUID> isPaused =
+          tableId -> {
+            TableMetadata table = metadata.table(tableId);
+            return table != null && pause.covers(table);
+          };
+      worker.start(
+          steps()
+              .io(answer -> node.snapshots().prepare(isPaused, answer))
+              .then(() ->
+                  backup.order().acceptsGaps() ? NOTHING : node.pauses().checkUnblocked(pause))
+              .run(() -> {
                 isPrepared = true;
                 awaitsPause = true;
                 node.pauses().report(pause);
                 followPause();
-              },
-              why -> failed(new IOException(why), false));
-      Runnable flushed =
-          backup.order().acceptsGaps()
-              ? () -> unblocked.succeeded(Done.DONE)
-              : () -> node.pauses().checkUnblocked(pause, unblocked);
-      node.snapshots()
-          .prepare(
-              tableId -> {
-                TableMetadata table = metadata.table(tableId);
-                return table != null && pause.covers(table);
-              },
-              Answer.<Done, IOException>of(done -> flushed.run(), failure -> failed(failure, false))
-                  .on(node.shard()));
+              })
+              .ifFailed(why -> failed(new IOException(why), false)));
     }
 
     /** Called on a thread of the engine, when the files of the snapshot are chosen. */
@@ -515,7 +518,7 @@ public final class BackupMember implements NodeService {
 
     private void report(BackupChange result) {
       isReported = true;
-      node.ring().proposeWhile(this::isWanted, result, node.shard());
+      worker.start(node.core().proposeWhile(this::isWanted, result));
     }
   }
 }

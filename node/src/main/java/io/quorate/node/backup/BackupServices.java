@@ -5,6 +5,7 @@ import io.quorate.environment.ObjectStore;
 import io.quorate.environment.Shard;
 import io.quorate.environment.encrypted.MasterKeys;
 import io.quorate.metadata.BackupState;
+import io.quorate.node.core.NodeCore;
 import io.quorate.node.core.RaftMetadataRing;
 import io.quorate.node.metadata.PauseMember;
 import io.quorate.node.state.Lifecycle;
@@ -26,6 +27,7 @@ import org.jspecify.annotations.Nullable;
  * @param tasks receives long-running work, for operators
  */
 public record BackupServices(
+    NodeCore core,
     Environment environment,
     Shard shard,
     UUID hostId,

@@ -1,14 +1,15 @@
 package io.quorate.node.backup;
 
-import io.quorate.environment.Answer;
+import static io.quorate.node.core.Procedure.steps;
+
 import io.quorate.environment.Backoff;
-import io.quorate.environment.FileFailure;
 import io.quorate.metadata.BackupState;
 import io.quorate.metadata.MetadataChange.BackupChange;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.metadata.RunningBackup;
+import io.quorate.node.core.Procedure;
+import io.quorate.node.core.Worker;
 import io.quorate.node.state.NodeService;
-import java.io.IOException;
 import java.util.UUID;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
@@ -26,13 +27,14 @@ public final class BackupSweeper implements NodeService {
   private final BackupServices node;
   private final Executor thread;
   private final Backoff backoff;
+  private final Worker worker;
 
-  private boolean isBusy;
   private int failures;
   private volatile @Nullable String problem;
 
   public BackupSweeper(BackupServices node) {
     this.node = node;
+    this.worker = node.core().worker();
     this.thread = node.environment().background().serial("backup-sweeps");
     this.backoff = new Backoff(node.environment().random(), 2_000, 60_000);
   }
@@ -51,9 +53,8 @@ public final class BackupSweeper implements NodeService {
     if (node.state().sweepEpoch() == 0 || !isChosen()) {
       failures = 0;
       problem = null;
-    } else if (!isBusy) {
-      isBusy = true;
-      node.catchUp(() -> thread.execute(this::sweep), why -> pause());
+    } else if (worker.isIdle()) {
+      worker.start(node.core().catchUp().then(this::sweep).orElse(_ -> pause()));
     }
   }
 
@@ -71,34 +72,24 @@ public final class BackupSweeper implements NodeService {
     return running != null && running.awaited().contains(host);
   }
 
-  private void sweep() {
+  private Procedure sweep() {
     BackupState state = node.state();
-    try {
-      new BackupSweep(node.folder(), state).run(this::isUploading);
-      node.shard().execute(() -> swept(state));
-    } catch (IOException e) {
-      node.shard().execute(() -> failed(FileFailure.describe(e)));
-    }
+    return steps()
+        .on(thread, () -> new BackupSweep(node.folder(), state).run(this::isUploading))
+        .run(() -> {
+          failures = 0;
+          problem = null;
+          backoff.reset();
+        })
+        .then(node.core().offer(new BackupChange.Swept(state.sweepEpoch())))
+        .orElse(why -> {
+          BackupMember.LOG.warn("cannot delete the objects of old backups: {}", why);
+          problem = ++failures >= FAILURES_FOR_PROBLEM ? why : null;
+          return pause();
+        });
   }
 
-  private void swept(BackupState state) {
-    failures = 0;
-    problem = null;
-    backoff.reset();
-    node.ring()
-        .change(
-            new BackupChange.Swept(state.sweepEpoch()),
-            node.deadlineNanos(),
-            Answer.ended(() -> isBusy = false));
-  }
-
-  private void failed(String why) {
-    BackupMember.LOG.warn("cannot delete the objects of old backups: {}", why);
-    problem = ++failures >= FAILURES_FOR_PROBLEM ? why : null;
-    pause();
-  }
-
-  private void pause() {
-    node.shard().schedule(backoff.nextNanos(), () -> isBusy = false);
+  private Procedure pause() {
+    return steps().sleep(backoff.nextNanos());
   }
 }

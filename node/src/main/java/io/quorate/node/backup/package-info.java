@@ -3,6 +3,7 @@
  * io.quorate.metadata.BackupState}), and the classes here do it.
  *
  * <ul>
+ *   <li>{@code BackupParts}: builds the parts of this package.
  *   <li>{@link io.quorate.node.backup.BackupLeader}: begins scheduled backups, and leaves out nodes
  *       that are down.
  *   <li>{@link io.quorate.node.backup.BackupMember}: this node's part in the running backup. {@code

@@ -1,18 +1,23 @@
 package io.quorate.node.canary;
 
-import io.quorate.coordinator.internode.Internode;
+import static io.quorate.node.core.Procedure.NOTHING;
+import static io.quorate.node.core.Procedure.steps;
+
 import io.quorate.coordinator.internode.Verb;
 import io.quorate.coordinator.request.Coordinator;
 import io.quorate.coordinator.request.RequestContext;
+import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.environment.Answer;
 import io.quorate.environment.Clock;
-import io.quorate.environment.Environment;
-import io.quorate.environment.Shard;
+import io.quorate.environment.Done;
+import io.quorate.environment.Randomness;
 import io.quorate.metadata.CanaryTable;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.node.canary.CanaryReport.Result;
-import io.quorate.node.state.Lifecycle;
+import io.quorate.node.core.NodeCore;
+import io.quorate.node.core.Procedure;
+import io.quorate.node.state.NodeFeature;
 import io.quorate.node.state.NodeService;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.QueryParameters;
@@ -41,7 +46,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Owned by the first shard.
  */
-public final class Canaries implements NodeService {
+public final class Canaries implements NodeFeature {
   private static final Logger log = LoggerFactory.getLogger(Canaries.class);
 
   /**
@@ -56,14 +61,13 @@ public final class Canaries implements NodeService {
   /** The pause after a first late row. It is short, because a second late row is a problem. */
   private static final long SOON_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-  private final Environment environment;
+  private final NodeCore node;
   private final Clock clock;
-  private final Shard shard;
   private final Coordinator coordinator;
-  private final Internode internode;
   private final CanaryReader ownReader;
   private final CanaryReport report;
-  private final Lifecycle life;
+
+  /** The pause between two rows; 0 to write none. */
   private final long intervalNanos;
 
   /** The last acknowledged version of each row; null if there is none or the last write failed. */
@@ -71,28 +75,15 @@ public final class Canaries implements NodeService {
 
   private int next;
 
-  /**
-   * Registers a message handler, so it must be created before the messaging starts.
-   *
-   * @param intervalNanos pause between two rows; 0 to write none
-   */
-  public Canaries(
-      Environment environment,
-      Shard shard,
-      Coordinator coordinator,
-      Internode internode,
-      Lifecycle life,
-      long intervalNanos) {
-    this.environment = environment;
-    this.life = life;
-    this.intervalNanos = intervalNanos;
-    this.clock = environment.clock();
-    this.shard = shard;
+  /** Registers a message handler, so it must be created before the messaging starts. */
+  public Canaries(NodeCore node, Coordinator coordinator) {
+    this.node = node;
+    this.intervalNanos = TimeUnit.MILLISECONDS.toNanos(node.config().canaryIntervalMillis());
+    this.clock = node.clock();
     this.coordinator = coordinator;
-    this.internode = internode;
     this.ownReader = new CanaryReader(clock, coordinator);
     this.report = new CanaryReport(clock);
-    ownReader.handleRequests(internode);
+    ownReader.handleRequests(node.internode());
   }
 
   public CanaryReport report() {
@@ -100,114 +91,113 @@ public final class Canaries implements NodeService {
   }
 
   @Override
-  public void start() {
-    if (intervalNanos == 0) {
-      return;
-    }
-    next = environment.random().nextInt(CanaryRow.COUNT);
-    // A random delay, so that nodes that start together do not write at the same moment.
-    shard.schedule(environment.random().nextLong(intervalNanos), this::test);
+  public List<NodeService> dataServices() {
+    return intervalNanos == 0 ? List.of() : List.of(this::start);
   }
 
-  private void test() {
-    if (!life.isNormal()) {
-      return; // it does not serve again before a restart
-    }
-    Runnable again =
-        () ->
-            shard.schedule(
-                report.wasLateOnce() ? Math.min(SOON_NANOS, intervalNanos) : intervalNanos,
-                this::test);
-    new RowTest(next, again).begin();
+  private void start() {
+    Randomness random = node.environment().random();
+    next = random.nextInt(CanaryRow.COUNT);
+    // A random delay, so that nodes that start together do not write at the same moment.
+    Procedure tests = steps().sleep(random.nextLong(intervalNanos)).then(this::testEachRow);
+    node.worker().start(tests.onlyWhile(node.life()::isNormal));
+  }
+
+  private Procedure testEachRow() {
+    RowTest test = new RowTest(next);
     next = (next + 1) % CanaryRow.COUNT;
+    return test.readLast()
+        .then(test::writeAndRead)
+        .then(() ->
+            steps()
+                .sleep(report.wasLateOnce() ? Math.min(SOON_NANOS, intervalNanos) : intervalNanos))
+        .then(this::testEachRow);
   }
 
   /** The test of one row: a read of its last version, a write, and a read of the new version. */
   private final class RowTest {
     private final int number;
     private final CanaryRow row;
-
-    private final Runnable then;
     private Result result = Result.OK;
 
-    RowTest(int number, Runnable then) {
+    RowTest(int number) {
       this.number = number;
-      this.row = new CanaryRow(coordinator.localHostId(), number);
-
-      this.then = then;
+      this.row = new CanaryRow(node.hostId(), number);
     }
 
-    void begin() {
+    Procedure readLast() {
       RowVersion last = acknowledged[number];
-      if (last != null && last.ownershipEpoch() == coordinator.metadata().ownershipEpoch()) {
-        read(last, this::write);
-      } else {
-        write();
-      }
+      return last != null && last.ownershipEpoch() == node.metadata().ownershipEpoch()
+          ? read(last)
+          : NOTHING;
     }
 
-    private void write() {
+    Procedure writeAndRead() {
       long version = coordinator.nextTimestampMicros();
       if (version == QueryParameters.NO_TIMESTAMP) {
-        then.run(); // the clock of this node is wrong, which is reported as another problem
-        return;
+        return NOTHING; // the clock of this node is wrong, which is reported as another problem
       }
-      RowVersion written = new RowVersion(version, coordinator.metadata().ownershipEpoch());
+      RowVersion written = new RowVersion(version, node.metadata().ownershipEpoch());
       acknowledged[number] = null;
       long begunNanos = clock.nanos();
-      coordinator.write(
-          CanaryTable.TABLE,
-          row.mutation(version, clock.wallSeconds()),
-          new RequestContext(ConsistencyLevel.QUORUM, begunNanos + PATIENCE_NANOS),
-          Answer.of(
+      byte[] mutation = row.mutation(version, clock.wallSeconds());
+      RequestContext quorum =
+          new RequestContext(ConsistencyLevel.QUORUM, begunNanos + PATIENCE_NANOS);
+      return steps()
+          .<Done, RequestFailure>ask(
+              answer -> coordinator.write(CanaryTable.TABLE, mutation, quorum, answer),
+              RequestFailure::message,
               done -> {
                 acknowledged[number] = written;
                 checkTime(begunNanos);
-                read(written, this::end);
-              },
-              failure -> {
-                failed("written", failure.message());
-                end();
-              }));
+                return read(written);
+              })
+          .ifFailed(why -> failed("written", why))
+          .run(() -> report.add(result));
     }
 
-    /** Asks another node to read the row. If no other node is up, this node reads it. */
-    private void read(RowVersion expected, Runnable afterwards) {
+    private Procedure read(RowVersion expected) {
       NodeInfo reader = chooseReader();
       long begunNanos = clock.nanos();
-      long deadlineNanos = begunNanos + PATIENCE_NANOS;
-      Answer<RowVersion, String> answer =
-          Answer.of(
+      return steps()
+          .<RowVersion, String>ask(
+              answer -> readThrough(reader, begunNanos + PATIENCE_NANOS, answer),
+              why -> why,
               found -> {
                 checkTime(begunNanos);
                 compare(expected, found, reader);
-                afterwards.run();
-              },
-              why -> {
-                failed("read", why);
-                afterwards.run();
-              });
+                return NOTHING;
+              })
+          .ifFailed(why -> failed("read", why));
+    }
+
+    /** Asks another node to read the row. If no other node is up, this node reads it. */
+    private void readThrough(
+        @Nullable NodeInfo reader, long deadlineNanos, Answer<RowVersion, String> answer) {
       if (reader == null) {
         ownReader.read(row, deadlineNanos, answer);
       } else {
-        internode.ask(
-            reader.internode(),
-            Verb.CANARY,
-            out -> out.writeBytes(row.key()),
-            internode.epoch(),
-            deadlineNanos,
-            RowVersion::read,
-            Answer.of(answer::succeeded, refusal -> answer.failed(refusal.why())));
+        node.internode()
+            .ask(
+                reader.internode(),
+                Verb.CANARY,
+                out -> out.writeBytes(row.key()),
+                node.internode().epoch(),
+                deadlineNanos,
+                RowVersion::read,
+                Answer.of(answer::succeeded, refusal -> answer.failed(refusal.why())));
       }
     }
 
     private @Nullable NodeInfo chooseReader() {
       List<NodeInfo> others =
           coordinator.metadata().nodes().stream()
-              .filter(node -> !node.hostId().equals(coordinator.localHostId()))
-              .filter(node -> coordinator.isAlive(node.hostId()))
+              .filter(other -> !other.hostId().equals(node.hostId()))
+              .filter(other -> node.isAlive(other.hostId()))
               .toList();
-      return others.isEmpty() ? null : others.get(environment.random().nextInt(others.size()));
+      return others.isEmpty()
+          ? null
+          : others.get(node.environment().random().nextInt(others.size()));
     }
 
     private void checkTime(long begunNanos) {
@@ -253,13 +243,6 @@ public final class Canaries implements NodeService {
       if (other.compareTo(result) > 0) {
         result = other;
       }
-    }
-
-    private void end() {
-      if (life.isNormal()) {
-        report.add(result);
-      }
-      then.run();
     }
   }
 }

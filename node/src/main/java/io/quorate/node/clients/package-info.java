@@ -2,6 +2,7 @@
  * The server for CQL clients.
  *
  * <ul>
+ *   <li>{@code ClientParts}: builds the parts of this package.
  *   <li>{@link io.quorate.node.clients.Clients}: the port for clients, and the events that it
  *       sends. {@code MetadataEvents} computes them from two versions of the metadata. {@code
  *       AddressEvents} reports the new owner of an address later than the removal of the old one.

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Safe for concurrent use. Checked for each message; nodes in the metadata are found without a
  * lock.
  */
-public final class KnownAddresses implements Predicate<Endpoint> {
+final class KnownAddresses implements Predicate<Endpoint> {
   /** Limit of addresses that are known only by gossip. */
   private static final int MAX_INTRODUCED = 1_000;
 
@@ -30,19 +30,19 @@ public final class KnownAddresses implements Predicate<Endpoint> {
   /** Addresses known by gossip, oldest first. Guarded by itself. */
   private final Set<Endpoint> introduced = new LinkedHashSet<>();
 
-  public KnownAddresses(NodeConfig config) {
+  KnownAddresses(NodeConfig config) {
     Set<Endpoint> all = new TreeSet<>(config.seeds());
     all.addAll(config.metadataVoters());
     all.add(config.internode());
     configured = Set.copyOf(all);
   }
 
-  public void metadataChanged(ClusterMetadata metadata) {
+  void metadataChanged(ClusterMetadata metadata) {
     nodes = metadata.members().stream().map(NodeInfo::internode).collect(Collectors.toSet());
   }
 
   /** Returns whether a node in the metadata has this address. */
-  public boolean isNode(Endpoint address) {
+  boolean isNode(Endpoint address) {
     return nodes.contains(address);
   }
 
@@ -50,7 +50,7 @@ public final class KnownAddresses implements Predicate<Endpoint> {
    * Records an address that has gossiped with this node, even if it is in the metadata: if the node
    * is removed while it is down, it will ask for the reason when it is back, and needs an answer.
    */
-  public void addIntroduced(Endpoint from) {
+  void addIntroduced(Endpoint from) {
     if (configured.contains(from)) {
       return;
     }

@@ -3,7 +3,6 @@ package io.quorate.node.core;
 import io.quorate.coordinator.request.MetadataRing;
 import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.environment.Answer;
-import io.quorate.environment.Backoff;
 import io.quorate.environment.Environment;
 import io.quorate.environment.Invariant;
 import io.quorate.environment.RetryTimeout;
@@ -18,6 +17,7 @@ import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.raft.PeerId;
 import io.quorate.raft.ProposalOutcome;
 import io.quorate.raft.RaftNode;
+import io.quorate.raft.RaftRole;
 import io.quorate.raft.RaftStatus;
 import io.quorate.raft.ReadOutcome;
 import io.quorate.raft.Refusal;
@@ -32,8 +32,6 @@ import java.util.List;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
@@ -56,9 +54,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class RaftMetadataRing implements MetadataRing, StateMachine {
   private static final Logger log = LoggerFactory.getLogger(RaftMetadataRing.class);
-
-  /** The time after which {@link #proposeWhile} gives an attempt up. */
-  private static final long PROPOSAL_NANOS = TimeUnit.SECONDS.toNanos(5);
 
   /** An operation on the metadata may take as long as this many writes. */
   private static final int PATIENCE_WRITES = 20;
@@ -140,10 +135,19 @@ public final class RaftMetadataRing implements MetadataRing, StateMachine {
     return Math.max(leastNanos, Math.min(PATIENCE_WRITES * nanos, RetryTimeout.MAX_NANOS));
   }
 
-  private RaftNode raft() {
+  /** Returns this node's member of the ring. */
+  public RaftNode raft() {
     RaftNode node = raft;
     Invariant.check(node != null, "the metadata ring is used before it was wired");
     return java.util.Objects.requireNonNull(node);
+  }
+
+  public boolean isLeader() {
+    return raft().status().role() == RaftRole.LEADER;
+  }
+
+  public boolean hasLeader() {
+    return raft().status().leader() != null;
   }
 
   @Override
@@ -239,26 +243,6 @@ public final class RaftMetadataRing implements MetadataRing, StateMachine {
                         failed.accept(refused.reason().explanation());
                   }
                 }));
-  }
-
-  /**
-   * Proposes a change again and again, until it has taken effect or is no longer needed.
-   *
-   * @param caller the calling shard, on which {@code isWanted} is asked before each attempt
-   */
-  public void proposeWhile(BooleanSupplier isWanted, MetadataChange change, Shard caller) {
-    proposeWhile(isWanted, change, caller, Backoff.afterRefusal(environment.random()));
-  }
-
-  private void proposeWhile(
-      BooleanSupplier isWanted, MetadataChange change, Shard caller, Backoff backoff) {
-    if (isWanted.getAsBoolean()) {
-      Runnable again = () -> proposeWhile(isWanted, change, caller, backoff);
-      change(
-          change,
-          environment.clock().nanos() + patienceNanos(PROPOSAL_NANOS),
-          Answer.ended(() -> caller.schedule(backoff.nextNanos(), again)));
-    }
   }
 
   @Override

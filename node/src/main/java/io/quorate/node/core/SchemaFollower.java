@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
  * Creates, alters, truncates and drops the tables of the storage engine according to the metadata.
  * Called with each new version before requests can see it. Owned by the metadata ring's shard.
  */
-public final class SchemaFollower {
+final class SchemaFollower {
   private static final Logger log = LoggerFactory.getLogger(SchemaFollower.class);
 
   private final StorageEngine engine;
@@ -37,7 +37,7 @@ public final class SchemaFollower {
   /** The metadata that were applied last. */
   private ClusterMetadata known = ClusterMetadata.EMPTY;
 
-  public SchemaFollower(StorageEngine engine, Shard shard, Randomness random) {
+  SchemaFollower(StorageEngine engine, Shard shard, Randomness random) {
     this.engine = engine;
     this.shard = shard;
     this.backoff = Backoff.afterFailure(random);
@@ -49,7 +49,7 @@ public final class SchemaFollower {
    * @param ready called on any thread when new tables can be used and truncated ones are empty;
    *     tables are dropped later
    */
-  public void prepare(ClusterMetadata next, Runnable ready) {
+  void prepare(ClusterMetadata next, Runnable ready) {
     AtomicInteger open = new AtomicInteger(1);
     Runnable oneReady =
         () -> {

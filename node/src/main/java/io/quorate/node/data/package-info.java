@@ -2,6 +2,7 @@
  * This node's part in the data ring: it is a replica, and it coordinates requests.
  *
  * <ul>
+ *   <li>{@code DataParts}: builds the parts of this package.
  *   <li>{@link HintedHandoff}: stores and delivers the hints of this node.
  *   <li>{@link LackingNodes}: the nodes that may lack writes that this node has coordinated.
  * </ul>

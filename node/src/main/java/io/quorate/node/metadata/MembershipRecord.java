@@ -1,7 +1,8 @@
 package io.quorate.node.metadata;
 
+import io.quorate.environment.Answer;
+import io.quorate.environment.Done;
 import java.io.IOException;
-import java.util.function.Consumer;
 
 /**
  * The record on this node's disk that it is a member of its cluster. Only a member may vote in the
@@ -13,8 +14,8 @@ public interface MembershipRecord {
   boolean isMember();
 
   /**
-   * Writes the record, unless this node is leaving the cluster. One of the callbacks is called, on
-   * a background thread.
+   * Writes the record, and answers on a background thread. Does neither if this node is leaving the
+   * cluster.
    */
-  void becomeMember(Runnable done, Consumer<IOException> failed);
+  void becomeMember(Answer<Done, IOException> answer);
 }

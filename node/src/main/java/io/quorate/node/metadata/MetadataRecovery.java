@@ -7,6 +7,7 @@ import io.quorate.environment.Endpoint;
 import io.quorate.environment.Environment;
 import io.quorate.environment.Shard;
 import io.quorate.environment.Timer;
+import io.quorate.node.core.NodeCore;
 import io.quorate.node.core.RaftMetadataRing;
 import io.quorate.raft.PeerId;
 import io.quorate.raft.RaftNode;
@@ -127,27 +128,16 @@ public final class MetadataRecovery {
    */
   public record Refused(String why) implements Outcome {}
 
-  public MetadataRecovery(
-      Environment environment,
-      Shard shard,
-      RaftMetadataRing ring,
-      RaftNode raft,
-      Internode internode,
-      PeerId self,
-      List<Endpoint> seeds,
-      Predicate<UUID> alive) {
-    this.environment = environment;
-    this.shard = shard;
-    this.ring = ring;
-    this.raft = raft;
-    this.internode = internode;
-    this.self = self;
-    this.seeds = seeds;
-    this.alive = alive;
-  }
-
-  /** Registers the message handler. To be called before the messaging starts. */
-  public void handleMessages() {
+  /** Registers a message handler, so it must be created before the messaging starts. */
+  MetadataRecovery(NodeCore node) {
+    this.environment = node.environment();
+    this.shard = node.shard();
+    this.ring = node.ring();
+    this.raft = ring.raft();
+    this.internode = node.internode();
+    this.self = RaftMetadataRing.peer(node.self());
+    this.seeds = node.config().seeds();
+    this.alive = node::isAlive;
     internode.onOneWay(
         Verb.RECOVERY,
         payload -> RecoveryMessage.decode(ByteBufUtil.getBytes(payload)),

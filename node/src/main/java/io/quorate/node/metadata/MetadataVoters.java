@@ -1,12 +1,14 @@
 package io.quorate.node.metadata;
 
-import io.quorate.environment.Environment;
-import io.quorate.environment.Shard;
+import static io.quorate.node.core.Procedure.steps;
+
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.metadata.Transition;
 import io.quorate.node.config.VoterPolicy;
+import io.quorate.node.core.NodeCore;
 import io.quorate.node.core.RaftMetadataRing;
+import io.quorate.node.core.Worker;
 import io.quorate.node.state.NodeService;
 import io.quorate.raft.ConfigurationOutcome;
 import io.quorate.raft.PeerId;
@@ -50,12 +52,10 @@ public final class MetadataVoters implements NodeService {
    */
   private static final long STABLE_NANOS_FOR_FEWER = TimeUnit.SECONDS.toNanos(3);
 
-  private final Environment environment;
-  private final Shard shard;
-  private final RaftMetadataRing ring;
+  private final NodeCore core;
   private final RaftNode raft;
   private final VoterPolicy policy;
-  private boolean changing;
+  private final Worker changes;
 
   /** The latest choice, and the time since when it is unchanged. */
   private Set<PeerId> considered = Set.of();
@@ -65,43 +65,32 @@ public final class MetadataVoters implements NodeService {
   /** Since when the leader misses each voter, on the environment's monotonic clock. */
   private final Map<PeerId, Long> missedSinceNanos = new TreeMap<>();
 
-  public MetadataVoters(
-      Environment environment,
-      Shard shard,
-      RaftMetadataRing ring,
-      RaftNode raft,
-      VoterPolicy policy) {
-    this.environment = environment;
-    this.shard = shard;
-    this.ring = ring;
-    this.raft = raft;
-    this.policy = policy;
+  MetadataVoters(NodeCore core) {
+    this.core = core;
+    this.raft = core.ring().raft();
+    this.policy = core.config().voterPolicy();
+    this.changes = core.worker();
   }
 
   @Override
   public void start() {
     // React at once: a leaving node may be gone within a second.
-    ring.onMetadata(newer -> shard.execute(this::look));
-    lookAgain();
-  }
-
-  private void lookAgain() {
-    look();
-    shard.schedule(CHECK_INTERVAL_NANOS, this::lookAgain);
+    core.onMetadata(this::look);
+    changes.every(CHECK_INTERVAL_NANOS, this::look);
   }
 
   private void look() {
     RaftStatus status = raft.status();
-    if (status == null || status.role() != RaftRole.LEADER) {
+    if (status.role() != RaftRole.LEADER) {
       missedSinceNanos.clear();
       considered = Set.of();
       return;
     }
-    ClusterMetadata metadata = ring.metadata();
+    ClusterMetadata metadata = core.metadata();
     Set<PeerId> followers = followers(status);
     Set<PeerId> current = new TreeSet<>(status.voters());
     Set<PeerId> lost = lost(metadata, current, followers);
-    if (changing || !status.outgoingVoters().isEmpty()) {
+    if (!changes.isIdle() || !status.outgoingVoters().isEmpty()) {
       return;
     }
     Set<PeerId> leaving = leaving(metadata);
@@ -138,7 +127,7 @@ public final class MetadataVoters implements NodeService {
     present.retainAll(followers);
     missedSinceNanos.keySet().retainAll(voters);
     missedSinceNanos.keySet().removeAll(present);
-    long now = environment.clock().nanos();
+    long now = core.clock().nanos();
     long patienceNanos = TimeUnit.MILLISECONDS.toNanos(policy.patienceMillis());
     Set<PeerId> lost = new TreeSet<>();
     for (PeerId voter : voters) {
@@ -166,11 +155,11 @@ public final class MetadataVoters implements NodeService {
   }
 
   private void consider(Set<PeerId> wanted, long stableNanos) {
-    long now = environment.clock().nanos();
+    long now = core.clock().nanos();
     if (!wanted.equals(considered)) {
       considered = wanted;
       consideredSinceNanos = now;
-      shard.schedule(stableNanos, this::look);
+      core.shard().schedule(stableNanos, this::look);
     } else if (now - consideredSinceNanos >= stableNanos) {
       considered = Set.of();
       change(wanted);
@@ -178,27 +167,29 @@ public final class MetadataVoters implements NodeService {
   }
 
   private void change(Set<PeerId> wanted) {
-    changing = true;
-    raft.changeVoters(
-        wanted,
-        environment.clock().nanos() + PATIENCE_NANOS,
-        outcome -> {
-          changing = false;
-          switch (outcome) {
-            case ConfigurationOutcome.Changed changed ->
-                log.info("the voters of the metadata ring are now {}", wanted);
-            case ConfigurationOutcome.Refused refused ->
-                log.info(
-                    "cannot change the voters of the metadata ring to {} yet: {}",
-                    wanted,
-                    refused.reason());
-            case ConfigurationOutcome.Unknown unknown ->
-                log.info(
-                    "the outcome of changing the voters of the metadata ring to {} is unknown;"
-                        + " checking again",
-                    wanted);
-          }
-        });
+    long deadlineNanos = core.clock().nanos() + PATIENCE_NANOS;
+    changes.start(
+        steps()
+            .<ConfigurationOutcome>receive(
+                outcome -> raft.changeVoters(wanted, deadlineNanos, outcome::accept),
+                outcome -> steps().run(() -> report(wanted, outcome))));
+  }
+
+  private static void report(Set<PeerId> wanted, ConfigurationOutcome outcome) {
+    switch (outcome) {
+      case ConfigurationOutcome.Changed changed ->
+          log.info("the voters of the metadata ring are now {}", wanted);
+      case ConfigurationOutcome.Refused refused ->
+          log.info(
+              "cannot change the voters of the metadata ring to {} yet: {}",
+              wanted,
+              refused.reason());
+      case ConfigurationOutcome.Unknown unknown ->
+          log.info(
+              "the outcome of changing the voters of the metadata ring to {} is unknown;"
+                  + " checking again",
+              wanted);
+    }
   }
 
   /** Returns the nodes that will have left the cluster after the current changes of ownership. */

@@ -1,17 +1,21 @@
 package io.quorate.node.metadata;
 
+import static io.quorate.node.core.Procedure.NOTHING;
+import static io.quorate.node.core.Procedure.fail;
+import static io.quorate.node.core.Procedure.steps;
+
+import io.quorate.coordinator.internode.ReplicaRefusal;
 import io.quorate.coordinator.lock.HeldIntent;
 import io.quorate.coordinator.paxos.SerialService;
-import io.quorate.environment.Answer;
-import io.quorate.environment.Done;
-import io.quorate.environment.Environment;
-import io.quorate.environment.Shard;
 import io.quorate.metadata.ClusterMetadata;
+import io.quorate.metadata.MetadataChange;
 import io.quorate.metadata.MetadataChange.TransactionChange;
 import io.quorate.metadata.TransactionPause;
 import io.quorate.metadata.schema.TableMetadata;
+import io.quorate.node.core.NodeCore;
+import io.quorate.node.core.Procedure;
 import io.quorate.node.core.RaftMetadataRing;
-import io.quorate.node.state.Lifecycle;
+import io.quorate.node.core.Worker;
 import io.quorate.node.state.NodeService;
 import java.util.List;
 import java.util.Map;
@@ -20,8 +24,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
-import java.util.function.Predicate;
+import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -51,14 +54,9 @@ public final class PauseMember implements NodeService {
   /** An intent of this age would probably outlast a pause. */
   private static final long BLOCKED_NANOS = TimeUnit.SECONDS.toNanos(3);
 
-  private final Environment environment;
-  private final Shard shard;
-  private final UUID hostId;
-  private final Lifecycle life;
-  private final RaftMetadataRing ring;
+  private final NodeCore node;
+  private final Worker worker;
   private final SerialService serial;
-  private final Predicate<UUID> isAlive;
-  private final BooleanSupplier isLeader;
 
   /** The pauses in force, by number, with the last step for which this node has begun to drain. */
   private final Map<Long, Long> drainedSteps = new TreeMap<>();
@@ -69,76 +67,54 @@ public final class PauseMember implements NodeService {
   /** The number of the last such pause. */
   private long slowPause = -1;
 
-  /**
-   * @param isAlive true for this node too
-   */
-  public PauseMember(
-      Environment environment,
-      UUID hostId,
-      Lifecycle life,
-      RaftMetadataRing ring,
-      SerialService serial,
-      Predicate<UUID> isAlive,
-      BooleanSupplier isLeader) {
-    this.environment = environment;
-    this.shard = environment.shards().get(0);
-    this.hostId = hostId;
-    this.life = life;
-    this.ring = ring;
+  public PauseMember(NodeCore node, SerialService serial) {
+    this.node = node;
+    this.worker = node.worker();
     this.serial = serial;
-    this.isAlive = isAlive;
-    this.isLeader = isLeader;
   }
 
   @Override
   public void start() {
-    ring.onMetadata(newer -> {
-      if (!newer.transactions().pauses().isEmpty()) {
-        shard.execute(this::look);
-      }
-    });
+    node.ring()
+        .onMetadata(newer -> {
+          if (!newer.transactions().pauses().isEmpty()) {
+            node.shard().execute(this::look);
+          }
+        });
     look();
   }
 
   private void look() {
-    for (TransactionPause pause : ring.metadata().transactions().pauses()) {
+    for (TransactionPause pause : node.metadata().transactions().pauses()) {
       if (!pause.isInForce()) {
         continue;
       }
       Long drained = drainedSteps.put(pause.number(), pause.stepEpoch());
       if (drained == null) {
-        watch(pause.number(), environment.clock().nanos());
+        worker.start(watch(pause.number(), node.clock().nanos()));
       }
       boolean isNewStep = drained == null || drained != pause.stepEpoch();
       if (isNewStep && pause.step() == TransactionPause.Step.DRAINING) {
-        drain(pause);
+        // Before its report, this node must refuse the proposals from before the pause, also those
+        // that wait on a shard, and also after a restart.
+        worker.start(node.settle().run(() -> whenEmpty(pause, () -> report(pause))));
       }
     }
   }
 
-  /**
-   * Reports when the lists are empty. Before that, this node must refuse the proposals from before
-   * the pause, also those that wait on a shard, and also after a restart.
-   */
-  private void drain(TransactionPause pause) {
-    Runnable poll = () -> whenEmpty(pause, () -> report(pause));
-    ring.whenDurable(() -> environment.shards().afterAllTwice(() -> shard.execute(poll)));
-  }
-
   /** Returns whether a pause is still at its step, and waits for this node. */
   public boolean isAwaited(TransactionPause pause) {
-    return !life.isDraining()
-        && ring.metadata().transactions().pauses().stream()
+    return !node.life().isDraining()
+        && node.metadata().transactions().pauses().stream()
             .filter(now -> now.number() == pause.number() && now.stepEpoch() == pause.stepEpoch())
-            .anyMatch(now -> now.awaited().contains(hostId));
+            .anyMatch(now -> now.awaited().contains(node.hostId()));
   }
 
   /** Reports that this node has completed the step of a pause, if the pause waits for that. */
   public void report(TransactionPause pause) {
-    ring.proposeWhile(
-        () -> isAwaited(pause),
-        new TransactionChange.Report(pause.number(), pause.stepEpoch(), hostId),
-        shard);
+    MetadataChange report =
+        new TransactionChange.Report(pause.number(), pause.stepEpoch(), node.hostId());
+    worker.start(node.proposeWhile(() -> isAwaited(pause), report));
   }
 
   /**
@@ -146,85 +122,76 @@ public final class PauseMember implements NodeService {
    * the pause stops waiting for this node before.
    */
   public void whenEmpty(TransactionPause pause, Runnable then) {
-    if (!isAwaited(pause)) {
-      return;
-    }
-    Runnable again = () -> shard.schedule(POLL_NANOS, () -> whenEmpty(pause, then));
-    intents(
-        pause,
-        Answer.of(
-            held -> (held.isEmpty() ? then : again).run(),
-            why -> again.run())); // the pause expires if the registers stay unreadable
+    worker.start(
+        withIntents(pause, held -> held.isEmpty() ? NOTHING : fail("there are intents"))
+            // The pause expires if the registers stay unreadable.
+            .retry(() -> POLL_NANOS, _ -> {})
+            .run(then)
+            .onlyWhile(() -> isAwaited(pause)));
   }
 
   /** Fails with the reason if a pause would not drain, and would hold up clients in vain. */
-  public void checkUnblocked(TransactionPause pause, Answer<Done, String> answer) {
-    long blockedNanos = Math.max(BLOCKED_NANOS, ring.patienceNanos(0) / 3);
-    intents(
+  public Procedure checkUnblocked(TransactionPause pause) {
+    long blockedNanos = Math.max(BLOCKED_NANOS, node.ring().patienceNanos(0) / 3);
+    return withIntents(
         pause,
-        Answer.of(
-            held -> {
-              if (held.stream().anyMatch(each -> each.ageNanos() > blockedNanos)) {
-                answer.failed("a transaction is blocked; see 'nodetool transactions'");
-              } else {
-                answer.succeeded(Done.DONE);
-              }
-            },
-            answer::failed));
+        held ->
+            held.stream().anyMatch(each -> each.ageNanos() > blockedNanos)
+                ? fail("a transaction is blocked; see 'nodetool transactions'")
+                : NOTHING);
   }
 
-  private void intents(TransactionPause pause, Answer<List<HeldIntent>, String> answer) {
-    Answer<List<HeldIntent>, String> back = answer.on(shard);
-    serial.intents(
-        Answer.of(
-            all -> back.succeeded(all.stream().filter(each -> isPaused(pause, each)).toList()),
-            refusal -> back.failed(refusal.why())));
+  private Procedure withIntents(
+      TransactionPause pause, Function<List<HeldIntent>, Procedure> next) {
+    return steps()
+        .<List<HeldIntent>, ReplicaRefusal>ask(
+            serial::intents,
+            ReplicaRefusal::why,
+            all -> next.apply(all.stream().filter(each -> isPaused(pause, each)).toList()));
   }
 
   private boolean isPaused(TransactionPause pause, HeldIntent intent) {
-    TableMetadata table = ring.metadata().table(intent.partition().table());
+    TableMetadata table = node.metadata().table(intent.partition().table());
     return table != null && pause.covers(table);
   }
 
   /** Follows a pause until it ends. Each node does so, because it may become the leader. */
-  private void watch(long number, long seenNanos) {
-    ClusterMetadata metadata = ring.metadata();
+  private Procedure watch(long number, long seenNanos) {
+    ClusterMetadata metadata = node.metadata();
     TransactionPause pause =
         metadata.transactions().pauses().stream()
             .filter(each -> each.number() == number && each.isInForce())
             .findAny()
             .orElse(null);
-    if (pause == null || life.isDraining()) {
+    if (pause == null || node.life().isDraining()) {
       drainedSteps.remove(number);
       slowSnapshots = number == slowPause ? slowSnapshots + 1 : 0;
-      return;
+      return NOTHING;
     }
-    Runnable again = () -> shard.schedule(WATCH_NANOS, () -> watch(number, seenNanos));
-    long nowNanos = environment.clock().nanos();
+    Procedure again = steps().sleep(WATCH_NANOS).then(() -> watch(number, seenNanos));
+    long nowNanos = node.clock().nanos();
     SortedSet<UUID> down = new TreeSet<>(pause.awaited());
-    down.removeIf(isAlive);
+    down.removeIf(node::isAlive);
     boolean leavesOut = pause.step() == TransactionPause.Step.DRAINING && !down.isEmpty();
     long limitNanos =
         down.isEmpty() || leavesOut
-            ? ring.patienceNanos(MAX_PAUSE_NANOS)
+            ? node.ring().patienceNanos(MAX_PAUSE_NANOS)
             : MAX_PAUSE_FOR_DOWN_NANOS;
     boolean awaitsSnapshots = pause.step() == TransactionPause.Step.DRAINED && down.isEmpty();
     limitNanos <<= awaitsSnapshots ? Math.min(slowSnapshots, MAX_DOUBLINGS) : 0;
     boolean isOverdue = nowNanos - seenNanos >= limitNanos;
     // The next leader must know this too, although it may have seen the pause later.
     slowPause = awaitsSnapshots && nowNanos - seenNanos >= limitNanos / 2 ? number : slowPause;
-    if (!isLeader.getAsBoolean() || !(isOverdue || leavesOut)) {
-      again.run();
-      return;
+    if (!node.ring().isLeader() || !(isOverdue || leavesOut)) {
+      return again;
     }
     if (isOverdue) {
       log.warn("a pause of transactions expires; it has waited for {}", pause.awaited());
     }
-    ring.change(
-        isOverdue
-            ? new TransactionChange.Expire(number)
-            : new TransactionChange.LeaveOut(number, down),
-        nowNanos + MAX_PAUSE_NANOS,
-        Answer.ended(again));
+    return node.offer(
+            isOverdue
+                ? new TransactionChange.Expire(number)
+                : new TransactionChange.LeaveOut(number, down))
+        .then(again);
   }
 }

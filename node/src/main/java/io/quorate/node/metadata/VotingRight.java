@@ -1,12 +1,14 @@
 package io.quorate.node.metadata;
 
+import static io.quorate.node.core.Procedure.steps;
+
 import io.quorate.environment.Backoff;
-import io.quorate.environment.Environment;
-import io.quorate.environment.FileFailure;
-import io.quorate.environment.Shard;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.NodeInfo;
+import io.quorate.node.core.NodeCore;
+import io.quorate.node.core.Procedure;
 import io.quorate.node.core.RaftMetadataRing;
+import io.quorate.node.core.Worker;
 import io.quorate.raft.PeerId;
 import io.quorate.raft.RaftNode;
 import io.quorate.raft.RaftStatus;
@@ -29,11 +31,10 @@ public final class VotingRight {
   private static final Logger log = LoggerFactory.getLogger(VotingRight.class);
   private static final long LOOK_AGAIN_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
-  private final Environment environment;
-  private final Shard shard;
+  private final NodeCore core;
+  private final Worker settling;
   private final NodeInfo self;
   private final boolean isReplacement;
-  private final boolean isAlone;
   private final List<PeerId> firstVoters;
   private final MembershipRecord record;
   private final RaftMetadataRing ring;
@@ -46,43 +47,33 @@ public final class VotingRight {
   private boolean isEligible;
 
   private volatile @Nullable RingBootstrap bootstrap;
-  private boolean isSettling;
 
   /**
-   * @param isReplacement whether this node takes the place of a dead one
-   * @param isAlone whether no other node can ever have reached this one
    * @param firstVoters the configured voters, which form the ring
    * @param liveMembers returns the other nodes that are alive according to gossip
    */
-  public VotingRight(
-      Environment environment,
-      Shard shard,
-      NodeInfo self,
-      boolean isReplacement,
-      boolean isAlone,
+  VotingRight(
+      NodeCore core,
       List<PeerId> firstVoters,
       MembershipRecord record,
-      RaftMetadataRing ring,
-      RaftNode raft,
       MetadataRecovery recovery,
       Supplier<Set<PeerId>> liveMembers) {
-    this.environment = environment;
-    this.shard = shard;
-    this.self = self;
-    this.isReplacement = isReplacement;
-    this.isAlone = isAlone;
+    this.core = core;
+    this.settling = core.worker();
+    this.self = core.self();
+    this.isReplacement = core.config().replaceNode() != null;
     this.firstVoters = firstVoters;
     this.record = record;
-    this.ring = ring;
-    this.raft = raft;
+    this.ring = core.ring();
+    this.raft = ring.raft();
     this.recovery = recovery;
     this.liveMembers = liveMembers;
-    this.backoff = Backoff.afterFailure(environment.random());
+    this.backoff = Backoff.afterFailure(core.environment().random());
   }
 
   /** Starts to update the right to vote when the metadata change. */
   public void follow() {
-    ring.onNodes(metadata -> shard.execute(this::updateVote));
+    ring.onNodes(metadata -> core.shard().execute(this::updateVote));
     isEligible = record.isMember();
     updateVote();
   }
@@ -93,7 +84,7 @@ public final class VotingRight {
    */
   public void logLoaded() {
     updateVote();
-    if (isAlone && !isEligible) {
+    if (core.config().isAlone() && !isEligible) {
       settle();
       return;
     }
@@ -101,7 +92,12 @@ public final class VotingRight {
     if (!isEligible && !isReplacement && others.remove(RaftMetadataRing.peer(self))) {
       RingBootstrap begun =
           new RingBootstrap(
-              shard, environment.random(), recovery, others, liveMembers, this::settle);
+              core.shard(),
+              core.environment().random(),
+              recovery,
+              others,
+              liveMembers,
+              this::settle);
       bootstrap = begun;
       begun.start();
     }
@@ -120,17 +116,17 @@ public final class VotingRight {
    * Waits until the leader has given this node's vote to another node, so that the ring does not
    * count on a node that has left.
    *
-   * @param deadlineNanos on the monotonic clock; {@code then} runs at the latest at this time
+   * @param deadlineNanos on the monotonic clock; the wait ends at the latest at this time
    */
-  public void whenVoteTransferred(long deadlineNanos, Runnable then) {
+  public Procedure awaitVoteTransfer(long deadlineNanos) {
+    return steps()
+        .until(() -> !isVoter() || core.clock().nanos() - deadlineNanos >= 0, LOOK_AGAIN_NANOS);
+  }
+
+  private boolean isVoter() {
     RaftStatus status = raft.status();
-    PeerId peer = status.self();
-    boolean mayVote = status.voters().contains(peer) || status.outgoingVoters().contains(peer);
-    if (!mayVote || environment.clock().nanos() - deadlineNanos >= 0) {
-      then.run();
-    } else {
-      shard.schedule(LOOK_AGAIN_NANOS, () -> whenVoteTransferred(deadlineNanos, then));
-    }
+    return status.voters().contains(status.self())
+        || status.outgoingVoters().contains(status.self());
   }
 
   /**
@@ -158,24 +154,15 @@ public final class VotingRight {
 
   /** Enables voting permanently. Recorded on disk before the first vote. */
   private void settle() {
-    if (isSettling) {
-      return;
+    if (settling.isIdle() && !isEligible) {
+      settling.start(
+          steps()
+              .io(record::becomeMember)
+              .retry(backoff::nextNanos, why -> log.error("this node cannot vote yet: {}", why))
+              .run(() -> {
+                isEligible = true;
+                updateVote();
+              }));
     }
-    isSettling = true;
-    record.becomeMember(
-        () ->
-            shard.execute(() -> {
-              isEligible = true;
-              updateVote();
-            }),
-        failure -> {
-          log.error("this node cannot vote yet: {}", FileFailure.describe(failure));
-          shard.schedule(
-              backoff.nextNanos(),
-              () -> {
-                isSettling = false;
-                settle();
-              });
-        });
   }
 }

@@ -2,6 +2,7 @@
  * This node's member of the metadata ring, and its right to vote.
  *
  * <ul>
+ *   <li>{@code MetadataParts}: builds the parts of this package.
  *   <li>{@link io.quorate.node.metadata.RingEvents}: logs the events of the ring, and tells the
  *       node when its member has started or failed.
  *   <li>{@link io.quorate.node.metadata.PauseMember}: drains the intents of this node while

@@ -4,6 +4,7 @@ import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.node.api.OverviewAnswers.KeyspaceAvailability;
 import io.quorate.node.api.OverviewAnswers.WhatWorks;
+import io.quorate.node.core.NodeCore;
 import io.quorate.node.core.RaftMetadataRing;
 import io.quorate.raft.PeerId;
 import io.quorate.raft.RaftStatus;
@@ -19,11 +20,11 @@ import org.jspecify.annotations.Nullable;
  * until a node or a replica changes. Owned by the thread of {@link ProblemWatch}.
  */
 public final class AvailabilityWatch {
-  private final AdministeredNode node;
+  private final NodeCore node;
   private @Nullable Availability last;
   private List<KeyspaceAvailability> keyspaces = List.of();
 
-  public AvailabilityWatch(AdministeredNode node) {
+  public AvailabilityWatch(NodeCore node) {
     this.node = node;
   }
 
@@ -47,7 +48,7 @@ public final class AvailabilityWatch {
       keyspaces = current.keyspaces();
     }
     last = current;
-    String obstacle = schemaObstacle(node.raft().status(), up);
+    String obstacle = schemaObstacle(node.ring().raft().status(), up);
     return new WhatWorks(
         datacenter,
         keyspaces,

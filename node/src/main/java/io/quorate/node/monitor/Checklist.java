@@ -13,6 +13,7 @@ import io.quorate.node.api.CheckupAnswers.NodeCheckup;
 import io.quorate.node.api.OverviewAnswers.SeenProblem;
 import io.quorate.node.config.NodeConfig;
 import io.quorate.node.config.TlsConfig;
+import io.quorate.node.core.NodeCore;
 import io.quorate.node.state.Problem;
 import io.quorate.sstable.commitlog.SyncMode;
 import java.util.ArrayList;
@@ -56,13 +57,13 @@ public final class Checklist {
    * @param ofMachine the problems of its machine; null if they are unknown
    */
   public static NodeCheckup ofNode(
-      AdministeredNode node, List<Problem> alerts, @Nullable List<Problem> ofMachine) {
+      NodeCore node, StorageWatch watch, List<Problem> alerts, @Nullable List<Problem> ofMachine) {
     Checklist list = new Checklist();
     list.problems.addAll(alerts);
     list.problems.addAll(Objects.requireNonNullElse(ofMachine, List.of()));
     NodeConfig config = node.config();
     list.checkSecurity(config);
-    list.checkStorage(config, node.watch());
+    list.checkStorage(config, watch);
     return new NodeCheckup(
         ofMachine != null,
         config.seeds().stream().map(Endpoint::toString).distinct().sorted().toList(),

@@ -7,7 +7,9 @@ import io.quorate.metadata.NodeInfo;
 import io.quorate.node.api.OverviewAnswers.Advice;
 import io.quorate.node.api.OverviewAnswers.StatementList;
 import io.quorate.node.api.OverviewAnswers.StatementLoad;
+import io.quorate.node.clients.Clients;
 import io.quorate.node.clients.StatementTotals;
+import io.quorate.node.core.NodeCore;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HexFormat;
@@ -47,7 +49,8 @@ public final class ClusterStatements {
           "many tombstones",
           "The reads pass more deleted rows than live ones. Start at the first row that still exists, or begin a new partition each hour or day.");
 
-  private final AdministeredNode node;
+  private final NodeCore node;
+  private final Clients clients;
   private final Executor thread;
 
   /** The answer of one node. */
@@ -56,8 +59,9 @@ public final class ClusterStatements {
   /**
    * @param thread adds the totals, which would take too long for a shard
    */
-  public ClusterStatements(AdministeredNode node, Executor thread) {
+  public ClusterStatements(NodeCore node, Clients clients, Executor thread) {
     this.node = node;
+    this.clients = clients;
     this.thread = thread;
   }
 
@@ -69,10 +73,9 @@ public final class ClusterStatements {
   public void askShards(Consumer<ReportedStatements> done) {
     int nodes = Math.max(1, node.metadata().members().size());
     int limit = Math.clamp(MAX_OF_ALL_NODES / nodes, MIN_OF_NODE, MAX_LISTED);
-    node.clients()
-        .statements(totals ->
-            thread.execute(
-                () -> done.accept(new ReportedStatements(StatementTotals.merge(totals, limit)))));
+    clients.statements(totals ->
+        thread.execute(
+            () -> done.accept(new ReportedStatements(StatementTotals.merge(totals, limit)))));
   }
 
   /** Adds the answers of the nodes. */

@@ -1,5 +1,6 @@
 package io.quorate.node.monitor;
 
+import io.quorate.coordinator.internode.ClusterClock;
 import io.quorate.environment.Clock;
 import io.quorate.environment.Endpoint;
 import io.quorate.environment.Environment;
@@ -16,6 +17,7 @@ import io.quorate.node.api.HistoryAnswers.Span;
 import io.quorate.node.clients.MetadataEvents;
 import io.quorate.node.clients.RequestStats;
 import io.quorate.node.config.ReleaseVersion;
+import io.quorate.node.core.NodeCore;
 import io.quorate.node.history.EventKind;
 import io.quorate.node.history.Metric;
 import io.quorate.node.history.NodeHistory;
@@ -52,7 +54,8 @@ public final class HistoryRecorder {
   private final Clock clock;
   private final Shard shard;
   private final Executor thread;
-  private final AdministeredNode node;
+  private final NodeParts parts;
+  private final NodeCore node;
   private final ProblemWatch problems;
   private final NodeHistory history;
 
@@ -65,27 +68,28 @@ public final class HistoryRecorder {
   private Set<String> lastProblems = Set.of();
 
   public HistoryRecorder(
-      Environment environment, AdministeredNode node, ProblemWatch problems, NodeHistory history) {
+      Environment environment, NodeParts parts, ProblemWatch problems, NodeHistory history) {
     this.clock = environment.clock();
     this.shard = environment.shards().get(0);
     this.thread = problems.thread();
-    this.node = node;
+    this.parts = parts;
+    this.node = parts.core();
     this.problems = problems;
     this.history = history;
-    this.workLog = new WorkLog(node.tasks(), node.watch().reports(), node::tableName);
-    this.lastTotals = LoadTotals.of(node, clock.nanos());
+    this.workLog = new WorkLog(node.tasks(), parts.watch().reports(), node::tableName);
+    this.lastTotals = LoadTotals.of(node, parts.clients().server(), clock.nanos());
   }
 
   /**
    * Returns the wall time, corrected by its distance from the clocks of the other nodes. So the
    * samples of a node with a wrong clock fit those of the others. Safe for any thread.
    */
-  public static long nowMillis(Clock clock, AdministeredNode node) {
-    return clock.wallMicros() / 1_000 - Math.round(node.clock().offsetSeconds() * 1_000);
+  public static long nowMillis(Clock clock, ClusterClock cluster) {
+    return clock.wallMicros() / 1_000 - Math.round(cluster.offsetSeconds() * 1_000);
   }
 
   private long nowMillis() {
-    return nowMillis(clock, node);
+    return nowMillis(clock, parts.data().clock());
   }
 
   /** Begins to record. To be called before gossip and the metadata ring start. */
@@ -111,7 +115,7 @@ public final class HistoryRecorder {
   /** Records that this node has learned the leader of a term. */
   public void elected(PeerId leader, long term) {
     // A node that starts learns of an election that may be old.
-    if (node.life().isNormal() || leader.equals(node.raft().status().self())) {
+    if (node.life().isNormal() || leader.equals(node.ring().raft().status().self())) {
       String host = Endpoint.parse(leader.toString(), Endpoint.INTERNODE_PORT).brief();
       String text = host + " leads the metadata ring in term " + term;
       history.addRingEvent(nowMillis(), EventKind.ELECTION, text, new Span(term, term));
@@ -141,7 +145,7 @@ public final class HistoryRecorder {
   }
 
   private void sample() {
-    Load load = new Load(lastTotals, LoadTotals.of(node, clock.nanos()));
+    Load load = new Load(lastTotals, LoadTotals.of(node, parts.clients().server(), clock.nanos()));
     long compactedBytes = node.engine().maintenance().stats().writtenBytes();
     long newlyCompacted = compactedBytes - lastCompactedBytes;
     double cpuSeconds = ProcessMetrics.cpuSeconds();
@@ -168,14 +172,16 @@ public final class HistoryRecorder {
       case READ_P99_MICROS -> Math.ceil(load.reads().percentile(0.99));
       case WRITE_P50_MICROS -> Math.ceil(load.writes().percentile(0.5));
       case WRITE_P99_MICROS -> Math.ceil(load.writes().percentile(0.99));
-      case CONNECTIONS -> node.clients().connectionCount();
+      case CONNECTIONS -> parts.clients().server().connectionCount();
       case HINTS ->
-          node.hints().stats().targets().stream().mapToDouble(HintStats.Target::hints).sum();
+          parts.data().hints().stats().targets().stream()
+              .mapToDouble(HintStats.Target::hints)
+              .sum();
       case PENDING_COMPACTIONS -> node.engine().maintenance().stats().pending();
       case COMPACTED_BYTES_PER_SECOND -> load.perSecond(compactedBytes);
-      case SSTABLE_BYTES -> (double) node.watch().metrics().tableBytes();
+      case SSTABLE_BYTES -> (double) parts.watch().metrics().tableBytes();
       case DISK_USED_SHARE -> {
-        double usable = node.watch().space().usableShare();
+        double usable = parts.watch().space().usableShare();
         yield Double.isNaN(usable) ? 0 : 1 - usable;
       }
       case HEAP_USED_BYTES -> (double) Metrics.usedHeap();

@@ -4,6 +4,7 @@ import io.quorate.cql.request.RequestKind;
 import io.quorate.environment.Histogram;
 import io.quorate.node.clients.Clients;
 import io.quorate.node.clients.RequestStats;
+import io.quorate.node.core.NodeCore;
 import io.quorate.sstable.StorageEngine;
 import io.quorate.sstable.table.TableUse;
 import java.util.Arrays;
@@ -35,8 +36,7 @@ record LoadTotals(
     long logSyncs,
     long logSyncNanos) {
 
-  static LoadTotals of(AdministeredNode node, long nowNanos) {
-    Clients clients = node.clients();
+  static LoadTotals of(NodeCore node, Clients clients, long nowNanos) {
     List<RequestStats> all =
         clients.shardStats().stream()
             .flatMap(shard ->

@@ -14,6 +14,7 @@ import io.quorate.hintedhandoff.HintStats;
 import io.quorate.hintedhandoff.HintStats.Target;
 import io.quorate.metadata.KeptBackup;
 import io.quorate.node.canary.CanaryReport;
+import io.quorate.node.core.NodeCore;
 import io.quorate.raft.RaftStatus;
 import io.quorate.sstable.EngineStatus;
 import io.quorate.sstable.StorageMetrics;
@@ -29,14 +30,19 @@ import java.util.function.ToLongFunction;
 public final class Metrics {
   private final PrometheusMeterRegistry registry =
       new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
-  private final AdministeredNode node;
+  private final NodeParts parts;
+  private final NodeCore node;
   private final Environment environment;
 
-  public Metrics(AdministeredNode node, ProblemWatch problems, Environment environment) {
+  public Metrics(NodeParts parts, ProblemWatch problems, Environment environment) {
 
-    this.node = node;
+    this.parts = parts;
+    this.node = parts.core();
     this.environment = environment;
-    gauge("quorate.ready", "1 if the node serves clients, otherwise 0", n -> n.isServing() ? 1 : 0);
+    gauge(
+        "quorate.ready",
+        "1 if the node serves clients, otherwise 0",
+        _ -> parts.isServing() ? 1 : 0);
     gauge("quorate.nodes.known", "Nodes in the cluster", n -> n.metadata().nodes().size());
     gauge("quorate.nodes.alive", "Nodes that this node sees as up", Metrics::aliveNodes);
     gauge(
@@ -68,25 +74,25 @@ public final class Metrics {
         "quorate.raft.leader.changes",
         "Changes of the Raft leader since the start",
         n -> raft(n).leaderChanges());
-    counter("quorate.hints.stored", "Hints stored", n -> hints(n).stored());
-    counter("quorate.hints.delivered", "Hints delivered", n -> hints(n).delivered());
+    counter("quorate.hints.stored", "Hints stored", _ -> hints().stored());
+    counter("quorate.hints.delivered", "Hints delivered", _ -> hints().delivered());
     counter(
         "quorate.hints.refused",
         "Hints refused, because the node was down for too long or there was no space",
-        n -> hints(n).refused());
+        _ -> hints().refused());
     counter(
         "quorate.hints.expired",
         "Hints that expired before they were delivered",
-        n -> hints(n).expired());
-    gauge("quorate.hints.pending", "Hints that wait for delivery", Metrics::pendingHints);
+        _ -> hints().expired());
+    gauge("quorate.hints.pending", "Hints that wait for delivery", _ -> pendingHints());
     gauge(
         "quorate.hints.oldest.seconds",
         "Age of the oldest hint that waits for delivery; 0 if there is none",
-        n -> oldestHint(n));
+        _ -> oldestHint());
     gauge(
         "quorate.repair.lag.seconds",
         "Time since which the replicas may differ",
-        n -> n.rounds().lagSeconds());
+        _ -> parts.repair().rounds().lagSeconds());
     gauge(
         "quorate.repair.absent.nodes",
         "Nodes that may lack writes, so that tombstones are kept for them",
@@ -94,23 +100,23 @@ public final class Metrics {
     counter(
         "quorate.repair.differences",
         "Token ranges that differed after a replica had missed writes",
-        n -> n.rounds().counters().differences());
+        _ -> parts.repair().rounds().counters().differences());
     counter(
         "quorate.repair.unexpected.differences",
         "Token ranges that differed although no replica was known to lack writes",
-        n -> n.rounds().counters().unexpectedDifferences());
+        _ -> parts.repair().rounds().counters().unexpectedDifferences());
     counter(
         "quorate.repair.compared.bytes",
         "Size of the rows that repair rounds have compared",
-        n -> n.rounds().counters().comparedBytes());
+        _ -> parts.repair().rounds().counters().comparedBytes());
     counter(
         "quorate.reads.mismatches",
         "Reads whose replicas returned different data",
-        n -> n.coordinator().digestMismatches());
+        _ -> parts.data().coordinator().digestMismatches());
     counter(
         "quorate.reads.repairs",
         "Mutations sent to outdated replicas by read repair",
-        n -> n.coordinator().readRepairs());
+        _ -> parts.data().coordinator().readRepairs());
     counter(
         "quorate.messages.dropped",
         "Messages dropped, because a node was unreachable or too slow",
@@ -118,7 +124,7 @@ public final class Metrics {
     gauge(
         "quorate.clock.offset.seconds",
         "Difference of the wall clock from the median of all nodes; positive if it is ahead",
-        n -> n.clock().offsetSeconds());
+        _ -> parts.data().clock().offsetSeconds());
     gauge(
         "quorate.peers.sick",
         "Nodes that the requests of this node avoid although they are up; it may be one of them",
@@ -135,20 +141,24 @@ public final class Metrics {
     gauge(
         "quorate.certificate.expiry.timestamp.seconds",
         "Time at which the certificate of the node or of an issuer expires; 0 if there is none",
-        n -> n.tlsKeys().status().expiresSeconds());
+        _ -> parts.tlsKeys().status().expiresSeconds());
     counter(
         "quorate.logins.failed",
         "Logins that were refused",
-        n -> n.authenticator() == null ? 0 : n.authenticator().failures());
+        _ ->
+            parts.access().authenticator() == null ? 0 : parts.access().authenticator().failures());
     counter(
         "quorate.audit.dropped",
         "Events that are missing in the audit log, because its disk was too slow or has failed",
-        n -> n.audit().dropped());
-    gauge("quorate.connections", "Open CQL connections", n -> n.clients().connectionCount());
+        _ -> parts.access().audit().dropped());
+    gauge(
+        "quorate.connections",
+        "Open CQL connections",
+        _ -> parts.clients().server().connectionCount());
     gauge(
         "quorate.request.memory.bytes",
         "Memory of client requests in progress",
-        n -> n.clients().requestMemory().usedBytes());
+        _ -> parts.clients().server().requestMemory().usedBytes());
     gauge(
         "quorate.background.read.bytes",
         "Memory of vector searches in progress, and of reads that wait for the disk",
@@ -160,13 +170,14 @@ public final class Metrics {
     gauge(
         "quorate.index.bytes",
         "Memory of the indexes and filters of SSTables, without their pages in the block cache",
-        n -> n.watch().metrics().indexBytes());
+        _ -> parts.watch().metrics().indexBytes());
     gauge(
         "quorate.commitlog.set.aside",
         "Damaged parts of the commit log moved to the quarantine since the start",
         n -> n.engine().status().setAsideRecords());
     for (CanaryReport.Result result : CanaryReport.Result.values()) {
-      FunctionCounter.builder("quorate.canaries", node, n -> n.canaries().count(result))
+      FunctionCounter.builder(
+              "quorate.canaries", node, _ -> parts.canaries().report().count(result))
           .tag("result", result.name().toLowerCase(Locale.ROOT))
           .description("Rows that this node has written to test the cluster, by the result")
           .register(registry);
@@ -212,14 +223,16 @@ public final class Metrics {
         "Bytes written by compactions",
         n -> stats(n).writtenBytes());
     gauge("quorate.heap.used.bytes", "Used part of the Java heap", n -> usedHeap());
-    ProcessMetrics.addTo(registry, node.watch());
-    registry.getPrometheusRegistry().register(new RequestMetrics(node.clients().shardStats()));
+    ProcessMetrics.addTo(registry, parts.watch());
+    registry
+        .getPrometheusRegistry()
+        .register(new RequestMetrics(parts.clients().server().shardStats()));
     registry.getPrometheusRegistry().register(new TableMetrics(node));
     registry.getPrometheusRegistry().register(new ProblemMetrics(problems));
   }
 
   private void transactionMetrics(ProblemWatch watch) {
-    TransactionMetrics counts = node.coordinator().serial().transactionMetrics();
+    TransactionMetrics counts = parts.data().coordinator().serial().transactionMetrics();
     Map.of("applied", counts.applied, "unchanged", counts.unchanged, "failed", counts.failed)
         .forEach((result, count) ->
             FunctionCounter.builder("quorate.transactions", count, LongAdder::doubleValue)
@@ -258,7 +271,8 @@ public final class Metrics {
 
   private void diskMetrics() {
     for (Operation operation : Operation.values()) {
-      FunctionCounter.builder("quorate.disk.errors", node, n -> n.watch().files().errors(operation))
+      FunctionCounter.builder(
+              "quorate.disk.errors", node, _ -> parts.watch().files().errors(operation))
           .tag("operation", operation.name().toLowerCase(Locale.ROOT))
           .description("Disk operations that failed for another reason than a full disk")
           .register(registry);
@@ -266,23 +280,23 @@ public final class Metrics {
     counter(
         "quorate.disk.full",
         "Disk operations that failed because the disk was full",
-        n -> n.watch().files().foundFull());
+        _ -> parts.watch().files().foundFull());
     gauge(
         "quorate.disk.usable.bytes",
         "Free space on the disk of the data directory",
-        n -> n.watch().space().usableBytes());
+        _ -> parts.watch().space().usableBytes());
     gauge(
         "quorate.disk.usable.share",
         "Free share of the disk of the data directory, 0 to 1",
-        n -> n.watch().space().usableShare());
+        _ -> parts.watch().space().usableShare());
     counter(
         "quorate.corruptions",
         "Damaged SSTables and parts of the commit log found",
-        n -> n.watch().reports().corruptions());
+        _ -> parts.watch().reports().corruptions());
     gauge(
         "quorate.sstables.quarantined",
         "Damaged SSTables, or parts of them, whose rows cannot be read on this node",
-        n -> damaged(n));
+        _ -> damaged());
     gauge(
         "quorate.writes.refused",
         "1 if the storage refuses writes, otherwise 0",
@@ -290,11 +304,11 @@ public final class Metrics {
     counter(
         "quorate.writes.refusals",
         "Times at which the storage began to refuse writes",
-        n -> n.watch().reports().refusals());
+        _ -> parts.watch().reports().refusals());
     gauge(
         "quorate.commitlog.poisoned",
         "1 if a sync of the commit log failed; writes are refused until a restart",
-        n -> n.watch().reports().isPoisoned() ? 1 : 0);
+        _ -> parts.watch().reports().isPoisoned() ? 1 : 0);
     FunctionTimer.builder(
             "quorate.commitlog.sync",
             node.engine().status(),
@@ -306,20 +320,23 @@ public final class Metrics {
     counter(
         "quorate.storage.work.failed",
         "Flushes and other background tasks that failed",
-        n -> n.watch().reports().failedWork());
+        _ -> parts.watch().reports().failedWork());
     counter(
         "quorate.archive.failures",
         "Failed attempts to archive the commit log",
-        n -> n.archiver().failures());
-    counter("quorate.archive.gaps", "Gaps in the archived commit log", n -> n.archiver().gaps());
+        _ -> parts.backup().archiver().failures());
+    counter(
+        "quorate.archive.gaps",
+        "Gaps in the archived commit log",
+        _ -> parts.backup().archiver().gaps());
     gauge(
         "quorate.archive.lag.seconds",
         "Age of the newest archived part of the commit log; 0 without an archive",
-        n -> n.archiver().lagSeconds());
+        _ -> parts.backup().archiver().lagSeconds());
     gauge(
         "quorate.snapshot.age.seconds",
         "Age of the newest snapshot; NaN if there is none",
-        n -> snapshotAge(n));
+        _ -> snapshotAge());
     gauge(
         "quorate.raft.failed",
         "1 if the node takes no part in the metadata ring, because its disk has failed or is full",
@@ -327,25 +344,25 @@ public final class Metrics {
     counter(
         "quorate.hints.failed",
         "Hints lost because they could not be written to disk",
-        n -> hints(n).failed());
+        _ -> hints().failed());
     gauge(
         "quorate.hints.damaged.bytes",
         "Size of the damaged, lost parts of hint files",
-        n -> hints(n).damagedBytes());
+        _ -> hints().damagedBytes());
   }
 
-  private static int damaged(AdministeredNode node) {
-    StorageMetrics metrics = node.watch().metrics();
+  private int damaged() {
+    StorageMetrics metrics = parts.watch().metrics();
     return metrics.quarantined() + metrics.lost();
   }
 
-  private double snapshotAge(AdministeredNode of) {
-    long newest = of.watch().newestSnapshotMillis();
+  private double snapshotAge() {
+    long newest = parts.watch().newestSnapshotMillis();
     return newest == 0 ? Double.NaN : ageSeconds(newest);
   }
 
-  private double oldestHint(AdministeredNode of) {
-    return hints(of).targets().stream()
+  private double oldestHint() {
+    return hints().targets().stream()
         .filter(target -> target.hints() > 0)
         .mapToLong(Target::oldestMillis)
         .min()
@@ -358,11 +375,11 @@ public final class Metrics {
     return (environment.clock().wallMicros() / 1_000 - createdMillis) / 1_000.0;
   }
 
-  private void gauge(String name, String description, ToDoubleFunction<AdministeredNode> value) {
+  private void gauge(String name, String description, ToDoubleFunction<NodeCore> value) {
     Gauge.builder(name, node, value).description(description).register(registry);
   }
 
-  private void counter(String name, String description, ToDoubleFunction<AdministeredNode> value) {
+  private void counter(String name, String description, ToDoubleFunction<NodeCore> value) {
     FunctionCounter.builder(name, node, value).description(description).register(registry);
   }
 
@@ -371,15 +388,15 @@ public final class Metrics {
     return registry.scrape();
   }
 
-  private static RaftStatus raft(AdministeredNode node) {
-    return node.raft().status();
+  private static RaftStatus raft(NodeCore node) {
+    return node.ring().raft().status();
   }
 
-  private static HintStats hints(AdministeredNode node) {
-    return node.hints().stats();
+  private HintStats hints() {
+    return parts.data().hints().stats();
   }
 
-  private static double aliveNodes(AdministeredNode node) {
+  private static double aliveNodes(NodeCore node) {
     Membership membership = node.membership();
     return node.metadata().nodes().stream()
         .filter(info -> membership.isAlive(info.hostId()))
@@ -390,11 +407,11 @@ public final class Metrics {
     return raft.peers().stream().mapToLong(RaftStatus.PeerStatus::lag).max().orElse(0);
   }
 
-  private static double pendingHints(AdministeredNode node) {
-    return hints(node).targets().stream().mapToLong(HintStats.Target::hints).sum();
+  private double pendingHints() {
+    return hints().targets().stream().mapToLong(HintStats.Target::hints).sum();
   }
 
-  private static CompactionStats stats(AdministeredNode node) {
+  private static CompactionStats stats(NodeCore node) {
     return node.engine().maintenance().stats();
   }
 
@@ -403,7 +420,7 @@ public final class Metrics {
     return runtime.totalMemory() - runtime.freeMemory();
   }
 
-  private static double newestBackup(AdministeredNode node, ToLongFunction<KeptBackup> amount) {
+  private static double newestBackup(NodeCore node, ToLongFunction<KeptBackup> amount) {
     KeptBackup newest = node.metadata().backups().newestWhole();
     return newest == null ? 0 : (double) amount.applyAsLong(newest);
   }

@@ -3,6 +3,7 @@ package io.quorate.node.monitor;
 import io.quorate.environment.Endpoint;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.NodeInfo;
+import io.quorate.metadata.Transition;
 import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.node.api.OverviewAnswers.ClusterOverview;
 import io.quorate.node.api.OverviewAnswers.NodeOverview;
@@ -13,6 +14,7 @@ import io.quorate.node.api.OverviewAnswers.SeenProblem;
 import io.quorate.node.api.OverviewAnswers.TableLoad;
 import io.quorate.node.api.OverviewAnswers.VoterLog;
 import io.quorate.node.api.OverviewAnswers.WaitingHints;
+import io.quorate.node.core.NodeCore;
 import io.quorate.node.state.Alert;
 import io.quorate.node.state.Problem;
 import io.quorate.raft.PeerId;
@@ -36,7 +38,7 @@ import org.jspecify.annotations.Nullable;
  * The metrics of all nodes as one answer. Computed on the thread of {@link ProblemWatch}, because a
  * cluster may have a thousand nodes.
  */
-public record Overview(AdministeredNode node, CollectedAnswers<ReportedMetrics> heard) {
+public record Overview(NodeCore node, CollectedAnswers<ReportedMetrics> heard) {
   private static final int MAX_TABLES = 50;
 
   public ClusterOverview describe(AvailabilityWatch availability) {
@@ -111,7 +113,7 @@ public record Overview(AdministeredNode node, CollectedAnswers<ReportedMetrics> 
     if (metrics != null && !metrics.state().equals("NORMAL")) {
       return metrics.state();
     }
-    return AdministeredNode.ownershipState(metadata, info.hostId(), "UP");
+    return ownershipState(metadata, info.hostId(), "UP");
   }
 
   private long newestIndex() {
@@ -247,7 +249,7 @@ public record Overview(AdministeredNode node, CollectedAnswers<ReportedMetrics> 
 
   /** Describes the metadata ring, as the node with the latest term sees it. */
   private RingOverview ring(ClusterMetadata metadata) {
-    RaftStatus raft = node.raft().status();
+    RaftStatus raft = node.ring().raft().status();
     long term = raft.term();
     PeerId leader = raft.leader();
     for (ReportedMetrics metrics : allMetrics()) {
@@ -280,5 +282,17 @@ public record Overview(AdministeredNode node, CollectedAnswers<ReportedMetrics> 
             .filter(Objects::nonNull)
             .max(Comparator.naturalOrder())
             .orElse(null));
+  }
+
+  /** Returns the state of a node that is joining, leaving or moving; else {@code otherwise}. */
+  public static String ownershipState(ClusterMetadata metadata, UUID hostId, String otherwise) {
+    Transition transition = metadata.transitionOf(hostId);
+    return transition == null
+        ? (metadata.newcomers().containsKey(hostId) ? "JOINING" : otherwise)
+        : switch (transition.kind()) {
+          case JOIN, REPLACE -> "JOINING";
+          case LEAVE, REMOVE -> "LEAVING";
+          case MOVE, REPLICATION, CATCH_UP -> "MOVING";
+        };
   }
 }

@@ -9,13 +9,17 @@ import io.quorate.node.api.OverviewAnswers.Latency;
 import io.quorate.node.api.OverviewAnswers.NodeLoad;
 import io.quorate.node.api.OverviewAnswers.VoterLog;
 import io.quorate.node.api.OverviewAnswers.WaitingHints;
+import io.quorate.node.api.TaskAnswers.Work;
 import io.quorate.node.clients.RequestStats;
 import io.quorate.node.config.ReleaseVersion;
+import io.quorate.node.core.NodeCore;
 import io.quorate.node.monitor.ReportedMetrics.OfTable;
 import io.quorate.raft.RaftStatus;
+import io.quorate.sstable.table.StorageTask;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.Executor;
@@ -31,16 +35,18 @@ public final class OwnMetrics {
   private static final long FRESH_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   private final Clock clock;
-  private final AdministeredNode node;
+  private final NodeParts parts;
+  private final NodeCore node;
   private final ProblemWatch problems;
 
   // Owned by the thread.
   private @Nullable ReportedMetrics last;
   private long lastNanos;
 
-  public OwnMetrics(Clock clock, AdministeredNode node, ProblemWatch problems) {
+  public OwnMetrics(Clock clock, NodeParts parts, ProblemWatch problems) {
     this.clock = clock;
-    this.node = node;
+    this.parts = parts;
+    this.node = parts.core();
     this.problems = problems;
   }
 
@@ -76,8 +82,8 @@ public final class OwnMetrics {
   private ReportedMetrics collect(Map<UUID, Long> memtables) {
     Load load = problems.recentLoad().now();
     List<Load.OfTable> tables = known(load);
-    RaftStatus raft = node.raft().status();
-    StorageWatch.Space space = node.watch().space();
+    RaftStatus raft = node.ring().raft().status();
+    StorageWatch.Space space = parts.watch().space();
     return new ReportedMetrics(
         node.life().state().name(),
         node.engine().status().writeRefusal() != null,
@@ -87,9 +93,9 @@ public final class OwnMetrics {
             load.perSecond(load.errors(RequestStats.OF_CLUSTER)),
             latency(load, load.reads()),
             latency(load, load.writes()),
-            node.watch().metrics().tableBytes(),
+            parts.watch().metrics().tableBytes(),
             tables.stream().mapToLong(table -> memtables.getOrDefault(table.id(), 0L)).sum(),
-            node.clients().connectionCount(),
+            parts.clients().server().connectionCount(),
             space.usableBytes(),
             space.totalBytes()),
         raft.term(),
@@ -101,7 +107,7 @@ public final class OwnMetrics {
         busiest(tables, load, memtables),
         node.tasks().all().stream()
             .filter(task -> !task.isOver())
-            .map(task -> node.describe(task.work()))
+            .map(task -> describe(node, task.work()))
             .toList(),
         hints(),
         problems.all());
@@ -125,7 +131,7 @@ public final class OwnMetrics {
   private List<WaitingHints> hints() {
     long nowMillis = clock.wallMicros() / 1_000;
     List<WaitingHints> all = new ArrayList<>();
-    for (HintStats.Target each : node.hints().stats().targets()) {
+    for (HintStats.Target each : parts.data().hints().stats().targets()) {
       NodeInfo target = node.metadata().member(each.target());
       if (target != null && each.hints() > 0) {
         long ageSeconds = Math.max(0, nowMillis - each.oldestMillis()) / 1_000;
@@ -166,5 +172,16 @@ public final class OwnMetrics {
                 load.perSecond(table.reads() + table.scans()),
                 load.perSecond(table.writes())))
         .toList();
+  }
+
+  /** Returns a task as the admin port shows it. */
+  public static Work describe(NodeCore node, StorageTask task) {
+    String snapshot = task.snapshot();
+    return new Work(
+        task.kind().name().toLowerCase(Locale.ROOT),
+        snapshot == null ? node.tableName(task.tableId()) : snapshot,
+        task.state().name(),
+        task.doneBytes(),
+        task.totalBytes());
   }
 }

@@ -4,6 +4,7 @@ import io.quorate.coordinator.internode.Peers;
 import io.quorate.coordinator.internode.Peers.Link;
 import io.quorate.coordinator.internode.Peers.Trouble;
 import io.quorate.metadata.NodeInfo;
+import io.quorate.node.core.NodeCore;
 import io.quorate.node.state.Alert;
 import io.quorate.node.state.Problem;
 import java.util.ArrayList;
@@ -22,13 +23,13 @@ import java.util.concurrent.TimeUnit;
 final class PeerProblems {
   private static final long LASTING_NANOS = TimeUnit.SECONDS.toNanos(10);
 
-  private final AdministeredNode node;
+  private final NodeCore node;
   private final Peers peers;
 
   /** The nodes that reported a trouble at the last look. */
   private Set<UUID> wereSick = Set.of();
 
-  PeerProblems(AdministeredNode node) {
+  PeerProblems(NodeCore node) {
     this.node = node;
     this.peers = node.internode().peers();
   }

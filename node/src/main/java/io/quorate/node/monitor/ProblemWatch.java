@@ -10,6 +10,7 @@ import io.quorate.metadata.NodeInfo;
 import io.quorate.metadata.schema.InternalTable;
 import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.node.canary.CanaryReport;
+import io.quorate.node.core.NodeCore;
 import io.quorate.node.state.Alert;
 import io.quorate.node.state.NodeState;
 import io.quorate.node.state.Problem;
@@ -55,7 +56,8 @@ public final class ProblemWatch {
 
   private final Environment environment;
   private final Executor thread;
-  private final AdministeredNode node;
+  private final NodeParts parts;
+  private final NodeCore node;
 
   // Owned by the thread.
   private final RecentLoad recentLoad;
@@ -77,16 +79,17 @@ public final class ProblemWatch {
   /** The state at the last call of {@link #look} at which the registers could be read. */
   private volatile TransactionStatus transactions;
 
-  public ProblemWatch(Environment environment, AdministeredNode node) {
+  public ProblemWatch(Environment environment, NodeParts parts) {
     this.environment = environment;
     this.thread = environment.background().serial("metrics");
-    this.node = node;
+    this.parts = parts;
+    this.node = parts.core();
     long now = environment.clock().nanos();
-    this.recentLoad = new RecentLoad(environment.clock(), node);
+    this.recentLoad = new RecentLoad(environment.clock(), node, parts.clients().server());
     this.peerProblems = new PeerProblems(node);
     this.last = recentLoad.now().to();
     this.noCompactionNanos = now;
-    this.transactions = TransactionStatus.none(node);
+    this.transactions = TransactionStatus.none(node, parts.data().serial());
   }
 
   /** Returns the thread that reads the counters. */
@@ -110,7 +113,8 @@ public final class ProblemWatch {
         environment.clock().wallMicros() + FUTURE_MICROS,
         future -> storage.usedPartitions(used -> thread.execute(() -> look(used, future))));
     // Damaged registers are reported as damaged files.
-    TransactionStatus.ask(node, Answer.of(status -> transactions = status, unreadable -> {}));
+    TransactionStatus.ask(
+        node, parts.data().serial(), Answer.of(status -> transactions = status, unreadable -> {}));
   }
 
   private void look(UsedPartitions used, Map<UUID, Long> futureTimestamps) {
@@ -124,7 +128,7 @@ public final class ProblemWatch {
     }
     addLongCompaction(seen, now);
     addLargeData(seen, now);
-    node.backdatedWrites().retain(table -> node.metadata().table(table) != null);
+    parts.clients().backdatedWrites().retain(table -> node.metadata().table(table) != null);
     addFutureTimestamps(seen, futureTimestamps);
 
     Map<String, List<Problem>> byName = new TreeMap<>();
@@ -175,7 +179,7 @@ public final class ProblemWatch {
   /** Updates the guardrails for stored data, and reports the first violation of each table. */
   private void addLargeData(List<Problem> problems, long now) {
     Set<UUID> tables = new HashSet<>();
-    for (Violation each : node.largeData().update(node.metadata(), now)) {
+    for (Violation each : parts.clients().largeData().update(node.metadata(), now)) {
       if (tables.size() < MAX_NAMED_TABLES && tables.add(each.table().id())) {
         problems.add(Alert.LARGE_DATA.because(each.problem()));
       }
@@ -213,46 +217,46 @@ public final class ProblemWatch {
 
   /** Reports an error of the disk for an hour, because such errors may be rare. */
   private void addDiskErrors(long now) {
-    long errors = node.watch().files().errors();
+    long errors = parts.watch().files().errors();
     if (errors > lastDiskErrors) {
       Problem problem =
           Alert.DISK_ERRORS.because(
-              "an operation of the disk has failed: " + node.watch().files().lastError());
+              "an operation of the disk has failed: " + parts.watch().files().lastError());
       found.put(problem.name(), new Found(now + DISK_ERROR_NANOS, List.of(problem)));
     }
     lastDiskErrors = errors;
   }
 
   private boolean isLeaderless() {
-    return node.raft().status().leader() == null;
+    return node.ring().raft().status().leader() == null;
   }
 
   /** Returns the problems of this node that show without a comparison of counters. */
   public List<Problem> ofThisMoment() {
-    List<Problem> problems = node.watch().problems(node.engine(), node.raft().status());
+    List<Problem> problems = parts.watch().problems(node.engine(), node.ring().raft().status());
     if (node.life().state() == NodeState.DRAINED) {
       problems.addFirst(
           Alert.NODE_NOT_READY.because(
               "this node was drained: it serves no requests until it is restarted"));
     }
-    Set<PeerId> missing = node.votingRight().missingVoters();
+    Set<PeerId> missing = parts.metadataRing().votingRight().missingVoters();
     if (!missing.isEmpty()) {
       problems.add(
           Alert.NODE_NOT_READY.because(
               "waiting for all configured voters to form the metadata ring; missing: " + missing));
     }
-    if (node.life().isNormal() && !node.isServing()) {
+    if (node.life().isNormal() && !parts.isServing()) {
       problems.add(
           Alert.NODE_NOT_READY.because(
               "the port for clients is closed; 'nodetool enablebinary' opens it"));
     }
-    String wrongClock = node.clock().problem();
+    String wrongClock = parts.data().clock().problem();
     if (wrongClock != null) {
       problems.add(Alert.CLOCK_WRONG.because(wrongClock));
     }
-    problems.addAll(node.tlsKeys().problems());
-    problems.addAll(node.backups().ownProblems());
-    problems.addAll(node.archiver().problems());
+    problems.addAll(parts.tlsKeys().problems());
+    problems.addAll(parts.backup().control().ownProblems());
+    problems.addAll(parts.backup().archiver().problems());
     problems.addAll(transactions.problems());
     addSetAsideWork(problems);
     return problems;
@@ -274,7 +278,7 @@ public final class ProblemWatch {
         .filter(each -> !each.name().equals(Alert.DISK_ERRORS.alert()))
         .forEach(problems::add);
     problems.addAll(recent);
-    if (node.watch().space().usableShare() < LITTLE_SPACE) {
+    if (parts.watch().space().usableShare() < LITTLE_SPACE) {
       problems.add(Alert.DISK_SPACE_LOW.because("less than a fifth of the disk is free"));
     }
     if (!node.life().isDraining()) {
@@ -284,7 +288,7 @@ public final class ProblemWatch {
       addMissedWrites(problems);
       addLateRepair(problems);
       addCanaries(problems);
-      problems.addAll(node.backups().clusterProblems());
+      problems.addAll(parts.backup().control().clusterProblems());
       if (wasLeaderless && isLeaderless()) {
         problems.add(
             Alert.NO_METADATA_LEADER.because(
@@ -297,7 +301,7 @@ public final class ProblemWatch {
   }
 
   private void addCanaries(List<Problem> problems) {
-    CanaryReport.Loss loss = node.canaries().loss();
+    CanaryReport.Loss loss = parts.canaries().report().loss();
     if (loss != null) {
       problems.add(
           Alert.CANARY_LOST.because(
@@ -305,7 +309,7 @@ public final class ProblemWatch {
                   + " replicas of the row are "
                   + String.join(", ", loss.replicas())));
     }
-    if (node.canaries().isLate()) {
+    if (parts.canaries().report().isLate()) {
       problems.add(
           Alert.CANARY_LATE.because(
               "writes or reads at QUORUM through this node take more than a second, or fail"));
@@ -332,7 +336,7 @@ public final class ProblemWatch {
   private void addOldHints(List<Problem> problems) {
     ClusterMetadata metadata = node.metadata();
     long nowMillis = environment.clock().wallMicros() / 1_000;
-    for (Target target : node.hints().stats().targets()) {
+    for (Target target : parts.data().hints().stats().targets()) {
       if (target.hints() > 0 && nowMillis - target.oldestMillis() > OLD_HINT_MILLIS) {
         NodeInfo info = metadata.member(target.target());
         problems.add(
@@ -345,14 +349,14 @@ public final class ProblemWatch {
   }
 
   private void addLateRepair(List<Problem> problems) {
-    if (node.rounds().isLate()) {
+    if (parts.repair().rounds().isLate()) {
       ClusterMetadata metadata = node.metadata();
       List<String> awaited =
           RepairStatus.hosts(metadata, metadata.repairRounds().newest().awaited());
       problems.add(
           Alert.REPAIR_LATE.because(
               "the replicas have not been compared for "
-                  + TimeUnit.SECONDS.toHours(node.rounds().lagSeconds())
+                  + TimeUnit.SECONDS.toHours(parts.repair().rounds().lagSeconds())
                   + " hours"
                   + (awaited.isEmpty() ? "" : "; waiting for " + String.join(", ", awaited))));
     }
@@ -362,7 +366,7 @@ public final class ProblemWatch {
   private void addMissedWrites(List<Problem> problems) {
     ClusterMetadata metadata = node.metadata();
     List<String> lacking =
-        node.lackingNodes().all().stream()
+        parts.data().lacking().all().stream()
             .filter(host -> !node.isAlive(host)) // a live node gets the writes soon
             .map(metadata::member)
             .filter(Objects::nonNull)

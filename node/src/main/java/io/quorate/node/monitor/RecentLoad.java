@@ -1,6 +1,8 @@
 package io.quorate.node.monitor;
 
 import io.quorate.environment.Clock;
+import io.quorate.node.clients.Clients;
+import io.quorate.node.core.NodeCore;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -11,22 +13,24 @@ final class RecentLoad {
   private static final long LEAST_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   private final Clock clock;
-  private final AdministeredNode node;
+  private final NodeCore node;
+  private final Clients clients;
 
   /** The last two moments that are at least a second apart. */
   private LoadTotals older;
 
   private LoadTotals newer;
 
-  RecentLoad(Clock clock, AdministeredNode node) {
+  RecentLoad(Clock clock, NodeCore node, Clients clients) {
     this.clock = clock;
     this.node = node;
-    this.newer = LoadTotals.of(node, clock.nanos());
+    this.clients = clients;
+    this.newer = LoadTotals.of(node, clients, clock.nanos());
     this.older = newer;
   }
 
   Load now() {
-    LoadTotals now = LoadTotals.of(node, clock.nanos());
+    LoadTotals now = LoadTotals.of(node, clients, clock.nanos());
     if (now.atNanos() - newer.atNanos() >= LEAST_NANOS) {
       older = newer;
       newer = now;

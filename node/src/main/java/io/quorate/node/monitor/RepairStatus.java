@@ -9,7 +9,9 @@ import io.quorate.metadata.RepairRounds;
 import io.quorate.node.api.ClusterAnswers.AbsentNode;
 import io.quorate.node.api.ClusterAnswers.Held;
 import io.quorate.node.api.ClusterAnswers.Repair;
+import io.quorate.node.core.NodeCore;
 import io.quorate.node.repair.RepairCounters;
+import io.quorate.node.repair.RoundMember;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -25,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 public final class RepairStatus {
   private RepairStatus() {}
 
-  public static Repair of(AdministeredNode node) {
+  public static Repair of(NodeCore node, RoundMember member) {
     ClusterMetadata metadata = node.metadata();
     RepairRounds rounds = metadata.repairRounds();
     RepairRound newest = rounds.newest();
@@ -38,15 +40,15 @@ public final class RepairStatus {
             absent.add(new AbsentNode(host, address, millis(absence.horizonSeconds())));
           }
         });
-    RepairCounters counters = node.rounds().counters();
+    RepairCounters counters = member.counters();
     return new Repair(
         millis(rounds.equalSeconds()),
-        node.rounds().lagSeconds(),
+        member.lagSeconds(),
         millis(rounds.horizonSeconds()),
         newest.number(),
         newest.step().name().toLowerCase(Locale.ROOT),
         hosts(metadata, newest.awaited()),
-        node.rounds().waitsFor(),
+        member.waitsFor(),
         absent,
         held(rounds),
         counters.differences(),

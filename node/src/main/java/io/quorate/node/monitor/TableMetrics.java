@@ -13,6 +13,7 @@ import io.prometheus.metrics.model.snapshots.MetricSnapshots;
 import io.quorate.environment.Histogram;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.schema.TableMetadata;
+import io.quorate.node.core.NodeCore;
 import io.quorate.sstable.row.Outlier;
 import io.quorate.sstable.table.TableHistograms;
 import io.quorate.sstable.table.TableUse;
@@ -33,11 +34,11 @@ final class TableMetrics implements MultiCollector {
               DoubleStream.of(Double.POSITIVE_INFINITY))
           .toArray();
 
-  private final AdministeredNode node;
+  private final NodeCore node;
 
   private record Named(Labels labels, TableUse use) {}
 
-  TableMetrics(AdministeredNode node) {
+  TableMetrics(NodeCore node) {
     this.node = node;
   }
 

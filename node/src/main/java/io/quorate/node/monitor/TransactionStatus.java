@@ -5,6 +5,7 @@ import io.quorate.coordinator.lock.HeldIntent;
 import io.quorate.coordinator.lock.LockedPartition;
 import io.quorate.coordinator.lock.Participant;
 import io.quorate.coordinator.lock.TransactionMetrics;
+import io.quorate.coordinator.paxos.SerialService;
 import io.quorate.environment.Answer;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.NodeInfo;
@@ -12,6 +13,7 @@ import io.quorate.metadata.TransactionPause;
 import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.node.api.TransactionAnswers.ContendedPartition;
 import io.quorate.node.api.TransactionAnswers.TransactionLoad;
+import io.quorate.node.core.NodeCore;
 import io.quorate.node.state.Alert;
 import io.quorate.node.state.Problem;
 import java.util.ArrayList;
@@ -31,7 +33,7 @@ import java.util.function.Consumer;
  *     up backups, {@code DROP} and the purge of tombstones
  */
 public record TransactionStatus(
-    AdministeredNode node, List<HeldIntent> intents, List<LockedPartition> locked) {
+    NodeCore node, SerialService serial, List<HeldIntent> intents, List<LockedPartition> locked) {
   private static final int BLOCKED_SECONDS = 10;
   private static final int MAX_PARTITIONS = 10;
   private static final int MAX_PROBLEMS = 3;
@@ -39,9 +41,10 @@ public record TransactionStatus(
   /**
    * @param answer called on any thread; fails while the registers cannot be read
    */
-  public static void ask(AdministeredNode node, Answer<TransactionStatus, String> answer) {
+  public static void ask(
+      NodeCore node, SerialService serial, Answer<TransactionStatus, String> answer) {
     if (node.metadata().transactions().tables().isEmpty()) {
-      answer.succeeded(none(node));
+      answer.succeeded(none(node, serial));
       return;
     }
     Consumer<ReplicaRefusal> failed = refusal -> answer.failed(refusal.why());
@@ -52,14 +55,14 @@ public record TransactionStatus(
                   .sorted(Comparator.comparingLong(HeldIntent::ageNanos).reversed())
                   .toList();
           Consumer<List<LockedPartition>> end =
-              locked -> answer.succeeded(new TransactionStatus(node, intents, locked));
-          node.coordinator().serial().lockedPartitions(Answer.of(end, failed));
+              locked -> answer.succeeded(new TransactionStatus(node, serial, intents, locked));
+          serial.lockedPartitions(Answer.of(end, failed));
         };
-    node.coordinator().serial().intents(Answer.of(askLocks, failed));
+    serial.intents(Answer.of(askLocks, failed));
   }
 
-  static TransactionStatus none(AdministeredNode node) {
-    return new TransactionStatus(node, List.of(), List.of());
+  static TransactionStatus none(NodeCore node, SerialService serial) {
+    return new TransactionStatus(node, serial, List.of(), List.of());
   }
 
   long oldestIntentNanos() {
@@ -84,7 +87,7 @@ public record TransactionStatus(
   }
 
   public TransactionLoad describe() {
-    TransactionMetrics counts = node.coordinator().serial().transactionMetrics();
+    TransactionMetrics counts = serial.transactionMetrics();
     return new TransactionLoad(
         counts.applied.sum(),
         counts.unchanged.sum(),

@@ -2,7 +2,7 @@
  * The metrics and the problems of a node and of its cluster. This package only observes.
  *
  * <ul>
- *   <li>{@link io.quorate.node.monitor.AdministeredNode}: the parts of the node that are observed.
+ *   <li>{@link io.quorate.node.monitor.NodeParts}: the features of the node that are observed.
  *   <li>{@link io.quorate.node.monitor.Metrics}: the metrics for Prometheus. {@code
  *       RequestMetrics}, {@code TableMetrics}, {@code ProblemMetrics} and {@code ProcessMetrics}
  *       (with {@code ResidentMemory}) are its parts.

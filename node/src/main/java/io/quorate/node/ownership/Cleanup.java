@@ -1,26 +1,24 @@
 package io.quorate.node.ownership;
 
+import static io.quorate.node.core.Procedure.NOTHING;
+import static io.quorate.node.core.Procedure.steps;
+
 import io.quorate.environment.Answer;
-import io.quorate.environment.Clock;
-import io.quorate.environment.Done;
-import io.quorate.environment.Shard;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.schema.KeyspaceMetadata;
 import io.quorate.metadata.schema.TableMetadata;
-import io.quorate.node.core.RaftMetadataRing;
-import io.quorate.node.state.Lifecycle;
+import io.quorate.node.core.NodeCore;
+import io.quorate.node.core.Procedure;
+import io.quorate.node.core.Worker;
 import io.quorate.node.state.NodeService;
 import io.quorate.sstable.StorageEngine;
 import io.quorate.sstable.row.TokenRange;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -45,12 +43,8 @@ public final class Cleanup implements NodeService {
   /** The pause after a cleanup that has failed or was cancelled. */
   private static final long REST_NANOS = TimeUnit.MINUTES.toNanos(1);
 
-  private final Clock clock;
-  private final Shard shard;
-  private final UUID hostId;
-  private final Lifecycle life;
-  private final RaftMetadataRing ring;
-  private final StorageEngine engine;
+  private final NodeCore node;
+  private final Worker worker;
 
   /** For each keyspace, the tokens outside of which this node is known to have no rows. */
   private final Map<String, List<TokenRange>> clean = new HashMap<>();
@@ -61,21 +55,9 @@ public final class Cleanup implements NodeService {
   /** The pause before the next look; 0 if none is needed. */
   private long nextLookNanos;
 
-  private boolean isLooking;
-
-  public Cleanup(
-      Clock clock,
-      Shard shard,
-      UUID hostId,
-      Lifecycle life,
-      RaftMetadataRing ring,
-      StorageEngine engine) {
-    this.clock = clock;
-    this.shard = shard;
-    this.hostId = hostId;
-    this.life = life;
-    this.ring = ring;
-    this.engine = engine;
+  Cleanup(NodeCore node) {
+    this.node = node;
+    this.worker = node.worker();
   }
 
   /**
@@ -94,9 +76,8 @@ public final class Cleanup implements NodeService {
 
   @Override
   public void start() {
-
-    ring.onMetadata(newer -> shard.execute(() -> follow(newer)));
-    follow(ring.metadata());
+    node.ring().onMetadata(newer -> node.shard().execute(() -> follow(newer)));
+    follow(node.metadata());
   }
 
   private void follow(ClusterMetadata metadata) {
@@ -104,7 +85,8 @@ public final class Cleanup implements NodeService {
     metadata.transitions().forEach(transition -> now.add(transition.number()));
     if (!now.equals(ownership)) {
       ownership = now;
-      if (metadata.transitions().stream().anyMatch(each -> each.receivers().contains(hostId))) {
+      UUID self = node.hostId();
+      if (metadata.transitions().stream().anyMatch(each -> each.receivers().contains(self))) {
         clean.clear(); // if the change is cancelled, the node has more rows for the same tokens
       }
       lookAfter(DELAY_NANOS);
@@ -114,88 +96,67 @@ public final class Cleanup implements NodeService {
   /** Plans a look. If one is under way, the pause begins at its end. */
   private void lookAfter(long nanos) {
     nextLookNanos = Math.max(nextLookNanos, nanos);
-    if (!isLooking) {
-      endLook();
+    if (worker.isIdle()) {
+      worker.start(plannedLooks().onlyWhile(node.life()::isNormal));
     }
   }
 
-  private void endLook() {
-    isLooking = nextLookNanos > 0 && life.isNormal();
-    if (isLooking) {
-      ClusterMetadata settled = ring.metadata();
-      shard.schedule(nextLookNanos, () -> look(settled));
-      nextLookNanos = 0;
-    }
+  private Procedure plannedLooks() {
+    long pauseNanos = nextLookNanos;
+    nextLookNanos = 0;
+    ClusterMetadata settled = node.metadata();
+    return pauseNanos == 0
+        ? NOTHING
+        : steps().sleep(pauseNanos).then(() -> look(settled)).then(this::plannedLooks);
   }
 
   /**
    * @param settled the metadata from before the pause
    */
-  private void look(ClusterMetadata settled) {
-    ArrayDeque<TableMetadata> tables = new ArrayDeque<>();
-    Map<String, List<TokenRange>> kept = new HashMap<>();
+  private Procedure look(ClusterMetadata settled) {
+    List<Kept> tables = new ArrayList<>();
     clean.keySet().removeIf(keyspace -> settled.keyspace(keyspace) == null);
     for (KeyspaceMetadata keyspace : settled.keyspaces()) {
-      List<TokenRange> tokens = keptTokens(settled, hostId, keyspace.name());
-      kept.put(keyspace.name(), tokens);
+      List<TokenRange> tokens = keptTokens(settled, node.hostId(), keyspace.name());
       boolean hasChanged = !tokens.equals(clean.put(keyspace.name(), tokens));
       if (hasChanged && !tokens.equals(List.of(TokenRange.ALL))) {
-        tables.addAll(keyspace.tables().values());
+        keyspace.tables().values().forEach(table -> tables.add(new Kept(table, tokens)));
       }
     }
-    lookAtNext(tables, kept);
+    return steps().forEach(tables, this::lookAt);
   }
 
-  private void lookAtNext(ArrayDeque<TableMetadata> tables, Map<String, List<TokenRange>> kept) {
-    TableMetadata table = tables.poll();
-    if (table == null || !life.isNormal()) {
-      endLook();
-      return;
-    }
-    List<TokenRange> tokens = Objects.requireNonNull(kept.get(table.keyspace()));
-    Runnable next = () -> lookAtNext(tables, kept);
-    engine.hasEntriesIn(
-        table.id(),
-        TokenRange.complement(tokens),
-        hasOthers -> shard.execute(hasOthers ? () -> cleanUp(table, tokens, next) : next));
+  /** The tokens of a table whose rows this node keeps. */
+  private record Kept(TableMetadata table, List<TokenRange> tokens) {}
+
+  private Procedure lookAt(Kept kept) {
+    List<TokenRange> others = TokenRange.complement(kept.tokens);
+    return steps()
+        .<Boolean>receive(
+            answer -> node.engine().hasEntriesIn(kept.table.id(), others, answer::accept),
+            hasOthers -> hasOthers ? cleanUp(kept.table, kept.tokens) : NOTHING);
   }
 
   /** Removes the rows that are outside of some tokens, and that this node does not own now. */
-  private void cleanUp(TableMetadata table, List<TokenRange> tokens, Runnable next) {
+  private Procedure cleanUp(TableMetadata table, List<TokenRange> tokens) {
     // The next look finds out whether rows are left, for example in a memtable.
     clean.remove(table.keyspace());
-    Answer<Done, String> ended =
-        Answer.<Done, String>of(
-                done -> {
-                  lookAfter(DELAY_NANOS);
-                  next.run();
-                },
-                why -> {
-                  log.warn(
-                      "cannot yet remove the rows of {} that this node does not own: {}",
-                      table,
-                      why);
-                  lookAfter(REST_NANOS);
-                  next.run();
-                })
-            .on(shard);
-    Supplier<List<TokenRange>> kept =
-        () ->
-            Stream.concat(
-                    tokens.stream(), keptTokens(ring.metadata(), hostId, table.keyspace()).stream())
-                .toList();
-    Runnable remove =
-        () ->
-            engine
-                .maintenance()
-                .cleanup(
-                    table.id(),
-                    kept,
-                    Answer.of(
-                        ended::succeeded,
-                        failure -> ended.failed(String.valueOf(failure.getMessage()))));
-    // On a full disk the flush fails, and the cleanup is needed all the more.
-    Runnable flush = () -> engine.flush(table.id(), Answer.ended(remove));
-    ring.catchUp(clock.nanos() + DELAY_NANOS, () -> ring.whenDurable(flush), ended::failed);
+    StorageEngine engine = node.engine();
+    return node.catchUp()
+        .await(node.ring()::whenDurable)
+        // On a full disk the flush fails, and the cleanup is needed all the more.
+        .await(ended -> engine.flush(table.id(), Answer.ended(ended)))
+        .io(answer ->
+            engine.maintenance().cleanup(table.id(), () -> orOwned(table, tokens), answer))
+        .run(() -> lookAfter(DELAY_NANOS))
+        .ifFailed(why -> {
+          log.warn("cannot yet remove the rows of {} that this node does not own: {}", table, why);
+          lookAfter(REST_NANOS);
+        });
+  }
+
+  private List<TokenRange> orOwned(TableMetadata table, List<TokenRange> tokens) {
+    List<TokenRange> owned = keptTokens(node.metadata(), node.hostId(), table.keyspace());
+    return Stream.concat(tokens.stream(), owned.stream()).toList();
   }
 }

@@ -2,24 +2,21 @@ package io.quorate.node.ownership;
 
 import io.quorate.environment.Answer;
 import io.quorate.environment.Backoff;
-import io.quorate.environment.Environment;
 import io.quorate.environment.RetryTimeout;
-import io.quorate.environment.Shard;
 import io.quorate.metadata.ChangeOutcome;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.MetadataChange;
 import io.quorate.metadata.Newcomer;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.metadata.TokenAllocation;
+import io.quorate.node.core.NodeCore;
 import io.quorate.node.core.RaftMetadataRing;
 import io.quorate.node.metadata.NodeLookup;
 import java.util.List;
 import java.util.Objects;
 import java.util.SortedSet;
 import java.util.TreeSet;
-import java.util.UUID;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -34,20 +31,16 @@ import org.slf4j.LoggerFactory;
  */
 public final class Joining {
   private static final Logger log = LoggerFactory.getLogger(Joining.class);
-  private static final long ATTEMPT_NANOS = TimeUnit.SECONDS.toNanos(5);
 
   /** Time in which a starting node gets the status of all live nodes. */
   private static final long HEAR_NANOS = TimeUnit.SECONDS.toNanos(2);
 
   private static final long HEAR_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
-  private final Environment environment;
-  private final Shard shard;
+  private final NodeCore core;
   private final RaftMetadataRing ring;
   private final NodeInfo self;
-  private final int tokenCount;
   private final @Nullable String replacedNode;
-  private final Predicate<UUID> alive;
   private final Listener listener;
   private final long begunNanos;
   private final Backoff backoff;
@@ -84,31 +77,14 @@ public final class Joining {
     void refused(String why);
   }
 
-  /**
-   * @param self this node as configured, without tokens
-   * @param tokenCount number of tokens of a new node; 0 for a witness
-   * @param replacedNode host ID or address of a dead node that this node replaces; null for none
-   * @param alive returns whether a node is considered alive
-   */
-  public Joining(
-      Environment environment,
-      Shard shard,
-      RaftMetadataRing ring,
-      NodeInfo self,
-      int tokenCount,
-      @Nullable String replacedNode,
-      Predicate<UUID> alive,
-      Listener listener) {
-    this.environment = environment;
-    this.shard = shard;
-    this.ring = ring;
-    this.self = self;
-    this.tokenCount = tokenCount;
-    this.replacedNode = replacedNode;
-    this.alive = alive;
+  public Joining(NodeCore core, Listener listener) {
+    this.core = core;
+    this.ring = core.ring();
+    this.self = core.self();
+    this.replacedNode = core.config().replaceNode();
     this.listener = listener;
-    this.begunNanos = environment.clock().nanos();
-    this.backoff = Backoff.afterRefusal(environment.random());
+    this.begunNanos = core.clock().nanos();
+    this.backoff = Backoff.afterRefusal(core.environment().random());
   }
 
   /** Starts to join. Called on the shard when the metadata log has been read. */
@@ -126,7 +102,7 @@ public final class Joining {
     attempts++;
     // The long limit is safe: Raft resends lost requests, and fails at once without a leader.
     ring.catchUp(
-        environment.clock().nanos() + RetryTimeout.MAX_NANOS,
+        core.clock().nanos() + RetryTimeout.MAX_NANOS,
         this::join,
         failure -> {
           if (attempts % 50 == 0 && !isJoined) {
@@ -175,7 +151,7 @@ public final class Joining {
   }
 
   private void retry() {
-    shard.schedule(backoff.nextNanos(), this::joinWithNewestMetadata);
+    core.shard().schedule(backoff.nextNanos(), this::joinWithNewestMetadata);
   }
 
   /**
@@ -221,7 +197,7 @@ public final class Joining {
   }
 
   private boolean isWitness() {
-    return tokenCount == 0;
+    return core.config().isWitness();
   }
 
   // ---------------------------------------------------------------------------------------------
@@ -292,7 +268,7 @@ public final class Joining {
         metadata.nodesAfter(), // includes nodes that are joining
         self.datacenter(),
         self.rack(),
-        tokenCount,
+        core.config().numTokens(),
         self.datacenter().hashCode() & 0xFFFF,
         metadata.allocationGoal(self.datacenter()));
   }
@@ -303,9 +279,9 @@ public final class Joining {
    * error if it lives. A node with the same name may just be shutting down, so this node waits.
    */
   private void replace(ClusterMetadata metadata, NodeInfo dead) {
-    long listenedNanos = environment.clock().nanos() - begunNanos;
+    long listenedNanos = core.clock().nanos() - begunNanos;
     String node = "node " + dead.hostId() + " at " + dead.internode();
-    if (alive.test(dead.hostId()) || listenedNanos < HEAR_NANOS) {
+    if (core.isAlive(dead.hostId()) || listenedNanos < HEAR_NANOS) {
       if (listenedNanos < TimeUnit.MILLISECONDS.toNanos(NextChange.DEAD_MILLIS)) {
         retry();
       } else if (replacedNode != null) {
@@ -331,7 +307,7 @@ public final class Joining {
   private void change(MetadataChange change) {
     ring.change(
         change,
-        environment.clock().nanos() + ATTEMPT_NANOS,
+        core.ringDeadlineNanos(),
         Answer.of(
             outcome -> {
               switch (outcome) {
@@ -361,7 +337,7 @@ public final class Joining {
       change(new MetadataChange.DropNewcomer(self.hostId())); // and ask again with this address
       return;
     }
-    long now = environment.clock().nanos();
+    long now = core.clock().nanos();
     if (!isBegun || now - progressNanos >= HEAR_NANOS) {
       progressNanos = now;
       report(describe(metadata, newcomer));
@@ -371,7 +347,7 @@ public final class Joining {
   }
 
   private String describe(ClusterMetadata metadata, Newcomer newcomer) {
-    String waits = NextChange.whyWaiting(metadata, newcomer, node -> !alive.test(node));
+    String waits = NextChange.whyWaiting(metadata, newcomer, node -> !core.isAlive(node));
     if (waits != null) {
       return waits;
     }
@@ -379,9 +355,9 @@ public final class Joining {
     if (replaced != null) {
       return "takes the place of " + replaced.internode() + ": fetching its rows";
     }
-    boolean hasListened = environment.clock().nanos() - begunNanos >= HEAR_NANOS;
+    boolean hasListened = core.clock().nanos() - begunNanos >= HEAR_NANOS;
     return metadata.nodes().stream()
-        .filter(node -> hasListened && !alive.test(node.hostId()))
+        .filter(node -> hasListened && !core.isAlive(node.hostId()))
         .findFirst()
         .map(down ->
             "joins as an additional node, while "
@@ -417,7 +393,7 @@ public final class Joining {
   private void watchAddress() {
     if (!isRegistered) {
       isRegistered = true;
-      ring.onMetadata(newer -> shard.execute(() -> checkAddress(newer)));
+      ring.onMetadata(newer -> core.shard().execute(() -> checkAddress(newer)));
     }
   }
 
@@ -449,13 +425,11 @@ public final class Joining {
    */
   private void serveWhenOthersKnown() {
     boolean heard =
-        ring.metadata().members().stream()
-            .map(NodeInfo::hostId)
-            .allMatch(node -> node.equals(self.hostId()) || alive.test(node));
-    if (heard || environment.clock().nanos() - begunNanos >= HEAR_NANOS) {
+        ring.metadata().members().stream().map(NodeInfo::hostId).allMatch(core::isAlive);
+    if (heard || core.clock().nanos() - begunNanos >= HEAR_NANOS) {
       listener.joined();
     } else {
-      shard.schedule(HEAR_PAUSE_NANOS, this::serveWhenOthersKnown);
+      core.shard().schedule(HEAR_PAUSE_NANOS, this::serveWhenOthersKnown);
     }
   }
 }

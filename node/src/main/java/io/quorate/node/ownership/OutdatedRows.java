@@ -1,27 +1,24 @@
 package io.quorate.node.ownership;
 
+import static io.quorate.node.core.Procedure.NOTHING;
+import static io.quorate.node.core.Procedure.steps;
+
 import io.quorate.coordinator.paxos.Acceptor;
 import io.quorate.coordinator.paxos.RegisterRows;
 import io.quorate.coordinator.replica.GainGuard;
-import io.quorate.environment.Answer;
 import io.quorate.environment.Backoff;
-import io.quorate.environment.Clock;
-import io.quorate.environment.Done;
-import io.quorate.environment.Environment;
-import io.quorate.environment.Shard;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.RepairRounds;
 import io.quorate.metadata.Transition;
 import io.quorate.metadata.schema.InternalTable;
 import io.quorate.metadata.schema.TableMetadata;
-import io.quorate.node.core.RaftMetadataRing;
-import io.quorate.sstable.StorageEngine;
+import io.quorate.node.core.NodeCore;
+import io.quorate.node.core.Procedure;
 import io.quorate.sstable.compaction.CompactionSettings;
 import io.quorate.sstable.row.Mutation;
 import io.quorate.sstable.row.PartitionRows;
 import io.quorate.sstable.row.Slice;
 import io.quorate.sstable.row.TokenRange;
-import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -62,16 +59,11 @@ import org.slf4j.LoggerFactory;
 public final class OutdatedRows implements GainGuard {
   private static final Logger log = LoggerFactory.getLogger(OutdatedRows.class);
 
-  private static final long CATCH_UP_NANOS = TimeUnit.SECONDS.toNanos(10);
-
   /** If a table purges tombstones by their age, data of this age counts as old. */
   private static final long OLD_SECONDS = 600;
 
-  private final Clock clock;
-  private final Shard shard;
+  private final NodeCore node;
   private final UUID hostId;
-  private final RaftMetadataRing ring;
-  private final StorageEngine engine;
   private final Backoff backoff;
 
   /** The transitions for which the rows were removed since the start of this node. */
@@ -82,23 +74,15 @@ public final class OutdatedRows implements GainGuard {
 
   private final Map<Long, String> troubles = new ConcurrentHashMap<>();
 
-  public OutdatedRows(
-      Environment environment,
-      Shard shard,
-      UUID hostId,
-      RaftMetadataRing ring,
-      StorageEngine engine) {
-    this.clock = environment.clock();
-    this.shard = shard;
-    this.hostId = hostId;
-    this.ring = ring;
-    this.engine = engine;
-    this.backoff = Backoff.afterFailure(environment.random());
+  public OutdatedRows(NodeCore node) {
+    this.node = node;
+    this.hostId = node.hostId();
+    this.backoff = Backoff.afterFailure(node.environment().random());
   }
 
   @Override
   public @Nullable Predicate<PartitionRows> outdatedIn(UUID tableId) {
-    ClusterMetadata now = ring.metadata();
+    ClusterMetadata now = node.metadata();
     TableMetadata table = now.isChanging() ? now.table(tableId) : null;
     if (table == null || !awaitsRemoval(now, table, removedFor)) {
       return null;
@@ -115,7 +99,7 @@ public final class OutdatedRows implements GainGuard {
    */
   @Override
   public boolean wouldLose(Mutation mutation) {
-    ClusterMetadata now = ring.metadata();
+    ClusterMetadata now = node.metadata();
     TableMetadata table = now.isChanging() && isLeftOut(now) ? now.table(mutation.tableId()) : null;
     if (table == null || now.hasRows(hostId, table.keyspace(), mutation.token())) {
       return false;
@@ -128,7 +112,7 @@ public final class OutdatedRows implements GainGuard {
 
   @Override
   public boolean mayHaveOutdatedRegisters(UUID tableId, long token) {
-    ClusterMetadata now = ring.metadata();
+    ClusterMetadata now = node.metadata();
     TableMetadata table = now.isChanging() ? now.table(tableId) : null;
     // A node that is left out loses its registers again when it catches up.
     return table != null
@@ -164,7 +148,7 @@ public final class OutdatedRows implements GainGuard {
   private long oldBeforeMicros(
       ClusterMetadata metadata, TableMetadata table, List<TokenRange> tokens) {
     if (CompactionSettings.purgesByAge(table.options().compaction())) {
-      return TimeUnit.SECONDS.toMicros(clock.wallSeconds() - OLD_SECONDS);
+      return TimeUnit.SECONDS.toMicros(node.clock().wallSeconds() - OLD_SECONDS);
     }
     RepairRounds rounds = metadata.repairRounds();
     return TimeUnit.SECONDS.toMicros(
@@ -189,15 +173,13 @@ public final class OutdatedRows implements GainGuard {
    *
    * @param fetchLog the log of the transition
    * @param acceptor forgets the registers in its memory after the removal
-   * @param ended runs on the shard, in both cases
    */
-  void remove(
+  Procedure remove(
       Transition transition,
       List<Streaming.Piece> pieces,
       StreamingLog fetchLog,
-      Acceptor acceptor,
-      Runnable ended) {
-    ClusterMetadata now = ring.metadata();
+      Acceptor acceptor) {
+    ClusterMetadata now = node.metadata();
     removedFor.removeIf(number -> now.transition(number) == null);
     registersRemovedFor.removeIf(number -> now.transition(number) == null);
     NavigableMap<UUID, List<TokenRange>> tokens = new TreeMap<>();
@@ -207,133 +189,69 @@ public final class OutdatedRows implements GainGuard {
       }
     }
     tokens.replaceAll((table, ranges) -> TokenRange.union(ranges));
-    Removal removal = new Removal(transition.number(), tokens, fetchLog, acceptor, ended);
-    engine
-        .maintenance()
-        .cancelCleanups(
-            () -> shard.execute(tokens.isEmpty() ? removal::removeNext : removal::catchUp));
+    long number = transition.number();
+    // After a restart, this node may not know that the change has ended. Its log is deleted then,
+    // so it would remove the fetched rows. The flush lets the commit log go of the old rows, too.
+    Procedure beforeRows =
+        untilDone(number, node.catchUp())
+            .then(untilDone(number, steps().io(node.engine()::flushAll)))
+            .then(untilDone(number, removeRegisters(tokens)))
+            .await(acceptor::forgetRegisters);
+    return steps()
+        .await(node.engine().maintenance()::cancelCleanups)
+        .then(tokens.isEmpty() ? NOTHING : beforeRows)
+        .run(() -> registersRemovedFor.add(number))
+        .forEach(
+            tokens.entrySet(),
+            table ->
+                untilDone(number, steps().then(() -> removeRows(table.getKey(), table.getValue()))))
+        .then(untilDone(number, steps().io(fetchLog::create)))
+        .run(() -> removedFor.add(number))
+        .onlyWhile(() -> isReceiving(number))
+        .run(() -> troubles.remove(number));
   }
 
-  /** The removal for one transition. */
-  private final class Removal {
-    private final long transition;
-    private final NavigableMap<UUID, List<TokenRange>> left;
-    private final StreamingLog fetchLog;
-    private final Acceptor acceptor;
-    private final Runnable ended;
+  /** The registers of all tables are stored together, but their tables have different owners. */
+  private Procedure removeRegisters(Map<UUID, List<TokenRange>> tables) {
+    Map<List<TokenRange>, List<Slice>> slices = new LinkedHashMap<>();
+    tables.forEach((table, tokens) ->
+        slices.computeIfAbsent(tokens, any -> new ArrayList<>()).add(RegisterRows.ofTable(table)));
+    LongFunction<List<Slice>> gained =
+        token ->
+            slices.entrySet().stream()
+                .filter(each -> TokenRange.anyContains(each.getKey(), token))
+                .flatMap(each -> each.getValue().stream())
+                .toList();
+    List<TokenRange> all =
+        TokenRange.union(slices.keySet().stream().flatMap(List::stream).toList());
+    UUID registers = InternalTable.REGISTERS.id();
+    return steps()
+        .io(answer -> node.engine().maintenance().removeRows(registers, all, gained, answer));
+  }
 
-    Removal(
-        long transition,
-        NavigableMap<UUID, List<TokenRange>> left,
-        StreamingLog fetchLog,
-        Acceptor acceptor,
-        Runnable ended) {
-      this.transition = transition;
-      this.left = left;
-      this.fetchLog = fetchLog;
-      this.acceptor = acceptor;
-      this.ended = ended;
+  private Procedure removeRows(UUID tableId, List<TokenRange> tokens) {
+    ClusterMetadata now = node.metadata();
+    TableMetadata table = now.table(tableId);
+    if (table == null) {
+      return NOTHING;
     }
+    long beforeMicros = oldBeforeMicros(now, table, tokens);
+    return steps()
+        .io(answer -> node.engine().maintenance().removeOld(tableId, tokens, beforeMicros, answer));
+  }
 
-    /**
-     * After a restart, this node may not know that the change has ended. Its log is deleted then,
-     * so it would remove the fetched rows.
-     */
-    void catchUp() {
-      ring.catchUp(
-          clock.nanos() + ring.patienceNanos(CATCH_UP_NANOS),
-          () -> proceed(this::flush),
-          why -> retry(why, this::catchUp));
-    }
+  private Procedure untilDone(long transition, Procedure step) {
+    return step.retry(
+        backoff::nextNanos,
+        why -> {
+          String trouble = "cannot yet remove the outdated rows of the gained ranges: " + why;
+          log.warn(trouble);
+          troubles.put(transition, trouble);
+        });
+  }
 
-    /** Flushes all tables, so that the commit log lets go of the old rows, too. */
-    private void flush() {
-      engine.flushAll(answer(this::removeRegisters, this::flush));
-    }
-
-    /** The registers of all tables are stored together, but their tables have different owners. */
-    private void removeRegisters() {
-      Map<List<TokenRange>, List<Slice>> slices = new LinkedHashMap<>();
-      left.forEach((table, tokens) ->
-          slices
-              .computeIfAbsent(tokens, any -> new ArrayList<>())
-              .add(RegisterRows.ofTable(table)));
-      LongFunction<List<Slice>> gained =
-          token ->
-              slices.entrySet().stream()
-                  .filter(each -> TokenRange.anyContains(each.getKey(), token))
-                  .flatMap(each -> each.getValue().stream())
-                  .toList();
-      Runnable forget =
-          () -> acceptor.forgetRegisters(() -> shard.execute(() -> proceed(this::removeNext)));
-      engine
-          .maintenance()
-          .removeRows(
-              InternalTable.REGISTERS.id(),
-              TokenRange.union(slices.keySet().stream().flatMap(List::stream).toList()),
-              gained,
-              answer(forget, this::removeRegisters));
-    }
-
-    /** Removes the rows of the next table. The registers are gone by now. */
-    void removeNext() {
-      registersRemovedFor.add(transition);
-      ClusterMetadata now = ring.metadata();
-      while (!left.isEmpty()) {
-        TableMetadata table = now.table(left.firstKey());
-        if (table != null) {
-          remove(now, table);
-          return;
-        }
-        left.pollFirstEntry();
-      }
-      fetchLog.create(answer(this::complete, this::removeNext));
-    }
-
-    private void complete() {
-      removedFor.add(transition);
-      end();
-    }
-
-    private void end() {
-      troubles.remove(transition);
-      ended.run();
-    }
-
-    private void remove(ClusterMetadata now, TableMetadata table) {
-      Runnable next =
-          () -> {
-            left.pollFirstEntry();
-            removeNext();
-          };
-      List<TokenRange> tokens = left.firstEntry().getValue();
-      long beforeMicros = oldBeforeMicros(now, table, tokens);
-      engine
-          .maintenance()
-          .removeOld(table.id(), tokens, beforeMicros, answer(next, this::removeNext));
-    }
-
-    private Answer<Done, IOException> answer(Runnable next, Runnable again) {
-      return Answer.<Done, IOException>of(
-              done -> proceed(next), failure -> retry(String.valueOf(failure.getMessage()), again))
-          .on(shard);
-    }
-
-    private void retry(String why, Runnable step) {
-      String trouble = "cannot yet remove the outdated rows of the gained ranges: " + why;
-      log.warn(trouble);
-      troubles.put(transition, trouble);
-      shard.schedule(backoff.nextNanos(), () -> proceed(step));
-    }
-
-    /** Takes a step, unless the removal is no longer needed. */
-    private void proceed(Runnable step) {
-      Transition now = ring.metadata().transition(transition);
-      if (now != null && now.receivers().contains(hostId)) {
-        step.run();
-      } else {
-        end();
-      }
-    }
+  private boolean isReceiving(long transition) {
+    Transition now = node.metadata().transition(transition);
+    return now != null && now.receivers().contains(hostId);
   }
 }

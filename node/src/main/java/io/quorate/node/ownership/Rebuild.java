@@ -1,17 +1,15 @@
 package io.quorate.node.ownership;
 
-import io.quorate.environment.Shard;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.metadata.schema.KeyspaceMetadata;
 import io.quorate.metadata.schema.Replication;
-import io.quorate.node.core.RaftMetadataRing;
+import io.quorate.node.core.NodeCore;
 import io.quorate.sstable.table.StorageTask;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -26,37 +24,26 @@ import org.jspecify.annotations.Nullable;
  * this node directly: by then the other replicas know the new owners, and refuse requests of
  * coordinators that do not.
  *
- * <p>Owned by the metadata ring's shard.
+ * <p>Owned by the metadata ring's node.shard().
  */
 public final class Rebuild {
   private static final String FILE = "rebuild";
-  private static final long CATCH_UP_NANOS = TimeUnit.SECONDS.toNanos(10);
 
-  private final Shard shard;
-  private final UUID hostId;
-  private final RaftMetadataRing ring;
+  private final NodeCore node;
   private final StreamingFactory streamingFactory;
-  private final Predicate<UUID> alive;
   private volatile @Nullable Streaming running;
   private long runningFor;
 
-  public Rebuild(
-      UUID hostId,
-      RaftMetadataRing ring,
-      StreamingFactory streamingFactory,
-      Predicate<UUID> alive) {
-    this.shard = streamingFactory.shard();
-    this.hostId = hostId;
-    this.ring = ring;
+  Rebuild(NodeCore node, StreamingFactory streamingFactory) {
+    this.node = node;
     this.streamingFactory = streamingFactory;
-    this.alive = alive;
-    ring.onMetadata(newer -> shard.execute(this::look));
+    node.onMetadata(this::look);
   }
 
   /** Stops the rebuild if ownership has changed, since its ranges may be wrong then. */
   private void look() {
     Streaming now = running;
-    if (now != null && ring.metadata().ownershipEpoch() != runningFor) {
+    if (now != null && node.metadata().ownershipEpoch() != runningFor) {
       running = null;
       now.stop("the owners of rows have changed");
     }
@@ -73,18 +60,19 @@ public final class Rebuild {
     if (now == null || now.task() != task) {
       return false;
     }
-    shard.execute(() -> {
-      if (running == now) {
-        running = null;
-        now.stop("cancelled; 'nodetool rebuild' continues from here");
-      }
-    });
+    node.shard()
+        .execute(() -> {
+          if (running == now) {
+            running = null;
+            now.stop("cancelled; 'nodetool rebuild' continues from here");
+          }
+        });
     return true;
   }
 
   /**
    * Starts a rebuild after catching up with the metadata. Safe for any thread; callbacks run on the
-   * shard.
+   * node.shard().
    *
    * @param datacenter data centre to fetch from
    * @param keyspace null for all keyspaces that both data centres have
@@ -98,24 +86,24 @@ public final class Rebuild {
       Consumer<StorageTask> begun,
       Consumer<String> refused,
       Runnable finished) {
-    long deadlineNanos = streamingFactory.environment().clock().nanos() + CATCH_UP_NANOS;
-    ring.catchUp(
-        deadlineNanos,
-        () -> {
-          StorageTask task;
-          try {
-            task = start(datacenter, keyspace, finished);
-          } catch (IllegalArgumentException e) {
-            refused.accept(String.valueOf(e.getMessage()));
-            return;
-          }
-          begun.accept(task);
-        },
-        why -> refused.accept("cannot read the current metadata: " + why));
+    node.ring()
+        .catchUp(
+            node.ringDeadlineNanos(),
+            () -> {
+              StorageTask task;
+              try {
+                task = start(datacenter, keyspace, finished);
+              } catch (IllegalArgumentException e) {
+                refused.accept(String.valueOf(e.getMessage()));
+                return;
+              }
+              begun.accept(task);
+            },
+            why -> refused.accept("cannot read the current metadata: " + why));
   }
 
   private StorageTask start(String datacenter, @Nullable String keyspace, Runnable finished) {
-    ClusterMetadata metadata = ring.metadata();
+    ClusterMetadata metadata = node.metadata();
     if (running != null) {
       throw new IllegalArgumentException(
           "a rebuild of this node is already in progress: see 'nodetool netstats'");
@@ -159,10 +147,10 @@ public final class Rebuild {
   /** Returns the ranges that this node has to fetch from another data centre. */
   private List<Streaming.Piece> pieces(
       ClusterMetadata metadata, String datacenter, @Nullable String only) {
-    if (metadata.nodes().stream().noneMatch(node -> node.datacenter().equals(datacenter))) {
+    if (metadata.nodes().stream().noneMatch(each -> each.datacenter().equals(datacenter))) {
       throw new IllegalArgumentException("there is no data centre '" + datacenter + "'");
     }
-    NodeInfo here = metadata.node(hostId);
+    NodeInfo here = metadata.node(node.hostId());
     if (here != null && here.datacenter().equals(datacenter)) {
       throw new IllegalArgumentException(
           "this node is in " + datacenter + " itself: name the data centre that has the rows");
@@ -196,9 +184,9 @@ public final class Rebuild {
       long last = metadata.lastTokenOfRange(first);
       List<UUID> lacking = metadata.missed().gainedBy(keyspace.name(), first);
       List<NodeInfo> replicas = metadata.replicas(keyspace.name(), first);
-      if (replicas.stream().anyMatch(replica -> replica.hostId().equals(hostId))) {
+      if (replicas.stream().anyMatch(replica -> replica.hostId().equals(node.hostId()))) {
         for (NodeInfo source :
-            sources(replicas, datacenter, alive.and(node -> !lacking.contains(node)))) {
+            sources(replicas, datacenter, host -> node.isAlive(host) && !lacking.contains(host))) {
           pieces.addAll(Streaming.pieces(metadata, source, keyspace, first, last, false));
         }
       }
@@ -217,7 +205,7 @@ public final class Rebuild {
     List<NodeInfo> there =
         replicas.stream()
             .filter(replica -> replica.datacenter().equals(datacenter))
-            .filter(replica -> !replica.hostId().equals(hostId))
+            .filter(replica -> !replica.hostId().equals(node.hostId()))
             .toList();
     List<NodeInfo> living =
         there.stream().filter(replica -> isUsable.test(replica.hostId())).toList();
@@ -229,9 +217,7 @@ public final class Rebuild {
               + " fewer than a majority is alive: rows might be missing");
     }
     Map<Boolean, List<NodeInfo>> bySickness =
-        living.stream()
-            .collect(
-                Collectors.partitioningBy(streamingFactory.fetches().internode().peers()::isSick));
+        living.stream().collect(Collectors.partitioningBy(node.internode().peers()::isSick));
     return Stream.of(false, true)
         .flatMap(isSick -> bySickness.getOrDefault(isSick, List.of()).stream())
         .limit(wanted)

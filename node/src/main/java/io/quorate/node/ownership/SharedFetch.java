@@ -11,6 +11,7 @@ import io.quorate.metadata.Feature;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.metadata.Receivers.Fetch;
 import io.quorate.metadata.Transition;
+import io.quorate.node.core.NodeCore;
 import io.quorate.node.ownership.Streaming.Piece;
 import io.quorate.sstable.row.TokenRange;
 import java.util.ArrayList;
@@ -104,16 +105,16 @@ final class SharedFetch {
    * @param finished called once, when this node has all its ranges
    */
   SharedFetch(
-      StreamingFactory node,
+      NodeCore node,
       ClusterMetadata metadata,
       Transition transition,
       UUID hostId,
       boolean isResumed,
       BiFunction<List<Piece>, Runnable, Streaming> streamings,
       Runnable finished) {
-    this.clock = node.environment().clock();
+    this.clock = node.clock();
     this.shard = node.shard();
-    this.internode = node.fetches().internode();
+    this.internode = node.internode();
     this.number = transition.number();
     this.streamings = streamings;
     this.finished = finished;

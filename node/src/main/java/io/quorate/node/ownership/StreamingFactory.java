@@ -5,52 +5,37 @@ import io.quorate.coordinator.stream.FileFetch;
 import io.quorate.coordinator.stream.RangeFetch;
 import io.quorate.environment.Answer;
 import io.quorate.environment.Done;
-import io.quorate.environment.Environment;
-import io.quorate.environment.Shard;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.metadata.Transition;
-import io.quorate.sstable.StorageEngine;
+import io.quorate.metadata.schema.KeyspaceMetadata;
+import io.quorate.metadata.schema.TableMetadata;
+import io.quorate.node.core.NodeCore;
+import io.quorate.sstable.commitlog.SyncMode;
 import io.quorate.sstable.row.RangePosition;
 import io.quorate.sstable.row.TokenRange;
 import io.quorate.sstable.table.StorageTask;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.Executor;
-import java.util.function.Consumer;
-import java.util.function.Predicate;
-import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Creates {@link Streaming} instances.
  *
- * @param metadata returns the present metadata
- * @param durable returns whether a write to a table is durable when it is acknowledged
  * @param notes executes the writes of {@link StreamingLog} in order
- * @param tasks receives the task of each {@link Streaming}
  */
-public record StreamingFactory(
-    Environment environment,
-    Shard shard,
-    StorageEngine engine,
-    RangeFetch.Services fetches,
-    Path dataDirectory,
-    Supplier<ClusterMetadata> metadata,
-    Predicate<UUID> durable,
-    Executor notes,
-    Consumer<StorageTask> tasks) {
+record StreamingFactory(NodeCore node, RangeFetch.Services fetches, Executor notes) {
   private static final Logger log = LoggerFactory.getLogger(StreamingFactory.class);
 
   /** Deletes the logs of transitions that are complete or cancelled. */
   void deleteObsoleteLogs(ClusterMetadata now) {
     StreamingLog.deleteObsolete(
-        environment.files(),
+        node.environment().files(),
         notes,
-        dataDirectory,
+        node.config().dataDirectory(),
         now.epoch(),
         now.transitions().stream().map(Transition::number).toList());
   }
@@ -62,13 +47,17 @@ public record StreamingFactory(
    * @param number identifies the purpose of the fetch in the log
    */
   StreamingLog openLog(String file, long number) {
-    return StreamingLog.open(environment.files(), notes, dataDirectory.resolve(file), number);
+    return StreamingLog.open(
+        node.environment().files(), notes, node.config().dataDirectory().resolve(file), number);
   }
 
   /** Deletes the log of a fetch that has finished, then runs {@code then} on the shard. */
   void deleteLog(String file, Runnable then) {
     StreamingLog.delete(
-        environment.files(), notes, dataDirectory.resolve(file), () -> shard.execute(then));
+        node.environment().files(),
+        notes,
+        node.config().dataDirectory().resolve(file),
+        () -> node.shard().execute(then));
   }
 
   private final class FromNodes implements Streaming.Fetches {
@@ -110,31 +99,36 @@ public record StreamingFactory(
 
     @Override
     public boolean exists(UUID table) {
-      return metadata.get().table(table) != null;
+      return node.metadata().table(table) != null;
     }
 
     @Override
     public boolean isDurable(UUID table) {
-      return durable.test(table);
+      TableMetadata found = node.metadata().table(table);
+      KeyspaceMetadata keyspace = found == null ? null : node.metadata().keyspace(found.keyspace());
+      return keyspace != null
+          && keyspace.durableWrites()
+          && keyspace.commitLogSync().or(node.config().commitLogSync()) != SyncMode.PERIODIC;
     }
 
     @Override
     public void flush(UUID table, Runnable flushed) {
-      engine.flush(
-          table,
-          Answer.of(
-              done -> shard.execute(flushed),
-              failure ->
-                  log.warn(
-                      "cannot flush the fetched rows of table {} yet; they are fetched again if"
-                          + " this node restarts: {}",
-                      table,
-                      failure.getMessage())));
+      node.engine()
+          .flush(
+              table,
+              Answer.of(
+                  done -> node.shard().execute(flushed),
+                  failure ->
+                      log.warn(
+                          "cannot flush the fetched rows of table {} yet; they are fetched again if"
+                              + " this node restarts: {}",
+                          table,
+                          failure.getMessage())));
     }
 
     @Override
     public void finish(Answer<Done, IOException> answer) {
-      engine.flushAll(answer.on(shard));
+      node.engine().flushAll(answer.on(node.shard()));
     }
   }
 
@@ -144,11 +138,11 @@ public record StreamingFactory(
    */
   Streaming of(List<Streaming.Piece> pieces, StreamingLog doneLog, Runnable finished, String what) {
     StorageTask task = new StorageTask(StorageTask.Kind.STREAM, what);
-    tasks.accept(task);
+    node.tasks().add(task);
     return new Streaming(
-        environment.clock(),
-        shard,
-        environment.random(),
+        node.clock(),
+        node.shard(),
+        node.environment().random(),
         pieces,
         new NodeTables(),
         new FromNodes(),

@@ -1,14 +1,16 @@
 package io.quorate.node.ownership;
 
+import static io.quorate.node.core.Procedure.NOTHING;
+
 import io.netty.buffer.ByteBuf;
 import io.quorate.coordinator.internode.Internode;
 import io.quorate.coordinator.internode.Verb;
-import io.quorate.environment.Environment;
-import io.quorate.environment.Shard;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.MetadataChange;
 import io.quorate.metadata.Transition;
-import io.quorate.node.core.RaftMetadataRing;
+import io.quorate.node.core.NodeCore;
+import io.quorate.node.core.Procedure;
+import io.quorate.node.core.Worker;
 import io.quorate.node.state.NodeService;
 import io.quorate.sstable.row.TokenRange;
 import java.util.ArrayList;
@@ -20,6 +22,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -33,10 +36,10 @@ import org.slf4j.LoggerFactory;
 public final class Transitions implements NodeService {
   private static final Logger log = LoggerFactory.getLogger(Transitions.class);
 
-  private final Environment environment;
-  private final Shard shard;
+  private final NodeCore node;
   private final UUID hostId;
-  private final RaftMetadataRing ring;
+  private final Worker reports;
+  private final Worker removals;
   private final StreamingFactory streamings;
   private final OutdatedRows outdatedRows;
   private final Owner owner;
@@ -53,7 +56,6 @@ public final class Transitions implements NodeService {
   /** The transitions for which this node may have fetched before its last start. */
   private final Set<Long> resumed = new TreeSet<>();
 
-  private boolean isRemovingRows;
   private boolean isOut;
 
   private record Step(long transition, Transition.Step step) {}
@@ -61,40 +63,28 @@ public final class Transitions implements NodeService {
   /** Receives the steps of a change of ownership that affect the whole node. */
   public interface Owner {
 
-    /**
-     * This node is about to leave the cluster.
-     *
-     * @param then continues with the last step
-     */
-    void beforeLeaving(Runnable then);
+    /** Returns the work that this node does before the last step of its own leaving. */
+    Procedure beforeLeaving();
 
     /** This node has left the cluster. Called once. */
     void left();
   }
 
   /** Registers a message handler, so it must be created before the messaging starts. */
-  public Transitions(
-      Environment environment,
-      Shard shard,
-      UUID hostId,
-      RaftMetadataRing ring,
-      StreamingFactory streamings,
-      OutdatedRows outdatedRows,
-      Owner owner) {
-    this.environment = environment;
-    this.shard = shard;
-    this.hostId = hostId;
-    this.ring = ring;
+  Transitions(NodeCore node, StreamingFactory streamings, OutdatedRows outdatedRows, Owner owner) {
+    this.node = node;
+    this.hostId = node.hostId();
+    this.reports = node.worker();
+    this.removals = node.worker();
     this.streamings = streamings;
     this.outdatedRows = outdatedRows;
     this.owner = owner;
-    streamings
-        .fetches()
-        .internode()
+    node.internode()
         .onRequest(
             Verb.FETCHED_RANGES,
             ByteBuf::readLong,
-            (from, epoch, deadline, number, reply) -> shard.execute(() -> answer(number, reply)));
+            (from, epoch, deadline, number, reply) ->
+                node.shard().execute(() -> answer(number, reply)));
   }
 
   private void answer(long number, Internode.Reply reply) {
@@ -106,7 +96,7 @@ public final class Transitions implements NodeService {
    * all tokens once it has finished.
    */
   private List<TokenRange> fetched(long number) {
-    ClusterMetadata metadata = ring.metadata();
+    ClusterMetadata metadata = node.metadata();
     Transition transition = metadata.transition(number);
     SharedFetch running = streaming.get(number);
     if (transition == null || !SharedFetch.isPossible(metadata, transition)) {
@@ -120,10 +110,10 @@ public final class Transitions implements NodeService {
   /** Starts to follow the metadata. */
   @Override
   public void start() {
-    ring.onMetadata(newer -> shard.execute(this::look));
-    shard.execute(this::look);
+    node.onMetadata(this::look);
+    node.shard().execute(this::look);
     // Transitions may have ended while this node was down.
-    ring.whenPublished(() -> streamings.deleteObsoleteLogs(ring.metadata()));
+    node.ring().whenPublished(() -> streamings.deleteObsoleteLogs(node.metadata()));
   }
 
   /** Returns the progress of fetching by transition. Safe for concurrent use. */
@@ -138,7 +128,7 @@ public final class Transitions implements NodeService {
   }
 
   private void look() {
-    ClusterMetadata metadata = ring.metadata();
+    ClusterMetadata metadata = node.metadata();
     stopOver(metadata);
     if (metadata.isRemoved(hostId) && !isOut) {
       isOut = true;
@@ -163,22 +153,17 @@ public final class Transitions implements NodeService {
       if (transition.mayStream()) {
         stream(metadata, transition);
       }
-    } else if (!isRemovingRows) {
-      isRemovingRows = true;
+    } else if (removals.isIdle()) {
       long number = transition.number();
       StreamingLog doneLog = streamings.openLog(StreamingLog.name(number), number);
       if (doneLog.exists()) {
         resumed.add(number);
       }
-      outdatedRows.remove(
-          transition,
-          Streaming.pieces(metadata, transition, hostId),
-          doneLog,
-          streamings.fetches().acceptor(),
-          () -> {
-            isRemovingRows = false;
-            look();
-          });
+      List<Streaming.Piece> pieces = Streaming.pieces(metadata, transition, hostId);
+      removals.start(
+          outdatedRows
+              .remove(transition, pieces, doneLog, streamings.fetches().acceptor())
+              .run(() -> node.shard().execute(this::look)));
     }
   }
 
@@ -199,39 +184,26 @@ public final class Transitions implements NodeService {
 
   private void acknowledge(Step step) {
     if (acknowledging.put(step.transition(), step.step()) != step.step()) {
-
-      // Pass all shards twice, since a request that was planned with the previous step may be
-      // handed from one shard to another. Then wait until the step is durable: otherwise this node
-      // could use the previous step again after a power loss.
-      environment
-          .shards()
-          .afterAllTwice(() -> shard.execute(() -> ring.whenDurable(() -> acknowledged(step))));
+      reports.start(
+          node.settle()
+              .then(() -> isLastOfOwnLeaving(step) ? owner.beforeLeaving() : NOTHING)
+              .then(
+                  node.proposeWhile(
+                      () -> acknowledging.get(step.transition()) == step.step() && isAwaited(step),
+                      new MetadataChange.AcknowledgeStep(step.transition(), step.step(), hostId))));
     }
   }
 
-  private void acknowledged(Step step) {
-    Transition now = ring.metadata().transition(step.transition());
-    boolean leaves =
-        now != null
-            && now.kind() == Transition.Kind.LEAVE
-            && now.isOf(hostId)
-            && step.step() == Transition.Step.READ_NEW;
-    if (leaves) {
-      owner.beforeLeaving(() -> proposeAcknowledgement(step));
-    } else {
-      proposeAcknowledgement(step);
-    }
-  }
-
-  private void proposeAcknowledgement(Step step) {
-    ring.proposeWhile(
-        () -> acknowledging.get(step.transition()) == step.step() && isAwaited(step),
-        new MetadataChange.AcknowledgeStep(step.transition(), step.step(), hostId),
-        shard);
+  private boolean isLastOfOwnLeaving(Step step) {
+    Transition now = node.metadata().transition(step.transition());
+    return now != null
+        && now.kind() == Transition.Kind.LEAVE
+        && now.isOf(hostId)
+        && step.step() == Transition.Step.READ_NEW;
   }
 
   private boolean isAwaited(Step step) {
-    Transition now = ring.metadata().transition(step.transition());
+    Transition now = node.metadata().transition(step.transition());
     return now != null && now.step() == step.step() && now.awaited().contains(hostId);
   }
 
@@ -248,7 +220,7 @@ public final class Transitions implements NodeService {
       StreamingLog doneLog = streamings.openLog(StreamingLog.name(number), number);
       SharedFetch begun =
           new SharedFetch(
-              streamings,
+              node,
               metadata,
               transition,
               hostId,
@@ -273,14 +245,15 @@ public final class Transitions implements NodeService {
   }
 
   private void proposeFetched(long number, int absentCount) {
-    ring.proposeWhile(
+    BooleanSupplier isAwaited =
         () -> {
-          Transition now = ring.metadata().transition(number);
+          Transition now = node.metadata().transition(number);
           return now != null
               && now.receivers().contains(hostId)
               && now.absent().size() == absentCount;
-        },
-        new MetadataChange.FinishStreaming(number, hostId, absentCount),
-        shard);
+        };
+    reports.start(
+        node.proposeWhile(
+            isAwaited, new MetadataChange.FinishStreaming(number, hostId, absentCount)));
   }
 }

@@ -2,6 +2,7 @@
  * This node's part in changes of ownership: bootstrap, decommission, and the streaming of rows.
  *
  * <ul>
+ *   <li>{@code OwnershipParts}: builds the parts of this package.
  *   <li>{@link io.quorate.node.ownership.Joining}: the join of this node, step by step.
  *   <li>{@link io.quorate.node.ownership.Transitions}: follows the changes of ownership in the
  *       metadata. Acknowledges their steps, and fetches the rows that this node will own.
@@ -13,8 +14,8 @@
  *   <li>{@link io.quorate.node.ownership.Rebuild}: fetches the rows of this node from another data
  *       centre.
  *   <li>{@link io.quorate.node.ownership.Streaming}: fetches ranges of rows from other nodes.
- *       {@code StreamingLog} remembers the finished parts across restarts, and {@link
- *       io.quorate.node.ownership.StreamingFactory} connects both to the parts of the node.
+ *       {@code StreamingLog} remembers the finished parts across restarts, and {@code
+ *       StreamingFactory} connects both to the parts of the node.
  *   <li>{@link io.quorate.node.ownership.Cleanup}: removes the rows that this node does not own any
  *       more.
  *   <li>{@link io.quorate.node.ownership.OutdatedRows}: hides and removes the rows that are left in

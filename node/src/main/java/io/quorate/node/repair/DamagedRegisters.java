@@ -1,26 +1,29 @@
 package io.quorate.node.repair;
 
+import static io.quorate.node.core.Procedure.NOTHING;
+import static io.quorate.node.core.Procedure.fail;
+import static io.quorate.node.core.Procedure.steps;
+
 import io.quorate.coordinator.stream.RangeFetch;
-import io.quorate.environment.Answer;
-import io.quorate.environment.Done;
-import io.quorate.environment.FileFailure;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.metadata.RepairRound;
 import io.quorate.metadata.schema.InternalTable;
 import io.quorate.metadata.schema.KeyspaceMetadata;
 import io.quorate.metadata.schema.TableMetadata;
+import io.quorate.node.core.NodeCore;
+import io.quorate.node.core.Procedure;
+import io.quorate.node.core.Worker;
 import io.quorate.node.state.NodeService;
-import io.quorate.sstable.row.RangePosition;
+import io.quorate.sstable.RepairState;
+import io.quorate.sstable.StorageEngine;
 import io.quorate.sstable.row.TokenRange;
-import java.io.IOException;
-import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -48,94 +51,60 @@ public final class DamagedRegisters implements NodeService {
   private static final long LOOK_EVERY_NANOS = TimeUnit.SECONDS.toNanos(5);
   private static final long ROUND_LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
-  private final RoundServices node;
+  private static final UUID TABLE = InternalTable.REGISTERS.id();
+
+  private final NodeCore node;
+  private final RoundServices rounds;
+  private final RepairState state;
+  private final Worker worker;
   private final RangeFetch.Services fetches;
-  private final Predicate<UUID> alive;
 
   /** The reason of the last failure, which is not logged again. */
   private String trouble = "";
 
-  /**
-   * @param alive returns whether another node is considered alive
-   */
-  public DamagedRegisters(RoundServices node, RangeFetch.Services fetches, Predicate<UUID> alive) {
-    this.node = node;
+  DamagedRegisters(RoundServices rounds, RangeFetch.Services fetches) {
+    this.node = rounds.node();
+    this.rounds = rounds;
+    this.state = node.engine().repairState();
+    this.worker = node.worker();
     this.fetches = fetches;
-    this.alive = alive;
   }
 
   @Override
   public void start() {
-    look();
+    worker.every(LOOK_EVERY_NANOS, this::look);
   }
 
   private void look() {
-    if (damagedTokens().isEmpty()) {
-      after(LOOK_EVERY_NANOS, this::look);
-    } else {
-      node.engine()
-          .maintenance()
-          .salvage(
-              InternalTable.REGISTERS.id(),
-              then(() -> fetches.acceptor().forgetRegisters(new Refill()::removeRemains)));
+    if (worker.isIdle() && !damagedTokens().isEmpty()) {
+      worker.start(
+          steps()
+              .io(answer -> node.engine().maintenance().salvage(TABLE, answer))
+              .then(() -> new Refill().restore())
+              .ifFailed(this::explain)
+              .onlyWhile(node.life()::isNormal));
     }
   }
 
   private List<TokenRange> damagedTokens() {
-    return node.engine()
-        .repairState()
-        .damagedTokens()
-        .getOrDefault(InternalTable.REGISTERS.id(), List.of());
+    return state.damagedTokens().getOrDefault(TABLE, List.of());
   }
 
-  private void after(long nanos, Runnable task) {
-    node.shard()
-        .schedule(
-            nanos,
-            () -> {
-              if (node.life().isNormal()) {
-                task.run();
-              }
-            });
+  private void explain(String why) {
+    if (!why.equals(trouble)) {
+      trouble = why;
+      state.explainDamage(TABLE, why);
+      log.warn("cannot restore the damaged registers of conditional updates yet: {}", why);
+    }
   }
-
-  /** Returns an answer that continues on the shard. After a failure, all steps are repeated. */
-  private Answer<Done, IOException> then(Runnable next) {
-    return Answer.of(
-        done -> node.shard().execute(next),
-        failure -> retry(FileFailure.describe(failure), this::look));
-  }
-
-  /** Repeats a step later. Safe for any thread. */
-  private void retry(String why, Runnable step) {
-    node.shard()
-        .execute(() -> {
-          if (!why.equals(trouble)) {
-            trouble = why;
-            node.engine().repairState().explainDamage(InternalTable.REGISTERS.id(), why);
-            log.warn("cannot restore the damaged registers of conditional updates yet: {}", why);
-          }
-          after(LOOK_EVERY_NANOS, step);
-        });
-  }
-
-  /** The data that a part fetches. */
-  private enum Content {
-    REGISTERS,
-    /** The registers of a source that has refused, because it has damage too. */
-    READABLE_REGISTERS,
-    ROWS
-  }
-
-  /** The fetch of registers, or of rows, from one replica. */
-  private record Part(NodeInfo source, UUID table, TokenRange tokens, Content content) {}
 
   /** The restoration of the registers that are damaged at its start. */
-  private final class Refill {
-    private final Set<Long> files =
-        node.engine().repairState().quarantinedFiles(InternalTable.REGISTERS.id());
+  private final class Refill implements RefillFetch.Progress {
+    private final Set<Long> files = state.quarantinedFiles(TABLE);
     private final List<TokenRange> damaged = damagedTokens();
-    private final ArrayDeque<Part> parts = new ArrayDeque<>();
+
+    /** The tokens whose registers the present fetch has received. */
+    private final List<Long> received = new ArrayList<>();
 
     /** The forgotten requests were planned under this epoch, or earlier. */
     private long forgottenEpoch;
@@ -146,54 +115,54 @@ public final class DamagedRegisters implements NodeService {
     /** The addresses of the sources that had damaged registers too. */
     private final Set<String> damagedSources = new TreeSet<>();
 
-    void removeRemains() {
-      node.engine()
-          .flush(
-              InternalTable.REGISTERS.id(),
-              then(() ->
-                  node.engine()
-                      .maintenance()
-                      .removeOld(
-                          InternalTable.REGISTERS.id(),
-                          damaged,
-                          Long.MAX_VALUE,
-                          then(this::requestRound))));
+    Procedure restore() {
+      StorageEngine engine = node.engine();
+      return steps()
+          .await(fetches.acceptor()::forgetRegisters)
+          .io(answer -> engine.flush(TABLE, answer))
+          .io(answer -> engine.maintenance().removeOld(TABLE, damaged, Long.MAX_VALUE, answer))
+          // Before a restart, this node may have answered under newer metadata than it has now.
+          .then(untilDone(node.catchUp()))
+          .run(this::requestRound)
+          .then(untilDone(steps().then(this::awaitFence).then(this::fetchAll)))
+          .io(engine::flushAll)
+          .await(fetches.acceptor()::forgetRegisters)
+          .io(answer -> state.forgetQuarantined(TABLE, files, answer))
+          .run(this::end);
+    }
+
+    private Procedure untilDone(Procedure step) {
+      return step.retry(() -> LOOK_EVERY_NANOS, DamagedRegisters.this::explain);
     }
 
     private void requestRound() {
-      // Before a restart, this node may have answered under newer metadata than it has now.
-      node.ring()
-          .catchUp(
-              node.environment().clock().nanos() + LOOK_EVERY_NANOS,
-              () ->
-                  node.shard()
-                      .execute(() -> {
-                        forgottenEpoch = node.ring().metadata().epoch();
-                        node.lacking().add(node.hostId(), forgottenEpoch);
-                        plan();
-                      }),
-              why -> retry(why, this::requestRound));
+      forgottenEpoch = node.metadata().epoch();
+      rounds.data().lacking().add(node.hostId(), forgottenEpoch);
     }
 
-    /** Plans the fetches, as soon as replicas refuse the requests that this node has forgotten. */
-    private void plan() {
-      ClusterMetadata metadata = node.ring().metadata();
+    /** Waits until replicas refuse the requests that this node has forgotten. */
+    private Procedure awaitFence() {
+      ClusterMetadata metadata = node.metadata();
       // A change of ownership is no reason to wait: it may need these registers. Each decision
       // during a change has a majority of the old replicas and of the new ones.
-      if (metadata.repairRounds().fence() <= forgottenEpoch && metadata.hasTables()) {
-        RepairRound round = metadata.repairRounds().newest();
-        if (round.step() == RepairRound.Step.COMPARING && !round.absent().contains(node.hostId())) {
-          node.leaveRound(); // the comparison may need reads that this node refuses
-        }
-        after(ROUND_LOOK_NANOS, this::plan);
-        return;
+      if (metadata.repairRounds().fence() > forgottenEpoch || !metadata.hasTables()) {
+        return NOTHING;
       }
+      RepairRound round = metadata.repairRounds().newest();
+      if (round.step() == RepairRound.Step.COMPARING && !round.absent().contains(node.hostId())) {
+        rounds.leaveRound(); // the comparison may need reads that this node refuses
+      }
+      return steps().sleep(ROUND_LOOK_NANOS).then(this::awaitFence);
+    }
+
+    private Procedure fetchAll() {
+      ClusterMetadata metadata = node.metadata();
       // The floor replaces the promises of deleted registers, which other replicas may still have.
       List<TokenRange> tokens =
           TokenRange.anyContains(damaged, RangeFetch.FLOOR_TOKEN)
               ? List.of(TokenRange.ALL)
               : damaged;
-      parts.clear();
+      List<RefillFetch> parts = new ArrayList<>();
       for (KeyspaceMetadata keyspace : metadata.keyspaces()) {
         for (TableMetadata table : keyspace.tables().values()) {
           for (DamagedRows.Piece piece :
@@ -201,79 +170,34 @@ public final class DamagedRegisters implements NodeService {
             if (piece.sources().isEmpty()) {
               withoutSource.add(keyspace.name());
             }
-            piece
-                .sources()
-                .forEach(source ->
-                    parts.add(new Part(source, table.id(), piece.tokens(), Content.REGISTERS)));
+            for (NodeInfo source : piece.sources()) {
+              parts.add(new RefillFetch(source, table.id(), piece.tokens(), true));
+            }
           }
         }
       }
-      fetchNext();
+      return steps().forEach(parts, this::fetchRegistersAndRows);
     }
 
-    private void fetchNext() {
-      Part part = parts.poll();
-      if (part == null) {
-        node.engine()
-            .flushAll(then(() -> fetches.acceptor().forgetRegisters(this::answerRequests)));
-        return;
+    private Procedure fetchRegistersAndRows(RefillFetch part) {
+      NodeInfo source = part.source();
+      if (!node.isAlive(source.hostId())) {
+        return fail(DamagedRows.waitsFor(source));
       }
-      if (!alive.test(part.source.hostId())) {
-        retry(DamagedRows.waitsFor(part.source), this::plan);
-        return;
-      }
-      RangeFetch.Listener listener =
-          new RangeFetch.Listener() {
-            @Override
-            public void receivedRegisters(long token) {
-              parts.addFirst(
-                  new Part(part.source, part.table, new TokenRange(token, token), Content.ROWS));
-            }
-
-            @Override
-            public void reached(RangePosition position, long bytes) {}
-
-            @Override
-            public void done() {
-              if (part.content == Content.READABLE_REGISTERS) {
-                damagedSources.add(part.source.internode().brief());
-              }
-              fetchNext();
-            }
-
-            @Override
-            public void refused(String why) {
-              if (part.content == Content.REGISTERS) {
-                parts.addFirst(
-                    new Part(part.source, part.table, part.tokens, Content.READABLE_REGISTERS));
-                fetchNext();
-              } else {
-                failed(why);
-              }
-            }
-
-            @Override
-            public void failed(String why) {
-              retry(why, Refill.this::plan);
-            }
-          };
-      RangeFetch fetch =
-          new RangeFetch(
-              fetches,
-              part.source,
-              part.table,
-              part.content != Content.ROWS,
-              false,
-              part.tokens.last(),
-              listener);
-      (part.content == Content.READABLE_REGISTERS ? fetch.acceptingDamage() : fetch)
-          .start(RangePosition.startOf(part.tokens.first()));
+      received.clear();
+      Procedure readable =
+          part.readable(fetches, this).run(() -> damagedSources.add(source.internode().brief()));
+      return part.all(fetches, this, refusal -> readable)
+          .forEach(
+              received,
+              token ->
+                  new RefillFetch(source, part.table(), new TokenRange(token, token), false)
+                      .all(fetches, this, Procedure::fail));
     }
 
-    private void answerRequests() {
-      node.engine()
-          .repairState()
-          .forgetQuarantined(InternalTable.REGISTERS.id(), files, then(this::end));
+    @Override
+    public void receivedRegisters(long token) {
+      received.add(token);
     }
 
     private void end() {
@@ -291,7 +215,6 @@ public final class DamagedRegisters implements NodeService {
       }
       log.info("the damaged registers of conditional updates have been restored");
       trouble = "";
-      after(LOOK_EVERY_NANOS, DamagedRegisters.this::look);
     }
   }
 }

@@ -1,26 +1,28 @@
 package io.quorate.node.repair;
 
+import static io.quorate.node.core.Procedure.NOTHING;
+import static io.quorate.node.core.Procedure.fail;
+import static io.quorate.node.core.Procedure.steps;
+
 import io.quorate.coordinator.stream.RangeFetch;
 import io.quorate.environment.Answer;
 import io.quorate.environment.Backoff;
 import io.quorate.environment.Done;
-import io.quorate.environment.Environment;
-import io.quorate.environment.Shard;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.metadata.RepairRounds;
 import io.quorate.metadata.schema.InternalTable;
 import io.quorate.metadata.schema.TableMetadata;
-import io.quorate.node.core.RaftMetadataRing;
-import io.quorate.node.state.Lifecycle;
+import io.quorate.node.core.NodeCore;
+import io.quorate.node.core.Procedure;
+import io.quorate.node.core.Worker;
 import io.quorate.node.state.NodeService;
+import io.quorate.sstable.RepairState;
 import io.quorate.sstable.StorageEngine;
 import io.quorate.sstable.compaction.CompactionSettings;
-import io.quorate.sstable.row.RangePosition;
 import io.quorate.sstable.row.TokenRange;
 import io.quorate.sstable.table.StorageTask;
 import java.io.IOException;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -30,9 +32,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
-import java.util.function.Predicate;
-import org.jspecify.annotations.Nullable;
+import java.util.function.BiFunction;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -60,103 +60,75 @@ public final class DamagedRows implements NodeService {
   private static final Logger log = LoggerFactory.getLogger(DamagedRows.class);
   private static final long LOOK_EVERY_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-  private final Environment environment;
-  private final Shard shard;
-  private final UUID hostId;
-  private final Lifecycle life;
-  private final RaftMetadataRing ring;
-  private final StorageEngine engine;
+  private final NodeCore node;
+  private final RepairState state;
+  private final Worker worker;
   private final RangeFetch.Services fetches;
-  private final Predicate<UUID> alive;
   private final Runnable countersRestored;
-  private final Consumer<StorageTask> tasks;
   private final Map<UUID, Pause> pauses = new HashMap<>();
 
   /** The time of the next attempt for a table that could not be restored. */
   private record Pause(long untilNanos, Backoff backoff, boolean hasSource) {}
 
   /**
-   * @param alive returns whether another node is considered alive
    * @param countersRestored called when the totals in a table with counters may be older than
    *     before
-   * @param tasks receives a task for each table that is restored
    */
-  public DamagedRows(
-      RoundServices node,
-      RangeFetch.Services fetches,
-      Predicate<UUID> alive,
-      Runnable countersRestored,
-      Consumer<StorageTask> tasks) {
-    this.environment = node.environment();
-    this.shard = node.shard();
-    this.hostId = node.hostId();
-    this.life = node.life();
-    this.ring = node.ring();
-    this.engine = node.engine();
+  DamagedRows(NodeCore node, RangeFetch.Services fetches, Runnable countersRestored) {
+    this.node = node;
+    this.state = node.engine().repairState();
+    this.worker = node.worker();
     this.fetches = fetches;
-    this.alive = alive;
     this.countersRestored = countersRestored;
-
-    this.tasks = tasks;
   }
 
   @Override
   public void start() {
-    look();
+    worker.every(LOOK_EVERY_NANOS, this::look);
   }
 
   private void look() {
-    if (!life.isNormal()) {
+    if (!node.life().isNormal() || !worker.isIdle()) {
       return;
     }
-    Runnable again = () -> shard.schedule(LOOK_EVERY_NANOS, this::look);
-    ClusterMetadata metadata = ring.metadata();
-    for (UUID id : engine.repairState().damagedTokens().keySet()) {
+    for (UUID id : state.damagedTokens().keySet()) {
       Pause pause = pauses.get(id);
-      boolean isDue = pause == null || environment.clock().nanos() - pause.untilNanos >= 0;
-      TableMetadata table = metadata.table(id);
+      boolean isDue = pause == null || node.clock().nanos() - pause.untilNanos >= 0;
+      TableMetadata table = node.metadata().table(id);
       InternalTable internal = InternalTable.of(id);
       if (isDue && internal != null && internal.onDamage() == InternalTable.OnDamage.DISCARD) {
-        dropLostRows(id, again);
+        worker.start(dropLostRows(id));
         return;
       } else if (isDue && table != null) {
-        new Refill(table, again).begin();
+        worker.start(new Refill(table).restore());
         return;
       }
     }
-    again.run();
   }
 
   /**
    * Gives up the lost rows of an internal table. Each logged batch is also in the log of another
-   * node, and each canary is written again within seconds.
+   * node, and each canary is written again within seconds. After a failure, the next look tries
+   * again.
    */
-  private void dropLostRows(UUID table, Runnable ended) {
+  private Procedure dropLostRows(UUID table) {
     log.warn("internal table {} has a damaged SSTable; its lost rows are not needed", table);
     pause(table);
-    engine
-        .maintenance()
-        .salvage(
-            table,
-            Answer.ended(() ->
-                engine
-                    .repairState()
-                    .forgetQuarantined(
-                        table,
-                        engine.repairState().quarantinedFiles(table),
-                        Answer.ended(() -> shard.execute(ended)))));
+    return steps()
+        .await(ended -> node.engine().maintenance().salvage(table, Answer.ended(ended)))
+        .await(ended ->
+            state.forgetQuarantined(table, state.quarantinedFiles(table), Answer.ended(ended)));
   }
 
   private void pause(UUID table) {
     Pause last = pauses.get(table);
-    boolean hasSource = canFetchSome(ring.metadata(), hostId, engine.repairState().damagedTokens());
+    boolean hasSource = canFetchSome(node.metadata(), node.hostId(), state.damagedTokens());
     // If no other node has the rows, further attempts are unlikely to succeed.
     Backoff backoff =
         last != null && last.hasSource == hasSource
             ? last.backoff
-            : new Backoff(environment.random(), 5_000, hasSource ? 40_000 : 300_000);
-    pauses.put(
-        table, new Pause(environment.clock().nanos() + backoff.nextNanos(), backoff, hasSource));
+            : new Backoff(node.environment().random(), 5_000, hasSource ? 40_000 : 300_000);
+    pauses.put(table, new Pause(node.clock().nanos() + backoff.nextNanos(), backoff, hasSource));
   }
 
   /**
@@ -231,81 +203,93 @@ public final class DamagedRows implements NodeService {
         });
   }
 
-  /** The fetch of a piece from one source. */
-  private record Part(Piece piece, NodeInfo source) {}
-
   /** The restoration of the damaged rows of one table. */
-  private final class Refill {
+  private final class Refill implements RefillFetch.Progress {
     private final TableMetadata table;
-    private final Runnable ended;
     private final StorageTask task;
     private Set<Long> files = Set.of();
     private List<Piece> pieces = List.of();
 
-    /** The parts whose source has damaged SSTables too. */
-    private final Set<Part> incomplete = new HashSet<>();
+    /** The fetches whose source has damaged SSTables too. */
+    private final Set<RefillFetch> incomplete = new HashSet<>();
 
-    Refill(TableMetadata table, Runnable ended) {
+    Refill(TableMetadata table) {
       this.table = table;
-      this.ended = ended;
       this.task = new StorageTask(StorageTask.Kind.REFILL, table.id());
     }
 
-    void begin() {
+    Procedure restore() {
+      StorageEngine engine = node.engine();
+      return steps()
+          .run(this::begin)
+          .io(answer -> engine.maintenance().salvage(table.id(), answer))
+          .then(this::plan)
+          .then(() -> fetch(pieces, this::fetchReadable))
+          .io(answer -> engine.flush(table.id(), answer))
+          .then(this::replaceOldRows)
+          // Other nodes may know newer metadata, and may have purged more tombstones.
+          .then(node.catchUp())
+          .then(this::checkPlan)
+          .io(answer -> engine.flush(table.id(), answer))
+          .io(this::answerReads)
+          .run(this::end)
+          .ifFailed(this::failed);
+    }
+
+    private void begin() {
       log.info("{} has a damaged SSTable; fetching its rows from other replicas", table);
-      tasks.accept(task);
+      node.tasks().add(task);
       task.begin(0);
-      engine.maintenance().salvage(table.id(), then(this::plan));
-    }
-
-    /** Returns an answer that continues on the shard, or fails. */
-    private Answer<Done, IOException> then(Runnable next) {
-      return Answer.of(
-          done -> shard.execute(next), failure -> shard.execute(() -> fail(failure.getMessage())));
-    }
-
-    private void fail(@Nullable String why) {
-      log.warn("cannot restore the damaged rows of {} yet: {}", table, why);
-      task.end(StorageTask.State.FAILED, String.valueOf(why));
-      engine.repairState().explainDamage(table.id(), String.valueOf(why));
-      pause(table.id());
-      ended.run();
     }
 
     private List<Piece> damagedPieces() {
-      return pieces(
-          ring.metadata(),
-          hostId,
-          table,
-          engine.repairState().damagedTokens().getOrDefault(table.id(), List.of()));
+      List<TokenRange> damaged = state.damagedTokens().getOrDefault(table.id(), List.of());
+      return pieces(node.metadata(), node.hostId(), table, damaged);
     }
 
-    private void plan() {
-      files = engine.repairState().quarantinedFiles(table.id());
+    private Procedure plan() {
+      files = state.quarantinedFiles(table.id());
       pieces = damagedPieces();
       for (Piece piece : pieces) {
         if (piece.sources.isEmpty()) {
-          fail("no other node has them. Restore them from a backup");
-          return;
+          return fail("no other node has them. Restore them from a backup");
         }
         for (NodeInfo source : piece.sources) {
-          if (!alive.test(source.hostId())) {
-            fail(waitsFor(source));
-            return;
+          if (!node.isAlive(source.hostId())) {
+            return fail(waitsFor(source));
           }
         }
       }
-      fetch(pieces, true, () -> engine.flush(table.id(), then(this::removeOld)));
+      return NOTHING;
     }
 
-    private List<Part> completeParts(Piece piece) {
+    /** Returns the fetches of a piece from the sources that are not known to be damaged. */
+    private List<RefillFetch> completeParts(Piece piece) {
       return piece.sources.stream()
-          .map(source -> new Part(piece, source))
+          .map(source -> new RefillFetch(source, table.id(), piece.tokens, false))
           .filter(part -> !incomplete.contains(part))
           .toList();
     }
 
-    private void removeOld() {
+    private Procedure fetch(
+        List<Piece> wanted, BiFunction<RefillFetch, String, Procedure> ifRefused) {
+      return steps()
+          .forEach(
+              wanted.stream().flatMap(piece -> completeParts(piece).stream()).toList(),
+              part -> part.all(fetches, this, why -> ifRefused.apply(part, why)));
+    }
+
+    private Procedure fetchReadable(RefillFetch part, String refusal) {
+      incomplete.add(part);
+      return part.readable(fetches, this);
+    }
+
+    @Override
+    public void copied(long bytes) {
+      task.advance(bytes);
+    }
+
+    private Procedure replaceOldRows() {
       List<Piece> outdated =
           pieces.stream()
               .filter(
@@ -315,102 +299,35 @@ public final class DamagedRows implements NodeService {
       for (Piece piece : outdated) {
         old.computeIfAbsent(piece.beforeMicros, before -> new ArrayList<>()).add(piece.tokens);
       }
-      removeNext(new ArrayDeque<>(old.entrySet()), () -> fetch(outdated, false, this::complete));
+      return steps()
+          .forEach(old.entrySet(), each -> removeOld(each.getValue(), each.getKey()))
+          .then(fetch(outdated, (part, refusal) -> fail(refusal)));
     }
 
-    private void removeNext(ArrayDeque<Map.Entry<Long, List<TokenRange>>> old, Runnable then) {
-      Map.Entry<Long, List<TokenRange>> next = old.poll();
-      if (next == null) {
-        then.run();
-      } else {
-        engine
-            .maintenance()
-            .removeOld(
-                table.id(), next.getValue(), next.getKey(), then(() -> removeNext(old, then)));
-      }
+    private Procedure removeOld(List<TokenRange> tokens, long beforeMicros) {
+      return steps()
+          .io(answer ->
+              node.engine().maintenance().removeOld(table.id(), tokens, beforeMicros, answer));
     }
 
-    /**
-     * Fetches all rows of some pieces from all sources that are not known to be damaged.
-     *
-     * @param acceptsDamage whether readable rows are enough if a source turns out to be damaged
-     */
-    private void fetch(List<Piece> wanted, boolean acceptsDamage, Runnable then) {
-      ArrayDeque<Part> parts = new ArrayDeque<>();
-      wanted.forEach(piece -> parts.addAll(completeParts(piece)));
-      fetchNext(parts, acceptsDamage, then);
+    private Procedure checkPlan() {
+      return damagedPieces().containsAll(pieces)
+          ? NOTHING
+          : fail("the replicas of the rows have changed, or have purged tombstones");
     }
 
-    private void fetchNext(ArrayDeque<Part> parts, boolean acceptsDamage, Runnable then) {
-      Part next = parts.poll();
-      if (next == null) {
-        then.run();
-      } else {
-        Runnable done = () -> fetchNext(parts, acceptsDamage, then);
-        Consumer<String> again =
-            why -> {
-              incomplete.add(next);
-              fetch(next, done, this::fail);
-            };
-        fetch(next, done, acceptsDamage ? again : this::fail);
-      }
-    }
-
-    private void fetch(Part part, Runnable then, Consumer<String> refused) {
-      TokenRange tokens = part.piece.tokens;
-      RangeFetch fetch =
-          new RangeFetch(
-              fetches,
-              part.source,
-              table.id(),
-              false,
-              false,
-              tokens.last(),
-              new RangeFetch.Listener() {
-                @Override
-                public void reached(RangePosition position, long bytes) {
-                  task.advance(bytes);
-                }
-
-                @Override
-                public void done() {
-                  then.run();
-                }
-
-                @Override
-                public void failed(String why) {
-                  fail(why);
-                }
-
-                @Override
-                public void refused(String why) {
-                  refused.accept(why);
-                }
-              });
-      (incomplete.contains(part) ? fetch.acceptingDamage() : fetch)
-          .start(RangePosition.startOf(tokens.first()));
-    }
-
-    private void complete() {
-      // Other nodes may know newer metadata, and may have purged more tombstones.
-      ring.catchUp(
-          environment.clock().nanos() + LOOK_EVERY_NANOS,
-          () ->
-              shard.execute(() -> {
-                if (!damagedPieces().containsAll(pieces)) {
-                  fail("the replicas of the rows have changed, or have purged tombstones");
-                } else {
-                  engine.flush(table.id(), then(this::answerReads));
-                }
-              }),
-          why -> shard.execute(() -> fail(why)));
-    }
-
-    private void answerReads() {
+    private void answerReads(Answer<Done, IOException> answer) {
       if (table.isCounter()) {
         countersRestored.run();
       }
-      engine.repairState().forgetQuarantined(table.id(), files, then(this::end));
+      state.forgetQuarantined(table.id(), files, answer);
+    }
+
+    private void failed(String why) {
+      log.warn("cannot restore the damaged rows of {} yet: {}", table, why);
+      task.end(StorageTask.State.FAILED, why);
+      state.explainDamage(table.id(), why);
+      pause(table.id());
     }
 
     private void end() {
@@ -434,7 +351,6 @@ public final class DamagedRows implements NodeService {
         log.error("{}: {}", table, loss);
         task.end(StorageTask.State.FAILED, loss);
       }
-      ended.run();
     }
   }
 }

@@ -1,11 +1,17 @@
 package io.quorate.node.repair;
 
-import io.quorate.coordinator.internode.ReplicaRefusal;
+import static io.quorate.node.core.Procedure.NOTHING;
+import static io.quorate.node.core.Procedure.fail;
+import static io.quorate.node.core.Procedure.steps;
+
 import io.quorate.coordinator.lock.HeldIntent;
-import io.quorate.environment.Answer;
+import io.quorate.environment.FileFailure;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.MetadataChange.CloseRound;
 import io.quorate.metadata.RepairRound;
+import io.quorate.node.core.NodeCore;
+import io.quorate.node.core.Procedure;
+import io.quorate.node.data.DataParts;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -41,7 +47,9 @@ final class RoundClosing {
   /** A report names more lacking nodes only if they are at most half of the cluster. */
   private static final int MAX_NAMED_NODES = 16;
 
-  private final RoundServices node;
+  private final NodeCore node;
+  private final DataParts data;
+  private final RoundServices rounds;
   private final long round;
   private final long beginNanos;
   private final Consumer<CloseRound> closed;
@@ -52,11 +60,13 @@ final class RoundClosing {
   /**
    * @param closed called on the shard with the report of this node
    */
-  RoundClosing(RoundServices node, RepairRound round, Consumer<CloseRound> closed) {
-    this.node = node;
+  RoundClosing(RoundServices rounds, RepairRound round, Consumer<CloseRound> closed) {
+    this.node = rounds.node();
+    this.data = rounds.data();
+    this.rounds = rounds;
     this.round = round.number();
-    this.startSeconds = node.environment().clock().wallSeconds();
-    this.beginNanos = node.environment().clock().nanos();
+    this.startSeconds = node.clock().wallSeconds();
+    this.beginNanos = node.clock().nanos();
     this.closed = closed;
   }
 
@@ -69,130 +79,122 @@ final class RoundClosing {
     return waitsFor;
   }
 
-  void start() {
-    node.passShards(() ->
-        node.ring()
-            .whenDurable(() ->
-                node.shard()
-                    .schedule(
-                        node.writeEndNanos().getAsLong(),
-                        () ->
-                            node.hints()
-                                .mark(
-                                    node.shard(),
-                                    files -> {
-                                      hintFiles = files;
-                                      look();
-                                    }))));
+  Procedure close() {
+    // The attempt begins at its top after each wait, because hints or damage may have come since.
+    Procedure attempt =
+        steps()
+            .then(this::awaitHintsAndRefills)
+            .then(this::awaitBatches)
+            .then(this::noteIntents)
+            .then(this::flushAndReport);
+    return node.settle()
+        .then(this::awaitEarlierWrites)
+        .then(attempt.retry(() -> LOOK_EVERY_NANOS, why -> waitsFor = why))
+        .onlyWhile(this::isAwaited);
   }
 
   /** Returns whether the cluster still waits for this node. */
   boolean isAwaited() {
-    RepairRound newest = node.ring().metadata().repairRounds().newest();
+    RepairRound newest = node.metadata().repairRounds().newest();
     return newest.number() == round
         && newest.step() == RepairRound.Step.CLOSING
         && newest.awaits(node.hostId());
   }
 
-  private void look() {
-    if (!isAwaited()) {
-      return;
-    }
-    ClusterMetadata metadata = node.ring().metadata();
-    boolean isPatient = node.environment().clock().nanos() - beginNanos < node.patienceNanos();
+  /** Waits for the end of the writes that were planned before the round, and notes their hints. */
+  private Procedure awaitEarlierWrites() {
+    return steps()
+        .sleep(node.settings().writeEndNanos())
+        .await(noted ->
+            data.hints()
+                .mark(
+                    node.shard(),
+                    files -> {
+                      hintFiles = files;
+                      noted.run();
+                    }));
+  }
+
+  private Procedure awaitHintsAndRefills() {
+    ClusterMetadata metadata = node.metadata();
+    boolean isPatient = node.clock().nanos() - beginNanos < rounds.patienceNanos();
     SortedSet<UUID> undelivered = undelivered(metadata);
     if (!undelivered.isEmpty() && isPatient) {
-      waitAndLook("the delivery of hints");
-    } else if (node.hasDamage()) {
-      if (!isPatient) {
-        node.leaveRound();
-      }
-      waitAndLook("rows of damaged SSTables");
-    } else {
-      // A node that is up, but did not accept its hints in time, is compared with other replicas.
-      node.lacking().addAll(undelivered, metadata.epoch());
-      node.batches()
-          .hasBefore(
-              round,
-              hasSome -> {
-                if (hasSome) {
-                  waitAndLook("logged batches");
-                } else {
-                  noteIntents();
-                }
-              });
+      return fail("the delivery of hints");
     }
+    if (rounds.hasDamage()) {
+      if (!isPatient) {
+        rounds.leaveRound();
+      }
+      return fail("rows of damaged SSTables");
+    }
+    // A node that is up, but did not accept its hints in time, is compared with other replicas.
+    data.lacking().addAll(undelivered, metadata.epoch());
+    return NOTHING;
   }
 
   /** Returns the nodes in the round that have not received all hints from before the round. */
   private SortedSet<UUID> undelivered(ClusterMetadata metadata) {
-    SortedSet<UUID> undelivered = new TreeSet<>(node.hints().undelivered(hintFiles));
+    SortedSet<UUID> undelivered = new TreeSet<>(data.hints().undelivered(hintFiles));
     undelivered.removeAll(metadata.repairRounds().newest().absent());
     // A joining node has only ranges that move. They are compared when it has joined.
     undelivered.removeIf(target -> metadata.node(target) == null && !metadata.isRemoved(target));
     return undelivered;
   }
 
-  private void waitAndLook(String why) {
-    waitsFor = why;
-    node.shard().schedule(LOOK_EVERY_NANOS, this::look);
+  private Procedure awaitBatches() {
+    return steps()
+        .<Boolean>receive(
+            answer -> data.batches().hasBefore(round, answer::accept),
+            hasSome -> hasSome ? fail("logged batches") : NOTHING);
   }
 
-  private void noteIntents() {
-    if (node.ring().metadata().transactions().tables().isEmpty()) {
-      flush();
-      return;
+  private Procedure noteIntents() {
+    return node.metadata().transactions().tables().isEmpty()
+        ? NOTHING
+        : steps().ask(data.serial()::intents, refusal -> "its Paxos registers", this::beginBefore);
+  }
+
+  private Procedure beginBefore(List<HeldIntent> intents) {
+    for (HeldIntent intent : intents) {
+      // A deletion in the transaction may have the timestamp before that of the intent.
+      long seconds = TimeUnit.MICROSECONDS.toSeconds(intent.timestampMicros() - 1);
+      startSeconds = Math.min(startSeconds, seconds);
     }
-    Answer<List<HeldIntent>, ReplicaRefusal> answer =
-        Answer.of(
-            intents -> {
-              for (HeldIntent intent : intents) {
-                // A deletion in the transaction may have the timestamp before that of the intent.
-                long seconds = TimeUnit.MICROSECONDS.toSeconds(intent.timestampMicros() - 1);
-                startSeconds = Math.min(startSeconds, seconds);
-              }
-              flush();
-            },
-            refusal -> waitAndLook("its Paxos registers"));
-    node.serial().intents(answer.on(node.shard()));
+    return NOTHING;
   }
 
-  private void flush() {
+  private Procedure flushAndReport() {
     waitsFor = "the flush of its memtables";
-    node.engine()
-        .flushAll(
-            Answer.of(
-                done ->
-                    node.engine()
-                        .repairState()
-                        .reportArrivals(
-                            Answer.of(
-                                arrivals -> node.shard().execute(() -> close(arrivals)),
-                                failure -> tryAgain(String.valueOf(failure.getMessage())))),
-                failure -> tryAgain(String.valueOf(failure.getMessage()))));
+    return steps()
+        .io(node.engine()::flushAll)
+        .ask(node.engine().repairState()::reportArrivals, FileFailure::describe, this::report)
+        .orElse(why -> {
+          log.warn("cannot close repair round {} yet: {}", round, why);
+          return fail("a flush that has failed");
+        });
   }
 
-  private void tryAgain(String why) {
-    log.warn("cannot close repair round {} yet: {}", round, why);
-    node.shard().execute(() -> waitAndLook("a flush that has failed"));
-  }
-
-  private void close(Map<UUID, Long> arrivals) {
-    ClusterMetadata metadata = node.ring().metadata();
+  /**
+   * @param arrivals for each table, the lowest timestamp that has arrived since the last round
+   */
+  private Procedure report(Map<UUID, Long> arrivals) {
+    ClusterMetadata metadata = node.metadata();
     long least = Long.MAX_VALUE;
     for (Map.Entry<UUID, Long> arrival : arrivals.entrySet()) {
       if (metadata.table(arrival.getKey()) != null) {
         least = Math.min(least, arrival.getValue());
       }
     }
-    node.noteUnreportedWrites();
+    rounds.noteUnreportedWrites();
     waitsFor = "the metadata ring";
-    SortedSet<UUID> lacking = node.lacking().all();
+    SortedSet<UUID> lacking = data.lacking().all();
     // After a power loss, each node would name all nodes, and each node would get all these lists.
     boolean mayAllLack = lacking.size() > Math.max(MAX_NAMED_NODES, metadata.nodes().size() / 2);
     if (mayAllLack) {
       lacking.retainAll(Set.of(node.hostId()));
     }
     closed.accept(new CloseRound(round, node.hostId(), startSeconds, least, lacking, mayAllLack));
+    return NOTHING;
   }
 }

@@ -1,15 +1,18 @@
 package io.quorate.node.repair;
 
+import static io.quorate.node.core.Procedure.NOTHING;
+import static io.quorate.node.core.Procedure.steps;
+
 import io.quorate.coordinator.repair.TableRepair.Kind;
 import io.quorate.coordinator.repair.TableRepair.Report;
 import io.quorate.coordinator.repair.TableRepair.Scope;
 import io.quorate.environment.Backoff;
-import io.quorate.environment.Randomness;
-import io.quorate.environment.Shard;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.RepairRounds;
 import io.quorate.metadata.schema.KeyspaceMetadata;
 import io.quorate.metadata.schema.TableMetadata;
+import io.quorate.node.core.NodeCore;
+import io.quorate.node.core.Procedure;
 import io.quorate.sstable.RepairState;
 import io.quorate.sstable.row.TokenRange;
 import java.util.ArrayDeque;
@@ -44,13 +47,11 @@ final class RoundComparison {
   /** The rate at which each replica reads the rows of the second part. */
   private static final long CHECK_BYTES_PER_SECOND = 4 << 20;
 
-  private final Shard shard;
   private final RepairState storage;
   private final TableRepairs repairs;
   private final RepairCounters counters;
   private final ComparisonLog progress;
   private final BooleanSupplier isObsolete;
-  private final Runnable done;
   private final ArrayDeque<Scope> lacking = new ArrayDeque<>();
   private final ArrayDeque<Scope> checks = new ArrayDeque<>();
   private final Backoff backoff;
@@ -59,32 +60,25 @@ final class RoundComparison {
    * @param bytesPerSecond returns the rate at which each replica reads the data of the first part;
    *     0 for no limit
    * @param isObsolete returns whether the comparison is no longer needed
-   * @param done called on the shard when all rows have been compared
    */
   RoundComparison(
-      Shard shard,
-      Randomness random,
-      UUID hostId,
+      NodeCore node,
       ClusterMetadata metadata,
-      RepairState storage,
       TableRepairs repairs,
       RepairCounters counters,
       ComparisonLog progress,
       LongSupplier bytesPerSecond,
-      BooleanSupplier isObsolete,
-      Runnable done) {
-    this.shard = shard;
-    this.storage = storage;
+      BooleanSupplier isObsolete) {
+    this.storage = node.engine().repairState();
     this.repairs = repairs;
     this.counters = counters;
     this.progress = progress;
     this.isObsolete = isObsolete;
-    this.done = done;
-    this.backoff = Backoff.ofBackgroundWork(random);
+    this.backoff = Backoff.ofBackgroundWork(node.environment().random());
     RepairRounds rounds = metadata.repairRounds();
     Set<UUID> absent = new TreeSet<>(rounds.newest().absent());
     for (KeyspaceMetadata keyspace : metadata.keyspaces()) {
-      List<TokenRange> own = metadata.tokensOfFirstReplica(hostId, keyspace.name(), absent);
+      List<TokenRange> own = metadata.tokensOfFirstReplica(node.hostId(), keyspace.name(), absent);
       List<TokenRange> checked = rounds.completelyCompared(own);
       boolean mayLack = !rounds.compareSince().isEmpty() || rounds.held(keyspace.name()).hasDue();
       for (TableMetadata table : keyspace.tables().values()) {
@@ -99,34 +93,26 @@ final class RoundComparison {
     }
   }
 
-  void start() {
-    next();
-  }
-
-  private void next() {
-    if (isObsolete.getAsBoolean()) {
-      return;
-    }
+  /** Compares until all rows are equal, or until the comparison is obsolete. */
+  Procedure compareAll() {
     Scope scope = lacking.isEmpty() ? checks.poll() : lacking.poll();
-    if (scope == null) {
-      done.run();
-    } else {
-      storage.beginComparison(
-          scope.table(), mayBegin -> shard.execute(() -> begin(scope, mayBegin)));
+    if (scope == null || isObsolete.getAsBoolean()) {
+      return NOTHING;
     }
+    return steps()
+        .<Boolean>receive(
+            answer -> storage.beginComparison(scope.table(), answer::accept),
+            mayBegin -> mayBegin ? compare(scope) : retryLater(scope, scope.tokens()))
+        .then(this::compareAll);
   }
 
-  private void begin(Scope scope, boolean mayBegin) {
-    if (mayBegin) {
-      repairs.add(
-          scope,
-          scope.onlyLacking(),
-          isObsolete,
-          token -> reached(scope, token),
-          report -> ended(scope, report));
-    } else {
-      retryLater(scope, scope.tokens());
-    }
+  private Procedure compare(Scope scope) {
+    return steps()
+        .<Report>receive(
+            ended ->
+                repairs.add(
+                    scope, scope.onlyLacking(), isObsolete, token -> reached(scope, token), ended),
+            report -> ended(scope, report));
   }
 
   private void reached(Scope scope, long token) {
@@ -135,20 +121,19 @@ final class RoundComparison {
     }
   }
 
-  private void ended(Scope scope, Report report) {
+  private Procedure ended(Scope scope, Report report) {
     storage.endComparison(scope.table());
     counters.compared(report);
-    if (report.skipped().isEmpty()) {
-      backoff.reset();
-      next();
-    } else {
-      retryLater(scope, report.skipped());
+    if (!report.skipped().isEmpty()) {
+      return retryLater(scope, report.skipped());
     }
+    backoff.reset();
+    return NOTHING;
   }
 
-  private void retryLater(Scope scope, List<TokenRange> tokens) {
+  private Procedure retryLater(Scope scope, List<TokenRange> tokens) {
     ArrayDeque<Scope> waiting = scope.onlyLacking() ? lacking : checks;
     waiting.addLast(scope.of(tokens));
-    shard.schedule(backoff.nextNanos(), this::next);
+    return steps().sleep(backoff.nextNanos());
   }
 }

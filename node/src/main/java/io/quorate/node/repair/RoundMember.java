@@ -1,10 +1,11 @@
 package io.quorate.node.repair;
 
-import io.quorate.environment.Answer;
+import static io.quorate.node.core.Procedure.NOTHING;
+import static io.quorate.node.core.Procedure.steps;
+
 import io.quorate.environment.Clock;
 import io.quorate.metadata.ChangeOutcome;
 import io.quorate.metadata.ClusterMetadata;
-import io.quorate.metadata.MetadataChange;
 import io.quorate.metadata.MetadataChange.BeginRound;
 import io.quorate.metadata.MetadataChange.CloseRound;
 import io.quorate.metadata.MetadataChange.EndComparison;
@@ -12,11 +13,14 @@ import io.quorate.metadata.MetadataChange.LeaveOutOfRound;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.metadata.RepairRound;
 import io.quorate.metadata.RepairRounds;
+import io.quorate.node.core.Downtime;
+import io.quorate.node.core.NodeCore;
+import io.quorate.node.core.Procedure;
+import io.quorate.node.core.Worker;
+import io.quorate.node.data.LackingNodes;
 import io.quorate.node.state.NodeService;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.HashMap;
-import java.util.Map;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.UUID;
@@ -25,7 +29,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -44,7 +47,7 @@ import org.slf4j.LoggerFactory;
 public final class RoundMember implements NodeService {
   private static final Logger log = LoggerFactory.getLogger(RoundMember.class);
   private static final long LOOK_EVERY_NANOS = TimeUnit.SECONDS.toNanos(1);
-
+  private static final long REPORT_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
   private static final long MAX_MARGIN_SECONDS = 600;
 
   /** The shortest pause before a round that begins early, because a node may lack writes. */
@@ -62,18 +65,18 @@ public final class RoundMember implements NodeService {
   /** The rate of comparisons is the streaming rate divided by this number. */
   private static final int RATE_SHARE = 4;
 
-  private final RoundServices node;
+  private final NodeCore node;
+  private final RoundServices services;
+  private final LackingNodes lacking;
+  private final Downtime downtime;
   private final TableRepairs repairs;
-  private final Predicate<UUID> alive;
   private final Path dataDirectory;
-  private final LongSupplier streamBytesPerSecond;
+  private final Worker worker;
+  private final Worker proposals;
   private final Executor files;
   private final RepairCounters counters = new RepairCounters();
 
   private final Consumer<String> fail;
-
-  /** The nodes that are down, and since when, by the monotonic clock. */
-  private final Map<UUID, Long> downSince = new HashMap<>();
 
   private volatile ClosedRound last;
 
@@ -96,34 +99,31 @@ public final class RoundMember implements NodeService {
   /** The time when this node learned that the cluster has tables. */
   private volatile long tablesSinceNanos;
 
-  private boolean isProposing;
   private boolean isStarted;
   private boolean isStopped;
 
   /**
    * @param last the last round that this node closed before its start
-   * @param alive returns whether another node is considered alive
-   * @param streamBytesPerSecond returns the rate limit for streaming; 0 for none. A comparison uses
-   *     at most a quarter of it
    * @param fail receives the reason if this node must not serve any more
    */
-  public RoundMember(
-      RoundServices node,
+  RoundMember(
+      RoundServices services,
+      Downtime downtime,
       TableRepairs repairs,
-      Predicate<UUID> alive,
-      Path dataDirectory,
       ClosedRound last,
-      LongSupplier streamBytesPerSecond,
       Consumer<String> fail) {
-    this.node = node;
+    this.node = services.node();
+    this.services = services;
+    this.lacking = services.data().lacking();
+    this.downtime = downtime;
     this.fail = fail;
     this.repairs = repairs;
-    this.alive = alive;
-    this.dataDirectory = dataDirectory;
+    this.dataDirectory = node.config().dataDirectory();
     this.last = last;
-    this.streamBytesPerSecond = streamBytesPerSecond;
+    this.worker = node.worker();
+    this.proposals = node.worker();
     this.files = node.environment().background().serial("repair-rounds");
-    this.tablesSinceNanos = node.environment().clock().nanos();
+    this.tablesSinceNanos = node.clock().nanos();
   }
 
   /** Returns statistics of the comparisons of this node. Safe for any thread. */
@@ -136,9 +136,9 @@ public final class RoundMember implements NodeService {
    * there are no tables. Safe for any thread.
    */
   public long lagSeconds() {
-    ClusterMetadata metadata = node.ring().metadata();
+    ClusterMetadata metadata = node.metadata();
     long equalSeconds = metadata.repairRounds().equalSeconds();
-    Clock clock = node.environment().clock();
+    Clock clock = node.clock();
     if (!metadata.hasTables()) {
       return 0;
     }
@@ -149,7 +149,7 @@ public final class RoundMember implements NodeService {
 
   /** Returns whether no round was completed for three intervals. Safe for any thread. */
   public boolean isLate() {
-    long expected = LATE_INTERVALS * node.intervalNanos() + RoundServices.MAX_PATIENCE_NANOS;
+    long expected = LATE_INTERVALS * services.intervalNanos() + RoundServices.MAX_PATIENCE_NANOS;
     return lagSeconds() > TimeUnit.NANOSECONDS.toSeconds(expected);
   }
 
@@ -165,7 +165,7 @@ public final class RoundMember implements NodeService {
    * data. An old copy is not detected while this node is absent from the rounds.
    */
   public @Nullable String oldData() {
-    ClusterMetadata metadata = node.ring().metadata();
+    ClusterMetadata metadata = node.metadata();
     long closed = metadata.repairRounds().closedRound(node.hostId());
     NodeInfo self = metadata.node(node.hostId());
     boolean isOwner = self != null && !self.isWitness();
@@ -182,27 +182,26 @@ public final class RoundMember implements NodeService {
   @Override
   public void start() {
     isStarted = true;
-    ClusterMetadata metadata = node.ring().metadata();
+    ClusterMetadata metadata = node.metadata();
     if (!last.isClean()) {
       // Before the restart, some writes of this node may have reached only a part of the replicas.
       for (NodeInfo each : metadata.nodes()) {
-        node.lacking().add(each.hostId(), metadata.epoch());
+        lacking.add(each.hostId(), metadata.epoch());
       }
     }
     last = last.clean(false);
 
-    node.ring().onMetadata(newer -> node.shard().execute(this::follow));
-    follow();
-    look();
+    node.onMetadata(this::follow);
+    proposals.every(LOOK_EVERY_NANOS, this::look);
   }
 
   /** Records whether all replicas have the writes of this node, or hints for them. */
   @Override
   public void stop(Runnable then) {
     isStopped = true;
-    node.noteUnreportedWrites();
+    services.noteUnreportedWrites();
     // If this node has not served clients since its start, the file keeps its present content.
-    store(isStarted ? last.clean(node.lacking().isEmpty()) : last, then);
+    store(isStarted ? last.clean(lacking.isEmpty()) : last, then);
   }
 
   private void store(ClosedRound next, Runnable then) {
@@ -221,7 +220,7 @@ public final class RoundMember implements NodeService {
   // Taking part
 
   private void follow() {
-    RepairRounds rounds = node.ring().metadata().repairRounds();
+    RepairRounds rounds = node.metadata().repairRounds();
     RepairRound newest = rounds.newest();
     String old = isStopped ? null : oldData();
     if (old != null) {
@@ -232,7 +231,7 @@ public final class RoundMember implements NodeService {
       return;
     }
     if (newest.stepEpoch() != stepEpoch) {
-      long now = node.environment().clock().nanos();
+      long now = node.clock().nanos();
       if (newest.step() == RepairRound.Step.DONE && stepEpoch >= 0) {
         comparedNanos = now - stepSinceNanos;
       }
@@ -243,103 +242,83 @@ public final class RoundMember implements NodeService {
     RoundClosing before = closing;
     if (newest.step() == RepairRound.Step.CLOSING && isAwaited) {
       if (before == null || before.round() != newest.number()) {
-        RoundClosing next = new RoundClosing(node, newest, this::closed);
+        RoundClosing next = new RoundClosing(services, newest, this::closed);
         closing = next;
-        next.start();
+        worker.start(next.close());
       }
     } else {
       closing = null;
     }
     if (newest.step() == RepairRound.Step.COMPARING && isAwaited && comparing != stepEpoch) {
       comparing = stepEpoch;
-      ClusterMetadata metadata = node.ring().metadata();
-      files.execute(() -> {
-        ComparisonLog progress =
-            ComparisonLog.open(node.environment().files(), files, dataDirectory, newest);
-        node.shard().execute(() -> compare(metadata, progress));
-      });
+      worker.start(compare(node.metadata()));
     }
   }
 
   private void closed(CloseRound report) {
     ClosedRound next = new ClosedRound(report.round(), false);
-    // The round must not be closed in the metadata if the disk does not have it.
-    files.execute(() -> {
-      try {
-        next.store(node.environment().files(), dataDirectory);
-      } catch (IOException e) {
-        log.warn("cannot close repair round {} yet: {}", report.round(), e.getMessage());
-        node.shard().execute(() -> closing = null); // begins again with the next metadata
-        return;
-      }
-      node.shard()
-          .execute(() -> {
-            roundBefore = last.number();
-            last = next;
-            propose(report);
-          });
-    });
+    worker.start(
+        steps()
+            // The round must not be closed in the metadata if the disk does not have it.
+            .on(files, () -> next.store(node.environment().files(), dataDirectory))
+            .run(() -> {
+              roundBefore = last.number();
+              last = next;
+            })
+            .then(propose(report))
+            .ifFailed(why -> {
+              log.warn("cannot close repair round {} yet: {}", report.round(), why);
+              closing = null; // the next look begins again
+            }));
   }
 
-  private void propose(CloseRound report) {
-    node.ring()
-        .change(
+  /** If it stays unknown whether the round has the report, the next round gets the data again. */
+  private Procedure propose(CloseRound report) {
+    return node.propose(
             report,
-            node.environment().clock().nanos() + TimeUnit.SECONDS.toNanos(5),
-            Answer.of(
-                outcome ->
-                    node.shard()
-                        .execute(() -> proposed(report, outcome instanceof ChangeOutcome.Applied)),
-                failure -> node.shard().execute(() -> proposed(report, false))));
+            outcome ->
+                outcome instanceof ChangeOutcome.Applied
+                    ? forgetReported()
+                    : Procedure.fail("not taken"))
+        .orElse(_ ->
+            isAwaited(report) ? steps().sleep(REPORT_PAUSE_NANOS).then(propose(report)) : NOTHING);
   }
 
-  /**
-   * @param isTaken whether the round has received the report. If this is unknown, the next round
-   *     receives the data again
-   */
-  private void proposed(CloseRound report, boolean isTaken) {
+  private boolean isAwaited(CloseRound report) {
     RoundClosing now = closing;
-    if (isTaken) {
-      node.lacking().reported(roundBefore);
-      node.engine()
-          .repairState()
-          .acknowledgeArrivals(
-              Answer.of(
-                  done -> {},
-                  failure ->
-                      log.warn(
-                          "more rows than necessary will be compared: {}", failure.getMessage())));
-    } else if (now != null && now.round() == report.round() && now.isAwaited()) {
-      node.shard().schedule(TimeUnit.MILLISECONDS.toNanos(100), () -> propose(report));
-    }
+    return now != null && now.round() == report.round() && now.isAwaited();
   }
 
-  private void compare(ClusterMetadata metadata, ComparisonLog progress) {
-    long step = metadata.repairRounds().newest().stepEpoch();
-    BooleanSupplier isObsolete =
-        () -> isStopped || node.ring().metadata().repairRounds().newest().stepEpoch() != step;
-    new RoundComparison(
-            node.shard(),
-            node.environment().random(),
-            node.hostId(),
-            metadata,
-            node.engine().repairState(),
-            repairs,
-            counters,
-            progress,
-            () -> Math.ceilDiv(streamBytesPerSecond.getAsLong(), RATE_SHARE),
-            isObsolete,
-            () ->
-                node.propose(
-                    new EndComparison(step, node.hostId()),
-                    () ->
-                        !isObsolete.getAsBoolean()
-                            && node.ring()
-                                .metadata()
-                                .repairRounds()
-                                .newest()
-                                .awaits(node.hostId())))
-        .start();
+  private Procedure forgetReported() {
+    lacking.reported(roundBefore);
+    return steps()
+        .io(node.engine().repairState()::acknowledgeArrivals)
+        .ifFailed(why -> log.warn("more rows than necessary will be compared: {}", why));
+  }
+
+  /** Compares the rows whose first replica is this node, and reports the end. */
+  private Procedure compare(ClusterMetadata metadata) {
+    RepairRound round = metadata.repairRounds().newest();
+    BooleanSupplier isObsolete = () -> isStopped || newestRound().stepEpoch() != round.stepEpoch();
+    LongSupplier rate = () -> Math.ceilDiv(node.config().streamBytesPerSecond(), RATE_SHARE);
+    return steps()
+        .<ComparisonLog>receive(
+            opened ->
+                files.execute(() ->
+                    opened.accept(
+                        ComparisonLog.open(
+                            node.environment().files(), files, dataDirectory, round))),
+            progress ->
+                new RoundComparison(node, metadata, repairs, counters, progress, rate, isObsolete)
+                    .compareAll())
+        .then(
+            node.proposeWhile(
+                () -> !isObsolete.getAsBoolean() && newestRound().awaits(node.hostId()),
+                new EndComparison(round.stepEpoch(), node.hostId())));
+  }
+
+  private RepairRound newestRound() {
+    return node.metadata().repairRounds().newest();
   }
 
   // ---------------------------------------------------------------------------------------------
@@ -349,59 +328,40 @@ public final class RoundMember implements NodeService {
     if (!node.life().isNormal() || isStopped) {
       return;
     }
-    node.shard().schedule(LOOK_EVERY_NANOS, this::look);
     follow();
-    ClusterMetadata metadata = node.ring().metadata();
-    long now = node.environment().clock().nanos();
+    ClusterMetadata metadata = node.metadata();
+    long now = node.clock().nanos();
     if (!metadata.hasTables()) {
       tablesSinceNanos = now;
     }
-    for (NodeInfo each : metadata.nodes()) {
-      if (each.hostId().equals(node.hostId()) || alive.test(each.hostId())) {
-        downSince.remove(each.hostId());
-      } else {
-        downSince.putIfAbsent(each.hostId(), now);
-      }
-    }
-    if (!metadata.hasTables() || isProposing) {
+    if (!metadata.hasTables() || !proposals.isIdle()) {
       return;
     }
     RepairRound newest = metadata.repairRounds().newest();
     boolean isComparing =
         newest.step() == RepairRound.Step.COMPARING && !newest.absent().contains(node.hostId());
-    if (isComparing && node.hasDamage()) {
+    if (isComparing && services.hasDamage()) {
       // The others cannot compare these rows.
-      boolean isPatient = now - stepSinceNanos < node.patienceNanos();
+      boolean isPatient = now - stepSinceNanos < services.patienceNanos();
       if (!isPatient) {
-        node.leaveRound();
+        services.leaveRound();
       }
     }
     if (newest.step() != RepairRound.Step.DONE) {
       leaveOutLate(metadata, now);
     } else if (isDue(metadata, now)) {
-      propose(
-          new BeginRound(
-              newest.number(),
-              node.environment().clock().wallSeconds(),
-              marginSeconds(),
-              absent(metadata, now)));
+      proposals.start(
+          node.offer(
+              new BeginRound(
+                  newest.number(), node.clock().wallSeconds(), marginSeconds(), absent(metadata))));
     }
-  }
-
-  private void propose(MetadataChange change) {
-    isProposing = true;
-    node.ring()
-        .change(
-            change,
-            node.environment().clock().nanos() + TimeUnit.SECONDS.toNanos(5),
-            Answer.ended(() -> node.shard().execute(() -> isProposing = false)));
   }
 
   /** Returns whether this node begins the regular rounds. It does no harm if several nodes try. */
   private boolean isFirst(ClusterMetadata metadata) {
     return metadata.nodes().stream()
         .map(NodeInfo::hostId)
-        .filter(host -> !downSince.containsKey(host))
+        .filter(node::isAlive)
         .findFirst()
         .filter(node.hostId()::equals)
         .isPresent();
@@ -409,7 +369,7 @@ public final class RoundMember implements NodeService {
 
   private boolean isDue(ClusterMetadata metadata, long now) {
     RepairRounds rounds = metadata.repairRounds();
-    long intervalNanos = node.intervalNanos();
+    long intervalNanos = services.intervalNanos();
     boolean isFirst = isFirst(metadata);
     long rested = now - stepSinceNanos;
     long pause = Math.max(Math.min(SHORT_PAUSE_NANOS, intervalNanos), PAUSE_FACTOR * comparedNanos);
@@ -417,7 +377,7 @@ public final class RoundMember implements NodeService {
     boolean isNeeded =
         rounds.newest().absent().contains(node.hostId())
             || (isFirst && rounds.compared() < 2)
-            || node.lacking().hasAny(host -> host.equals(node.hostId()) || alive.test(host));
+            || lacking.hasAny(node::isAlive);
     isNeeded &= !metadata.missed().nodes().contains(node.hostId());
     return rested >= (isNeeded ? Math.min(pause, intervalNanos) : intervalNanos)
         && (isNeeded || isFirst);
@@ -428,25 +388,26 @@ public final class RoundMember implements NodeService {
    * if there is a round every hour.
    */
   private long marginSeconds() {
-    return Math.min(MAX_MARGIN_SECONDS, TimeUnit.NANOSECONDS.toSeconds(node.intervalNanos()) / 6);
+    return Math.min(
+        MAX_MARGIN_SECONDS, TimeUnit.NANOSECONDS.toSeconds(services.intervalNanos()) / 6);
   }
 
   /** Returns the nodes that cannot take part in the next round. */
-  private SortedSet<UUID> absent(ClusterMetadata metadata, long now) {
+  private SortedSet<UUID> absent(ClusterMetadata metadata) {
     SortedSet<UUID> absent = new TreeSet<>(metadata.missed().nodes());
-    downSince.forEach((host, since) -> {
-      boolean isKnown = metadata.repairRounds().absences().containsKey(host);
-      if (metadata.node(host) != null && (isKnown || now - since >= node.patienceNanos())) {
-        absent.add(host);
+    for (NodeInfo each : metadata.nodes()) {
+      boolean isKnown = metadata.repairRounds().absences().containsKey(each.hostId());
+      if (downtime.isAtLeast(each.hostId(), isKnown ? 0 : services.patienceNanos())) {
+        absent.add(each.hostId());
       }
-    });
+    }
     return absent;
   }
 
   private void leaveOutLate(ClusterMetadata metadata, long now) {
     RepairRound newest = metadata.repairRounds().newest();
     long stepNanos = now - stepSinceNanos;
-    if (!isFirst(metadata) || stepNanos < node.patienceNanos()) {
+    if (!isFirst(metadata) || stepNanos < services.patienceNanos()) {
       return;
     }
     SortedSet<UUID> present = new TreeSet<>();
@@ -457,19 +418,18 @@ public final class RoundMember implements NodeService {
         continue;
       }
       present.add(host);
-      Long down = downSince.get(host);
-      boolean isDown = down != null && now - down >= node.patienceNanos();
+      boolean isDown = downtime.isAtLeast(host, services.patienceNanos());
       boolean isStuck =
           newest.step() == RepairRound.Step.CLOSING
               && newest.awaits(host)
-              && stepNanos >= MAX_INTERVALS * node.intervalNanos();
+              && stepNanos >= MAX_INTERVALS * services.intervalNanos();
       if (isDown || isStuck) {
         late.add(host);
       }
     }
     if (!late.isEmpty() && late.size() < present.size()) {
       log.warn("repair round {} continues without {}", newest.number(), late);
-      propose(new LeaveOutOfRound(newest.number(), late));
+      proposals.start(node.offer(new LeaveOutOfRound(newest.number(), late)));
     }
   }
 }

@@ -38,7 +38,7 @@ public final class TableRepairs {
    * @param shard runs all repairs
    * @param tasks receives each task
    */
-  public TableRepairs(Shard shard, RepairService service, Consumer<StorageTask> tasks) {
+  TableRepairs(Shard shard, RepairService service, Consumer<StorageTask> tasks) {
     this.shard = shard;
     this.service = service;
     this.tasks = tasks;

@@ -10,17 +10,18 @@
  *       second. {@code ComparisonLog} keeps the progress of the second step across a restart.
  *   <li>{@link io.quorate.node.repair.ClosedRound}: the last round that this node has closed, on
  *       disk.
- *   <li>{@link io.quorate.node.repair.RoundServices}: the services of the node that the rounds use.
+ *   <li>{@code RoundServices}: the services of the node that the rounds use.
  * </ul>
  *
  * <p>The other classes are:
  *
  * <ul>
+ *   <li>{@code RepairParts}: builds the parts of this package.
  *   <li>{@link io.quorate.node.repair.TableRepairs}: runs the comparisons of tables, one after the
  *       other. {@link io.quorate.coordinator.repair.TableRepair} is such a comparison.
  *   <li>{@link io.quorate.node.repair.DamagedRows}: fetches the rows of damaged SSTables.
  *   <li>{@link io.quorate.node.repair.DamagedRegisters}: does the same for the registers of
- *       conditional updates.
+ *       conditional updates. Both use {@code RefillFetch}.
  *   <li>{@link io.quorate.node.repair.ImportAdmission}: raises lifetime limits before an import.
  *   <li>{@link io.quorate.node.repair.RepairCounters}: statistics of the comparisons.
  * </ul>

@@ -85,7 +85,7 @@ public class SimulatedBackups {
   public String command(
       SimulatedHost via, BiConsumer<BackupControl, Answer<Done, String>> command) {
     List<String> answers = new ArrayList<>();
-    BackupControl control = cluster.node(via).parts().backups();
+    BackupControl control = cluster.node(via).parts().backup().control();
     cluster
         .shard(via, 0)
         .execute(() -> command.accept(control, Answer.of(done -> answers.add(""), answers::add)));
@@ -168,9 +168,9 @@ public class SimulatedBackups {
       SnapshotImport.Target target =
           new SnapshotImport.Target(
               table.table().id(),
-              node.coordinator().metadata().ownedTokens(node.parts().hostId(), KEYSPACE),
+              node.coordinator().metadata().ownedTokens(node.core().hostId(), KEYSPACE),
               SnapshotImport.PurgedTombstones.IGNORED);
-      Exports exports = new BackupFolder(node.parts().backupStore(), "").exports();
+      Exports exports = new BackupFolder(node.parts().backup().store(), "").exports();
       List<Object> results = new ArrayList<>();
       node.engine()
           .snapshots()

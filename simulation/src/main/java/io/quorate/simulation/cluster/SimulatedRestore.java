@@ -8,7 +8,7 @@ import io.quorate.metadata.ChangeOutcome;
 import io.quorate.metadata.restore.SchemaRestore;
 import io.quorate.node.backup.ImportTargets;
 import io.quorate.node.backup.RestoreSource;
-import io.quorate.node.monitor.AdministeredNode;
+import io.quorate.node.core.NodeCore;
 import io.quorate.sstable.snapshot.SnapshotImport;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -30,7 +30,7 @@ public final class SimulatedRestore {
   public static void run(SimulatedCluster cluster, RestoreSource source, boolean skipsDamaged) {
     SimulatedWorld world = cluster.world();
     SimulatedHost first = cluster.dataHosts().getFirst();
-    AdministeredNode via = cluster.node(first).parts();
+    NodeCore via = cluster.node(first).core();
     for (SchemaRestore.Step step :
         new SchemaRestore(
                 source.keyspaces(), via.metadata(), () -> source.newTableId(world.random()))
@@ -44,7 +44,7 @@ public final class SimulatedRestore {
     }
     world.runFor(TimeUnit.SECONDS.toNanos(1));
     for (SimulatedHost host : cluster.dataHosts()) {
-      AdministeredNode node = cluster.node(host).parts();
+      NodeCore node = cluster.node(host).core();
       ImportTargets targets =
           new ImportTargets(cluster.clock(host), node.hostId(), node.ring(), source, false);
       SimulatedRestore.<SnapshotImport.Imported, IOException>await(

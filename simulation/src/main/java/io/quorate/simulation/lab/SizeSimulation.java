@@ -223,7 +223,7 @@ public final class SizeSimulation {
     while (cluster.hosts().size() < nodes) {
       SimulatedHost host = startNewNode();
       world.runUntil(() -> cluster.process(host) != null, PATIENCE_NANOS);
-      NodeInfo node = Objects.requireNonNull(cluster.process(host)).parts().self();
+      NodeInfo node = Objects.requireNonNull(cluster.process(host)).core().self();
       host.pause(startNanos - world.nowNanos());
       List<Long> tokens = Stream.generate(world.random()::nextLong).limit(TOKENS).toList();
       registers.change(new MetadataChange.RegisterNode(node.movedTo(node.rack(), tokens)));
@@ -328,11 +328,11 @@ public final class SizeSimulation {
   }
 
   private UUID hostId(SimulatedHost host) {
-    return cluster.node(host).parts().hostId();
+    return cluster.node(host).core().hostId();
   }
 
   private boolean isAlive(SimulatedHost observer, UUID hostId) {
-    return cluster.node(observer).parts().membership().isAlive(hostId);
+    return cluster.node(observer).core().membership().isAlive(hostId);
   }
 
   private void awaitAll(String otherwise, Predicate<SimulatedHost> condition) {

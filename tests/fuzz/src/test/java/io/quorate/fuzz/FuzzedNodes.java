@@ -15,7 +15,7 @@ import io.quorate.node.Node;
 import io.quorate.node.config.ConfigFile;
 import io.quorate.node.config.Machine;
 import io.quorate.node.config.NodeConfig;
-import io.quorate.node.monitor.AdministeredNode;
+import io.quorate.node.core.NodeCore;
 import io.quorate.node.state.Lifecycle;
 import io.quorate.node.state.NodeState;
 import io.quorate.protocol.ConsistencyLevel;
@@ -143,8 +143,8 @@ final class FuzzedNodes {
     await(() -> node.state() == NodeState.NORMAL && !first().metadata().isChanging());
   }
 
-  AdministeredNode first() {
-    return nodes.get(0).running().parts();
+  NodeCore first() {
+    return nodes.get(0).running().core();
   }
 
   void onFirst(Runnable task) {

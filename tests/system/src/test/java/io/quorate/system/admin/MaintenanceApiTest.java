@@ -72,7 +72,7 @@ class MaintenanceApiTest {
       UUID other = new UUID(1, 2);
       Patience.await()
           .until(() -> {
-            Membership membership = cluster.node(2).running().parts().membership();
+            Membership membership = cluster.node(2).running().core().membership();
             membership.updateSelf(self -> self.withSchemaVersion(other));
             return schemaVersions()
                 .equals(Map.of(version, List.of(first), other.toString(), List.of(second)));

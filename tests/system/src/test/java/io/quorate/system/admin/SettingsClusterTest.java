@@ -47,7 +47,7 @@ class SettingsClusterTest {
       cluster.stop(3).awaitSettled();
       assertThat(post(first, "set?name=auto_compaction&value=false").body())
           .contains("\"origin\":\"cluster\"", cluster.address(3));
-      assertThat(cluster.node(2).running().parts().config().compaction().isAutomatic()).isFalse();
+      assertThat(cluster.node(2).running().core().config().compaction().isAutomatic()).isFalse();
       cluster.start(3);
       awaitPause(cluster, 3, true);
       cluster.start(4);

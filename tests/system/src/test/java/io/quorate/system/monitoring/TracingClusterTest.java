@@ -164,13 +164,13 @@ class TracingClusterTest {
   /** A request that nobody asked to trace must not surprise a driver with an id. */
   @Test
   void aSampledRequestHasATraceAndItsResponseNoId() {
-    cluster.node(3).running().parts().tracing().setProbability(1);
+    cluster.node(3).running().parts().clients().tracing().setProbability(1);
     try {
       Statement<?> statement =
           SimpleStatement.newInstance("SELECT v FROM app.t WHERE k = 4711").setNode(node(3));
       assertThat(session.execute(statement).getExecutionInfo().getTracingId()).isNull();
     } finally {
-      cluster.node(3).running().parts().tracing().setProbability(0);
+      cluster.node(3).running().parts().clients().tracing().setProbability(0);
     }
     ResultSet sessions =
         session.execute(

@@ -294,7 +294,7 @@ class AttackTest {
   @Test
   void tracesShowNeitherPasswordsNorTheStatementsOfOtherRoles() throws IOException {
     create("traced");
-    cluster.node(1).running().parts().tracing().setProbability(1);
+    cluster.node(1).running().parts().clients().tracing().setProbability(1);
     try (RawClient nobody = as("nobody", FIRST)) {
       admin.ask(query("SELECT * FROM shop.orders WHERE id = 31415"));
       admin.ask(query("ALTER ROLE traced WITH PASSWORD /* old: hunter1 */ = $$hunter2$$"));
@@ -302,7 +302,7 @@ class AttackTest {
       admin.ask(query("ALTR ROLE traced WITH PASSWORD = 'hunter4'"));
       prepare(admin, "ALTER USER traced WITH PASSWORD 'hunter5'");
       nobody.ask(query("SELECT * FROM shop.orders WHERE id = 27182"));
-      cluster.node(1).running().parts().tracing().setProbability(0);
+      cluster.node(1).running().parts().clients().tracing().setProbability(0);
 
       assertThat(traces(admin)).contains("31415", "27182", "*******").doesNotContain("hunter");
       assertThat(traces(nobody)).contains("27182").doesNotContain("31415", "traced");

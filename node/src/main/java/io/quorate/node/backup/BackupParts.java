@@ -1,0 +1,65 @@
+package io.quorate.node.backup;
+
+import io.quorate.environment.ObjectStore;
+import io.quorate.environment.Throttle;
+import io.quorate.node.config.BackupConfig;
+import io.quorate.node.core.Downtime;
+import io.quorate.node.core.NodeCore;
+import io.quorate.node.data.DataParts;
+import io.quorate.node.keys.Encryption;
+import io.quorate.node.metadata.PauseMember;
+import io.quorate.node.state.NodeFeature;
+import io.quorate.node.state.NodeService;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The parts with which a node takes part in backups.
+ *
+ * @param store encrypts its objects if the node encrypts its files
+ */
+public record BackupParts(
+    ObjectStore store,
+    BackupControl control,
+    LogArchiver archiver,
+    List<NodeService> metadataServices)
+    implements NodeFeature {
+
+  /**
+   * @param encryption null if it is off
+   */
+  public static BackupParts of(
+      NodeCore node, DataParts data, Downtime downtime, @Nullable Encryption encryption) {
+    BackupConfig config = node.config().backups();
+    ObjectStore store = config.open(Encryption.forData(node.environment(), encryption));
+    PauseMember pauses = new PauseMember(node, data.serial());
+    BackupServices services =
+        new BackupServices(
+            node,
+            node.environment(),
+            node.shard(),
+            node.hostId(),
+            node.config().clusterName(),
+            node.life(),
+            node.ring(),
+            pauses,
+            node.engine().snapshots(),
+            store,
+            encryption == null ? null : encryption::keys,
+            node::isAlive,
+            node.tasks()::add);
+    Throttle throttle = new Throttle(node.clock(), config.bytesPerSecond());
+    node.settings().follow(now -> now.backups().bytesPerSecond(), throttle::limitTo);
+    BackupMember member = new BackupMember(services, throttle);
+    LogArchiver archiver =
+        new LogArchiver(
+            services, node.engine().archive(), node.settings(), data.clock()::offsetMicros);
+    node.ring().onChange(node.engine().archive()::noteChange);
+    BackupSweeper sweeper = new BackupSweeper(services);
+    return new BackupParts(
+        store,
+        new BackupControl(services, member, sweeper, throttle),
+        archiver,
+        List.of(archiver, pauses, member, sweeper, new BackupLeader(services, downtime)));
+  }
+}

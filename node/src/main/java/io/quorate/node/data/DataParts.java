@@ -1,0 +1,142 @@
+package io.quorate.node.data;
+
+import io.quorate.coordinator.RingCoordinator;
+import io.quorate.coordinator.counter.CounterService;
+import io.quorate.coordinator.internode.ClusterClock;
+import io.quorate.coordinator.paxos.PaxosBarrier;
+import io.quorate.coordinator.paxos.SerialService;
+import io.quorate.coordinator.quorum.Replicas;
+import io.quorate.coordinator.replica.GainGuard;
+import io.quorate.coordinator.replica.LocalReplica;
+import io.quorate.coordinator.replica.ReplicaService;
+import io.quorate.coordinator.transaction.TransactionService;
+import io.quorate.coordinator.write.BatchLog;
+import io.quorate.coordinator.write.HintDelivery;
+import io.quorate.cql.read.ReplicaReducer;
+import io.quorate.environment.Environment;
+import io.quorate.environment.MemoryBudget;
+import io.quorate.gossip.Member;
+import io.quorate.hintedhandoff.HintConfig;
+import io.quorate.node.core.NodeCore;
+import io.quorate.node.state.NodeFeature;
+import io.quorate.node.state.NodeService;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * The parts with which a node is a replica, and coordinates requests.
+ *
+ * @param memory the budget of all requests
+ * @param requests answers the requests of other coordinators
+ */
+public record DataParts(
+    MemoryBudget memory,
+    ClusterClock clock,
+    LackingNodes lacking,
+    HintedHandoff hints,
+    Replicas replicas,
+    ReplicaService requests,
+    BatchLog batches,
+    SerialService serial,
+    CounterService counters,
+    RingCoordinator coordinator,
+    List<NodeService> dataServices)
+    implements NodeFeature {
+
+  /**
+   * @param files encrypts the hints if the node encrypts its files
+   * @param guard hides outdated rows in the ranges that this node gains
+   */
+  public static DataParts of(NodeCore node, Environment files, GainGuard guard) {
+    Environment environment = node.environment();
+    MemoryBudget memory = new MemoryBudget(node.config().requestLimits().memoryBytes());
+    PaxosBarrier barrier = new PaxosBarrier(node.clock(), environment.shards());
+    LocalReplica local =
+        new LocalReplica(
+            environment.shards(),
+            node.engine(),
+            barrier,
+            guard,
+            ReplicaReducer.factory(node.clock()),
+            memory.open());
+    ReplicaService requests =
+        new ReplicaService(node.hostId(), node.ring(), node.internode(), local);
+    ClusterClock clock = clock(node);
+    LackingNodes lacking = new LackingNodes();
+    HintedHandoff hints = hints(node, files, local, lacking);
+    Replicas replicas =
+        new Replicas(
+            node.hostId(),
+            node.self().datacenter(),
+            node.clock(),
+            node.ring(),
+            node.internode(),
+            local,
+            hints,
+            node.membership()::isAlive,
+            memory.open());
+    long writeNanos = TimeUnit.MILLISECONDS.toNanos(node.config().writeTimeoutMillis());
+    BatchLog batches = new BatchLog(environment, replicas, writeNanos);
+    SerialService serial = new SerialService(environment, clock, replicas, barrier, requests);
+    CounterService counters =
+        new CounterService(environment, node.generation(), clock, replicas, requests);
+    TransactionService transactions = new TransactionService(environment, clock, replicas, serial);
+    RingCoordinator coordinator =
+        new RingCoordinator(
+            environment.shards(), clock, replicas, batches, serial, transactions, counters);
+    NodeService replay = () -> batches.startReplay(node.shard());
+    return new DataParts(
+        memory,
+        clock,
+        lacking,
+        hints,
+        replicas,
+        requests,
+        batches,
+        serial,
+        counters,
+        coordinator,
+        List.of(replay));
+  }
+
+  private static ClusterClock clock(NodeCore node) {
+    ClusterClock clock =
+        new ClusterClock(
+            node.clock(),
+            node.shard(),
+            node.internode(),
+            node.ring(),
+            node.hostId(),
+            node.membership()::isAlive,
+            node.engine().status()::recentSyncNanos);
+    clock.onOwnTrouble(trouble ->
+        node.membership()
+            .updateSelf(own -> own.withHealth(trouble == null ? Member.HEALTHY : trouble.name())));
+    return clock;
+  }
+
+  private static HintedHandoff hints(
+      NodeCore node, Environment files, LocalReplica local, LackingNodes lacking) {
+    HintDelivery delivery =
+        new HintDelivery(
+            node.hostId(),
+            node.clock(),
+            node.ring(),
+            node.internode(),
+            local,
+            node.membership()::isAlive);
+    HintedHandoff hints =
+        new HintedHandoff(
+            files,
+            node.shard(),
+            node.config().dataDirectory().resolve("hints"),
+            HintConfig.DEFAULT,
+            delivery,
+            target -> lacking.add(target, node.metadata().epoch()));
+    HintDelivery.registerHandler(node.internode(), hints);
+    node.settings()
+        .follow(
+            now -> now, now -> hints.configure(now.hintWindowMillis(), now.hintBytesPerSecond()));
+    return hints;
+  }
+}

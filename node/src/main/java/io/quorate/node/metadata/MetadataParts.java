@@ -1,0 +1,126 @@
+package io.quorate.node.metadata;
+
+import io.netty.buffer.ByteBufUtil;
+import io.quorate.coordinator.internode.Peers;
+import io.quorate.coordinator.internode.Verb;
+import io.quorate.environment.Endpoint;
+import io.quorate.environment.Environment;
+import io.quorate.gossip.Member;
+import io.quorate.node.core.Downtime;
+import io.quorate.node.core.NodeCore;
+import io.quorate.node.core.RaftMetadataRing;
+import io.quorate.node.state.NodeFeature;
+import io.quorate.node.state.NodeService;
+import io.quorate.raft.PeerId;
+import io.quorate.raft.RaftConfig;
+import io.quorate.raft.RaftNode;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The parts with which a node is a member of the metadata ring. */
+public record MetadataParts(
+    VotingRight votingRight,
+    MetadataRecovery recovery,
+    Downtime downtime,
+    List<NodeService> metadataServices)
+    implements NodeFeature {
+  private static final Logger log = LoggerFactory.getLogger(MetadataParts.class);
+
+  /**
+   * Also creates the Raft node, and gives it to {@link NodeCore#ring}.
+   *
+   * @param files encrypts the log if the node encrypts its files
+   */
+  public static MetadataParts of(
+      NodeCore node, Environment files, MembershipRecord record, RingEvents events) {
+    createRaft(node, files, events);
+    MetadataRecovery recovery = new MetadataRecovery(node);
+    Downtime downtime = new Downtime(node);
+    return new MetadataParts(
+        new VotingRight(node, firstVoters(node), record, recovery, () -> liveMembers(node)),
+        recovery,
+        downtime,
+        List.of(downtime, new MetadataVoters(node)));
+  }
+
+  private static void createRaft(NodeCore node, Environment files, RingEvents events) {
+    int snapshotEntries = node.config().metadataSnapshotEntries();
+    RaftConfig raftConfig =
+        RaftConfig.of(RaftMetadataRing.peer(node.self()), firstVoters(node))
+            .withSnapshots(snapshotEntries, snapshotEntries / 10);
+    RaftNode raft =
+        new RaftNode(
+            files,
+            node.shard(),
+            node.config().dataDirectory().resolve("metadata"),
+            raftConfig,
+            node.ring(),
+            (to, message) -> send(node, to, message),
+            events);
+    Peers peers = node.internode().peers();
+    node.ring().setRaft(raft, node::isAlive, peers::longestWriteNanos);
+    raft.contacts(() -> contacts(node));
+    raft.sickMembers(() ->
+        node.metadata().members().stream()
+            .filter(member -> peers.isUnfitToLead(member, node::isAlive))
+            .map(RaftMetadataRing::peer)
+            .toList());
+    node.internode()
+        .onOneWay(
+            Verb.RAFT,
+            ByteBufUtil::getBytes,
+            (from, message) -> raft.receive(new PeerId(from.toString()), message));
+  }
+
+  /**
+   * Returns the configured voters that form the ring. A node that replaces another one does not
+   * count itself, since its address may be that of the dead voter.
+   */
+  private static List<PeerId> firstVoters(NodeCore node) {
+    List<PeerId> voters =
+        node.config().metadataVoters().stream().map(voter -> new PeerId(voter.toString())).toList();
+    List<PeerId> others =
+        voters.stream().filter(voter -> !voter.equals(RaftMetadataRing.peer(node.self()))).toList();
+    return node.config().replaceNode() == null || others.isEmpty() ? voters : others;
+  }
+
+  /**
+   * Sends a Raft message. The names of members are their addresses, but names from other nodes may
+   * be invalid.
+   */
+  private static void send(NodeCore node, PeerId to, byte[] message) {
+    Endpoint address;
+    try {
+      address = Endpoint.parse(to.toString(), node.config().internodePort());
+    } catch (IllegalArgumentException e) {
+      log.warn(
+          "dropping a message to member {} of the metadata ring, whose name is no address: {}",
+          to,
+          e.getMessage());
+      return;
+    }
+    node.internode().sendOneWay(address, Verb.RAFT, message);
+  }
+
+  /** Returns the seeds and the live nodes known by gossip, for a Raft node that has no leader. */
+  private static Set<PeerId> contacts(NodeCore node) {
+    Set<PeerId> contacts = liveMembers(node);
+    node.config().seeds().forEach(seed -> contacts.add(new PeerId(seed.toString())));
+    return contacts;
+  }
+
+  /** Returns the other nodes that are alive according to gossip. */
+  private static Set<PeerId> liveMembers(NodeCore node) {
+    Set<PeerId> live = new TreeSet<>();
+    for (Member member : node.membership().members()) {
+      if (node.membership().isAlive(member.hostId())
+          && !member.endpoint().equals(node.self().internode())) {
+        live.add(new PeerId(member.endpoint().toString()));
+      }
+    }
+    return live;
+  }
+}

@@ -1,0 +1,91 @@
+package io.quorate.node.repair;
+
+import static io.quorate.node.core.Procedure.NOTHING;
+import static io.quorate.node.core.Procedure.fail;
+import static io.quorate.node.core.Procedure.steps;
+
+import io.quorate.coordinator.stream.RangeFetch;
+import io.quorate.metadata.NodeInfo;
+import io.quorate.node.core.Procedure;
+import io.quorate.sstable.row.RangePosition;
+import io.quorate.sstable.row.TokenRange;
+import java.util.UUID;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/**
+ * The fetch of some tokens from one replica, in place of a damaged SSTable.
+ *
+ * @param ofRegisters true for the Paxos registers of the table, false for its rows
+ */
+record RefillFetch(NodeInfo source, UUID table, TokenRange tokens, boolean ofRegisters) {
+
+  /** Receives the progress, on the shard. */
+  interface Progress {
+    default void copied(long bytes) {}
+
+    default void receivedRegisters(long token) {}
+  }
+
+  /**
+   * Fetches everything.
+   *
+   * @param ifRefused gives the next steps if the source refuses, as it does if it has damage too
+   */
+  Procedure all(
+      RangeFetch.Services services, Progress progress, Function<String, Procedure> ifRefused) {
+    return fetch(services, progress, false, ifRefused);
+  }
+
+  /** Fetches as much as a source with damaged SSTables can read. */
+  Procedure readable(RangeFetch.Services services, Progress progress) {
+    return fetch(services, progress, true, Procedure::fail);
+  }
+
+  private Procedure fetch(
+      RangeFetch.Services services,
+      Progress progress,
+      boolean acceptsDamage,
+      Function<String, Procedure> ifRefused) {
+    return steps()
+        .<Procedure>receive(
+            next -> {
+              RangeFetch.Listener listener = new Outcome(progress, ifRefused, next);
+              RangeFetch fetch =
+                  new RangeFetch(
+                      services, source, table, ofRegisters, false, tokens.last(), listener);
+              (acceptsDamage ? fetch.acceptingDamage() : fetch)
+                  .start(RangePosition.startOf(tokens.first()));
+            },
+            next -> next);
+  }
+
+  private record Outcome(
+      Progress progress, Function<String, Procedure> ifRefused, Consumer<Procedure> next)
+      implements RangeFetch.Listener {
+    @Override
+    public void reached(RangePosition position, long bytes) {
+      progress.copied(bytes);
+    }
+
+    @Override
+    public void receivedRegisters(long token) {
+      progress.receivedRegisters(token);
+    }
+
+    @Override
+    public void done() {
+      next.accept(NOTHING);
+    }
+
+    @Override
+    public void failed(String why) {
+      next.accept(fail(why));
+    }
+
+    @Override
+    public void refused(String why) {
+      next.accept(ifRefused.apply(why));
+    }
+  }
+}

@@ -1,0 +1,41 @@
+package io.quorate.node.repair;
+
+import io.quorate.coordinator.repair.RepairService;
+import io.quorate.coordinator.stream.RangeFetch;
+import io.quorate.node.core.Downtime;
+import io.quorate.node.core.NodeCore;
+import io.quorate.node.data.DataParts;
+import io.quorate.node.state.NodeFeature;
+import io.quorate.node.state.NodeService;
+import java.util.List;
+import java.util.function.Consumer;
+
+/** The parts with which a node compares its rows with other replicas, and refills damaged ones. */
+public record RepairParts(TableRepairs tables, RoundMember rounds, List<NodeService> dataServices)
+    implements NodeFeature {
+
+  /**
+   * @param lastRound the last round that this node closed before its start
+   * @param refuse receives the reason if this node must not serve any more
+   */
+  public static RepairParts of(
+      NodeCore node,
+      DataParts data,
+      Downtime downtime,
+      RangeFetch.Services fetches,
+      ClosedRound lastRound,
+      Consumer<String> refuse) {
+    RepairService service =
+        new RepairService(node.environment(), data.replicas(), data.requests(), fetches.throttle());
+    TableRepairs tables = new TableRepairs(node.shard(), service, node.tasks()::add);
+    RoundServices services = new RoundServices(node, data);
+    RoundMember rounds = new RoundMember(services, downtime, tables, lastRound, refuse);
+    return new RepairParts(
+        tables,
+        rounds,
+        List.of(
+            rounds,
+            new DamagedRows(node, fetches, data.counters()::beginParts),
+            new DamagedRegisters(services, fetches)));
+  }
+}
