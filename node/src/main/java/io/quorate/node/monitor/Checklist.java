@@ -62,12 +62,24 @@ public final class Checklist {
     list.problems.addAll(alerts);
     list.problems.addAll(Objects.requireNonNullElse(ofMachine, List.of()));
     NodeConfig config = node.config();
-    list.checkSecurity(config);
-    list.checkStorage(config, watch);
+    list.problems.addAll(
+        ofSettings(config, watch.metrics().tableBytes(), watch.space().totalBytes()));
     return new NodeCheckup(
         ofMachine != null,
         config.seeds().stream().map(Endpoint::toString).distinct().sorted().toList(),
         list.problems.stream().map(each -> SeenProblem.of(each, null, null)).toList());
+  }
+
+  /**
+   * Checks the configuration of a node and the size of its disk.
+   *
+   * @param diskBytes 0 if it is unknown
+   */
+  static List<Problem> ofSettings(NodeConfig config, long tableBytes, long diskBytes) {
+    Checklist list = new Checklist();
+    list.checkSecurity(config);
+    list.checkStorage(config, tableBytes, diskBytes);
+    return list.problems;
   }
 
   private void checkSecurity(NodeConfig config) {
@@ -92,7 +104,7 @@ public final class Checklist {
         "Set '" + key + ": required', and restart the node (guide: tls.md).");
   }
 
-  private void checkStorage(NodeConfig config, StorageWatch watch) {
+  private void checkStorage(NodeConfig config, long tableBytes, long diskBytes) {
     addIf(
         config.commitLogSync() == SyncMode.PERIODIC,
         "commitlog-sync",
@@ -103,9 +115,8 @@ public final class Checklist {
         "compaction",
         "compaction is paused, so reads become slower and no space is freed",
         "Run 'nodetool settings set auto_compaction true', and correct quorate.yaml if it has the key.");
-    long diskBytes = watch.space().totalBytes();
     addIf(
-        diskBytes > 0 && watch.metrics().tableBytes() > diskBytes / 2,
+        diskBytes > 0 && tableBytes > diskBytes / 2,
         "disk-size",
         "the SSTables fill more than half of the disk, and compaction needs free space",
         "Use larger disks, or add nodes.");
