@@ -112,25 +112,35 @@ public final class CredentialOptions {
     }
   }
 
-  /** Like {@link #resolve(LocalLogin)}. The profile's login applies unless the user names one. */
-  ClientCredentials resolve(Profile profile) {
-    wantsTls |= profile.wantsTls();
-    if (path(ca, "QUORATE_CA_FILE") == null) {
-      ca = profile.caFile();
-    }
-    if (user == null
-        && variable("QUORATE_USERNAME") == null
-        && variable("QUORATE_TOKEN") == null
-        && !hasCertificate()) {
-      user = profile.username();
-      if (path(passwordFile, "QUORATE_PASSWORD_FILE") == null
-          && variable("QUORATE_PASSWORD") == null) {
-        passwordFile = profile.passwordFile();
-      }
-      certificate = profile.certificateFile();
-      key = profile.keyFile();
-    }
-    return resolve(LocalLogin.NONE);
+  /**
+   * Returns a copy with the values of a profile. Its login applies unless the user names one. These
+   * options do not change, because they may also be used for another cluster.
+   */
+  CredentialOptions with(Profile profile) {
+    boolean hasOwnPassword =
+        path(passwordFile, "QUORATE_PASSWORD_FILE") != null || variable("QUORATE_PASSWORD") != null;
+    boolean hasOwnLogin = namesLogin();
+    CredentialOptions merged = new CredentialOptions(variables);
+    merged.wantsTls = wantsTls || profile.wantsTls();
+    merged.ca = hasAuthority() ? ca : profile.caFile();
+    merged.user = hasOwnLogin ? user : profile.username();
+    merged.password = password;
+    merged.passwordFile = hasOwnLogin || hasOwnPassword ? passwordFile : profile.passwordFile();
+    merged.certificate = hasOwnLogin ? certificate : profile.certificateFile();
+    merged.key = hasOwnLogin ? key : profile.keyFile();
+    return merged;
+  }
+
+  /** Returns whether an option or a variable names a role, a token or a certificate. */
+  boolean namesLogin() {
+    return user != null
+        || variable("QUORATE_USERNAME") != null
+        || variable("QUORATE_TOKEN") != null
+        || hasCertificate();
+  }
+
+  boolean hasAuthority() {
+    return path(ca, "QUORATE_CA_FILE") != null;
   }
 
   /** Returns whether the client has a certificate of its own, by which a server may know it. */

@@ -8,7 +8,7 @@ import io.quorate.tools.Amounts;
 import io.quorate.tools.ClientCredentials;
 import io.quorate.tools.CommandFailed;
 import io.quorate.tools.CredentialOptions;
-import io.quorate.tools.HostPort;
+import io.quorate.tools.ProfileOption;
 import io.quorate.tools.cluster.Contact;
 import io.quorate.tools.cluster.Suspension;
 import java.io.Console;
@@ -47,7 +47,6 @@ import picocli.CommandLine.Spec;
       "Keys are 16-byte blobs, statements are prepared. Reads need data: --prepare writes it."
     })
 public final class BenchCommand implements Callable<Integer> {
-  static final int DEFAULT_PORT = 9042;
   private static final int LOAD_CONCURRENCY = 128;
 
   private enum Distribution {
@@ -202,21 +201,24 @@ public final class BenchCommand implements Callable<Integer> {
   @Option(names = "--seed", description = "seed of the random keys (default: ${DEFAULT-VALUE})")
   private long seed = 1;
 
+  @Mixin private ProfileOption profile = ProfileOption.withoutInstalledNode();
+
   @Mixin private CredentialOptions login = new CredentialOptions();
 
   @Spec private CommandSpec spec = CommandSpec.create();
 
-  /** Returns the given hosts, or by default a node of the local cluster. */
-  static List<String> contacts(List<String> hosts) {
-    if (!hosts.isEmpty()) {
-      return hosts;
-    }
-    Contact contact = Contact.of(null);
-    return List.of(contact.host() + ":" + contact.nativePort());
+  /** Returns the given hosts, or by default the node of the profile or of the local cluster. */
+  List<InetSocketAddress> contactPoints(List<String> given) {
+    return profile.contactPoints(given);
   }
 
-  ClientCredentials credentials(InetSocketAddress server) {
-    return login.resolve(Contact.loginAt(null, server.getHostString(), server.getPort()));
+  ClientCredentials credentials(List<InetSocketAddress> servers) {
+    return profile.credentials(login, servers);
+  }
+
+  /** Returns the credentials for a second cluster, which must not get the login of a profile. */
+  ClientCredentials credentialsWithoutProfile(List<InetSocketAddress> servers) {
+    return login.resolve(Contact.loginAt(null, servers));
   }
 
   @Override
@@ -226,9 +228,8 @@ public final class BenchCommand implements Callable<Integer> {
       // Fails now, and not after minutes of preparation, if the process cannot be signalled.
       Suspension.resume(pausePid);
     }
-    List<InetSocketAddress> servers =
-        contacts(hosts).stream().map(host -> HostPort.parse(host, DEFAULT_PORT)).toList();
-    ClientCredentials credentials = credentials(servers.getFirst());
+    List<InetSocketAddress> servers = contactPoints(hosts);
+    ClientCredentials credentials = credentials(servers);
     if (stalled > 0 && !credentials.equals(ClientCredentials.NONE)) {
       throw new CommandFailed("--stalled works only without a login and without TLS");
     }

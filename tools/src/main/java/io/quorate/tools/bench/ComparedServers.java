@@ -1,6 +1,7 @@
 package io.quorate.tools.bench;
 
 import io.quorate.protocol.ConsistencyLevel;
+import io.quorate.tools.ClientCredentials;
 import io.quorate.tools.CommandFailed;
 import io.quorate.tools.HostPort;
 import io.quorate.tools.cluster.Contact;
@@ -36,7 +37,7 @@ final class ComparedServers implements AutoCloseable {
       names = "--against",
       split = ",",
       paramLabel = "HOST[:PORT]",
-      description = "contact points of a second server, which gets the same login")
+      description = "contact points of a second server, which gets the same login, but no profile")
   private List<String> against = new ArrayList<>();
 
   @Option(
@@ -88,21 +89,28 @@ final class ComparedServers implements AutoCloseable {
     ProcessUsage.of(serverPids);
     ProcessUsage.of(againstPids);
 
-    connect(BenchCommand.contacts(hosts), serverPids, bench, plan);
+    List<InetSocketAddress> first = bench.contactPoints(hosts);
+    String usual = first.getFirst().getHostString() + ":" + first.getFirst().getPort();
+    String name = hosts.isEmpty() ? usual : hosts.getFirst();
+    connect(name, first, bench.credentials(first), serverPids, plan);
     if (!against.isEmpty()) {
-      connect(against, againstPids, bench, plan);
+      List<InetSocketAddress> second =
+          against.stream().map(host -> HostPort.parse(host, Contact.NATIVE_PORT)).toList();
+      connect(
+          against.getFirst(), second, bench.credentialsWithoutProfile(second), againstPids, plan);
     }
     return List.copyOf(servers);
   }
 
   private void connect(
-      List<String> contacts, List<Long> pids, BenchCommand bench, SuiteServer.Plan plan) {
-    String name = servers.size() < names.size() ? names.get(servers.size()) : contacts.getFirst();
+      String defaultName,
+      List<InetSocketAddress> addresses,
+      ClientCredentials credentials,
+      List<Long> pids,
+      SuiteServer.Plan plan) {
+    String name = servers.size() < names.size() ? names.get(servers.size()) : defaultName;
     show("connecting to " + name);
-    List<InetSocketAddress> addresses =
-        contacts.stream().map(host -> HostPort.parse(host, BenchCommand.DEFAULT_PORT)).toList();
-    ApacheClient client =
-        ApacheClient.connect(addresses, bench.credentials(addresses.getFirst()), consistency);
+    ApacheClient client = ApacheClient.connect(addresses, credentials, consistency);
     servers.add(new SuiteServer(name, client, pids, plan));
   }
 

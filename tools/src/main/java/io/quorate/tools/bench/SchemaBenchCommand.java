@@ -6,9 +6,9 @@ import io.quorate.client.Session;
 import io.quorate.client.Statement;
 import io.quorate.tools.ClientCredentials;
 import io.quorate.tools.CommandFailed;
-import io.quorate.tools.HostPort;
 import io.quorate.tools.cluster.Contact;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -91,14 +91,13 @@ final class SchemaBenchCommand implements Callable<Integer> {
     BenchCommand.checkKeyspace(keyspace, spec);
     List<Session> nodes = new ArrayList<>();
     try {
-      List<String> contacts = BenchCommand.contacts(hosts);
-      ClientCredentials credentials =
-          bench.credentials(HostPort.parse(contacts.getFirst(), BenchCommand.DEFAULT_PORT));
-      for (String host : contacts) {
+      List<InetSocketAddress> contacts = bench.contactPoints(hosts);
+      ClientCredentials credentials = bench.credentials(contacts);
+      for (InetSocketAddress host : contacts) {
         nodes.add(
             credentials
                 .session()
-                .contactPoint(HostPort.parse(host, BenchCommand.DEFAULT_PORT))
+                .contactPoint(host)
                 .onlyContactPoints()
                 .requestTimeout(TIMEOUT)
                 .build());

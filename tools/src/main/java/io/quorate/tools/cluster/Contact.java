@@ -3,6 +3,8 @@ package io.quorate.tools.cluster;
 import io.quorate.node.config.NodeConfig;
 import io.quorate.tools.CommandFailed;
 import io.quorate.tools.LocalLogin;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -22,8 +24,11 @@ public record Contact(String host, int nativePort, int adminPort) {
   public static final String DEFAULT_OR_INSTALLED =
       "a running node in .quorate, the node of this server, or else 127.0.0.1";
 
+  /** The CQL port of a host that is named without a port. */
+  public static final int NATIVE_PORT = 9042;
+
   /** Directory of a cluster, relative to the working directory. */
-  static final Path DEFAULT_DIRECTORY = Path.of(".quorate");
+  public static final Path DEFAULT_DIRECTORY = Path.of(".quorate");
 
   /**
    * Returns the login for a port. Only a running node of the cluster in the directory gets that
@@ -41,9 +46,27 @@ public record Contact(String host, int nativePort, int adminPort) {
         .orElse(LocalLogin.NONE);
   }
 
-  /** Returns whether the working directory has a cluster of {@code quorate up}. */
-  public static boolean hasDefaultCluster() {
-    return !LocalCluster.nodes(DEFAULT_DIRECTORY.toAbsolutePath().normalize()).isEmpty();
+  /** Like the other method, for a session. It gets no login unless all nodes may have it. */
+  public static LocalLogin loginAt(@Nullable Path directory, List<InetSocketAddress> nodes) {
+    List<LocalLogin> logins =
+        nodes.stream()
+            .map(node -> loginAt(directory, node.getHostString(), node.getPort()))
+            .toList();
+    return logins.contains(LocalLogin.NONE) ? LocalLogin.NONE : logins.getFirst();
+  }
+
+  /** Returns whether a directory has a cluster of {@code quorate up}. */
+  public static boolean hasCluster(Path directory) {
+    return !LocalCluster.nodes(directory.toAbsolutePath().normalize()).isEmpty();
+  }
+
+  /** Compares hosts without asking DNS. An IPv6 address has several spellings. */
+  public static boolean isSameHost(String host, String other) {
+    try {
+      return host.equals(other) || InetAddress.ofLiteral(host).equals(InetAddress.ofLiteral(other));
+    } catch (IllegalArgumentException isName) {
+      return false;
+    }
   }
 
   /**

@@ -13,7 +13,6 @@ import io.quorate.tools.CommandFailed;
 import io.quorate.tools.LocalLogin;
 import java.io.IOException;
 import java.io.InputStream;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.file.Files;
@@ -43,8 +42,8 @@ public record InstalledNode(NodeConfig config) {
       new Machine(512L << 20, 1L << 30, 1, Map.of("QUORATE_CLUSTER_SECRET", "not used"));
 
   /** Returns the node, if this user may read its configuration. */
-  public static Optional<InstalledNode> find() {
-    String named = System.getenv("QUORATE_CONFIG");
+  public static Optional<InstalledNode> find(Map<String, String> variables) {
+    String named = variables.get("QUORATE_CONFIG");
     if (named != null && !named.isEmpty()) {
       return Optional.of(read(Path.of(named)));
     }
@@ -70,8 +69,8 @@ public record InstalledNode(NodeConfig config) {
   }
 
   /** Returns the address of the node. Without a node that this user can find, returns the other. */
-  public static Contact contactOr(Contact loopback) {
-    Optional<InstalledNode> installed = find();
+  public static Contact contactOr(Map<String, String> variables, Contact loopback) {
+    Optional<InstalledNode> installed = find(variables);
     boolean isHidden = !Files.exists(OF_PACKAGE) && !Files.notExists(OF_PACKAGE);
     if (installed.isEmpty() && isHidden && !listens(loopback)) {
       throw new CommandFailed(
@@ -83,9 +82,9 @@ public record InstalledNode(NodeConfig config) {
   }
 
   /** A mistake in the file of this server must not keep its operator away from the other nodes. */
-  public static LocalLogin loginIfInstalled(String host, int port) {
+  public static LocalLogin loginIfInstalled(Map<String, String> variables, String host, int port) {
     try {
-      return find().map(node -> node.loginAt(host, port)).orElse(LocalLogin.NONE);
+      return find(variables).map(node -> node.loginAt(host, port)).orElse(LocalLogin.NONE);
     } catch (CommandFailed e) {
       System.err.println("not using the login of this server's node: " + e.getMessage());
       return LocalLogin.NONE;
@@ -120,8 +119,9 @@ public record InstalledNode(NodeConfig config) {
     TlsConfig tls = config.security().tls();
     boolean hasTls = (isAdmin ? tls.admin() : tls.clients()) != TlsMode.OFF;
     boolean isKnown =
-        isSame(host, contact().host())
-            || (hasTls && config.seeds().stream().anyMatch(seed -> isSame(host, seed.host())));
+        Contact.isSameHost(host, contact().host())
+            || (hasTls
+                && config.seeds().stream().anyMatch(seed -> Contact.isSameHost(host, seed.host())));
     if (!isKnown || !(isAdmin || port == config.nativeTransportPort())) {
       return LocalLogin.NONE;
     }
@@ -132,15 +132,6 @@ public record InstalledNode(NodeConfig config) {
             ? password.file()
             : null,
         hasTls ? issuer(tls) : null);
-  }
-
-  /** An IPv6 address has several spellings. */
-  private static boolean isSame(String host, String other) {
-    try {
-      return host.equals(other) || InetAddress.ofLiteral(host).equals(InetAddress.ofLiteral(other));
-    } catch (IllegalArgumentException isName) {
-      return false;
-    }
   }
 
   /**

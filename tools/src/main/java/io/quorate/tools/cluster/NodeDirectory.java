@@ -207,7 +207,7 @@ public final class NodeDirectory {
   public LocalLogin loginAt(String host, int port) {
     NodeConfig config = config();
     boolean isAdmin = port == config.adminPort();
-    if (!host.equals(config.listenAddress())
+    if (!Contact.isSameHost(host, config.listenAddress())
         || !(isAdmin || port == config.nativeTransportPort())) {
       return LocalLogin.NONE;
     }

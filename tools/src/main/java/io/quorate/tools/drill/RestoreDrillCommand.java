@@ -29,7 +29,6 @@ import io.quorate.tools.ProfileOption;
 import io.quorate.tools.TextTable;
 import io.quorate.tools.TimeSpan;
 import io.quorate.tools.cluster.Contact;
-import io.quorate.tools.cluster.InstalledNode;
 import io.quorate.tools.cluster.LocalCluster;
 import io.quorate.tools.cluster.NodeDirectory;
 import io.quorate.tools.nodetool.BackupLease;
@@ -78,7 +77,6 @@ final class RestoreDrillCommand implements Callable<Integer> {
   private static final int ANSWER_MILLIS = 600_000;
   private static final int FIRST_BACKUP_SECONDS = 600;
 
-  private static final int CQL_PORT = 9042;
   private static final int ADMIN_PORT = 7080;
 
   private enum Output {
@@ -196,15 +194,13 @@ final class RestoreDrillCommand implements Callable<Integer> {
     Contact usual =
         host == null || profile.isChosen(null)
             ? profile.contact(null)
-            : new Contact(host, CQL_PORT, ADMIN_PORT);
+            : new Contact(host, Contact.NATIVE_PORT, ADMIN_PORT);
     Contact contact =
         host == null ? usual : new Contact(host, usual.nativePort(), usual.adminPort());
     ClientCredentials credentials =
         profile.credentials(login, null, contact.host(), contact.adminPort());
-    if (host == null && !profile.isChosen(null)) {
-      InstalledNode.find()
-          .filter(installed -> installed.contact().equals(contact))
-          .ifPresent(installed -> useKeysOf(installed.config()));
+    if (host == null) {
+      profile.installedNode().ifPresent(installed -> useKeysOf(installed.config()));
     }
     AdminClient live =
         new AdminClient(contact.host(), contact.adminPort(), ANSWER_MILLIS, credentials);
@@ -243,7 +239,7 @@ final class RestoreDrillCommand implements Callable<Integer> {
   }
 
   /** On a server, the drill reads the backups as the node does, unless options say otherwise. */
-  private void useKeysOf(NodeConfig config) {
+  void useKeysOf(NodeConfig config) {
     Bucket bucket = config.backups().bucket();
     if (credentialsFile == null && bucket != null) {
       credentialsFile = bucket.credentialsFile();
@@ -387,7 +383,7 @@ final class RestoreDrillCommand implements Callable<Integer> {
     try (Session here =
             live.credentials()
                 .session()
-                .contactPoint(HostPort.parse(nativeAddress, CQL_PORT))
+                .contactPoint(HostPort.parse(nativeAddress, Contact.NATIVE_PORT))
                 .build();
         Session there = connect(restored)) {
       RowComparison comparison =

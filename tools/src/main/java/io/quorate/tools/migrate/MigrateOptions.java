@@ -11,7 +11,7 @@ import io.quorate.tools.ClientCredentials;
 import io.quorate.tools.CommandFailed;
 import io.quorate.tools.CredentialOptions;
 import io.quorate.tools.HostPort;
-import io.quorate.tools.LocalLogin;
+import io.quorate.tools.ProfileOption;
 import io.quorate.tools.Quorate;
 import io.quorate.tools.cluster.Contact;
 import java.net.InetSocketAddress;
@@ -27,7 +27,6 @@ import picocli.CommandLine.ScopeType;
 
 /** The options that {@code migrate} and its subcommands share. */
 final class MigrateOptions {
-  private static final int CQL_PORT = 9042;
   private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(60);
 
   /** A login checks a bcrypt hash, which can take many seconds in a busy cluster. */
@@ -51,6 +50,7 @@ final class MigrateOptions {
 
   @Mixin FileOptions files = new FileOptions();
   @Mixin private SourceLogin sourceLogin = new SourceLogin();
+  @Mixin private ProfileOption targetProfile = ProfileOption.withoutInstalledNode();
   @Mixin private CredentialOptions targetLogin = new CredentialOptions();
 
   @Option(
@@ -168,18 +168,13 @@ final class MigrateOptions {
   }
 
   ClusterLink connectToTarget() {
-    List<InetSocketAddress> nodes = addresses(to);
-    if (nodes.isEmpty()) {
-      Contact contact = Contact.of(null);
-      nodes = List.of(new InetSocketAddress(contact.host(), contact.nativePort()));
-    }
-    InetSocketAddress first = nodes.getFirst();
-    LocalLogin local = Contact.loginAt(null, first.getHostString(), first.getPort());
-    return connect("the target", targetLogin.resolve(local), targetLogin.hasCertificate(), nodes);
+    List<InetSocketAddress> nodes = targetProfile.contactPoints(to);
+    ClientCredentials login = targetProfile.credentials(targetLogin, nodes);
+    return connect("the target", login, targetProfile.hasCertificate(targetLogin), nodes);
   }
 
   private static List<InetSocketAddress> addresses(List<String> hosts) {
-    return hosts.stream().map(host -> HostPort.parse(host, CQL_PORT)).toList();
+    return hosts.stream().map(host -> HostPort.parse(host, Contact.NATIVE_PORT)).toList();
   }
 
   private static ClusterLink connect(

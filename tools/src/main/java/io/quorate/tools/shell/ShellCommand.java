@@ -52,7 +52,6 @@ import picocli.CommandLine.Spec;
       "Connects to one node only. A script stops at the first error."
     })
 public final class ShellCommand implements Callable<Integer> {
-  private static final int DEFAULT_PORT = 9042;
 
   /** The width of a terminal that does not tell it. */
   private static final int DEFAULT_COLUMNS = 80;
@@ -132,7 +131,7 @@ public final class ShellCommand implements Callable<Integer> {
       Contact contact = profile.contact(dir);
       node = new Endpoint(contact.host(), contact.nativePort()).toString();
     }
-    int usualPort = profile.isChosen(dir) ? profile.contact(dir).nativePort() : DEFAULT_PORT;
+    int usualPort = profile.usualNativePort(dir);
     InetSocketAddress address = HostPort.parse(node, port == null ? usualPort : port);
     SessionBuilder builder =
         profile

@@ -53,6 +53,7 @@ class InitCommandTest {
             .endsWith("------");
       }
     }
+    assertThat(file(".gitignore")).hasContent("*");
     assertThat(file("10.0.0.2").toFile().list())
         .containsExactlyInAnyOrder(
             "quorate.yaml",
@@ -108,6 +109,16 @@ class InitCommandTest {
     assertThat(node.loginAt("10.0.0.3", 7081)).isEqualTo(own);
     assertThat(node.loginAt("10.0.0.9", 7081)).isEqualTo(LocalLogin.NONE);
     assertThat(node.loginAt("10.0.0.2", 8080)).isEqualTo(LocalLogin.NONE);
+  }
+
+  @Test
+  void eachSpellingOfAnAddressGetsTheLogin() {
+    init("shop fd00::1 fd00::2 --backups /b");
+    InstalledNode node = InstalledNode.read(file("fd00_1/quorate.yaml"));
+    assertThat(node.loginAt("fd00:0:0:0:0:0:0:1", 9042)).isNotEqualTo(LocalLogin.NONE);
+    assertThat(node.loginAt("FD00::0002", 9042)).isNotEqualTo(LocalLogin.NONE);
+    assertThat(node.loginAt("fd00::3", 9042)).isEqualTo(LocalLogin.NONE);
+    assertThat(node.loginAt("localhost", 9042)).isEqualTo(LocalLogin.NONE);
   }
 
   @Test

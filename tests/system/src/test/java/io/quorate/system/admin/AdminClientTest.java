@@ -1,0 +1,24 @@
+package io.quorate.system.admin;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.quorate.node.Patience;
+import io.quorate.node.api.NodeAnswers.InfoAnswer;
+import io.quorate.system.SharedNode;
+import io.quorate.tools.AdminClient;
+import java.util.UUID;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+
+/** If this breaks, a command that has guessed the admin port of a node changes another node. */
+@ExtendWith(SharedNode.Extension.class)
+class AdminClientTest {
+  @Test
+  void aNodeWithAnotherIdIsRefused() {
+    AdminClient admin = new AdminClient(SharedNode.ADDRESS, 7080, Patience.MILLIS);
+    assertThat(admin.requireNode(admin.get("/v1/info", InfoAnswer.class).hostId())).isSameAs(admin);
+    assertThatThrownBy(() -> admin.requireNode(new UUID(0, 1)))
+        .hasMessage("another node answers at " + SharedNode.ADDRESS + ":7080");
+  }
+}
