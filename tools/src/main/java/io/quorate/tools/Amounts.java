@@ -1,5 +1,6 @@
 package io.quorate.tools;
 
+import io.quorate.node.ownership.Streaming.Progress;
 import java.util.Locale;
 
 /** Formats sizes, durations and counts for display. */
@@ -52,5 +53,19 @@ public final class Amounts {
   /** {@code 1,234,567}. */
   public static String count(long count) {
     return String.format(Locale.ROOT, "%,d", count);
+  }
+
+  /** {@code 12 of 48 pieces, 3.20 MiB}. */
+  public static String pieces(Progress fetching) {
+    return fetching.donePieces()
+        + " of "
+        + fetching.pieces()
+        + " pieces, "
+        + bytes(fetching.bytes());
+  }
+
+  /** Like {@link #pieces}, and adds what delays the node. */
+  public static String piecesAndTrouble(Progress fetching) {
+    return pieces(fetching) + (fetching.trouble() == null ? "" : ", " + fetching.trouble());
   }
 }

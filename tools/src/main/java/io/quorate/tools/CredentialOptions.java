@@ -3,12 +3,10 @@ package io.quorate.tools;
 import io.quorate.environment.FileFailure;
 import io.quorate.environment.real.CertifiedKey;
 import io.quorate.environment.real.PemFiles;
-import java.io.Console;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
-import java.util.Optional;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
@@ -180,11 +178,7 @@ public final class CredentialOptions {
       return inVariable;
     }
     String missing = "the password of " + name + " is missing: set QUORATE_PASSWORD, or use -pwf";
-    return Optional.ofNullable(System.console())
-        .filter(Console::isTerminal)
-        .map(console -> console.readPassword("Password: "))
-        .map(String::new)
-        .orElseThrow(() -> new CommandFailed(missing));
+    return UserTerminal.askPassword("Password: ").orElseThrow(() -> new CommandFailed(missing));
   }
 
   private @Nullable Path path(@Nullable Path option, String variable) {

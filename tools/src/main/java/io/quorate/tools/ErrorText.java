@@ -1,15 +1,19 @@
 package io.quorate.tools;
 
+import io.quorate.client.ConnectionError;
 import io.quorate.client.RequestError;
+import io.quorate.migrate.files.BadFiles;
+import io.quorate.migrate.schema.MigrationRefused;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.ErrorDetails;
+import io.quorate.protocol.types.InvalidValueException;
 import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Formats a {@link RequestError} in one line, with the numbers of replicas that were required and
- * that answered.
+ * Formats an exception in one line. That of a {@link RequestError} has the numbers of replicas that
+ * were required and that answered.
  */
 public final class ErrorText {
   private static final Pattern REPLICAS_FAILED =
@@ -22,6 +26,21 @@ public final class ErrorText {
   private static final String OF_TRANSACTION = "The transaction ";
 
   private ErrorText() {}
+
+  /** Formats any exception as one line for the user. */
+  public static String describe(Throwable failure) {
+    String message =
+        switch (failure) {
+          case RequestError refused -> of(refused);
+          case CommandFailed failed -> String.valueOf(failed.getMessage());
+          case MigrationRefused refused -> String.valueOf(refused.getMessage());
+          case BadFiles bad -> String.valueOf(bad.getMessage());
+          case ConnectionError unreached -> String.valueOf(unreached.getMessage());
+          case InvalidValueException invalid -> String.valueOf(invalid.getMessage());
+          default -> "internal error: " + failure + " (set QUORATE_DEBUG=1 for a stack trace)";
+        };
+    return message.strip().replaceAll("\\s*\\R\\s*", "; ");
+  }
 
   public static String of(RequestError error) {
     String kind = error.code().name().toLowerCase(Locale.ROOT).replace('_', ' ');

@@ -1,10 +1,5 @@
 package io.quorate.tools;
 
-import io.quorate.client.ConnectionError;
-import io.quorate.client.RequestError;
-import io.quorate.migrate.files.BadFiles;
-import io.quorate.migrate.schema.MigrationRefused;
-import io.quorate.protocol.types.InvalidValueException;
 import io.quorate.tools.bench.BenchCommand;
 import io.quorate.tools.cluster.DownCommand;
 import io.quorate.tools.cluster.InitCommand;
@@ -135,26 +130,11 @@ public final class Quorate implements Callable<Integer> {
   }
 
   private static int failed(Exception failure, CommandLine command, ParseResult parsed) {
-    command.getErr().println(command.getColorScheme().errorText(describe(failure)));
+    command.getErr().println(command.getColorScheme().errorText(ErrorText.describe(failure)));
     if (System.getenv("QUORATE_DEBUG") != null) {
       failure.printStackTrace(command.getErr());
     }
     return CommandLine.ExitCode.SOFTWARE;
-  }
-
-  /** Formats any exception as one line for the user. */
-  public static String describe(Throwable failure) {
-    String message =
-        switch (failure) {
-          case RequestError refused -> ErrorText.of(refused);
-          case CommandFailed failed -> String.valueOf(failed.getMessage());
-          case MigrationRefused refused -> String.valueOf(refused.getMessage());
-          case BadFiles bad -> String.valueOf(bad.getMessage());
-          case ConnectionError unreached -> String.valueOf(unreached.getMessage());
-          case InvalidValueException invalid -> String.valueOf(invalid.getMessage());
-          default -> "internal error: " + failure + " (set QUORATE_DEBUG=1 for a stack trace)";
-        };
-    return message.strip().replaceAll("\\s*\\R\\s*", "; ");
   }
 
   private static int misused(ParameterException failure, String[] arguments) {

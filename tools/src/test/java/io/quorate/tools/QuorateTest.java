@@ -190,8 +190,9 @@ class QuorateTest {
 
   @Test
   void anErrorWithManyLinesIsPrintedInOne() {
-    assertThat(Quorate.describe(new CommandFailed("first\n  second\n"))).isEqualTo("first; second");
-    assertThat(Quorate.describe(new IllegalStateException("x"))).startsWith("internal error: ");
+    assertThat(ErrorText.describe(new CommandFailed("first\n  second\n")))
+        .isEqualTo("first; second");
+    assertThat(ErrorText.describe(new IllegalStateException("x"))).startsWith("internal error: ");
   }
 
   @Test

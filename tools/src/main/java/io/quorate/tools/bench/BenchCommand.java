@@ -9,9 +9,9 @@ import io.quorate.tools.ClientCredentials;
 import io.quorate.tools.CommandFailed;
 import io.quorate.tools.CredentialOptions;
 import io.quorate.tools.ProfileOption;
+import io.quorate.tools.UserTerminal;
 import io.quorate.tools.cluster.Contact;
 import io.quorate.tools.cluster.Suspension;
-import java.io.Console;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.net.InetSocketAddress;
@@ -22,7 +22,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Executors;
@@ -409,8 +408,7 @@ public final class BenchCommand implements Callable<Integer> {
     private final ScheduledExecutorService timer =
         Executors.newSingleThreadScheduledExecutor(Thread.ofPlatform().daemon().factory());
     private final LoadGenerator generator;
-    private final boolean shown =
-        Optional.ofNullable(System.console()).map(Console::isTerminal).orElse(false);
+    private final boolean shown = UserTerminal.isPresent();
     private long last;
 
     Progress(LoadGenerator generator) {

@@ -4,12 +4,11 @@ import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.tools.ClientCredentials;
 import io.quorate.tools.CommandFailed;
 import io.quorate.tools.HostPort;
+import io.quorate.tools.UserTerminal;
 import io.quorate.tools.cluster.Contact;
-import java.io.Console;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
@@ -128,7 +127,7 @@ final class ComparedServers implements AutoCloseable {
 
   /** Replaces the line of progress, if there is a terminal. */
   void show(String progress) {
-    if (Optional.ofNullable(System.console()).map(Console::isTerminal).orElse(false)) {
+    if (UserTerminal.isPresent()) {
       spec.commandLine().getErr().print("\r\u001b[K" + progress);
       spec.commandLine().getErr().flush();
     }

@@ -9,9 +9,10 @@ import io.quorate.node.api.OwnershipAnswers.Changes;
 import io.quorate.node.config.NodeConfig;
 import io.quorate.node.ownership.Streaming.Progress;
 import io.quorate.tools.AdminClient;
+import io.quorate.tools.Amounts;
 import io.quorate.tools.CommandFailed;
 import io.quorate.tools.Launcher;
-import io.quorate.tools.nodetool.OwnershipReports;
+import io.quorate.tools.Pause;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.channels.FileChannel;
@@ -303,7 +304,7 @@ public final class LocalCluster {
                 + "/node*/logs)");
       }
       // Frequent questions would take a third of a core from the nodes during a long start.
-      pause(Math.clamp((System.nanoTime() - begin) / 20_000_000, POLL_MILLIS, 1_000));
+      Pause.millis(Math.clamp((System.nanoTime() - begin) / 20_000_000, POLL_MILLIS, 1_000));
     }
   }
 
@@ -369,7 +370,7 @@ public final class LocalCluster {
     try {
       Changes changes = ask(node, "/v1/transition", Changes.class);
       Progress fetching = changes == null ? null : changes.fetching();
-      return fetching == null ? "" : " (" + OwnershipReports.pieces(fetching) + ")";
+      return fetching == null ? "" : " (" + Amounts.piecesAndTrouble(fetching) + ")";
     } catch (CommandFailed notYet) {
       return "";
     }
@@ -486,17 +487,8 @@ public final class LocalCluster {
     while (!processes.isEmpty() && System.nanoTime() - deadline < 0) {
       processes.values().removeIf(process -> !NodeDirectory.isRunning(process));
       if (!processes.isEmpty()) {
-        pause(POLL_MILLIS);
+        Pause.millis(POLL_MILLIS);
       }
-    }
-  }
-
-  static void pause(long millis) {
-    try {
-      Thread.sleep(millis);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new CommandFailed("interrupted", e);
     }
   }
 

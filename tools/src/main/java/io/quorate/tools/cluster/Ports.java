@@ -4,6 +4,7 @@ import io.quorate.node.api.NodeAnswers.InfoAnswer;
 import io.quorate.node.config.NodeConfig;
 import io.quorate.tools.AdminClient;
 import io.quorate.tools.CommandFailed;
+import io.quorate.tools.Pause;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
@@ -48,7 +49,7 @@ final class Ports {
       if (System.nanoTime() - deadline > 0) {
         return refusal;
       }
-      LocalCluster.pause(POLL_MILLIS);
+      Pause.millis(POLL_MILLIS);
     }
   }
 

@@ -8,7 +8,7 @@ import io.quorate.client.RequestError;
 import io.quorate.node.api.Json;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.tools.CommandFailed;
-import io.quorate.tools.Quorate;
+import io.quorate.tools.ErrorText;
 import io.quorate.tools.demo.Playground.Layout;
 import io.quorate.tools.demo.PlaygroundNode.Action;
 import io.quorate.tools.demo.PlaygroundRing.RowKey;
@@ -112,9 +112,9 @@ final class PlaygroundServer implements AutoCloseable {
       try {
         reply = isAllowed(exchange) ? route(exchange) : Reply.error(403, "open " + url());
       } catch (CommandFailed | RequestError | ConnectionError e) {
-        reply = Reply.error(400, Quorate.describe(e));
+        reply = Reply.error(400, ErrorText.describe(e));
       } catch (RuntimeException e) {
-        reply = Reply.error(500, Quorate.describe(e));
+        reply = Reply.error(500, ErrorText.describe(e));
       } catch (InterruptedException closed) {
         Thread.currentThread().interrupt();
         return;

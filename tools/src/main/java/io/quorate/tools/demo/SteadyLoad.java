@@ -5,7 +5,7 @@ import io.quorate.client.PreparedStatement;
 import io.quorate.client.RequestError;
 import io.quorate.client.Session;
 import io.quorate.protocol.ConsistencyLevel;
-import io.quorate.tools.Quorate;
+import io.quorate.tools.ErrorText;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -52,7 +52,7 @@ final class SteadyLoad implements AutoCloseable {
     try {
       request.run();
     } catch (RequestError | ConnectionError e) {
-      failures.add(Quorate.describe(e));
+      failures.add(ErrorText.describe(e));
     }
     requests.incrementAndGet();
   }

@@ -15,7 +15,8 @@ import io.quorate.node.config.NodeConfig;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.ErrorDetails;
 import io.quorate.tools.CommandFailed;
-import io.quorate.tools.Quorate;
+import io.quorate.tools.ErrorText;
+import io.quorate.tools.Pause;
 import io.quorate.tools.cluster.LocalCluster;
 import io.quorate.tools.cluster.NodeDirectory;
 import java.net.InetSocketAddress;
@@ -129,7 +130,7 @@ final class Tour implements AutoCloseable {
   private void killedNode() {
     output.chapter("kill -9 of node 3 while a client writes and reads at QUORUM");
     try (SteadyLoad load = new SteadyLoad(everywhere)) {
-      pause(1_000);
+      Pause.millis(1_000);
       int before = load.requests();
       long killed = System.nanoTime();
       cluster.kill(third);
@@ -137,7 +138,7 @@ final class Tour implements AutoCloseable {
       double seconds = (System.nanoTime() - killed) / 1e9;
       output.claim(
           seen, String.format(Locale.ROOT, "the others see it down after %.1f s", seconds));
-      pause(1_000);
+      Pause.millis(1_000);
       load.end();
       load.failures().stream().distinct().limit(3).forEach(output::print);
       output.claim(
@@ -283,9 +284,9 @@ final class Tour implements AutoCloseable {
       request.run();
       return new Outcome(null, "done");
     } catch (RequestError e) {
-      return new Outcome(e, Quorate.describe(e));
+      return new Outcome(e, ErrorText.describe(e));
     } catch (ConnectionError e) {
-      throw new CommandFailed(Quorate.describe(e), e);
+      throw new CommandFailed(ErrorText.describe(e), e);
     }
   }
 
@@ -313,18 +314,9 @@ final class Tour implements AutoCloseable {
       if (condition.getAsBoolean()) {
         return true;
       }
-      pause(100);
+      Pause.millis(100);
     }
     return false;
-  }
-
-  private static void pause(long millis) {
-    try {
-      Thread.sleep(millis);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new CommandFailed("interrupted", e);
-    }
   }
 
   @Override

@@ -6,7 +6,7 @@ import io.quorate.client.ResultPage;
 import io.quorate.client.Row;
 import io.quorate.client.Statement;
 import io.quorate.protocol.ConsistencyLevel;
-import io.quorate.tools.Quorate;
+import io.quorate.tools.ErrorText;
 import io.quorate.tools.demo.PlaygroundRing.RowKey;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -96,9 +96,9 @@ final class TracedRequests {
     try {
       page = ring.node(node).execute(statement.withTracing());
     } catch (RequestError e) {
-      return new Result(Outcome.of(e), Quorate.describe(e), 0, allSteps(ring, node, e.traceId()));
+      return new Result(Outcome.of(e), ErrorText.describe(e), 0, allSteps(ring, node, e.traceId()));
     } catch (ConnectionError e) {
-      return new Result(Outcome.UNKNOWN, Quorate.describe(e), 0, List.of());
+      return new Result(Outcome.UNKNOWN, ErrorText.describe(e), 0, List.of());
     }
     Row row = page.first();
     long value = row == null ? 0 : row.getLong("value");

@@ -3,6 +3,7 @@ package io.quorate.tools.drill;
 import io.quorate.node.api.ClusterAnswers.Description;
 import io.quorate.node.api.ClusterAnswers.RingToken;
 import io.quorate.tools.AdminClient;
+import io.quorate.tools.Pause;
 import io.quorate.tools.cluster.NodeDirectory;
 import io.quorate.tools.drill.EventLog.EventType;
 import java.util.ArrayList;
@@ -32,7 +33,7 @@ final class AllKilled implements Drill {
     String before = metadata(stage.nodes().getFirst());
     report.progress("kill -9 of all three nodes, under load");
     stage.cluster().kill(stage.nodes());
-    Stage.pause(1_000);
+    Pause.millis(1_000);
     report.progress("starting them again");
     long started = System.nanoTime();
     stage.start(stage.nodes());

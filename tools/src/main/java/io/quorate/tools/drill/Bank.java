@@ -6,6 +6,7 @@ import io.quorate.node.api.SnapshotAnswers.BackupStatus;
 import io.quorate.node.config.NodeConfig;
 import io.quorate.tools.AdminClient;
 import io.quorate.tools.CommandFailed;
+import io.quorate.tools.Pause;
 import io.quorate.tools.cluster.FaultProxy;
 import io.quorate.tools.cluster.FaultProxy.Link;
 import io.quorate.tools.cluster.LocalCluster;
@@ -100,23 +101,23 @@ final class Bank implements Drill {
         case 0 -> {
           stage.report().progress(text.formatted("killed, and stays down"));
           stage.cluster().kill(victim);
-          Stage.pause(millis);
+          Pause.millis(millis);
         }
         case 1 -> {
           stage.report().progress(text.formatted("suspended"));
           victim.pause(true);
-          Stage.pause(millis);
+          Pause.millis(millis);
           victim.pause(false);
         }
         default -> {
           stage.report().progress(text.formatted("cut off"));
           cutNode = victim.config().internode().brief();
-          Stage.pause(millis);
+          Pause.millis(millis);
           cutNode = "";
         }
       }
       stage.start(stage.nodes());
-      Stage.pause(random.nextInt(1_000));
+      Pause.millis(random.nextInt(1_000));
     } while (System.nanoTime() - begin < stage.holdNanos() / 3);
   }
 

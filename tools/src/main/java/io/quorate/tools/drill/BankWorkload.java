@@ -7,7 +7,8 @@ import io.quorate.client.Row;
 import io.quorate.client.Session;
 import io.quorate.client.Statement;
 import io.quorate.protocol.ConsistencyLevel;
-import io.quorate.tools.Quorate;
+import io.quorate.tools.ErrorText;
+import io.quorate.tools.Pause;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -136,7 +137,7 @@ final class BankWorkload implements AutoCloseable {
         failed(transfers, failure);
       }
       ended(begin);
-      Stage.pause(pauseMillis);
+      Pause.millis(pauseMillis);
     }
   }
 
@@ -170,7 +171,7 @@ final class BankWorkload implements AutoCloseable {
     } else {
       failed++;
     }
-    errors.merge(Quorate.describe(failure), 1, Integer::sum);
+    errors.merge(ErrorText.describe(failure), 1, Integer::sum);
   }
 
   private synchronized void ended(long begin) {

@@ -6,6 +6,7 @@ import io.quorate.client.Session;
 import io.quorate.node.api.OverviewAnswers.SeenProblem;
 import io.quorate.node.config.NodeConfig;
 import io.quorate.node.state.Alert;
+import io.quorate.tools.Pause;
 import io.quorate.tools.cluster.Bottleneck;
 import io.quorate.tools.cluster.FaultProxy;
 import io.quorate.tools.cluster.FaultProxy.Link;
@@ -98,7 +99,7 @@ final class CongestedLink implements Drill {
     report.progress(
         "load at LOCAL_QUORUM and LOCAL_SERIAL: each side writes %d kB/s"
             .formatted(WRITTEN_BYTES_PER_SECOND / 1_000));
-    Stage.pause(WARM_UP_MILLIS);
+    Pause.millis(WARM_UP_MILLIS);
     loads.forEach(DrillWorkload::measure);
     long failedBefore = stage.failures();
     congest(stage);
@@ -129,7 +130,7 @@ final class CongestedLink implements Drill {
     long begin = System.nanoTime();
     towards.forEach(link -> link.limit(LINK_BYTES_PER_SECOND));
     while (System.nanoTime() - begin < Math.max(MIN_CONGESTION_NANOS, stage.holdNanos())) {
-      Stage.pause(1_000);
+      Pause.millis(1_000);
       stage.nodes().stream()
           .filter(CongestedLink::doubtsItsClock)
           .forEach(node -> wrongClocks.add(node.name()));

@@ -6,7 +6,8 @@ import io.quorate.client.Session;
 import io.quorate.client.Statement;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.ErrorCode;
-import io.quorate.tools.Quorate;
+import io.quorate.tools.ErrorText;
+import io.quorate.tools.Pause;
 import io.quorate.tools.cluster.NodeDirectory;
 import io.quorate.tools.drill.EventLog.EventType;
 import java.util.List;
@@ -87,7 +88,7 @@ final class Cut implements Drill {
     stage.network().heal();
     long healedAgain = System.nanoTime();
     report.progress("healed");
-    Stage.pause(2_000);
+    Pause.millis(2_000);
     stage.stepHints(healedAgain, "the second heal");
     stage.verifyWrites(healedAgain);
     DrillWorkload.Totals totals = inMajority.totals();
@@ -141,9 +142,9 @@ final class Cut implements Drill {
         said = "an answer";
       } catch (RequestError e) {
         refused += e.code() == ErrorCode.UNAVAILABLE ? 1 : 0;
-        said = Quorate.describe(e);
+        said = ErrorText.describe(e);
       } catch (ConnectionError e) {
-        said = Quorate.describe(e);
+        said = ErrorText.describe(e);
       }
       longestMillis = Math.max(longestMillis, (System.nanoTime() - begin) / 1e6);
     }

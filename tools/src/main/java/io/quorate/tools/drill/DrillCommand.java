@@ -4,7 +4,7 @@ import com.fasterxml.jackson.jr.ob.JSON;
 import io.quorate.client.ConnectionError;
 import io.quorate.client.RequestError;
 import io.quorate.tools.CommandFailed;
-import io.quorate.tools.Quorate;
+import io.quorate.tools.ErrorText;
 import io.quorate.tools.TextTable;
 import io.quorate.tools.cluster.LocalCluster;
 import java.io.IOException;
@@ -207,7 +207,7 @@ public final class DrillCommand implements Callable<Integer> {
       }
     } catch (CommandFailed | RequestError | ConnectionError e) {
       report.promise(
-          false, String.format(Locale.ROOT, "the drill was aborted: %s", Quorate.describe(e)));
+          false, String.format(Locale.ROOT, "the drill was aborted: %s", ErrorText.describe(e)));
     } finally {
       clear.run();
       drill.close();

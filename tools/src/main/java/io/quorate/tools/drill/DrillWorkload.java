@@ -7,7 +7,7 @@ import io.quorate.client.Row;
 import io.quorate.client.Session;
 import io.quorate.client.Statement;
 import io.quorate.protocol.ConsistencyLevel;
-import io.quorate.tools.Quorate;
+import io.quorate.tools.ErrorText;
 import io.quorate.tools.drill.EventLog.EventType;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -220,7 +220,7 @@ final class DrillWorkload implements AutoCloseable {
     } else {
       failed++;
     }
-    String text = Quorate.describe(failure);
+    String text = ErrorText.describe(failure);
     errors.merge(text, 1, Integer::sum);
     trouble(text);
   }

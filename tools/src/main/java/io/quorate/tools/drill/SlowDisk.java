@@ -5,6 +5,7 @@ import static io.quorate.protocol.ConsistencyLevel.QUORUM;
 import io.quorate.client.Session;
 import io.quorate.environment.real.Impairment;
 import io.quorate.node.api.TransactionAnswers.TransactionLoad;
+import io.quorate.tools.Pause;
 import io.quorate.tools.cluster.NodeDirectory;
 import io.quorate.tools.drill.DrillWorkload.Write;
 import java.time.Duration;
@@ -90,7 +91,7 @@ final class SlowDisk implements Drill {
     String time = String.format(Locale.ROOT, "%.1f s", syncMillis / 1e3);
     report.progress("each sync takes " + time + " on all nodes");
     delaySyncs(stage.nodes(), syncMillis);
-    Stage.pause(500); // until the nodes have read their files
+    Pause.millis(500); // until the nodes have read their files
     load(stage, time + ": IF", sessions, Write.IF);
     load(stage, time + ": transactions", sessions, Write.TRANSACTION);
     stage.hold();
@@ -120,7 +121,7 @@ final class SlowDisk implements Drill {
             load(stage, "one: plain", others, Write.PLAIN),
             load(stage, "one: IF", others, Write.IF),
             load(stage, "one: transactions", others, Write.TRANSACTION));
-    Stage.pause(Math.min(LEARNING_MILLIS, 2 * stage.holdNanos() / 1_000_000));
+    Pause.millis(Math.min(LEARNING_MILLIS, 2 * stage.holdNanos() / 1_000_000));
     loads.forEach(DrillWorkload::measure);
     stage.hold();
     stage.endLoads();

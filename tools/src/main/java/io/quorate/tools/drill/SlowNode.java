@@ -1,5 +1,6 @@
 package io.quorate.tools.drill;
 
+import io.quorate.tools.Pause;
 import io.quorate.tools.cluster.NodeDirectory;
 import io.quorate.tools.drill.EventLog.Event;
 import io.quorate.tools.drill.EventLog.EventType;
@@ -54,17 +55,8 @@ final class SlowNode implements Drill {
         String.format(
             Locale.ROOT, "%s is suspended for %d ms each second", slow.name(), SHORT_PAUSE_MILLIS));
     others.measure();
-    long begin = System.nanoTime();
-    try {
-      while (System.nanoTime() - begin < stage.holdNanos()) {
-        slow.pause(true);
-        Stage.pause(SHORT_PAUSE_MILLIS);
-        slow.pause(false);
-        Stage.pause(SHORT_PAUSE_EVERY_MILLIS - SHORT_PAUSE_MILLIS);
-      }
-    } finally {
-      slow.pause(false);
-    }
+    suspendRepeatedly(
+        stage, slow, SHORT_PAUSE_MILLIS, SHORT_PAUSE_EVERY_MILLIS - SHORT_PAUSE_MILLIS);
     double during = others.totals().p99Millis();
     others.measure();
     report.fact("others_p99_ms_without_pauses", before);
@@ -78,6 +70,21 @@ final class SlowNode implements Drill {
             during));
   }
 
+  private static void suspendRepeatedly(
+      Stage stage, NodeDirectory slow, long stoppedMillis, long runningMillis) {
+    long begin = System.nanoTime();
+    try {
+      while (System.nanoTime() - begin < stage.holdNanos()) {
+        slow.pause(true);
+        Pause.millis(stoppedMillis);
+        slow.pause(false);
+        Pause.millis(runningMillis);
+      }
+    } finally {
+      slow.pause(false);
+    }
+  }
+
   private static void stutter(
       Stage stage, NodeDirectory slow, DrillWorkload others, DrillWorkload driver) {
     Report report = stage.report();
@@ -89,16 +96,7 @@ final class SlowNode implements Drill {
             RUNNING_MILLIS,
             STOPPED_MILLIS));
     long begin = System.nanoTime();
-    try {
-      while (System.nanoTime() - begin < stage.holdNanos()) {
-        slow.pause(true);
-        Stage.pause(STOPPED_MILLIS);
-        slow.pause(false);
-        Stage.pause(RUNNING_MILLIS);
-      }
-    } finally {
-      slow.pause(false);
-    }
+    suspendRepeatedly(stage, slow, STOPPED_MILLIS, RUNNING_MILLIS);
     double p99 = others.totals().p99Millis();
     List<Event> seen = stage.eventLog().all(begin, System.nanoTime(), event -> true);
     long downs = seen.stream().filter(event -> event.type() == EventType.DOWN).count();

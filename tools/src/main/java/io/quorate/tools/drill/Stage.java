@@ -14,6 +14,7 @@ import io.quorate.node.config.NodeConfig;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.tools.AdminClient;
 import io.quorate.tools.CommandFailed;
+import io.quorate.tools.Pause;
 import io.quorate.tools.cluster.LocalCluster;
 import io.quorate.tools.cluster.NodeDirectory;
 import io.quorate.tools.drill.DrillWorkload.Write;
@@ -301,7 +302,7 @@ final class Stage implements AutoCloseable {
 
   /** Waits for the minimum duration of a fault. */
   void hold() {
-    pause(holdMillis);
+    Pause.millis(holdMillis);
   }
 
   /** Warms the load up, then starts measuring. */
@@ -311,17 +312,8 @@ final class Stage implements AutoCloseable {
             Locale.ROOT,
             "load at QUORUM, RF 3: %d requests a second, half of them writes",
             perSecond));
-    pause(Math.min(3_000, holdMillis));
+    Pause.millis(Math.min(3_000, holdMillis));
     loads.forEach(DrillWorkload::measure);
-  }
-
-  static void pause(long millis) {
-    try {
-      Thread.sleep(millis);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new CommandFailed("interrupted", e);
-    }
   }
 
   static boolean await(BooleanSupplier condition) {
@@ -330,7 +322,7 @@ final class Stage implements AutoCloseable {
       if (condition.getAsBoolean()) {
         return true;
       }
-      pause(50);
+      Pause.millis(50);
     }
     return false;
   }
@@ -516,7 +508,7 @@ final class Stage implements AutoCloseable {
   static List<Long> awaitRows(Session session, ConsistencyLevel level, List<Long> keys) {
     List<Long> lacking = missing(session, level, keys);
     for (int attempt = 0; attempt < READ_ATTEMPTS && !lacking.isEmpty(); attempt++) {
-      pause(READ_PAUSE_MILLIS);
+      Pause.millis(READ_PAUSE_MILLIS);
       lacking = missing(session, level, lacking);
     }
     return lacking;

@@ -10,9 +10,9 @@ import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.tools.ClientCredentials;
 import io.quorate.tools.CommandFailed;
 import io.quorate.tools.CredentialOptions;
+import io.quorate.tools.ErrorText;
 import io.quorate.tools.HostPort;
 import io.quorate.tools.ProfileOption;
-import io.quorate.tools.Quorate;
 import io.quorate.tools.cluster.Contact;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -185,7 +185,7 @@ final class MigrateOptions {
     try {
       return new ClusterLink(side, builder.build(), login, hasCertificate);
     } catch (RequestError | ConnectionError e) {
-      throw new CommandFailed(side + ": " + Quorate.describe(e), e);
+      throw new CommandFailed(side + ": " + ErrorText.describe(e), e);
     }
   }
 }

@@ -3,9 +3,8 @@ package io.quorate.tools.migrate;
 import io.quorate.migrate.rows.Findings;
 import io.quorate.migrate.rows.Findings.Count;
 import io.quorate.tools.Amounts;
-import java.io.Console;
+import io.quorate.tools.UserTerminal;
 import java.io.PrintWriter;
-import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -18,8 +17,7 @@ final class PassProgress {
   private final PrintWriter out;
   private final String title;
   private final Findings findings;
-  private final boolean isTerminal =
-      Optional.ofNullable(System.console()).filter(Console::isTerminal).isPresent();
+  private final boolean isTerminal = UserTerminal.isPresent();
   private final long beginNanos = System.nanoTime();
   private final double firstShare;
 

@@ -5,7 +5,7 @@ import io.quorate.environment.real.CertifiedKey;
 import io.quorate.environment.real.PemFiles;
 import io.quorate.tools.ClientCredentials;
 import io.quorate.tools.CommandFailed;
-import java.io.Console;
+import io.quorate.tools.UserTerminal;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -93,11 +93,7 @@ final class SourceLogin {
         "the password of %s is missing: set %s, or use --from-password-file"
             .formatted(user, PASSWORD_VARIABLE);
     return Optional.ofNullable(System.getenv(PASSWORD_VARIABLE))
-        .or(() ->
-            Optional.ofNullable(System.console())
-                .filter(Console::isTerminal)
-                .map(console -> console.readPassword("Password in the source: "))
-                .map(String::new))
+        .or(() -> UserTerminal.askPassword("Password in the source: "))
         .orElseThrow(() -> new CommandFailed(missing));
   }
 }

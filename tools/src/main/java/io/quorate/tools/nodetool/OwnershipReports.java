@@ -159,8 +159,7 @@ public final class OwnershipReports {
             + receivers.size()
             + " nodes, ";
     Progress sum = known.stream().reduce(Progress::and).orElseThrow();
-    StringBuilder out =
-        new StringBuilder(who + pieces(sum.donePieces(), sum.pieces(), sum.bytes()));
+    StringBuilder out = new StringBuilder(who + Amounts.pieces(sum));
     for (Participant node : receivers) {
       if (node.fetching() != null && node.fetching().trouble() != null) {
         out.append("; " + node.address().brief() + ": " + node.fetching().trouble());
@@ -169,16 +168,8 @@ public final class OwnershipReports {
     return out.toString();
   }
 
-  /** {@code 12 of 48 pieces, 3.20 MiB}. */
-  public static String pieces(@Nullable Progress fetching) {
-    return fetching == null
-        ? "fetches"
-        : pieces(fetching.donePieces(), fetching.pieces(), fetching.bytes())
-            + (fetching.trouble() == null ? "" : ", " + fetching.trouble());
-  }
-
-  private static String pieces(long done, long all, long bytes) {
-    return done + " of " + all + " pieces, " + Amounts.bytes(bytes);
+  private static String pieces(@Nullable Progress fetching) {
+    return fetching == null ? "fetches" : Amounts.piecesAndTrouble(fetching);
   }
 
   static String plan(Plan answer) {

@@ -5,7 +5,8 @@ import io.quorate.node.api.TaskAnswers.Task;
 import io.quorate.tools.AdminClient;
 import io.quorate.tools.Amounts;
 import io.quorate.tools.CommandFailed;
-import java.io.Console;
+import io.quorate.tools.Pause;
+import io.quorate.tools.UserTerminal;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.ArrayList;
@@ -19,15 +20,12 @@ final class TaskWatch {
 
   private final AdminClient node;
   private final PrintWriter progress;
-  private final boolean isTerminal;
+  private final boolean isTerminal = UserTerminal.isPresent();
 
-  @SuppressWarnings("SystemConsoleNull") // it is null where jdk.console is java.base
   TaskWatch(AdminClient node, PrintWriter progress) {
     this.node = node;
     this.progress = progress;
     // Null when input or output is a pipe or a file.
-    Console console = System.console();
-    this.isTerminal = console != null && console.isTerminal();
   }
 
   /** Waits until all tasks with the given IDs are over, and returns them. */
@@ -53,7 +51,7 @@ final class TaskWatch {
       if (over) {
         return tasks;
       }
-      pause(pauseMillis);
+      Pause.millis(pauseMillis, "interrupted; the tasks continue, see 'nodetool tasks list'");
       pauseMillis = Math.min(2 * pauseMillis, MAX_PAUSE_MILLIS);
       for (int i = 0; i < tasks.size(); i++) {
         if (!tasks.get(i).isOver()) { // a node forgets ended tasks after a while
@@ -86,14 +84,5 @@ final class TaskWatch {
             + " of "
             + tasks.size()
             + " tasks are over");
-  }
-
-  private static void pause(long millis) {
-    try {
-      Thread.sleep(millis);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new CommandFailed("interrupted; the tasks continue, see 'nodetool tasks list'");
-    }
   }
 }

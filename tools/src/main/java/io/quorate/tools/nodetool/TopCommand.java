@@ -3,11 +3,10 @@ package io.quorate.tools.nodetool;
 import io.quorate.node.api.OverviewAnswers.ClusterOverview;
 import io.quorate.tools.AdminClient;
 import io.quorate.tools.CommandFailed;
-import java.io.Console;
+import io.quorate.tools.UserTerminal;
 import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -41,7 +40,7 @@ final class TopCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException {
     NodeTool nodetool = Objects.requireNonNull(parent);
-    if (once || nodetool.printsJson() || !isTerminal()) {
+    if (once || nodetool.printsJson() || !UserTerminal.isPresent()) {
       return nodetool.show("/v1/overview", ClusterOverview.class, TopReport::of);
     }
     AdminClient node = nodetool.node(ANSWER_MILLIS);
@@ -53,10 +52,6 @@ final class TopCommand implements Callable<Integer> {
       watch(node, terminal);
     }
     return ExitCode.OK;
-  }
-
-  private static boolean isTerminal() {
-    return Optional.ofNullable(System.console()).map(Console::isTerminal).orElse(false);
   }
 
   private static void watch(AdminClient node, Terminal terminal) throws IOException {

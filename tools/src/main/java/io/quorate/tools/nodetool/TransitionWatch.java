@@ -9,6 +9,7 @@ import io.quorate.node.api.OwnershipAnswers.Participant;
 import io.quorate.node.ownership.Streaming.Progress;
 import io.quorate.tools.AdminClient;
 import io.quorate.tools.CommandFailed;
+import io.quorate.tools.Pause;
 import java.io.PrintWriter;
 import java.util.List;
 import java.util.UUID;
@@ -20,6 +21,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class TransitionWatch {
   private static final long PAUSE_MILLIS = 500;
+  private static final String INTERRUPTED =
+      "interrupted; the change continues, see 'nodetool cluster status'";
   private static final int ANSWER_MILLIS = 2_000;
 
   private final AdminClient node;
@@ -120,7 +123,7 @@ final class TransitionWatch {
           throw new CommandFailed("the change was cancelled; ownership is as before");
         }
         if (!state.equals("NORMAL") && !state.equals("DECOMMISSIONED")) {
-          pause(); // the node is still draining
+          Pause.millis(PAUSE_MILLIS, INTERRUPTED); // the node is still draining
           continue;
         }
         return now;
@@ -131,7 +134,7 @@ final class TransitionWatch {
         progress.println(line);
         progress.flush();
       }
-      pause();
+      Pause.millis(PAUSE_MILLIS, INTERRUPTED);
     }
   }
 
@@ -147,14 +150,5 @@ final class TransitionWatch {
   private boolean isMember(UUID hostId) {
     return node.get("/v1/status", Status.class).nodes().stream()
         .anyMatch(member -> member.hostId().equals(hostId));
-  }
-
-  private static void pause() {
-    try {
-      Thread.sleep(PAUSE_MILLIS);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new CommandFailed("interrupted; the change continues, see 'nodetool cluster status'");
-    }
   }
 }

@@ -12,7 +12,7 @@ import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.ErrorCode;
 import io.quorate.tools.Amounts;
 import io.quorate.tools.CommandFailed;
-import io.quorate.tools.Quorate;
+import io.quorate.tools.ErrorText;
 import java.io.ByteArrayInputStream;
 import java.io.FileInputStream;
 import java.io.IOException;
@@ -204,7 +204,7 @@ final class Interpreter implements AutoCloseable {
       return name == null
           ? failure
           : new CommandFailed(
-              Quorate.describe(failure) + "; did you mean " + ResultPrinter.escape(name) + "?",
+              ErrorText.describe(failure) + "; did you mean " + ResultPrinter.escape(name) + "?",
               failure);
     } catch (RequestError | ConnectionError e) {
       failure.addSuppressed(e); // the error of the statement matters more
@@ -219,7 +219,7 @@ final class Interpreter implements AutoCloseable {
   private static RuntimeException located(RuntimeException failure, String file, int line) {
     return failure instanceof SyntaxFailure
         ? new SyntaxFailure(file + ": " + failure.getMessage(), failure)
-        : new CommandFailed(file + ", line " + line + ": " + Quorate.describe(failure), failure);
+        : new CommandFailed(file + ", line " + line + ": " + ErrorText.describe(failure), failure);
   }
 
   /**
@@ -313,7 +313,7 @@ final class Interpreter implements AutoCloseable {
       out.println("connected to " + local.value("cluster_name") + " at " + host);
       return;
     }
-    String version = Quorate.class.getPackage().getImplementationVersion();
+    String version = Interpreter.class.getPackage().getImplementationVersion();
     out.println(
         "shell "
             + (version == null ? "(not packaged)" : version)

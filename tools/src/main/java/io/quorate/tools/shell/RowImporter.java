@@ -12,7 +12,7 @@ import io.quorate.protocol.types.CqlType.Scalar;
 import io.quorate.protocol.types.InvalidValueException;
 import io.quorate.protocol.types.JavaValues;
 import io.quorate.tools.CommandFailed;
-import io.quorate.tools.Quorate;
+import io.quorate.tools.ErrorText;
 import io.quorate.tools.shell.CopyColumn.Kind;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -178,7 +178,7 @@ final class RowImporter {
       return;
     } catch (RequestError | ConnectionError e) {
       countError(insertErrors, CopyOption.MAXINSERTERRORS);
-      refused.add(number, row, Quorate.describe(e));
+      refused.add(number, row, ErrorText.describe(e));
       return;
     }
     if (target == null) {
@@ -261,11 +261,11 @@ final class RowImporter {
             } else {
               countError(insertErrors, CopyOption.MAXINSERTERRORS);
               boolean isUnknown = isCounter && CopyRetry.isUnknown(failure);
-              (isUnknown ? unknown : refused).add(number, row, Quorate.describe(failure));
+              (isUnknown ? unknown : refused).add(number, row, ErrorText.describe(failure));
             }
           } catch (CommandFailed e) {
             isStopped = true;
-            progress.println(Quorate.describe(e));
+            progress.println(ErrorText.describe(e));
           } finally {
             freeBytes.release(taken);
           }

@@ -6,11 +6,11 @@ import io.quorate.environment.real.PrivateFiles;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.types.Identifiers;
 import io.quorate.tools.CredentialOptions;
+import io.quorate.tools.ErrorText;
 import io.quorate.tools.HostPort;
 import io.quorate.tools.ProfileOption;
-import io.quorate.tools.Quorate;
+import io.quorate.tools.UserTerminal;
 import io.quorate.tools.cluster.Contact;
-import java.io.Console;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.net.InetSocketAddress;
@@ -18,7 +18,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.regex.Pattern;
 import org.jline.reader.CompletingParsedLine;
@@ -143,12 +142,13 @@ public final class ShellCommand implements Callable<Integer> {
     if (keyspace != null) {
       builder.keyspace(keyspace);
     }
-    boolean typed = cql == null && file == null && isTerminal();
+    boolean typed = cql == null && file == null && UserTerminal.isPresent();
     if (typed) {
       type(builder);
     } else {
       Screen screen =
-          Screen.ofScript(spec.commandLine().getOut(), spec.commandLine().getErr(), isTerminal());
+          Screen.ofScript(
+              spec.commandLine().getOut(), spec.commandLine().getErr(), UserTerminal.isPresent());
       try (Interpreter interpreter = new Interpreter(builder, consistency, format, screen)) {
         if (cql != null) {
           interpreter.runAll(cql);
@@ -163,10 +163,6 @@ public final class ShellCommand implements Callable<Integer> {
       }
     }
     return ExitCode.OK;
-  }
-
-  private static boolean isTerminal() {
-    return Optional.ofNullable(System.console()).map(Console::isTerminal).orElse(false);
   }
 
   private void type(SessionBuilder builder) throws IOException {
@@ -264,7 +260,7 @@ public final class ShellCommand implements Callable<Integer> {
       lines[0] = screen.paint(Colour.ERROR, lines[0]);
       screen.out().println(String.join("\n", lines));
     } catch (RuntimeException e) {
-      screen.out().println(screen.paint(Colour.ERROR, Quorate.describe(e)));
+      screen.out().println(screen.paint(Colour.ERROR, ErrorText.describe(e)));
     } finally {
       Thread.interrupted(); // Ctrl-C has ended the statement
     }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.system.Clients;
 import io.quorate.system.TestCluster;
+import io.quorate.tools.ErrorText;
 import io.quorate.tools.Quorate;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -171,7 +172,7 @@ class GuideSessionsTest {
     } catch (SyntaxFailure e) {
       printed.append(e.getMessage());
     } catch (RuntimeException e) {
-      printed.append(Quorate.describe(e));
+      printed.append(ErrorText.describe(e));
     }
     return false;
   }

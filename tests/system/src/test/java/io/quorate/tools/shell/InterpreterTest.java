@@ -7,7 +7,7 @@ import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.system.Clients;
 import io.quorate.system.InProcessNode;
 import io.quorate.system.Subnet;
-import io.quorate.tools.Quorate;
+import io.quorate.tools.ErrorText;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
@@ -311,7 +311,7 @@ class InterpreterTest {
     run("CREATE TABLE shop.queue (k int, c int, PRIMARY KEY (k, c));");
     run("DELETE FROM shop.queue WHERE k = 1 AND c IN (1, 2, 3, 4, 5);");
     assertThatThrownBy(() -> run("SELECT * FROM shop.queue WHERE k = 1;"))
-        .extracting(Quorate::describe)
+        .extracting(ErrorText::describe)
         .asString()
         .startsWith("read failure: Scanned over 3 tombstones of table shop.queue");
   }
