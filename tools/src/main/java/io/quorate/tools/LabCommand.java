@@ -2,8 +2,8 @@ package io.quorate.tools;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
-import com.fasterxml.jackson.jr.ob.JSON;
 import io.quorate.environment.FileFailure;
+import io.quorate.node.api.Json;
 import io.quorate.simulation.lab.AbsenceLab;
 import io.quorate.simulation.lab.AbsenceReport;
 import io.quorate.simulation.lab.BankLab;
@@ -16,10 +16,7 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
@@ -90,7 +87,7 @@ public final class LabCommand implements Callable<Integer> {
   @Spec private CommandSpec spec = CommandSpec.create();
 
   @Override
-  public Integer call() throws IOException {
+  public Integer call() {
     if (LoggerFactory.getLogger("io.quorate") instanceof Logger log) {
       log.setLevel(Level.OFF); // the simulated nodes complain about the faults of the scenario
     }
@@ -104,7 +101,7 @@ public final class LabCommand implements Callable<Integer> {
                 report.strips(),
                 report.broken(),
                 report.text()));
-        yield print(report.text(), json(report), report.broken());
+        yield print(report.text(), report, report.broken());
       }
       case DATACENTERS -> {
         DatacenterReport report = DatacenterLab.run(seed, breakQuorum, this::progress);
@@ -115,18 +112,18 @@ public final class LabCommand implements Callable<Integer> {
                 report.strips(),
                 report.broken(),
                 report.text()));
-        yield print(report.text(), json(report), report.broken());
+        yield print(report.text(), report, report.broken());
       }
       case ABSENCE -> {
         refuseOptionsOfCuts();
         progress("a node is down for a simulated minute");
         AbsenceReport report = AbsenceLab.run(seed);
-        yield print(report.text(), json(report), report.broken());
+        yield print(report.text(), report, report.broken());
       }
       case BANK -> {
         refuseOptionsOfCuts();
         BankReport report = BankLab.run(seed, this::progress);
-        yield print(report.text(), json(report), report.broken());
+        yield print(report.text(), report, report.broken());
       }
     };
   }
@@ -164,139 +161,14 @@ public final class LabCommand implements Callable<Integer> {
     progress("the page is in " + html);
   }
 
-  private int print(String text, Map<String, Object> json, List<String> broken) throws IOException {
+  private int print(String text, Record report, List<String> broken) {
     PrintWriter out = spec.commandLine().getOut();
     if (output == Output.JSON) {
-      out.println(JSON.std.asString(json));
+      out.println(Json.write(report));
     } else {
       out.print(text);
     }
     out.flush();
     return broken.isEmpty() ? 0 : 1;
-  }
-
-  private static Map<String, Object> json(BankReport report) {
-    Map<String, Object> json = new LinkedHashMap<>();
-    json.put("seed", report.seed());
-    json.put("batches", json(report.batches()));
-    json.put("transactions", json(report.transactions()));
-    json.put("broken", report.broken());
-    json.put("trace_hash", Long.toHexString(report.traceHash()));
-    return json;
-  }
-
-  private static Map<String, Object> json(BankReport.Books books) {
-    Map<String, Object> json = new LinkedHashMap<>();
-    json.put("transfers", books.transfers());
-    json.put("audits", books.audits());
-    json.put("wrong_audits", books.wrongAudits());
-    json.put("total", books.total());
-    return json;
-  }
-
-  private static Map<String, Object> json(AbsenceReport report) {
-    Map<String, Object> json = new LinkedHashMap<>();
-    json.put("seed", report.seed());
-    json.put("purged_by_proof", json(report.byProof()));
-    json.put("purged_by_age", json(report.byAge()));
-    json.put("broken", report.broken());
-    json.put("trace_hash", Long.toHexString(report.traceHash()));
-    return json;
-  }
-
-  private static Map<String, Object> json(AbsenceReport.Table table) {
-    Map<String, Object> json = new LinkedHashMap<>();
-    json.put("deleted_rows_back", table.deletedRowsBack());
-    json.put("lost_changes", table.missingChanges());
-    json.put("equal_after_ms", table.equalAfterMillis());
-    return json;
-  }
-
-  private static Map<String, Object> json(DatacenterReport report) {
-    List<Object> levels = new ArrayList<>();
-    for (DatacenterReport.Level level : report.levels()) {
-      Map<String, Object> entry = new LinkedHashMap<>();
-      entry.put("write_level", level.writes().name());
-      entry.put("read_level", level.reads().name());
-      entry.put("dc1", json(level.first()));
-      entry.put("dc2", json(level.second()));
-      entry.put("stale_reads_same_datacenter", level.staleHere());
-      entry.put("stale_reads_other_datacenter", level.staleThere());
-      entry.put("lost_writes", level.lostWrites());
-      entry.put("converged_after_ms", level.convergedAfterMillis());
-      levels.add(entry);
-    }
-    Map<String, Object> json = new LinkedHashMap<>();
-    json.put("seed", report.seed());
-    json.put("levels", levels);
-    json.put("broken", report.broken());
-    json.put("trace_hash", Long.toHexString(report.traceHash()));
-    return json;
-  }
-
-  private static Map<String, Object> json(DatacenterReport.Site site) {
-    Map<String, Object> json = new LinkedHashMap<>();
-    json.put("writes", side(site.writes()));
-    json.put("reads", side(site.reads()));
-    return json;
-  }
-
-  private static Map<String, Object> json(LabReport report) {
-    List<Object> levels = new ArrayList<>();
-    for (LabReport.Level level : report.levels()) {
-      Map<String, Object> entry = new LinkedHashMap<>();
-      entry.put("level", level.name());
-      entry.put("majority", side(level.majority()));
-      entry.put("minority", side(level.minority()));
-      entry.put("reads", level.reads());
-      entry.put("stale_reads", level.staleReads());
-      entry.put("acknowledged_writes", level.acknowledgedWrites());
-      entry.put("lost_writes", level.lostWrites());
-      entry.put("converged_after_ms", level.convergedAfterMillis());
-      levels.add(entry);
-    }
-    List<Object> sums = new ArrayList<>();
-    for (LabReport.Sum sum : report.sums()) {
-      Map<String, Object> entry = new LinkedHashMap<>();
-      entry.put("way", sum.way().name());
-      entry.put("majority", side(sum.majority()));
-      entry.put("minority", side(sum.minority()));
-      entry.put("acknowledged_additions", sum.acknowledged());
-      entry.put("lost_additions", sum.lost());
-      entry.put("surplus_additions", sum.surplus());
-      sums.add(entry);
-    }
-    List<Object> expectations = new ArrayList<>();
-    for (LabReport.Expectations clients : report.expectations()) {
-      Map<String, Object> entry = new LinkedHashMap<>();
-      entry.put("causal_scope", clients.haveContexts());
-      entry.put("majority", side(clients.majority()));
-      entry.put("minority", side(clients.minority()));
-      entry.put("reads", clients.reads());
-      entry.put("reads_of_less", clients.violations());
-      expectations.add(entry);
-    }
-    Map<String, Object> metadata = new LinkedHashMap<>();
-    metadata.put("majority", side(report.metadata().majority()));
-    metadata.put("minority", side(report.metadata().minority()));
-    metadata.put("slowest_refusal_ms", report.metadata().slowestRefusalMillis());
-    Map<String, Object> json = new LinkedHashMap<>();
-    json.put("seed", report.seed());
-    json.put("levels", levels);
-    json.put("additions", sums);
-    json.put("expectations", expectations);
-    json.put("metadata", metadata);
-    json.put("broken", report.broken());
-    json.put("trace_hash", Long.toHexString(report.traceHash()));
-    return json;
-  }
-
-  private static Map<String, Object> side(LabReport.Side side) {
-    Map<String, Object> json = new LinkedHashMap<>();
-    json.put("ok", side.ok());
-    json.put("refused", side.refused());
-    json.put("unknown", side.unknown());
-    json.put("by_second", side.picture());
-    return json;
   }
 }

@@ -63,18 +63,7 @@ final class SizeReport {
   static Map<String, Object> json(SizeSimulation.Measurement measured) {
     Map<String, Object> json = new LinkedHashMap<>();
     json.put("heap_bytes", measured.heapBytes());
-    measured
-        .costs()
-        .forEach((phase, costs) -> {
-          Map<String, Object> ofPhase = new LinkedHashMap<>();
-          ofPhase.put("seconds", costs.seconds());
-          ofPhase.put("cpu_ms", costs.cpuMillis());
-          ofPhase.put("allocated_bytes", costs.allocatedBytes());
-          ofPhase.put("messages", costs.messages());
-          ofPhase.put("sent_bytes", costs.sentBytes());
-          ofPhase.put("busiest_messages", costs.busiestMessages());
-          json.put(name(phase), ofPhase);
-        });
+    measured.costs().forEach((phase, costs) -> json.put(name(phase), costs));
     return json;
   }
 

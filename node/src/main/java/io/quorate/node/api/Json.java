@@ -41,15 +41,21 @@ public final class Json {
       new ClassValue<>() {
         @Override
         protected List<Component> computeValue(Class<?> type) {
-          return Stream.of(type.getRecordComponents()).map(Component::of).toList();
+          return Stream.of(type.getRecordComponents())
+              .filter(component -> !component.isAnnotationPresent(Omitted.class))
+              .map(Component::of)
+              .toList();
         }
       };
 
   private record Component(String name, Method accessor, boolean isInline, boolean isNullable) {
     static Component of(RecordComponent component) {
       component.getAccessor().setAccessible(true);
+      Named named = component.getAnnotation(Named.class);
       return new Component(
-          component.getName().replaceAll("[A-Z]", "_$0").toLowerCase(Locale.ROOT),
+          named != null
+              ? named.value()
+              : component.getName().replaceAll("[A-Z]", "_$0").toLowerCase(Locale.ROOT),
           component.getAccessor(),
           component.isAnnotationPresent(Inline.class),
           component.getAnnotatedType().isAnnotationPresent(Nullable.class));
@@ -73,6 +79,18 @@ public final class Json {
   @Retention(RetentionPolicy.RUNTIME)
   @Target(ElementType.RECORD_COMPONENT)
   public @interface Inline {}
+
+  /** The name of this component in JSON, if it is not the usual one. */
+  @Retention(RetentionPolicy.RUNTIME)
+  @Target(ElementType.RECORD_COMPONENT)
+  public @interface Named {
+    String value();
+  }
+
+  /** This component is not written. Its record cannot be read. */
+  @Retention(RetentionPolicy.RUNTIME)
+  @Target(ElementType.RECORD_COMPONENT)
+  public @interface Omitted {}
 
   /** Returns records, collections, maps and simple values as one line of JSON. */
   public static String write(Object value) {

@@ -56,6 +56,12 @@ class JsonTest {
   }
 
   @Test
+  void aComponentMayHaveAnotherNameOrNone() {
+    record Run(@Json.Named("took_ms") long tookMillis, @Json.Omitted int detail) {}
+    assertThat(Json.write(new Run(5, 6))).isEqualTo("{\"took_ms\":5}");
+  }
+
+  @Test
   void anotherVersionMayAddNames() throws IOException {
     assertThat(Json.read(TEXT.replace("\"lags\"", "\"later\":[{}],\"lags\""), Rack.class))
         .isEqualTo(RACK);

@@ -1,5 +1,6 @@
 package io.quorate.simulation.lab;
 
+import io.quorate.node.api.Json.Named;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -12,7 +13,11 @@ import java.util.Locale;
  * @param broken descriptions of broken promises; empty when all promises were kept
  */
 public record AbsenceReport(
-    long seed, Table byProof, Table byAge, List<String> broken, long traceHash) {
+    long seed,
+    @Named("purged_by_proof") Table byProof,
+    @Named("purged_by_age") Table byAge,
+    List<String> broken,
+    String traceHash) {
   /**
    * The rows of a table at the end.
    *
@@ -21,7 +26,10 @@ public record AbsenceReport(
    * @param equalAfterMillis time from the start of the node until all replicas returned the same
    *     rows; -1: never
    */
-  public record Table(int deletedRowsBack, int missingChanges, long equalAfterMillis) {}
+  public record Table(
+      int deletedRowsBack,
+      @Named("lost_changes") int missingChanges,
+      @Named("equal_after_ms") long equalAfterMillis) {}
 
   static AbsenceReport of(long seed, Table byProof, Table byAge, long traceHash) {
     List<String> broken = new ArrayList<>();
@@ -34,7 +42,7 @@ public record AbsenceReport(
     if (byProof.equalAfterMillis < 0) {
       broken.add("the replicas did not become equal");
     }
-    return new AbsenceReport(seed, byProof, byAge, broken, traceHash);
+    return new AbsenceReport(seed, byProof, byAge, broken, Long.toHexString(traceHash));
   }
 
   /** Formats the report as text of at most 80 columns. */

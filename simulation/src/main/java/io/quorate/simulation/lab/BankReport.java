@@ -10,7 +10,7 @@ import java.util.List;
  * @param broken descriptions of broken promises; empty when all promises were kept
  */
 public record BankReport(
-    long seed, Books batches, Books transactions, List<String> broken, long traceHash) {
+    long seed, Books batches, Books transactions, List<String> broken, String traceHash) {
   private static final long TOTAL = BankLab.ACCOUNTS * Accounts.OPENING_BALANCE;
   private static final String ROW = "%-16s %11s %11s %15s %15s";
 
@@ -33,7 +33,7 @@ public record BankReport(
     if (transactions.total != TOTAL) {
       broken.add("transactions: the total is " + transactions.total + " at the end");
     }
-    return new BankReport(seed, batches, transactions, broken, traceHash);
+    return new BankReport(seed, batches, transactions, broken, Long.toHexString(traceHash));
   }
 
   /** Formats the report as text of at most 80 columns. */

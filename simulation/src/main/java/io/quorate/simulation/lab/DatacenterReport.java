@@ -1,5 +1,6 @@
 package io.quorate.simulation.lab;
 
+import io.quorate.node.api.Json.Named;
 import io.quorate.protocol.ConsistencyLevel;
 import java.util.ArrayList;
 import java.util.List;
@@ -10,7 +11,8 @@ import java.util.concurrent.TimeUnit;
  *
  * @param broken descriptions of broken promises; empty when all promises were kept
  */
-public record DatacenterReport(long seed, List<Level> levels, List<String> broken, long traceHash) {
+public record DatacenterReport(
+    long seed, List<Level> levels, List<String> broken, String traceHash) {
   /** The requests in one data centre that began while the link was cut. */
   public record Site(LabReport.Side writes, LabReport.Side reads) {}
 
@@ -24,14 +26,14 @@ public record DatacenterReport(long seed, List<Level> levels, List<String> broke
    *     if they never had
    */
   public record Level(
-      ConsistencyLevel writes,
-      ConsistencyLevel reads,
-      Site first,
-      Site second,
-      long staleHere,
-      long staleThere,
+      @Named("write_level") ConsistencyLevel writes,
+      @Named("read_level") ConsistencyLevel reads,
+      @Named("dc1") Site first,
+      @Named("dc2") Site second,
+      @Named("stale_reads_same_datacenter") long staleHere,
+      @Named("stale_reads_other_datacenter") long staleThere,
       long lostWrites,
-      long convergedAfterMillis) {
+      @Named("converged_after_ms") long convergedAfterMillis) {
     /** The levels of writes and reads. */
     public String name() {
       return writes == reads ? writes.name() : writes.name() + " / " + reads.name();
@@ -59,7 +61,7 @@ public record DatacenterReport(long seed, List<Level> levels, List<String> broke
         broken.add(name + ": " + level.staleThere + " stale reads in the other data centre");
       }
     }
-    return new DatacenterReport(seed, levels, broken, traceHash);
+    return new DatacenterReport(seed, levels, broken, Long.toHexString(traceHash));
   }
 
   private static boolean isLocal(ConsistencyLevel level) {

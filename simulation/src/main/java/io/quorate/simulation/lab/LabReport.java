@@ -1,5 +1,7 @@
 package io.quorate.simulation.lab;
 
+import io.quorate.node.api.Json.Named;
+import io.quorate.node.api.Json.Omitted;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -12,21 +14,26 @@ import java.util.List;
 public record LabReport(
     long seed,
     List<Level> levels,
-    List<Sum> sums,
+    @Named("additions") List<Sum> sums,
     List<Expectations> expectations,
     Metadata metadata,
     List<String> broken,
-    long traceHash) {
+    String traceHash) {
 
   /**
    * The requests on one side of the partition.
    *
    * @param seconds the requests of the whole scenario
+   * @param picture a character for each of these seconds
    */
-  public record Side(long ok, long refused, long unknown, List<Strip.Second> seconds) {
-    /** Returns a character for each second. */
-    public String picture() {
-      return Strip.picture(seconds);
+  public record Side(
+      long ok,
+      long refused,
+      long unknown,
+      @Omitted List<Strip.Second> seconds,
+      @Named("by_second") String picture) {
+    Side(long ok, long refused, long unknown, List<Strip.Second> seconds) {
+      this(ok, refused, unknown, seconds, Strip.picture(seconds));
     }
 
     long total() {
@@ -40,14 +47,14 @@ public record LabReport(
 
   /** The results of one consistency level, which is used for writes and reads. */
   public record Level(
-      String name,
+      @Named("level") String name,
       Side majority,
       Side minority,
       long reads,
       long staleReads,
       long acknowledgedWrites,
       long lostWrites,
-      long convergedAfterMillis) {}
+      @Named("converged_after_ms") long convergedAfterMillis) {}
 
   /**
    * The results of the clients that add 1 to the same numbers.
@@ -56,7 +63,12 @@ public record LabReport(
    * @param surplus additions that counted twice
    */
   public record Sum(
-      Additions.Way way, Side majority, Side minority, long acknowledged, long lost, long surplus) {
+      Additions.Way way,
+      Side majority,
+      Side minority,
+      @Named("acknowledged_additions") long acknowledged,
+      @Named("lost_additions") long lost,
+      @Named("surplus_additions") long surplus) {
     /** The name of the way in the report. */
     public String name() {
       return switch (way) {
@@ -75,7 +87,11 @@ public record LabReport(
    * @param violations reads that returned an older value than expected
    */
   public record Expectations(
-      boolean haveContexts, Side majority, Side minority, long reads, long violations) {
+      @Named("causal_scope") boolean haveContexts,
+      Side majority,
+      Side minority,
+      long reads,
+      @Named("reads_of_less") long violations) {
     /** The name of the clients in the report. */
     public String name() {
       return haveContexts ? "scope" : "ONE";
@@ -83,7 +99,8 @@ public record LabReport(
   }
 
   /** The results of the metadata ring. */
-  public record Metadata(Side majority, Side minority, long slowestRefusalMillis) {}
+  public record Metadata(
+      Side majority, Side minority, @Named("slowest_refusal_ms") long slowestRefusalMillis) {}
 
   static LabReport of(
       long seed,
@@ -151,7 +168,8 @@ public record LabReport(
     if (metadata.majority.ok == 0) {
       broken.add("metadata: not available in the majority");
     }
-    return new LabReport(seed, levels, sums, expectations, metadata, broken, traceHash);
+    return new LabReport(
+        seed, levels, sums, expectations, metadata, broken, Long.toHexString(traceHash));
   }
 
   /** Returns the requests over time, by clients and side of the cut. */

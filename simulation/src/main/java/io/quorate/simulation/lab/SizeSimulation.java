@@ -9,6 +9,7 @@ import io.quorate.metadata.NodeInfo;
 import io.quorate.metadata.RepairRound;
 import io.quorate.metadata.RepairRounds;
 import io.quorate.metadata.schema.Replication;
+import io.quorate.node.api.Json.Named;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.simulation.cluster.KeyedTables;
 import io.quorate.simulation.cluster.Registers;
@@ -97,7 +98,7 @@ public final class SizeSimulation {
    */
   public record Costs(
       double seconds,
-      double cpuMillis,
+      @Named("cpu_ms") double cpuMillis,
       long allocatedBytes,
       double messages,
       long sentBytes,

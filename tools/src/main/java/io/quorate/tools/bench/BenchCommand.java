@@ -1,6 +1,5 @@
 package io.quorate.tools.bench;
 
-import com.fasterxml.jackson.jr.ob.JSON;
 import io.quorate.client.Session;
 import io.quorate.client.SessionBuilder;
 import io.quorate.protocol.ConsistencyLevel;
@@ -12,11 +11,8 @@ import io.quorate.tools.ProfileOption;
 import io.quorate.tools.UserTerminal;
 import io.quorate.tools.cluster.Contact;
 import io.quorate.tools.cluster.Suspension;
-import java.io.IOException;
 import java.io.PrintWriter;
 import java.net.InetSocketAddress;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -191,11 +187,7 @@ public final class BenchCommand implements Callable<Integer> {
               + " collections would")
   private @Nullable Long pausePid;
 
-  @Option(
-      names = "--json",
-      paramLabel = "FILE",
-      description = "also write the results to this file")
-  private @Nullable Path json;
+  @Mixin private ResultFile resultFile = new ResultFile();
 
   @Option(names = "--seed", description = "seed of the random keys (default: ${DEFAULT-VALUE})")
   private long seed = 1;
@@ -253,7 +245,7 @@ public final class BenchCommand implements Callable<Integer> {
       }
       spec.commandLine().getOut().print(measured.text());
       spec.commandLine().getOut().flush();
-      write(measured);
+      resultFile.write(measured.json());
       if (measured.operations() == 0) {
         throw new CommandFailed("no request succeeded: " + measured.errors());
       }
@@ -506,16 +498,5 @@ public final class BenchCommand implements Callable<Integer> {
         .totalCpuDuration()
         .map(duration -> duration.toNanos() / 1_000)
         .orElse(0L);
-  }
-
-  private void write(Measurements measured) {
-    if (json == null) {
-      return;
-    }
-    try {
-      Files.writeString(json, JSON.std.asString(measured.json()) + "\n");
-    } catch (IOException e) {
-      throw new CommandFailed("cannot write " + json + ": " + e.getMessage(), e);
-    }
   }
 }

@@ -1,22 +1,16 @@
 package io.quorate.tools.bench;
 
-import com.fasterxml.jackson.jr.ob.JSON;
 import io.quorate.client.Row;
 import io.quorate.client.Session;
 import io.quorate.client.Statement;
 import io.quorate.tools.ClientCredentials;
 import io.quorate.tools.CommandFailed;
 import io.quorate.tools.cluster.Contact;
-import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.Callable;
@@ -25,6 +19,7 @@ import java.util.concurrent.locks.LockSupport;
 import org.HdrHistogram.Histogram;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
@@ -70,11 +65,7 @@ final class SchemaBenchCommand implements Callable<Integer> {
   @Option(names = "--keyspace", description = "keyspace to use (default: ${DEFAULT-VALUE})")
   private String keyspace = "bench_schema";
 
-  @Option(
-      names = "--json",
-      paramLabel = "FILE",
-      description = "also write the results to this file")
-  private @Nullable Path json;
+  @Mixin private ResultFile resultFile = new ResultFile();
 
   @ParentCommand private BenchCommand bench = new BenchCommand();
 
@@ -186,7 +177,21 @@ final class SchemaBenchCommand implements Callable<Integer> {
     }
   }
 
+  private record Results(int tables, int nodes, Latencies answeredUs, Latencies allAgreeUs) {}
+
+  private record Latencies(long p50, long p99, long max) {
+    static Latencies of(Histogram micros) {
+      return new Latencies(
+          micros.getValueAtPercentile(50), micros.getValueAtPercentile(99), micros.getMaxValue());
+    }
+
+    String text() {
+      return String.format(Locale.ROOT, "p50 %,d · p99 %,d · max %,d", p50, p99, max);
+    }
+  }
+
   private void report(int nodes, int there) {
+    Results results = new Results(there, nodes, Latencies.of(answered), Latencies.of(agreed));
     spec.commandLine()
         .getOut()
         .printf(
@@ -196,40 +201,10 @@ final class SchemaBenchCommand implements Callable<Integer> {
             there,
             nodes,
             "answered",
-            text(answered),
+            results.answeredUs().text(),
             "all agree",
-            text(agreed));
+            results.allAgreeUs().text());
     spec.commandLine().getOut().flush();
-    Path file = json;
-    if (file == null) {
-      return;
-    }
-    Map<String, Object> results = new LinkedHashMap<>();
-    results.put("tables", there);
-    results.put("nodes", nodes);
-    results.put("answered_us", results(answered));
-    results.put("all_agree_us", results(agreed));
-    try {
-      Files.writeString(file, JSON.std.asString(results) + "\n");
-    } catch (IOException e) {
-      throw new CommandFailed("cannot write " + file + ": " + e.getMessage(), e);
-    }
-  }
-
-  private static String text(Histogram micros) {
-    return String.format(
-        Locale.ROOT,
-        "p50 %,d · p99 %,d · max %,d",
-        micros.getValueAtPercentile(50),
-        micros.getValueAtPercentile(99),
-        micros.getMaxValue());
-  }
-
-  private static Map<String, Object> results(Histogram micros) {
-    Map<String, Object> results = new LinkedHashMap<>();
-    results.put("p50", micros.getValueAtPercentile(50));
-    results.put("p99", micros.getValueAtPercentile(99));
-    results.put("max", micros.getMaxValue());
-    return results;
+    resultFile.write(results);
   }
 }

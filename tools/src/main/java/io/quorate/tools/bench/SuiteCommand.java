@@ -1,6 +1,6 @@
 package io.quorate.tools.bench;
 
-import com.fasterxml.jackson.jr.ob.JSON;
+import io.quorate.node.api.Json;
 import io.quorate.tools.Amounts;
 import io.quorate.tools.CommandFailed;
 import java.io.IOException;
@@ -263,7 +263,7 @@ final class SuiteCommand implements Callable<Integer> {
       Files.createDirectories(directory);
       Files.writeString(directory.resolve("suite.txt"), report.text());
       Files.writeString(directory.resolve("suite.md"), report.markdown());
-      Files.writeString(directory.resolve("suite.json"), JSON.std.asString(report.json()) + "\n");
+      Files.writeString(directory.resolve("suite.json"), Json.write(report.json()) + "\n");
       Files.writeString(directory.resolve("suite.svg"), SuiteChart.svg(report));
     } catch (IOException e) {
       throw new CommandFailed("cannot write into " + directory + ": " + e.getMessage(), e);

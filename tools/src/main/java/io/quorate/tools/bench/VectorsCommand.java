@@ -1,10 +1,7 @@
 package io.quorate.tools.bench;
 
-import com.fasterxml.jackson.jr.ob.JSON;
 import io.quorate.tools.CommandFailed;
 import io.quorate.tools.bench.SuiteResult.Figure;
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -84,8 +81,7 @@ final class VectorsCommand implements Callable<Integer> {
       description = "length of a warm-up and of a turn; 0 for no search (default: 2)")
   private double seconds = 2;
 
-  @Option(names = "--json", paramLabel = "FILE", description = "also write the results as JSON")
-  private @Nullable Path jsonFile;
+  @Mixin private ResultFile resultFile = new ResultFile();
 
   @ParentCommand private BenchCommand bench = new BenchCommand();
 
@@ -243,13 +239,7 @@ final class VectorsCommand implements Callable<Integer> {
       json.put("recall_at_10", recall);
     }
     results.add(json);
-    if (jsonFile != null) {
-      try {
-        Files.writeString(jsonFile, JSON.std.asString(results) + "\n");
-      } catch (IOException e) {
-        throw new CommandFailed("cannot write " + jsonFile + ": " + e.getMessage(), e);
-      }
-    }
+    resultFile.write(results);
   }
 
   /** Sends the queries to one server again and again, and counts the neighbours that it finds. */

@@ -8,7 +8,8 @@
  *   <li>{@link io.quorate.tools.bench.KeyChooser}: chooses keys, uniform or Zipfian; pure.
  *   <li>{@link io.quorate.tools.bench.LoadGenerator}: sends requests and measures their latency.
  *   <li>{@link io.quorate.tools.bench.StalledConnections}: clients that never read a response.
- *   <li>{@link io.quorate.tools.bench.Measurements}: the results, as text and JSON.
+ *   <li>{@link io.quorate.tools.bench.Measurements}: the results, as text and JSON. {@code
+ *       ResultFile} saves them.
  *   <li>{@link io.quorate.tools.bench.IntervalSeries}, {@link io.quorate.tools.bench.Interval}: the
  *       results of each interval of a run.
  *   <li>{@link io.quorate.tools.bench.RepeatedPause}: suspends a server process again and again.

@@ -1,8 +1,8 @@
 package io.quorate.tools.drill;
 
-import com.fasterxml.jackson.jr.ob.JSON;
 import io.quorate.client.ConnectionError;
 import io.quorate.client.RequestError;
+import io.quorate.node.api.Json;
 import io.quorate.tools.CommandFailed;
 import io.quorate.tools.ErrorText;
 import io.quorate.tools.TextTable;
@@ -101,7 +101,7 @@ public final class DrillCommand implements Callable<Integer> {
     }
     PrintWriter out = spec.commandLine().getOut();
     if (output == Output.JSON) {
-      out.println(JSON.std.asString(reports.stream().map(Report::json).toList()));
+      out.println(Json.write(reports.stream().map(Report::json).toList()));
     } else if (reports.size() > 1) {
       out.println();
       out.print(summary(reports));

@@ -6,6 +6,8 @@ import io.quorate.client.ResultPage;
 import io.quorate.client.Row;
 import io.quorate.client.Session;
 import io.quorate.client.Statement;
+import io.quorate.node.api.Json.Named;
+import io.quorate.node.api.Json.Omitted;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.tools.ErrorText;
 import io.quorate.tools.drill.EventLog.EventType;
@@ -282,15 +284,15 @@ final class DrillWorkload implements AutoCloseable {
    * @param errors number of failures by message
    */
   record Totals(
-      String name,
+      @Named("load") String name,
       long requests,
       long failed,
       long unknown,
-      long staleReads,
-      long acknowledged,
-      double p50Millis,
-      double p99Millis,
-      double maxMillis,
+      @Omitted long staleReads,
+      @Named("acknowledged_writes") long acknowledged,
+      @Named("p50_ms") double p50Millis,
+      @Named("p99_ms") double p99Millis,
+      @Named("max_ms") double maxMillis,
       Map<String, Integer> errors) {}
 
   synchronized Totals totals() {

@@ -1,5 +1,6 @@
 package io.quorate.tools.drill;
 
+import io.quorate.node.api.Json.Named;
 import io.quorate.tools.TextTable;
 import io.quorate.tools.drill.EventLog.Event;
 import java.io.PrintWriter;
@@ -10,6 +11,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,14 +33,17 @@ final class Report {
    *
    * @param seconds time since the fault or the repair that {@code text} names; null on timeout
    */
-  private record Step(String name, @Nullable Double seconds, String text) {}
+  private record Step(@Named("step") String name, @Nullable Double seconds, String text) {}
 
   /**
    * A guarantee or a speed goal that the drill has checked.
    *
    * @param isTimeLimit true for a speed goal
    */
-  private record Promise(boolean isKept, boolean isTimeLimit, String text) {}
+  private record Promise(
+      @Named("kept") boolean isKept,
+      @Named("time_limit") boolean isTimeLimit,
+      @Named("promise") String text) {}
 
   /**
    * @param out for progress messages
@@ -139,7 +144,7 @@ final class Report {
     return !broken().isEmpty() ? "BROKEN" : missed().isEmpty() ? "held" : "held, but slow";
   }
 
-  long total(java.util.function.ToLongFunction<DrillWorkload.Totals> metric) {
+  long total(ToLongFunction<DrillWorkload.Totals> metric) {
     return loads.stream().mapToLong(metric).sum();
   }
 
@@ -195,43 +200,10 @@ final class Report {
       json.put("skipped", skipped);
       return json;
     }
-    List<Object> timeline = new ArrayList<>();
-    for (Step step : steps) {
-      Map<String, @Nullable Object> entry = new LinkedHashMap<>();
-      entry.put("step", step.name());
-      entry.put("seconds", step.seconds());
-      entry.put("text", step.text());
-      timeline.add(entry);
-    }
-    json.put("timeline", timeline);
+    json.put("timeline", steps);
     json.putAll(facts);
-    List<Object> all = new ArrayList<>();
-    for (DrillWorkload.Totals load : loads) {
-      Map<String, Object> entry = new LinkedHashMap<>();
-      entry.put("load", load.name());
-      entry.put("requests", load.requests());
-      entry.put("failed", load.failed());
-      entry.put("unknown", load.unknown());
-      entry.put("acknowledged_writes", load.acknowledged());
-      entry.put("p50_ms", load.p50Millis());
-      entry.put("p99_ms", load.p99Millis());
-      entry.put("max_ms", load.maxMillis());
-      entry.put("errors", load.errors());
-      all.add(entry);
-    }
-    json.put("loads", all);
-    List<Object> checked = new ArrayList<>();
-    for (Promise promise : promises) {
-      checked.add(
-          Map.of(
-              "kept",
-              promise.isKept(),
-              "time_limit",
-              promise.isTimeLimit(),
-              "promise",
-              promise.text()));
-    }
-    json.put("promises", checked);
+    json.put("loads", loads);
+    json.put("promises", promises);
     json.put("held", broken().isEmpty());
     json.put("fast_enough", missed().isEmpty());
     return json;

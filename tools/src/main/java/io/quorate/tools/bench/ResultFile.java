@@ -1,0 +1,30 @@
+package io.quorate.tools.bench;
+
+import io.quorate.node.api.Json;
+import io.quorate.tools.CommandFailed;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** The option {@code --json} of the benchmarks. */
+final class ResultFile {
+  @Option(
+      names = "--json",
+      paramLabel = "FILE",
+      description = "also write the results to this file")
+  private @Nullable Path file;
+
+  /** Writes the results, if the user has named a file. */
+  void write(Object results) {
+    if (file == null) {
+      return;
+    }
+    try {
+      Files.writeString(file, Json.write(results) + "\n");
+    } catch (IOException e) {
+      throw new CommandFailed("cannot write " + file + ": " + e.getMessage(), e);
+    }
+  }
+}
