@@ -19,6 +19,8 @@
  *       the commands.
  *   <li>{@link io.quorate.tools.cluster.InitCommand}: writes the files of servers. {@link
  *       io.quorate.tools.cluster.InstalledNode} reads those of this server.
+ *   <li>{@link io.quorate.tools.cluster.SteadyLoad}: writes and reads at a fixed rate, for the tour
+ *       and the drills.
  * </ul>
  *
  * <p>The files are the only state. Commands find the processes by their {@code pid} files, and

@@ -19,6 +19,7 @@ import io.quorate.tools.ErrorText;
 import io.quorate.tools.Pause;
 import io.quorate.tools.cluster.LocalCluster;
 import io.quorate.tools.cluster.NodeDirectory;
+import io.quorate.tools.cluster.SteadyLoad;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
@@ -39,6 +40,7 @@ final class Tour implements AutoCloseable {
 
   private static final int NODES = 3;
   private static final int MISSED_WRITES = 20;
+  private static final int REQUESTS_PER_SECOND = 200;
   private static final long REFUSAL_LIMIT_MILLIS = 2_000;
 
   private final LocalCluster cluster;
@@ -129,9 +131,21 @@ final class Tour implements AutoCloseable {
 
   private void killedNode() {
     output.chapter("kill -9 of node 3 while a client writes and reads at QUORUM");
-    try (SteadyLoad load = new SteadyLoad(everywhere)) {
+    everywhere.execute("CREATE TABLE demo.load " + SteadyLoad.COLUMNS);
+    SteadyLoad load =
+        new SteadyLoad(
+            "demo",
+            "demo.load",
+            List.of(everywhere),
+            SteadyLoad.Write.PLAIN,
+            ConsistencyLevel.QUORUM,
+            REQUESTS_PER_SECOND,
+            0,
+            _ -> {});
+    long before;
+    try (load) {
       Pause.millis(1_000);
-      int before = load.requests();
+      before = load.totals().requests();
       long killed = System.nanoTime();
       cluster.kill(third);
       boolean seen = await(() -> upCount(first) == NODES - 1 && upCount(second) == NODES - 1);
@@ -139,17 +153,21 @@ final class Tour implements AutoCloseable {
       output.claim(
           seen, String.format(Locale.ROOT, "the others see it down after %.1f s", seconds));
       Pause.millis(1_000);
-      load.end();
-      load.failures().stream().distinct().limit(3).forEach(output::print);
-      output.claim(
-          load.failures().isEmpty() && load.requests() > before,
-          String.format(
-              Locale.ROOT,
-              "QUORUM went on: %,d requests before the kill, %,d after it, %d failed",
-              before,
-              load.requests() - before,
-              load.failures().size()));
     }
+    SteadyLoad.Totals totals = load.totals();
+    long failed = totals.failed() + totals.unknown() + totals.staleReads();
+    totals.errors().keySet().stream().limit(3).forEach(output::print);
+    if (totals.staleReads() > 0) {
+      output.print("a read did not return an acknowledged write");
+    }
+    output.claim(
+        failed == 0 && totals.requests() > before,
+        String.format(
+            Locale.ROOT,
+            "QUORUM went on: %,d requests before the kill, %,d after it, %d failed",
+            before,
+            totals.requests() - before,
+            failed));
     Outcome all = attempt(() -> write(everywhere, ConsistencyLevel.ALL, 1, "to all"));
     output.print("a write at ALL: " + all);
     output.claim(

@@ -8,7 +8,6 @@
  *   <li>{@link io.quorate.tools.demo.Tour}: the chapters.
  *   <li>{@code ContentionChapter}: the chapter about locks, unique names and a stock.
  *   <li>{@link io.quorate.tools.demo.TourOutput}: prints the tour and collects failed claims.
- *   <li>{@link io.quorate.tools.demo.SteadyLoad}: writes and reads in the background.
  * </ul>
  *
  * <p>{@code demo --live} is the playground: a web page on which a person breaks a cluster. The

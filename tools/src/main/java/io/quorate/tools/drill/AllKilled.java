@@ -5,6 +5,7 @@ import io.quorate.node.api.ClusterAnswers.RingToken;
 import io.quorate.tools.AdminClient;
 import io.quorate.tools.Pause;
 import io.quorate.tools.cluster.NodeDirectory;
+import io.quorate.tools.cluster.SteadyLoad;
 import io.quorate.tools.drill.EventLog.EventType;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,7 +28,7 @@ final class AllKilled implements Drill {
   @Override
   public void run(Stage stage) {
     Report report = stage.report();
-    DrillWorkload load = stage.load();
+    SteadyLoad load = stage.load();
     stage.warmUp();
     stage.hold();
     String before = metadata(stage.nodes().getFirst());

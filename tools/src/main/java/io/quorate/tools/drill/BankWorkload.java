@@ -9,6 +9,7 @@ import io.quorate.client.Statement;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.tools.ErrorText;
 import io.quorate.tools.Pause;
+import io.quorate.tools.cluster.SteadyLoad;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -200,7 +201,7 @@ final class BankWorkload implements AutoCloseable {
   synchronized void report(Report report) {
     report.step("stall", longestStallNanos / 1e9, "the longest time without a transfer");
     report.load(
-        new DrillWorkload.Totals(
+        new SteadyLoad.Totals(
             "bank",
             latencyMicros.getTotalCount(),
             failed,

@@ -12,7 +12,8 @@ import io.quorate.tools.cluster.FaultProxy;
 import io.quorate.tools.cluster.FaultProxy.Link;
 import io.quorate.tools.cluster.Latency;
 import io.quorate.tools.cluster.NodeDirectory;
-import io.quorate.tools.drill.DrillWorkload.Write;
+import io.quorate.tools.cluster.SteadyLoad;
+import io.quorate.tools.cluster.SteadyLoad.Write;
 import io.quorate.tools.drill.EventLog.EventType;
 import java.util.ArrayList;
 import java.util.List;
@@ -85,10 +86,10 @@ final class CongestedLink implements Drill {
   @Override
   public void run(Stage stage) {
     Report report = stage.report();
-    List<DrillWorkload> loads = new ArrayList<>();
+    List<SteadyLoad> loads = new ArrayList<>();
     List<Session> readers = new ArrayList<>();
     // Half of the requests of a load are reads.
-    int perSecond = 2 * WRITTEN_BYTES_PER_SECOND / DrillWorkload.FILLER_BYTES;
+    int perSecond = 2 * WRITTEN_BYTES_PER_SECOND / SteadyLoad.FILLER_BYTES;
     for (int side = 0; side < 2; side++) {
       List<Session> by = side(stage.nodes(), side).stream().map(stage::only).toList();
       String name = "dc" + (side + 1);
@@ -100,7 +101,7 @@ final class CongestedLink implements Drill {
         "load at LOCAL_QUORUM and LOCAL_SERIAL: each side writes %d kB/s"
             .formatted(WRITTEN_BYTES_PER_SECOND / 1_000));
     Pause.millis(WARM_UP_MILLIS);
-    loads.forEach(DrillWorkload::measure);
+    loads.forEach(SteadyLoad::measure);
     long failedBefore = stage.failures();
     congest(stage);
     long failed = stage.failures() - failedBefore;

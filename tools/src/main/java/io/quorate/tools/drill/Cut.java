@@ -9,6 +9,7 @@ import io.quorate.protocol.ErrorCode;
 import io.quorate.tools.ErrorText;
 import io.quorate.tools.Pause;
 import io.quorate.tools.cluster.NodeDirectory;
+import io.quorate.tools.cluster.SteadyLoad;
 import io.quorate.tools.drill.EventLog.EventType;
 import java.util.List;
 import java.util.Locale;
@@ -44,8 +45,8 @@ final class Cut implements Drill {
     Report report = stage.report();
     NodeDirectory cut = stage.leader();
     List<NodeDirectory> majority = stage.others(cut);
-    DrillWorkload inMajority = stage.load("majority", majority.stream().map(stage::only).toList());
-    DrillWorkload driver = stage.load();
+    SteadyLoad inMajority = stage.load("majority", majority.stream().map(stage::only).toList());
+    SteadyLoad driver = stage.load();
     Session minority = stage.only(cut);
     stage.warmUp();
     stage.makeLeader(cut);
@@ -91,7 +92,7 @@ final class Cut implements Drill {
     Pause.millis(2_000);
     stage.stepHints(healedAgain, "the second heal");
     stage.verifyWrites(healedAgain);
-    DrillWorkload.Totals totals = inMajority.totals();
+    SteadyLoad.Totals totals = inMajority.totals();
     report.promise(
         totals.failed() + totals.unknown() == 0,
         String.format(
@@ -137,7 +138,7 @@ final class Cut implements Drill {
       long begin = System.nanoTime();
       try {
         minority.execute(
-            Statement.of("SELECT v FROM " + DrillWorkload.TABLE + " WHERE id = " + i)
+            Statement.of("SELECT v FROM " + Stage.TABLE + " WHERE id = " + i)
                 .withConsistency(ConsistencyLevel.QUORUM));
         said = "an answer";
       } catch (RequestError e) {

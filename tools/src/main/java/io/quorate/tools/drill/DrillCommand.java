@@ -7,6 +7,7 @@ import io.quorate.tools.CommandFailed;
 import io.quorate.tools.ErrorText;
 import io.quorate.tools.TextTable;
 import io.quorate.tools.cluster.LocalCluster;
+import io.quorate.tools.cluster.SteadyLoad;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.Writer;
@@ -225,9 +226,9 @@ public final class DrillCommand implements Callable<Integer> {
     for (Report report : reports) {
       table.row(
           report.drill(),
-          report.total(DrillWorkload.Totals::requests),
-          report.total(DrillWorkload.Totals::failed),
-          report.total(DrillWorkload.Totals::unknown),
+          report.total(SteadyLoad.Totals::requests),
+          report.total(SteadyLoad.Totals::failed),
+          report.total(SteadyLoad.Totals::unknown),
           report.isSkipped() ? "" : report.lost(),
           report.verdict());
     }

@@ -2,6 +2,7 @@ package io.quorate.tools.drill;
 
 import io.quorate.node.api.Json.Named;
 import io.quorate.tools.TextTable;
+import io.quorate.tools.cluster.SteadyLoad;
 import io.quorate.tools.drill.EventLog.Event;
 import java.io.PrintWriter;
 import java.util.ArrayList;
@@ -24,7 +25,7 @@ final class Report {
   private final long beginNanos = System.nanoTime();
   private final List<Step> steps = new ArrayList<>();
   private final List<Promise> promises = new ArrayList<>();
-  private final List<DrillWorkload.Totals> loads = new ArrayList<>();
+  private final List<SteadyLoad.Totals> loads = new ArrayList<>();
   private final Map<String, Object> facts = new LinkedHashMap<>();
   private @Nullable String skipped;
 
@@ -88,7 +89,7 @@ final class Report {
     promises.add(new Promise(isKept, true, text));
   }
 
-  void load(DrillWorkload.Totals totals) {
+  void load(SteadyLoad.Totals totals) {
     loads.add(totals);
   }
 
@@ -144,7 +145,7 @@ final class Report {
     return !broken().isEmpty() ? "BROKEN" : missed().isEmpty() ? "held" : "held, but slow";
   }
 
-  long total(ToLongFunction<DrillWorkload.Totals> metric) {
+  long total(ToLongFunction<SteadyLoad.Totals> metric) {
     return loads.stream().mapToLong(metric).sum();
   }
 
@@ -164,7 +165,7 @@ final class Report {
     text.append('\n').append(timeline);
     TextTable table =
         new TextTable("load", "requests", "failed", "unknown", "p50 ms", "p99 ms", "max ms");
-    for (DrillWorkload.Totals load : loads) {
+    for (SteadyLoad.Totals load : loads) {
       table.row(
           load.name(),
           String.format(Locale.ROOT, "%,d", load.requests()),

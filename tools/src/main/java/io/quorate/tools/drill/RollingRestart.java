@@ -1,6 +1,7 @@
 package io.quorate.tools.drill;
 
 import io.quorate.tools.cluster.NodeDirectory;
+import io.quorate.tools.cluster.SteadyLoad;
 import io.quorate.tools.drill.EventLog.EventType;
 import java.util.List;
 import java.util.Locale;
@@ -21,7 +22,7 @@ final class RollingRestart implements Drill {
   @Override
   public void run(Stage stage) {
     Report report = stage.report();
-    DrillWorkload load = stage.load();
+    SteadyLoad load = stage.load();
     stage.warmUp();
     NodeDirectory leader = stage.leader();
     long begin = System.nanoTime();

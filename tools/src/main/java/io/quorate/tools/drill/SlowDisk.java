@@ -7,7 +7,8 @@ import io.quorate.environment.real.Impairment;
 import io.quorate.node.api.TransactionAnswers.TransactionLoad;
 import io.quorate.tools.Pause;
 import io.quorate.tools.cluster.NodeDirectory;
-import io.quorate.tools.drill.DrillWorkload.Write;
+import io.quorate.tools.cluster.SteadyLoad;
+import io.quorate.tools.cluster.SteadyLoad.Write;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -73,7 +74,7 @@ final class SlowDisk implements Drill {
     stage.report().promise(failed == 0, failed + " requests failed with slow disks");
   }
 
-  private static DrillWorkload load(Stage stage, String name, List<Session> by, Write write) {
+  private static SteadyLoad load(Stage stage, String name, List<Session> by, Write write) {
     return stage.load(name, by, write, QUORUM, Math.ceilDiv(stage.perSecond(), RATE_DIVISOR));
   }
 
@@ -116,13 +117,13 @@ final class SlowDisk implements Drill {
     delaySyncs(stage.others(slow), 0);
     delaySyncs(List.of(slow), SLOW_MILLIS);
     report.progress("only " + slow.name() + " has a slow disk; the clients use the other nodes");
-    List<DrillWorkload> loads =
+    List<SteadyLoad> loads =
         List.of(
             load(stage, "one: plain", others, Write.PLAIN),
             load(stage, "one: IF", others, Write.IF),
             load(stage, "one: transactions", others, Write.TRANSACTION));
     Pause.millis(Math.min(LEARNING_MILLIS, 2 * stage.holdNanos() / 1_000_000));
-    loads.forEach(DrillWorkload::measure);
+    loads.forEach(SteadyLoad::measure);
     stage.hold();
     stage.endLoads();
     double p99 = loads.stream().mapToDouble(load -> load.totals().p99Millis()).max().orElseThrow();

@@ -2,6 +2,7 @@ package io.quorate.tools.drill;
 
 import io.quorate.tools.Pause;
 import io.quorate.tools.cluster.NodeDirectory;
+import io.quorate.tools.cluster.SteadyLoad;
 import io.quorate.tools.drill.EventLog.Event;
 import io.quorate.tools.drill.EventLog.EventType;
 import java.util.List;
@@ -34,9 +35,8 @@ final class SlowNode implements Drill {
   @Override
   public void run(Stage stage) {
     NodeDirectory slow = stage.leader();
-    DrillWorkload others =
-        stage.load("others", stage.others(slow).stream().map(stage::only).toList());
-    DrillWorkload driver = stage.load();
+    SteadyLoad others = stage.load("others", stage.others(slow).stream().map(stage::only).toList());
+    SteadyLoad driver = stage.load();
     stage.warmUp();
     stage.makeLeader(slow);
     pauseShortly(stage, slow, others);
@@ -46,7 +46,7 @@ final class SlowNode implements Drill {
   }
 
   /** Compares the latency through the other nodes before the pauses and during them. */
-  private static void pauseShortly(Stage stage, NodeDirectory slow, DrillWorkload others) {
+  private static void pauseShortly(Stage stage, NodeDirectory slow, SteadyLoad others) {
     Report report = stage.report();
     others.measure();
     stage.hold();
@@ -86,7 +86,7 @@ final class SlowNode implements Drill {
   }
 
   private static void stutter(
-      Stage stage, NodeDirectory slow, DrillWorkload others, DrillWorkload driver) {
+      Stage stage, NodeDirectory slow, SteadyLoad others, SteadyLoad driver) {
     Report report = stage.report();
     report.progress(
         String.format(
@@ -124,7 +124,7 @@ final class SlowNode implements Drill {
             terms));
   }
 
-  private static void standStill(Stage stage, NodeDirectory slow, DrillWorkload driver) {
+  private static void standStill(Stage stage, NodeDirectory slow, SteadyLoad driver) {
     Report report = stage.report();
     stage.makeLeader(slow);
     report.progress(slow.name() + " is suspended");

@@ -17,7 +17,8 @@ import io.quorate.tools.CommandFailed;
 import io.quorate.tools.Pause;
 import io.quorate.tools.cluster.LocalCluster;
 import io.quorate.tools.cluster.NodeDirectory;
-import io.quorate.tools.drill.DrillWorkload.Write;
+import io.quorate.tools.cluster.SteadyLoad;
+import io.quorate.tools.cluster.SteadyLoad.Write;
 import io.quorate.tools.drill.EventLog.Event;
 import io.quorate.tools.drill.EventLog.EventType;
 import java.net.InetSocketAddress;
@@ -40,6 +41,8 @@ import org.jspecify.annotations.Nullable;
  * The environment of a drill: nodes under load, observers, and the steps that several drills share.
  */
 final class Stage implements AutoCloseable {
+  static final String TABLE = "drill.rows";
+
   static final Map<String, String> SETTINGS = Map.of("allow_anonymous", "true");
   static final List<Map<String, String>> THREE_NODES = Collections.nCopies(3, Map.of());
 
@@ -59,7 +62,7 @@ final class Stage implements AutoCloseable {
   private final EventLog eventLog = new EventLog();
   private final List<NodeObserver> observers = new ArrayList<>();
   private final List<Session> sessions = new ArrayList<>();
-  private final List<DrillWorkload> loads = new ArrayList<>();
+  private final List<SteadyLoad> loads = new ArrayList<>();
   private final Session driver;
 
   /**
@@ -108,8 +111,7 @@ final class Stage implements AutoCloseable {
                     "",
                     "CREATE KEYSPACE drill WITH replication = {'class': 'NetworkTopologyStrategy'",
                     "}")));
-    driver.execute(
-        "CREATE TABLE " + DrillWorkload.TABLE + " (id bigint PRIMARY KEY, v text, filler blob)");
+    driver.execute("CREATE TABLE " + TABLE + " " + SteadyLoad.COLUMNS);
     driver.addListener(
         new NodeListener() {
           @Override
@@ -261,33 +263,42 @@ final class Stage implements AutoCloseable {
   }
 
   /** Starts a load on the session that connects to all nodes. */
-  DrillWorkload load() {
+  SteadyLoad load() {
     return load("driver", List.of(driver));
   }
 
   /** Starts a load on the given sessions, which are used in turn. */
-  DrillWorkload load(String name, List<Session> by) {
+  SteadyLoad load(String name, List<Session> by) {
     return load(name, by, Write.PLAIN, ConsistencyLevel.QUORUM, perSecond);
   }
 
   /** Starts a load with its own kind of write, consistency level and requests a second. */
-  DrillWorkload load(String name, List<Session> by, Write write, ConsistencyLevel level, int rate) {
+  SteadyLoad load(String name, List<Session> by, Write write, ConsistencyLevel level, int rate) {
     long firstKey = (loads.size() + 1) * 1_000_000_000L;
-    DrillWorkload load = new DrillWorkload(name, by, write, level, rate, firstKey, eventLog);
+    SteadyLoad load =
+        new SteadyLoad(
+            name,
+            TABLE,
+            by,
+            write,
+            level,
+            rate,
+            firstKey,
+            text -> eventLog.add(name, "", EventType.TROUBLE, text));
     loads.add(load);
     return load;
   }
 
   /** Stops all loads at once, and waits for their requests. */
   void endLoads() {
-    loads.forEach(DrillWorkload::stop);
-    loads.forEach(DrillWorkload::close);
+    loads.forEach(SteadyLoad::stop);
+    loads.forEach(SteadyLoad::close);
   }
 
   /** Returns the requests of all loads so far that have failed, or whose outcome is unknown. */
   long failures() {
     return loads.stream()
-        .map(DrillWorkload::totals)
+        .map(SteadyLoad::totals)
         .mapToLong(totals -> totals.failed() + totals.unknown())
         .sum();
   }
@@ -313,7 +324,7 @@ final class Stage implements AutoCloseable {
             "load at QUORUM, RF 3: %d requests a second, half of them writes",
             perSecond));
     Pause.millis(Math.min(3_000, holdMillis));
-    loads.forEach(DrillWorkload::measure);
+    loads.forEach(SteadyLoad::measure);
   }
 
   static boolean await(BooleanSupplier condition) {
@@ -409,7 +420,7 @@ final class Stage implements AutoCloseable {
   }
 
   /** Records the step "route": the last request of a load that failed or was slow. */
-  void stepRoute(DrillWorkload load, long sinceNanos) {
+  void stepRoute(SteadyLoad load, long sinceNanos) {
     List<Event> trouble =
         eventLog.all(
             sinceNanos,
@@ -467,7 +478,7 @@ final class Stage implements AutoCloseable {
   void verifyWrites(long sinceNanos) {
     endLoads();
     List<Long> keys = new ArrayList<>();
-    for (DrillWorkload load : loads) {
+    for (SteadyLoad load : loads) {
       report.load(load.totals());
       keys.addAll(load.acknowledged());
     }
@@ -498,7 +509,7 @@ final class Stage implements AutoCloseable {
     report.promise(
         lost == 0 && !keys.isEmpty(),
         String.format(Locale.ROOT, "%,d acknowledged writes, %,d lost", keys.size(), lost));
-    long staleReads = report.total(DrillWorkload.Totals::staleReads);
+    long staleReads = report.total(SteadyLoad.Totals::staleReads);
     report.promise(
         staleReads == 0,
         String.format(Locale.ROOT, "%,d reads did not return an acknowledged write", staleReads));
@@ -515,8 +526,7 @@ final class Stage implements AutoCloseable {
   }
 
   private static List<Long> missing(Session session, ConsistencyLevel level, List<Long> keys) {
-    PreparedStatement read =
-        session.prepare("SELECT v FROM " + DrillWorkload.TABLE + " WHERE id = ?");
+    PreparedStatement read = session.prepare("SELECT v FROM " + TABLE + " WHERE id = ?");
     List<Long> missing = new ArrayList<>();
     Semaphore free = new Semaphore(CONCURRENT_READS);
     for (long key : keys) {
@@ -525,7 +535,7 @@ final class Stage implements AutoCloseable {
       session
           .executeAsync(statement)
           .whenComplete((@Nullable ResultPage page, @Nullable Throwable failure) -> {
-            if (failure != null || !DrillWorkload.hasRow(page, key)) {
+            if (failure != null || !SteadyLoad.hasRow(page, key)) {
               synchronized (missing) {
                 missing.add(key);
               }
@@ -542,14 +552,14 @@ final class Stage implements AutoCloseable {
   /** Adds the guarantee that no request failed. */
   void promiseNoFailure() {
     long failed =
-        report.total(DrillWorkload.Totals::failed) + report.total(DrillWorkload.Totals::unknown);
+        report.total(SteadyLoad.Totals::failed) + report.total(SteadyLoad.Totals::unknown);
     report.promise(
         failed == 0,
         String.format(
             Locale.ROOT,
             "%,d of %,d requests at QUORUM failed",
             failed,
-            report.total(DrillWorkload.Totals::requests)));
+            report.total(SteadyLoad.Totals::requests)));
   }
 
   @Override

@@ -9,8 +9,7 @@
  *       {@code AllKilled}, {@code RackReplaced}, {@code DiskLost}, {@code Bank}, {@code
  *       CongestedLink}, {@code SlowDisk}.
  *   <li>{@code Stage}: the cluster of a drill, and the steps that several drills share.
- *   <li>{@code DrillWorkload}: sends requests at a steady rate and counts the results. {@code
- *       BankWorkload}: transactions that move money, and that check its total.
+ *   <li>{@code BankWorkload}: transactions that move money, and that check its total.
  *   <li>{@code NodeObserver}: polls a node for its view of the others; {@code EventLog}: the log of
  *       all events.
  *   <li>{@code NodeNetwork}: network namespaces in which nodes can be cut off from each other.

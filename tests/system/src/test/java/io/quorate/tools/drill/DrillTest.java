@@ -12,6 +12,7 @@ import io.quorate.system.TestLauncher;
 import io.quorate.tools.Quorate;
 import io.quorate.tools.cluster.LocalCluster;
 import io.quorate.tools.cluster.NodeDirectory;
+import io.quorate.tools.cluster.SteadyLoad;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.io.Writer;
@@ -154,7 +155,7 @@ class DrillTest {
             100,
             Duration.ofSeconds(1),
             report)) {
-      DrillWorkload load = stage.load();
+      SteadyLoad load = stage.load();
       stage.warmUp();
       Patience.await().until(() -> !load.acknowledged().isEmpty());
       load.close();
@@ -162,7 +163,7 @@ class DrillTest {
       stage
           .driver()
           .execute(
-              Statement.of("DELETE FROM " + DrillWorkload.TABLE + " WHERE id = " + key)
+              Statement.of("DELETE FROM " + Stage.TABLE + " WHERE id = " + key)
                   .withConsistency(ConsistencyLevel.ALL));
       stage.verifyWrites(System.nanoTime());
     } finally {

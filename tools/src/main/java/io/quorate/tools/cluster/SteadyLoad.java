@@ -1,4 +1,4 @@
-package io.quorate.tools.drill;
+package io.quorate.tools.cluster;
 
 import io.quorate.client.PreparedStatement;
 import io.quorate.client.RequestError;
@@ -10,7 +10,6 @@ import io.quorate.node.api.Json.Named;
 import io.quorate.node.api.Json.Omitted;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.tools.ErrorText;
-import io.quorate.tools.drill.EventLog.EventType;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,6 +21,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.Phaser;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
 import org.HdrHistogram.ConcurrentHistogram;
 import org.HdrHistogram.Histogram;
 import org.jspecify.annotations.Nullable;
@@ -32,23 +32,24 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A thread of its own sends the requests; responses are counted on the driver's event loops.
  */
-final class DrillWorkload implements AutoCloseable {
-  static final String TABLE = "drill.rows";
+public final class SteadyLoad implements AutoCloseable {
+  /** The columns of the table, which the caller creates. */
+  public static final String COLUMNS = "(id bigint PRIMARY KEY, v text, filler blob)";
 
-  /** A successful request that takes longer than this is recorded as an event. */
+  /** A successful request that takes longer than this is reported as trouble. */
   private static final long SLOW_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
   private static final long HIGHEST_MICROS = TimeUnit.MINUTES.toMicros(5);
 
   /** The size of the random bytes in a {@link Write#LARGE} row. */
-  static final int FILLER_BYTES = 10_000;
+  public static final int FILLER_BYTES = 10_000;
 
-  private static final String INSERT = "INSERT INTO " + TABLE + " (id, v) VALUES (?, ?)";
+  private static final String INSERT = "INSERT INTO %1$s (id, v) VALUES (?, ?)";
 
   /** The statement that writes a row. Only plain writes have a timestamp of the client. */
-  enum Write {
+  public enum Write {
     PLAIN(INSERT),
-    LARGE("INSERT INTO " + TABLE + " (id, v, filler) VALUES (?, ?, ?)"),
+    LARGE("INSERT INTO %1$s (id, v, filler) VALUES (?, ?, ?)"),
     IF(INSERT + " IF NOT EXISTS"),
     /** Also writes the partition with the negative key. */
     TRANSACTION("BEGIN TRANSACTION " + INSERT + "; " + INSERT + "; COMMIT TRANSACTION");
@@ -68,7 +69,7 @@ final class DrillWorkload implements AutoCloseable {
   private final ConsistencyLevel level;
   private final long firstKey;
   private final long everyNanos;
-  private final EventLog eventLog;
+  private final Consumer<String> onTrouble;
   private final Histogram latencyMicros = new ConcurrentHistogram(1, HIGHEST_MICROS, 3);
   private final Phaser underWay = new Phaser(1);
   private final Thread thread;
@@ -87,33 +88,35 @@ final class DrillWorkload implements AutoCloseable {
    * @param sessions used in turn
    * @param level with LOCAL_QUORUM, conditions are checked at LOCAL_SERIAL
    * @param firstKey keys from here on are reserved for this load
+   * @param onTrouble gets a line for each failed or slow request
    */
-  DrillWorkload(
+  public SteadyLoad(
       String name,
+      String table,
       List<Session> sessions,
       Write kind,
       ConsistencyLevel level,
       int perSecond,
       long firstKey,
-      EventLog eventLog) {
+      Consumer<String> onTrouble) {
     this.kind = kind;
     this.level = level;
     this.name = name;
     this.firstKey = firstKey;
     this.everyNanos = TimeUnit.SECONDS.toNanos(1) / perSecond;
-    this.eventLog = eventLog;
+    this.onTrouble = onTrouble;
     this.targets =
         sessions.stream()
             .map(session ->
                 new Target(
                     session,
-                    session.prepare(kind.text),
-                    session.prepare("SELECT v FROM " + TABLE + " WHERE id = ?")))
+                    session.prepare(kind.text.formatted(table)),
+                    session.prepare("SELECT v FROM " + table + " WHERE id = ?")))
             .toList();
     this.thread = Thread.ofPlatform().name("load " + name).start(this::run);
   }
 
-  static String value(long key) {
+  private static String value(long key) {
     return "row " + key;
   }
 
@@ -202,12 +205,12 @@ final class DrillWorkload implements AutoCloseable {
       staleReads++;
     }
     if (now - begin > SLOW_NANOS) {
-      trouble(String.format(Locale.ROOT, "took %d ms", (now - begin) / 1_000_000));
+      onTrouble.accept(String.format(Locale.ROOT, "took %d ms", (now - begin) / 1_000_000));
     }
   }
 
   /** Returns whether a page has the row of a key. */
-  static boolean hasRow(@Nullable ResultPage page, long key) {
+  public static boolean hasRow(@Nullable ResultPage page, long key) {
     Row row = page == null ? null : page.first();
     return row != null && value(key).equals(row.getString("v"));
   }
@@ -224,7 +227,7 @@ final class DrillWorkload implements AutoCloseable {
     }
     String text = ErrorText.describe(failure);
     errors.merge(text, 1, Integer::sum);
-    trouble(text);
+    onTrouble.accept(text);
   }
 
   /** Returns whether a failed write may have been applied. */
@@ -236,30 +239,26 @@ final class DrillWorkload implements AutoCloseable {
         };
   }
 
-  private void trouble(String text) {
-    eventLog.add(name, "", EventType.TROUBLE, text);
-  }
-
-  String name() {
+  public String name() {
     return name;
   }
 
   /** Returns the keys of all acknowledged writes. */
-  synchronized List<Long> acknowledged() {
+  public synchronized List<Long> acknowledged() {
     return List.copyOf(acknowledged);
   }
 
-  synchronized long lastSuccessNanos() {
+  public synchronized long lastSuccessNanos() {
     return lastSuccessNanos;
   }
 
   /** Resets the latencies after warming up. */
-  void measure() {
+  public void measure() {
     latencyMicros.reset();
   }
 
   /** Stops sending. */
-  void stop() {
+  public void stop() {
     stopped = true;
   }
 
@@ -283,7 +282,7 @@ final class DrillWorkload implements AutoCloseable {
    * @param staleReads reads that did not return an acknowledged write
    * @param errors number of failures by message
    */
-  record Totals(
+  public record Totals(
       @Named("load") String name,
       long requests,
       long failed,
@@ -295,7 +294,7 @@ final class DrillWorkload implements AutoCloseable {
       @Named("max_ms") double maxMillis,
       Map<String, Integer> errors) {}
 
-  synchronized Totals totals() {
+  public synchronized Totals totals() {
     return new Totals(
         name,
         requests,
