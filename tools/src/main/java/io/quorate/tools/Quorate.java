@@ -1,6 +1,9 @@
 package io.quorate.tools;
 
 import io.quorate.tools.bench.BenchCommand;
+import io.quorate.tools.cli.CommandFailed;
+import io.quorate.tools.cli.ErrorText;
+import io.quorate.tools.cluster.CertificatesCommand;
 import io.quorate.tools.cluster.DownCommand;
 import io.quorate.tools.cluster.InitCommand;
 import io.quorate.tools.cluster.UpCommand;
@@ -10,6 +13,8 @@ import io.quorate.tools.migrate.MigrateCommand;
 import io.quorate.tools.nodetool.CassandraCommands;
 import io.quorate.tools.nodetool.NodeTool;
 import io.quorate.tools.shell.ShellCommand;
+import io.quorate.tools.sim.LabCommand;
+import io.quorate.tools.sim.SimCommand;
 import java.io.PrintWriter;
 import java.util.List;
 import java.util.concurrent.Callable;

@@ -6,6 +6,7 @@ import io.quorate.node.config.ConfigFile;
 import io.quorate.node.config.Machine;
 import io.quorate.node.config.NodeConfig;
 import io.quorate.node.state.Lifecycle;
+import io.quorate.tools.cli.CommandFailed;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

@@ -1,7 +1,5 @@
 package io.quorate.tools;
 
-import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
-import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideOutsideOfPackage;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -16,6 +14,7 @@ import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.lang.ArchRule;
 import io.quorate.sstable.StorageEngine;
+import io.quorate.tools.circle.Egg;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -166,6 +165,21 @@ class ArchitectureTest {
           "io.quorate.node.admin",
           "io.quorate.node");
 
+  /** The packages of the command line, in the same order. */
+  private static final List<String> TOOLS_PACKAGES =
+      List.of(
+          "io.quorate.tools.cli",
+          "io.quorate.tools.cluster",
+          "io.quorate.tools.nodetool",
+          "io.quorate.tools.copy",
+          "io.quorate.tools.shell",
+          "io.quorate.tools.migrate",
+          "io.quorate.tools.bench",
+          "io.quorate.tools.drill",
+          "io.quorate.tools.demo",
+          "io.quorate.tools.sim",
+          "io.quorate.tools");
+
   /** The classes in lower packages of the storage engine that other modules may use. */
   private static final Set<String> STORAGE_API =
       Set.of(
@@ -234,8 +248,6 @@ class ArchitectureTest {
           "java.nio.channels.SocketChannel",
           "java.nio.channels.ServerSocketChannel");
 
-  private static final String TOOLS = "io.quorate.tools..";
-
   private static final ArchRule HAS_NO_CIRCLES =
       slices().matching("io.quorate.(**)").should().beFreeOfCycles();
 
@@ -247,6 +259,7 @@ class ArchitectureTest {
         new ClassFileImporter()
             .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
             .withImportOption(location -> !location.contains("-tests.jar"))
+            .withImportOption(location -> !location.contains("/test-classes/"))
             .importPackages("io.quorate");
   }
 
@@ -301,6 +314,11 @@ class ArchitectureTest {
   @Test
   void packagesOfTheNodeUseOnlyLowerPackages() {
     useOnlyLowerPackages(NODE_PACKAGES);
+  }
+
+  @Test
+  void packagesOfTheToolsUseOnlyLowerPackages() {
+    useOnlyLowerPackages(TOOLS_PACKAGES);
   }
 
   private static void useOnlyLowerPackages(List<String> packages) {
@@ -375,17 +393,15 @@ class ArchitectureTest {
   }
 
   @Test
-  void packagesOfTheServerHaveNoCircles() {
-    HAS_NO_CIRCLES.check(classes.that(resideOutsideOfPackage(TOOLS)));
+  void packagesHaveNoCircles() {
+    HAS_NO_CIRCLES.check(classes);
   }
 
-  /**
-   * Negative control: the root package of the tools and the packages of its commands use each
-   * other.
-   */
+  /** Negative control. */
   @Test
   void theCheckDetectsACircle() {
-    assertThatThrownBy(() -> HAS_NO_CIRCLES.check(classes.that(resideInAPackage(TOOLS))))
+    JavaClasses circle = new ClassFileImporter().importClasses(Hen.class, Egg.class);
+    assertThatThrownBy(() -> HAS_NO_CIRCLES.check(circle))
         .isInstanceOf(AssertionError.class)
         .hasMessageContaining("Cycle detected");
   }

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.sun.net.httpserver.HttpServer;
 import io.quorate.node.api.Json;
 import io.quorate.node.api.RingAnswers.Survey;
+import io.quorate.tools.cli.CommandFailed;
+import io.quorate.tools.cli.ErrorText;
 import io.quorate.tools.nodetool.PartialAnswer;
 import java.io.IOException;
 import java.io.PrintWriter;

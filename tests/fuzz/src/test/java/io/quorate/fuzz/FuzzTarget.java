@@ -13,7 +13,7 @@ import io.quorate.protocol.types.InvalidValueException;
 import io.quorate.protocol.types.ValueFormat;
 import io.quorate.raft.MalformedRaftMessage;
 import io.quorate.raft.RaftFuzzing;
-import io.quorate.tools.CommandFailed;
+import io.quorate.tools.cli.CommandFailed;
 import io.quorate.tools.shell.CsvFuzzing;
 import java.io.IOException;
 import java.util.List;

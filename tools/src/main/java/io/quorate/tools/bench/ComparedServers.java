@@ -1,10 +1,10 @@
 package io.quorate.tools.bench;
 
 import io.quorate.protocol.ConsistencyLevel;
-import io.quorate.tools.ClientCredentials;
-import io.quorate.tools.CommandFailed;
-import io.quorate.tools.HostPort;
-import io.quorate.tools.UserTerminal;
+import io.quorate.tools.cli.ClientCredentials;
+import io.quorate.tools.cli.CommandFailed;
+import io.quorate.tools.cli.HostPort;
+import io.quorate.tools.cli.UserTerminal;
 import io.quorate.tools.cluster.Contact;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;

@@ -1,6 +1,6 @@
 package io.quorate.tools.bench;
 
-import io.quorate.tools.Amounts;
+import io.quorate.tools.cli.Amounts;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;

@@ -1,6 +1,6 @@
 package io.quorate.tools.bench;
 
-import io.quorate.tools.CommandFailed;
+import io.quorate.tools.cli.CommandFailed;
 import io.quorate.tools.cluster.Suspension;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;

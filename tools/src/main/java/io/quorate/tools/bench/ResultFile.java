@@ -1,7 +1,7 @@
 package io.quorate.tools.bench;
 
 import io.quorate.node.api.Json;
-import io.quorate.tools.CommandFailed;
+import io.quorate.tools.cli.CommandFailed;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -7,7 +7,7 @@ import io.quorate.protocol.FrameEncoder;
 import io.quorate.protocol.ProtocolVersion;
 import io.quorate.protocol.QueryParameters;
 import io.quorate.protocol.Request;
-import io.quorate.tools.CommandFailed;
+import io.quorate.tools.cli.CommandFailed;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;

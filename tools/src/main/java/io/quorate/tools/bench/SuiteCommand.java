@@ -1,8 +1,8 @@
 package io.quorate.tools.bench;
 
 import io.quorate.node.api.Json;
-import io.quorate.tools.Amounts;
-import io.quorate.tools.CommandFailed;
+import io.quorate.tools.cli.Amounts;
+import io.quorate.tools.cli.CommandFailed;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.math.BigDecimal;

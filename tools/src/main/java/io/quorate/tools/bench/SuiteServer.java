@@ -1,8 +1,8 @@
 package io.quorate.tools.bench;
 
 import io.quorate.protocol.ConsistencyLevel;
-import io.quorate.tools.Amounts;
-import io.quorate.tools.CommandFailed;
+import io.quorate.tools.cli.Amounts;
+import io.quorate.tools.cli.CommandFailed;
 import java.io.PrintWriter;
 import java.util.List;
 import java.util.Map;

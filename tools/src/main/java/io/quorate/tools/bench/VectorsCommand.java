@@ -1,7 +1,7 @@
 package io.quorate.tools.bench;
 
-import io.quorate.tools.CommandFailed;
 import io.quorate.tools.bench.SuiteResult.Figure;
+import io.quorate.tools.cli.CommandFailed;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.BitSet;

@@ -3,7 +3,7 @@ package io.quorate.tools.cluster;
 import io.quorate.environment.FileFailure;
 import io.quorate.environment.real.CertificateAuthority;
 import io.quorate.environment.real.PrivateFiles;
-import io.quorate.tools.CommandFailed;
+import io.quorate.tools.cli.CommandFailed;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,8 +1,8 @@
 package io.quorate.tools.cluster;
 
 import io.quorate.node.config.NodeConfig;
-import io.quorate.tools.CommandFailed;
-import io.quorate.tools.LocalLogin;
+import io.quorate.tools.cli.CommandFailed;
+import io.quorate.tools.cli.LocalLogin;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -28,7 +28,7 @@ public record Contact(String host, int nativePort, int adminPort) {
   public static final int NATIVE_PORT = 9042;
 
   /** Directory of a cluster, relative to the working directory. */
-  public static final Path DEFAULT_DIRECTORY = Path.of(".quorate");
+  static final Path DEFAULT_DIRECTORY = Path.of(".quorate");
 
   /**
    * Returns the login for a port. Only a running node of the cluster in the directory gets that
@@ -56,12 +56,12 @@ public record Contact(String host, int nativePort, int adminPort) {
   }
 
   /** Returns whether a directory has a cluster of {@code quorate up}. */
-  public static boolean hasCluster(Path directory) {
+  static boolean hasCluster(Path directory) {
     return !LocalCluster.nodes(directory.toAbsolutePath().normalize()).isEmpty();
   }
 
   /** Compares hosts without asking DNS. An IPv6 address has several spellings. */
-  public static boolean isSameHost(String host, String other) {
+  static boolean isSameHost(String host, String other) {
     try {
       return host.equals(other) || InetAddress.ofLiteral(host).equals(InetAddress.ofLiteral(other));
     } catch (IllegalArgumentException isName) {

@@ -1,6 +1,6 @@
 package io.quorate.tools.cluster;
 
-import io.quorate.tools.CommandFailed;
+import io.quorate.tools.cli.CommandFailed;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.List;

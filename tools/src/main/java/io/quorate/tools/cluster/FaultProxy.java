@@ -2,7 +2,7 @@ package io.quorate.tools.cluster;
 
 import io.quorate.environment.Endpoint;
 import io.quorate.node.config.NodeConfig;
-import io.quorate.tools.CommandFailed;
+import io.quorate.tools.cli.CommandFailed;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;

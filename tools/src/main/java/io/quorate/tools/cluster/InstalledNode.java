@@ -9,8 +9,8 @@ import io.quorate.node.config.Machine;
 import io.quorate.node.config.NodeConfig;
 import io.quorate.node.config.SecretSource;
 import io.quorate.node.config.TlsConfig;
-import io.quorate.tools.CommandFailed;
-import io.quorate.tools.LocalLogin;
+import io.quorate.tools.cli.CommandFailed;
+import io.quorate.tools.cli.LocalLogin;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetSocketAddress;
@@ -42,7 +42,7 @@ public record InstalledNode(NodeConfig config) {
       new Machine(512L << 20, 1L << 30, 1, Map.of("QUORATE_CLUSTER_SECRET", "not used"));
 
   /** Returns the node, if this user may read its configuration. */
-  public static Optional<InstalledNode> find(Map<String, String> variables) {
+  static Optional<InstalledNode> find(Map<String, String> variables) {
     String named = variables.get("QUORATE_CONFIG");
     if (named != null && !named.isEmpty()) {
       return Optional.of(read(Path.of(named)));
@@ -69,7 +69,7 @@ public record InstalledNode(NodeConfig config) {
   }
 
   /** Returns the address of the node. Without a node that this user can find, returns the other. */
-  public static Contact contactOr(Map<String, String> variables, Contact loopback) {
+  static Contact contactOr(Map<String, String> variables, Contact loopback) {
     Optional<InstalledNode> installed = find(variables);
     boolean isHidden = !Files.exists(OF_PACKAGE) && !Files.notExists(OF_PACKAGE);
     if (installed.isEmpty() && isHidden && !listens(loopback)) {
@@ -82,7 +82,7 @@ public record InstalledNode(NodeConfig config) {
   }
 
   /** A mistake in the file of this server must not keep its operator away from the other nodes. */
-  public static LocalLogin loginIfInstalled(Map<String, String> variables, String host, int port) {
+  static LocalLogin loginIfInstalled(Map<String, String> variables, String host, int port) {
     try {
       return find(variables).map(node -> node.loginAt(host, port)).orElse(LocalLogin.NONE);
     } catch (CommandFailed e) {

@@ -2,9 +2,9 @@ package io.quorate.tools.cluster;
 
 import io.quorate.node.api.NodeAnswers.InfoAnswer;
 import io.quorate.node.config.NodeConfig;
-import io.quorate.tools.AdminClient;
-import io.quorate.tools.CommandFailed;
-import io.quorate.tools.Pause;
+import io.quorate.tools.cli.AdminClient;
+import io.quorate.tools.cli.CommandFailed;
+import io.quorate.tools.cli.Pause;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;

@@ -9,7 +9,7 @@ import io.quorate.client.Statement;
 import io.quorate.node.api.Json.Named;
 import io.quorate.node.api.Json.Omitted;
 import io.quorate.protocol.ConsistencyLevel;
-import io.quorate.tools.ErrorText;
+import io.quorate.tools.cli.ErrorText;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;

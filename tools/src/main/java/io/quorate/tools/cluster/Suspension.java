@@ -2,7 +2,7 @@ package io.quorate.tools.cluster;
 
 import static java.lang.foreign.ValueLayout.JAVA_INT;
 
-import io.quorate.tools.CommandFailed;
+import io.quorate.tools.cli.CommandFailed;
 import java.lang.foreign.FunctionDescriptor;
 import java.lang.foreign.Linker;
 import java.lang.invoke.MethodHandle;

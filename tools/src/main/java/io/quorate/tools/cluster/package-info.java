@@ -1,10 +1,11 @@
 /**
  * {@code up} and {@code down}: a cluster of node processes on this machine. {@code init}: the files
- * of a cluster on servers.
+ * of a cluster on servers. The other commands find their cluster and its login here.
  *
  * <ul>
  *   <li>{@link io.quorate.tools.cluster.ClusterLayout}: assigns addresses, data centres and
  *       configuration; pure.
+ *   <li>{@code NodeAddresses}, {@code Ports}: find addresses and ports that are free.
  *   <li>{@link io.quorate.tools.cluster.NodeDirectory}: the files and the process of one node.
  *   <li>{@code ClusterSecrets}: the password and the certificates of {@code up --secure}.
  *   <li>{@link io.quorate.tools.cluster.Suspension}: suspends and resumes a process.
@@ -15,10 +16,14 @@
  *       healthy, and stops them.
  *   <li>{@link io.quorate.tools.cluster.Contact}: the node that other commands connect to by
  *       default.
+ *   <li>{@link io.quorate.tools.cluster.ProfileOption}: chooses between a named {@code Profile} and
+ *       the nodes of this machine, and decides which host gets a password. {@link
+ *       io.quorate.tools.cluster.CredentialOptions}: the options for the login and for TLS.
  *   <li>{@link io.quorate.tools.cluster.UpCommand}, {@link io.quorate.tools.cluster.DownCommand}:
  *       the commands.
  *   <li>{@link io.quorate.tools.cluster.InitCommand}: writes the files of servers. {@link
- *       io.quorate.tools.cluster.InstalledNode} reads those of this server.
+ *       io.quorate.tools.cluster.InstalledNode} reads those of this server. {@code
+ *       CertificatesCommand} makes certificates.
  *   <li>{@link io.quorate.tools.cluster.SteadyLoad}: writes and reads at a fixed rate, for the tour
  *       and the drills.
  * </ul>

@@ -1,6 +1,6 @@
 package io.quorate.tools.demo;
 
-import io.quorate.tools.CommandFailed;
+import io.quorate.tools.cli.CommandFailed;
 import io.quorate.tools.cluster.LocalCluster;
 import java.io.IOException;
 import java.io.PrintWriter;

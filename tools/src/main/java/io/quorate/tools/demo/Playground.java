@@ -2,7 +2,7 @@ package io.quorate.tools.demo;
 
 import io.quorate.client.Statement;
 import io.quorate.node.api.ClusterAnswers.RingToken;
-import io.quorate.tools.CommandFailed;
+import io.quorate.tools.cli.CommandFailed;
 import io.quorate.tools.cluster.FaultProxy;
 import io.quorate.tools.cluster.FaultProxy.Link;
 import io.quorate.tools.cluster.LocalCluster;

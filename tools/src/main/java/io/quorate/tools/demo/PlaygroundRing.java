@@ -5,7 +5,7 @@ import io.quorate.node.api.NodeAnswers.DeletedHints;
 import io.quorate.node.api.RingAnswers.DescribedEntry;
 import io.quorate.node.api.RingAnswers.RecentLog;
 import io.quorate.node.api.TableAnswers.Endpoints;
-import io.quorate.tools.CommandFailed;
+import io.quorate.tools.cli.CommandFailed;
 import io.quorate.tools.demo.Playground.Layout;
 import io.quorate.tools.demo.PlaygroundNode.Phase;
 import java.util.HashMap;

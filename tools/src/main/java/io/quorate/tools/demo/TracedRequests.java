@@ -6,7 +6,7 @@ import io.quorate.client.ResultPage;
 import io.quorate.client.Row;
 import io.quorate.client.Statement;
 import io.quorate.protocol.ConsistencyLevel;
-import io.quorate.tools.ErrorText;
+import io.quorate.tools.cli.ErrorText;
 import io.quorate.tools.demo.PlaygroundRing.RowKey;
 import java.time.Duration;
 import java.util.ArrayList;

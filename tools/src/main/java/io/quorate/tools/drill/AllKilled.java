@@ -2,8 +2,8 @@ package io.quorate.tools.drill;
 
 import io.quorate.node.api.ClusterAnswers.Description;
 import io.quorate.node.api.ClusterAnswers.RingToken;
-import io.quorate.tools.AdminClient;
-import io.quorate.tools.Pause;
+import io.quorate.tools.cli.AdminClient;
+import io.quorate.tools.cli.Pause;
 import io.quorate.tools.cluster.NodeDirectory;
 import io.quorate.tools.cluster.SteadyLoad;
 import io.quorate.tools.drill.EventLog.EventType;

@@ -6,7 +6,7 @@ import io.quorate.client.Session;
 import io.quorate.node.api.OverviewAnswers.SeenProblem;
 import io.quorate.node.config.NodeConfig;
 import io.quorate.node.state.Alert;
-import io.quorate.tools.Pause;
+import io.quorate.tools.cli.Pause;
 import io.quorate.tools.cluster.Bottleneck;
 import io.quorate.tools.cluster.FaultProxy;
 import io.quorate.tools.cluster.FaultProxy.Link;

@@ -1,6 +1,6 @@
 package io.quorate.tools.drill;
 
-import io.quorate.tools.CommandFailed;
+import io.quorate.tools.cli.CommandFailed;
 import io.quorate.tools.cluster.NodeDirectory;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

@@ -1,7 +1,7 @@
 package io.quorate.tools.drill;
 
 import io.quorate.node.api.Json.Named;
-import io.quorate.tools.TextTable;
+import io.quorate.tools.cli.TextTable;
 import io.quorate.tools.cluster.SteadyLoad;
 import io.quorate.tools.drill.EventLog.Event;
 import java.io.PrintWriter;

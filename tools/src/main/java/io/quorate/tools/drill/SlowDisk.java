@@ -5,7 +5,7 @@ import static io.quorate.protocol.ConsistencyLevel.QUORUM;
 import io.quorate.client.Session;
 import io.quorate.environment.real.Impairment;
 import io.quorate.node.api.TransactionAnswers.TransactionLoad;
-import io.quorate.tools.Pause;
+import io.quorate.tools.cli.Pause;
 import io.quorate.tools.cluster.NodeDirectory;
 import io.quorate.tools.cluster.SteadyLoad;
 import io.quorate.tools.cluster.SteadyLoad.Write;

@@ -1,6 +1,6 @@
 package io.quorate.tools.drill;
 
-import io.quorate.tools.Pause;
+import io.quorate.tools.cli.Pause;
 import io.quorate.tools.cluster.NodeDirectory;
 import io.quorate.tools.cluster.SteadyLoad;
 import io.quorate.tools.drill.EventLog.Event;

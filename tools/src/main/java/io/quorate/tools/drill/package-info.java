@@ -14,6 +14,8 @@
  *       all events.
  *   <li>{@code NodeNetwork}: network namespaces in which nodes can be cut off from each other.
  *   <li>{@code Report}: progress, timeline and checked guarantees, as text and JSON.
+ *   <li>{@code RestoreDrillCommand}: {@code drill restore}, which restores a backup into a new
+ *       node. {@code RowComparison} compares its rows with those of the cluster.
  * </ul>
  *
  * <p>Guarantees are checked against the event log and the rows, not against the nodes' logs.

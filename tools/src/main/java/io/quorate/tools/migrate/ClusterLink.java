@@ -6,7 +6,7 @@ import io.quorate.migrate.schema.Catalog;
 import io.quorate.migrate.schema.MigratedCluster;
 import io.quorate.migrate.schema.OwnPermissions;
 import io.quorate.protocol.ConsistencyLevel;
-import io.quorate.tools.ClientCredentials;
+import io.quorate.tools.cli.ClientCredentials;
 
 /**
  * The connection to one of the two clusters.

@@ -3,7 +3,7 @@ package io.quorate.tools.migrate;
 import io.quorate.migrate.files.FileSearch;
 import io.quorate.migrate.files.SourceFiles;
 import io.quorate.migrate.schema.ChosenTables;
-import io.quorate.tools.CommandFailed;
+import io.quorate.tools.cli.CommandFailed;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

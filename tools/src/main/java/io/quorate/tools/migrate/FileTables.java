@@ -10,7 +10,7 @@ import io.quorate.migrate.schema.Remark;
 import io.quorate.migrate.schema.TableDefinition;
 import io.quorate.migrate.schema.TargetChanges;
 import io.quorate.migrate.schema.TargetStatement;
-import io.quorate.tools.CommandFailed;
+import io.quorate.tools.cli.CommandFailed;
 import io.quorate.tools.migrate.Migration.MovedTable;
 import java.io.IOException;
 import java.nio.file.Path;

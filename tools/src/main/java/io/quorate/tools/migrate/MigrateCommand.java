@@ -5,7 +5,7 @@ import io.quorate.migrate.rows.Checkpoint;
 import io.quorate.migrate.rows.Findings.Count;
 import io.quorate.migrate.rows.TableCopy.Mode;
 import io.quorate.migrate.schema.Hidden;
-import io.quorate.tools.CommandFailed;
+import io.quorate.tools.cli.CommandFailed;
 import io.quorate.tools.migrate.Migration.MovedTable;
 import io.quorate.tools.migrate.Migration.PassResult;
 import java.io.IOException;

@@ -3,7 +3,7 @@ package io.quorate.tools.migrate;
 import io.quorate.environment.FileFailure;
 import io.quorate.migrate.schema.ClusterSchema;
 import io.quorate.node.api.Json;
-import io.quorate.tools.CommandFailed;
+import io.quorate.tools.cli.CommandFailed;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;

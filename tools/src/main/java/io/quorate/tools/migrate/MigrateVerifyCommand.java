@@ -4,7 +4,7 @@ import io.quorate.environment.FileFailure;
 import io.quorate.migrate.rows.Checkpoint;
 import io.quorate.migrate.rows.TableCopy.Mode;
 import io.quorate.migrate.schema.Hidden;
-import io.quorate.tools.CommandFailed;
+import io.quorate.tools.cli.CommandFailed;
 import io.quorate.tools.migrate.Migration.PassResult;
 import java.io.IOException;
 import java.nio.channels.FileChannel;

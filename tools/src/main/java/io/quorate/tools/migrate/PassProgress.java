@@ -2,8 +2,8 @@ package io.quorate.tools.migrate;
 
 import io.quorate.migrate.rows.Findings;
 import io.quorate.migrate.rows.Findings.Count;
-import io.quorate.tools.Amounts;
-import io.quorate.tools.UserTerminal;
+import io.quorate.tools.cli.Amounts;
+import io.quorate.tools.cli.UserTerminal;
 import java.io.PrintWriter;
 import java.util.concurrent.TimeUnit;
 

@@ -2,7 +2,7 @@ package io.quorate.tools.migrate;
 
 import io.quorate.migrate.schema.Remark;
 import io.quorate.migrate.schema.Remark.Kind;
-import io.quorate.tools.Amounts;
+import io.quorate.tools.cli.Amounts;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.EnumMap;

@@ -1,7 +1,7 @@
 package io.quorate.tools.nodetool;
 
-import io.quorate.tools.AdminClient;
-import io.quorate.tools.CommandFailed;
+import io.quorate.tools.cli.AdminClient;
+import io.quorate.tools.cli.CommandFailed;
 import java.io.PrintWriter;
 import java.util.Map;
 import java.util.UUID;

@@ -1,7 +1,7 @@
 package io.quorate.tools.nodetool;
 
 import io.quorate.node.api.OwnershipAnswers.Plan;
-import io.quorate.tools.Launcher;
+import io.quorate.tools.cli.Launcher;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

@@ -12,7 +12,7 @@ import io.quorate.protocol.Murmur3;
 import io.quorate.protocol.types.InvalidValueException;
 import io.quorate.sstable.OfflineScan;
 import io.quorate.sstable.row.MalformedException;
-import io.quorate.tools.CommandFailed;
+import io.quorate.tools.cli.CommandFailed;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;

@@ -2,7 +2,7 @@ package io.quorate.tools.nodetool;
 
 import io.quorate.node.api.ClusterAnswers.MissingNode;
 import io.quorate.node.api.HistoryAnswers.Event;
-import io.quorate.tools.TextTable;
+import io.quorate.tools.cli.TextTable;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;

@@ -1,8 +1,8 @@
 package io.quorate.tools.nodetool;
 
 import io.quorate.node.api.TableAnswers.Largest;
-import io.quorate.tools.Amounts;
-import io.quorate.tools.TextTable;
+import io.quorate.tools.cli.Amounts;
+import io.quorate.tools.cli.TextTable;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.StringJoiner;

@@ -2,7 +2,7 @@ package io.quorate.tools.nodetool;
 
 import io.quorate.node.api.RingAnswers.Recovered;
 import io.quorate.node.api.RingAnswers.Survey;
-import io.quorate.tools.CommandFailed;
+import io.quorate.tools.cli.CommandFailed;
 import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;

@@ -6,7 +6,7 @@ import io.quorate.node.api.RingAnswers.RaftState;
 import io.quorate.node.api.RingAnswers.Recovered;
 import io.quorate.node.api.RingAnswers.Survey;
 import io.quorate.raft.PeerId;
-import io.quorate.tools.TextTable;
+import io.quorate.tools.cli.TextTable;
 import io.quorate.tools.nodetool.Reports.Lines;
 import java.util.List;
 import java.util.Locale;

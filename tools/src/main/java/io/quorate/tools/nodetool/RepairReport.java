@@ -4,7 +4,7 @@ import io.quorate.node.api.ClusterAnswers.AbsentNode;
 import io.quorate.node.api.ClusterAnswers.Held;
 import io.quorate.node.api.ClusterAnswers.Repair;
 import io.quorate.node.api.ClusterAnswers.Status;
-import io.quorate.tools.Amounts;
+import io.quorate.tools.cli.Amounts;
 import io.quorate.tools.nodetool.ClusterStatus.View;
 import java.util.List;
 

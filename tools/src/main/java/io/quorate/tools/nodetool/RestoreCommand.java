@@ -2,7 +2,7 @@ package io.quorate.tools.nodetool;
 
 import io.quorate.node.api.RestoreAnswers.RestorableSpan;
 import io.quorate.node.api.RestoreAnswers.RestorableTimes;
-import io.quorate.tools.CommandFailed;
+import io.quorate.tools.cli.CommandFailed;
 import io.quorate.tools.nodetool.ClusterRestore.Wish;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

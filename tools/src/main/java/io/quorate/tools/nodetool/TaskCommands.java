@@ -1,7 +1,7 @@
 package io.quorate.tools.nodetool;
 
 import io.quorate.node.api.TaskAnswers.Task;
-import io.quorate.tools.AdminClient;
+import io.quorate.tools.cli.AdminClient;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;

@@ -2,11 +2,11 @@ package io.quorate.tools.nodetool;
 
 import io.quorate.node.api.Json;
 import io.quorate.node.api.TaskAnswers.Task;
-import io.quorate.tools.AdminClient;
-import io.quorate.tools.Amounts;
-import io.quorate.tools.CommandFailed;
-import io.quorate.tools.Pause;
-import io.quorate.tools.UserTerminal;
+import io.quorate.tools.cli.AdminClient;
+import io.quorate.tools.cli.Amounts;
+import io.quorate.tools.cli.CommandFailed;
+import io.quorate.tools.cli.Pause;
+import io.quorate.tools.cli.UserTerminal;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.ArrayList;

@@ -1,9 +1,9 @@
 package io.quorate.tools.nodetool;
 
 import io.quorate.node.api.OverviewAnswers.ClusterOverview;
-import io.quorate.tools.AdminClient;
-import io.quorate.tools.CommandFailed;
-import io.quorate.tools.UserTerminal;
+import io.quorate.tools.cli.AdminClient;
+import io.quorate.tools.cli.CommandFailed;
+import io.quorate.tools.cli.UserTerminal;
 import java.io.IOException;
 import java.util.List;
 import java.util.Objects;

@@ -2,8 +2,8 @@ package io.quorate.tools.nodetool;
 
 import io.quorate.node.api.TransactionAnswers.ContendedPartition;
 import io.quorate.node.api.TransactionAnswers.TransactionLoad;
-import io.quorate.tools.Amounts;
-import io.quorate.tools.TextTable;
+import io.quorate.tools.cli.Amounts;
+import io.quorate.tools.cli.TextTable;
 
 /** Formats the answer of a node about transactions. */
 final class TransactionReport {

@@ -1,6 +1,8 @@
 package io.quorate.tools.shell;
 
-import io.quorate.tools.CommandFailed;
+import io.quorate.tools.cli.CommandFailed;
+import io.quorate.tools.cli.FileName;
+import io.quorate.tools.cli.Screen;
 import java.io.FileWriter;
 import java.io.IOException;
 import java.io.PrintWriter;

@@ -2,6 +2,7 @@ package io.quorate.tools.shell;
 
 import io.quorate.client.Row;
 import io.quorate.protocol.ColumnSpec;
+import io.quorate.tools.cli.ResultPrinter;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.quorate.tools.shell;
 
-import io.quorate.tools.CommandFailed;
+import io.quorate.tools.cli.CommandFailed;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -1,6 +1,7 @@
 package io.quorate.tools.shell;
 
 import io.quorate.protocol.types.Identifiers;
+import io.quorate.tools.cli.Colour;
 import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;

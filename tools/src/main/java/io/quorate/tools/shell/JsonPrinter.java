@@ -3,6 +3,7 @@ package io.quorate.tools.shell;
 import io.quorate.client.Row;
 import io.quorate.protocol.ColumnSpec;
 import io.quorate.protocol.types.ValueFormat;
+import io.quorate.tools.cli.ResultPrinter;
 import java.io.PrintWriter;
 import java.util.List;
 import java.util.regex.Pattern;

@@ -5,6 +5,7 @@ import io.quorate.client.Session;
 import io.quorate.client.Statement;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.types.Identifiers;
+import io.quorate.tools.cli.TableName;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;

@@ -1,7 +1,7 @@
 package io.quorate.tools.shell;
 
 import io.quorate.protocol.ConsistencyLevel;
-import io.quorate.tools.CommandFailed;
+import io.quorate.tools.cli.CommandFailed;
 import io.quorate.tools.shell.TablePrinter.Expansion;
 import java.util.Arrays;
 import java.util.Locale;

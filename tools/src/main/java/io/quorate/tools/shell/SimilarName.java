@@ -1,6 +1,7 @@
 package io.quorate.tools.shell;
 
 import io.quorate.node.config.Spelling;
+import io.quorate.tools.cli.TableName;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;

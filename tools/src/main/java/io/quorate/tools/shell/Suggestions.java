@@ -3,6 +3,8 @@ package io.quorate.tools.shell;
 import io.quorate.cql.parser.ExpectedTokens;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.types.CqlType.Scalar;
+import io.quorate.tools.cli.TableName;
+import io.quorate.tools.copy.CopyOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;

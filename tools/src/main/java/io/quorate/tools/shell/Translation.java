@@ -1,6 +1,6 @@
 package io.quorate.tools.shell;
 
-import io.quorate.tools.CommandFailed;
+import io.quorate.tools.cli.CommandFailed;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;

@@ -1,6 +1,8 @@
 package io.quorate.tools.shell;
 
-import io.quorate.tools.CommandFailed;
+import io.quorate.tools.cli.Colour;
+import io.quorate.tools.cli.CommandFailed;
+import io.quorate.tools.cli.Screen;
 import java.time.Duration;
 import java.time.LocalTime;
 import java.time.ZoneId;

@@ -3,8 +3,8 @@ package io.quorate.tools.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.node.config.NodeConfig;
-import io.quorate.tools.LocalLogin;
 import io.quorate.tools.Quorate;
+import io.quorate.tools.cli.LocalLogin;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;

@@ -6,7 +6,7 @@ import com.sun.net.httpserver.HttpServer;
 import io.quorate.node.api.Json;
 import io.quorate.node.api.TaskAnswers.Task;
 import io.quorate.node.api.TaskAnswers.Work;
-import io.quorate.tools.AdminClient;
+import io.quorate.tools.cli.AdminClient;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;

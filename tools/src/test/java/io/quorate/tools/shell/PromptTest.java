@@ -3,6 +3,7 @@ package io.quorate.tools.shell;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.tools.cli.Colour;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.quorate.node.Patience;
 import io.quorate.node.api.NodeAnswers.InfoAnswer;
 import io.quorate.system.SharedNode;
-import io.quorate.tools.AdminClient;
+import io.quorate.tools.cli.AdminClient;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;

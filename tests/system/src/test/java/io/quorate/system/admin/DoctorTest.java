@@ -8,7 +8,7 @@ import io.quorate.node.api.OverviewAnswers.SeenProblem;
 import io.quorate.system.Clients;
 import io.quorate.system.InProcessNode;
 import io.quorate.system.Subnet;
-import io.quorate.tools.AdminClient;
+import io.quorate.tools.cli.AdminClient;
 import io.quorate.tools.cluster.InstalledNode;
 import java.io.IOException;
 import java.nio.file.Files;

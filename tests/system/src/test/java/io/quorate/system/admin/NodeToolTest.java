@@ -13,7 +13,7 @@ import io.quorate.system.Clients;
 import io.quorate.system.InProcessNode;
 import io.quorate.system.JsonValue;
 import io.quorate.system.Subnet;
-import io.quorate.tools.AdminClient;
+import io.quorate.tools.cli.AdminClient;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

@@ -13,7 +13,7 @@ import io.quorate.system.Clients;
 import io.quorate.system.InProcessNode;
 import io.quorate.system.Subnet;
 import io.quorate.system.TestCluster;
-import io.quorate.tools.AdminClient;
+import io.quorate.tools.cli.AdminClient;
 import io.quorate.tools.nodetool.BackupLease;
 import java.io.IOException;
 import java.io.PrintWriter;

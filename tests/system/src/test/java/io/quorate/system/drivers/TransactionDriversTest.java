@@ -27,7 +27,7 @@ import io.quorate.node.Patience;
 import io.quorate.system.Clients;
 import io.quorate.system.Subnet;
 import io.quorate.system.TestCluster;
-import io.quorate.tools.ErrorText;
+import io.quorate.tools.cli.ErrorText;
 import io.quorate.tools.shell.StatementSplitter;
 import java.io.IOException;
 import java.net.InetSocketAddress;

@@ -11,7 +11,7 @@ import io.quorate.system.Clients;
 import io.quorate.system.InProcessNode;
 import io.quorate.system.Subnet;
 import io.quorate.system.size.Costs.Measure;
-import io.quorate.tools.AdminClient;
+import io.quorate.tools.cli.AdminClient;
 import java.lang.management.ManagementFactory;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;

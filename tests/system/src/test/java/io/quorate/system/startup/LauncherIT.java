@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.quorate.node.Patience;
 import io.quorate.system.Subnet;
-import io.quorate.tools.AdminClient;
-import io.quorate.tools.CommandFailed;
+import io.quorate.tools.cli.AdminClient;
+import io.quorate.tools.cli.CommandFailed;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

@@ -6,6 +6,7 @@ import io.quorate.node.Patience;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.system.Clients;
 import io.quorate.system.SharedNode;
+import io.quorate.tools.cli.Screen;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;

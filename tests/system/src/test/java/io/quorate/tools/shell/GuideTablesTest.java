@@ -7,6 +7,8 @@ import io.quorate.node.access.AuditEvent;
 import io.quorate.node.history.EventKind;
 import io.quorate.system.Clients;
 import io.quorate.tools.Quorate;
+import io.quorate.tools.copy.CopyOption;
+import io.quorate.tools.copy.CsvFormat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

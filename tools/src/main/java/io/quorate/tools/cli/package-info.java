@@ -1,0 +1,23 @@
+/**
+ * The failures, formats and connections that all commands share. This package has no command.
+ *
+ * <ul>
+ *   <li>{@link io.quorate.tools.cli.CommandFailed}: a failure with a message for the user. {@code
+ *       ErrorText} turns any exception into one line.
+ *   <li>{@link io.quorate.tools.cli.AdminClient}: the client for a node's admin interface.
+ *   <li>{@code ClientCredentials}: the login and the TLS of a connection. {@code LocalLogin}: their
+ *       files, for a cluster on this machine.
+ *   <li>{@code HostPort}, {@code TimeSpan}, {@code TableName}, {@code FileName}: parse what users
+ *       type.
+ *   <li>{@code TextTable}, {@code Amounts}, {@code ResultPrinter}: format tables, numbers and the
+ *       rows of a result.
+ *   <li>{@code UserTerminal}: the terminal, if there is one. {@code Screen} and {@code Colour}: the
+ *       output of the shell and of {@code COPY}.
+ *   <li>{@code Pause}: sleeps until a time has passed, or the command is interrupted.
+ *   <li>{@code Launcher}: the script that starts commands and servers.
+ * </ul>
+ */
+@NullMarked
+package io.quorate.tools.cli;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,113 @@
+package io.quorate.tools.cluster;
+
+import io.quorate.environment.FileFailure;
+import io.quorate.environment.real.CertificateAuthority;
+import io.quorate.environment.real.CertifiedKey;
+import io.quorate.tools.cli.CommandFailed;
+import io.quorate.tools.cli.TextTable;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.LocalDate;
+import java.time.ZoneOffset;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.regex.Pattern;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+
+/** {@code quorate certificates}. */
+@Command(
+    name = "certificates",
+    sortOptions = false,
+    description = {
+      "Makes a certificate authority, and certificates for nodes and clients.",
+      "If the directory already has an authority, that one issues them. So run the command again to"
+          + " add or renew certificates."
+    })
+public final class CertificatesCommand implements Callable<Integer> {
+  private static final int MAX_DAYS = 3_650;
+  private static final Pattern HOSTS = Pattern.compile("[\\w*.:-]+(,[\\w*.:-]+)*");
+  private static final Pattern IDENTITY = Pattern.compile("\\w[\\w.:/@-]*");
+
+  @Option(names = "--dir", description = "directory for the files (default: ${DEFAULT-VALUE})")
+  private Path dir = Path.of("certificates");
+
+  @Option(
+      names = "--node",
+      paramLabel = "HOST[,HOST...]",
+      description =
+          "the addresses and names of one node; may be repeated (default without --client: three"
+              + " nodes, 127.0.0.1 to 127.0.0.3)")
+  private List<String> nodes = new ArrayList<>();
+
+  @Option(
+      names = "--client",
+      paramLabel = "NAME",
+      description = "the name of a client, or a URI such as spiffe://shop/web; may be repeated")
+  private List<String> clients = new ArrayList<>();
+
+  @Option(names = "--days", description = "how long they are valid (default: ${DEFAULT-VALUE})")
+  private int days = 365;
+
+  @Spec private CommandSpec spec = CommandSpec.create();
+
+  @Override
+  public Integer call() {
+    if (nodes.isEmpty() && clients.isEmpty()) {
+      nodes = List.of("127.0.0.1,localhost", "127.0.0.2", "127.0.0.3");
+    }
+    require(days >= 1 && days <= MAX_DAYS, "--days takes 1 to " + MAX_DAYS);
+    for (String node : nodes) {
+      require(
+          HOSTS.matcher(node).matches(), "--node takes addresses and names, not '" + node + "'");
+    }
+    for (String client : clients) {
+      require(IDENTITY.matcher(client).matches(), "--client takes a name, not '" + client + "'");
+    }
+    try {
+      issue(spec.commandLine().getOut());
+    } catch (IOException e) {
+      throw new CommandFailed(FileFailure.describe(e), e);
+    }
+    return 0;
+  }
+
+  private void require(boolean isValid, String message) {
+    if (!isValid) {
+      throw new ParameterException(spec.commandLine(), message);
+    }
+  }
+
+  private void issue(PrintWriter out) throws IOException {
+    boolean isNew = !Files.exists(dir.resolve("ca.crt"));
+    CertificateAuthority authority = CertificateAuthority.in(dir);
+    Duration validity = Duration.ofDays(days);
+    TextTable table = new TextTable("certificate", "key", "for", "valid until");
+    for (String node : nodes) {
+      List<String> hosts = List.of(node.split(",", -1));
+      write(table, "node-" + hosts.getFirst(), node, authority.node(hosts, validity));
+    }
+    for (String client : clients) {
+      write(table, "client-" + client, client, authority.client(client, validity));
+    }
+    out.println((isNew ? "new authority: " : "authority: ") + dir.resolve("ca.crt"));
+    out.print(table);
+    out.flush();
+  }
+
+  private void write(TextTable table, String name, String owner, CertifiedKey issued)
+      throws IOException {
+    String file = name.replaceAll("[^\\w.-]+", "_");
+    issued.write(dir, file);
+    LocalDate end =
+        LocalDate.ofInstant(issued.certificate().getNotAfter().toInstant(), ZoneOffset.UTC);
+    table.row(file + ".crt", file + ".key", owner, end);
+  }
+}

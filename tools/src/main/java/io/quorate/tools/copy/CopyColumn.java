@@ -1,0 +1,109 @@
+package io.quorate.tools.copy;
+
+import io.quorate.client.Row;
+import io.quorate.client.Session;
+import io.quorate.client.Statement;
+import io.quorate.protocol.ConsistencyLevel;
+import io.quorate.protocol.types.Identifiers;
+import io.quorate.tools.cli.CommandFailed;
+import io.quorate.tools.cli.TableName;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+
+/** A column of a table that is copied. */
+record CopyColumn(String name, Kind kind, boolean isCounter) {
+  /** The kinds of columns, in the order of files. */
+  enum Kind {
+    PARTITION_KEY,
+    CLUSTERING,
+    STATIC,
+    REGULAR,
+
+    /** A column of a file that is not imported. */
+    SKIPPED
+  }
+
+  /**
+   * Returns the columns of a table, in the order that files of cqlsh have by default: the partition
+   * key, the clustering columns, and the others by name.
+   */
+  static List<CopyColumn> of(TableName table, Session session) {
+    String query =
+        String.format(
+            Locale.ROOT,
+            "SELECT column_name, kind, position, type FROM system_schema.columns"
+                + " WHERE keyspace_name = '%s' AND table_name = '%s'",
+            table.keyspace().replace("'", "''"),
+            table.table().replace("'", "''"));
+    List<Row> rows = new ArrayList<>();
+    session.execute(Statement.of(query).withConsistency(ConsistencyLevel.ONE)).forEach(rows::add);
+    if (rows.isEmpty()) {
+      throw new CommandFailed("there is no table " + table);
+    }
+    rows.sort(
+        Comparator.<Row, Kind>comparing(row -> isKey(row) ? kind(row) : Kind.REGULAR)
+            .thenComparingInt(row -> isKey(row) ? row.getInt("position") : 0)
+            .thenComparing(row -> text(row, "column_name")));
+    return rows.stream()
+        .map(row ->
+            new CopyColumn(
+                text(row, "column_name"), kind(row), text(row, "type").equals("counter")))
+        .toList();
+  }
+
+  private static Kind kind(Row row) {
+    return Kind.valueOf(text(row, "kind").toUpperCase(Locale.ROOT));
+  }
+
+  private static boolean isKey(Row row) {
+    return kind(row).compareTo(Kind.CLUSTERING) <= 0;
+  }
+
+  private static String text(Row row, String column) {
+    return String.valueOf(row.value(column));
+  }
+
+  /**
+   * Chooses columns by name.
+   *
+   * @param names all columns if this is empty
+   * @param skipped the names that are not imported. The table need not have them
+   */
+  static List<CopyColumn> choose(
+      List<CopyColumn> columns, List<String> names, List<String> skipped) {
+    Map<String, CopyColumn> byName = new LinkedHashMap<>();
+    columns.forEach(column -> byName.put(column.name(), column));
+    List<String> wanted = names.isEmpty() ? List.copyOf(byName.keySet()) : names;
+    for (String name : skipped) {
+      if (!wanted.contains(name)) {
+        throw new CommandFailed("SKIPCOLS names " + name + ", which is no column of the file");
+      }
+      byName.put(name, new CopyColumn(name, Kind.SKIPPED, false));
+    }
+    List<CopyColumn> chosen = new ArrayList<>();
+    for (String name : wanted) {
+      CopyColumn column = byName.get(name);
+      if (column == null) {
+        throw new CommandFailed("the table has no column " + name);
+      }
+      chosen.add(column);
+    }
+    if (chosen.stream().allMatch(column -> column.kind() == Kind.SKIPPED)) {
+      throw new CommandFailed("SKIPCOLS leaves no column to import");
+    }
+    return chosen;
+  }
+
+  boolean isKey() {
+    return kind == Kind.PARTITION_KEY || kind == Kind.CLUSTERING;
+  }
+
+  /** Returns the name as CQL text. */
+  String cql() {
+    return Identifiers.quoteIfNeeded(name);
+  }
+}

@@ -1,0 +1,111 @@
+package io.quorate.tools.sim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import com.fasterxml.jackson.jr.ob.JSON;
+import io.quorate.node.api.Json;
+import io.quorate.simulation.Scenario;
+import io.quorate.tools.Quorate;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+import org.slf4j.LoggerFactory;
+
+/**
+ * If this breaks, nobody can search for faults, measure a large cluster, or read the figures in a
+ * script.
+ */
+class SimCommandTest {
+  private final StringWriter out = new StringWriter();
+  private final StringWriter err = new StringWriter();
+
+  private int sim(String options) {
+    Logger log = (Logger) LoggerFactory.getLogger("io.quorate");
+    Level level = log.getLevel();
+    try {
+      return Quorate.commandLine()
+          .setOut(new PrintWriter(out))
+          .setErr(new PrintWriter(err))
+          .execute(("sim --seed 2 " + options).split(" "));
+    } finally {
+      log.setLevel(level);
+    }
+  }
+
+  @Test
+  void theCostsOfANodeArePrintedAsJsonAndTheProgressApart() throws IOException {
+    assertThat(sim("--nodes 5 -o JSON")).isZero();
+
+    assertThat(JSON.std.mapFrom(out.toString()))
+        .containsEntry("ok", true)
+        .containsEntry("nodes", 5)
+        .containsKeys("heap_bytes", "idle", "add_ten_nodes");
+    assertThat(err.toString()).contains("add ten nodes");
+  }
+
+  @Test
+  void tooFewNodesAndAScenarioAreRefused() {
+    assertThat(sim("--nodes 4")).isEqualTo(1);
+    assertThat(sim("--nodes 5 --scenario STEADY")).isEqualTo(1);
+
+    assertThat(err.toString()).contains("--nodes must be at least 5", "cannot be combined");
+  }
+
+  @Test
+  void aSearchEndsWithItsTable() throws IOException {
+    assertThat(sim("--scenario STEADY --seconds 1 --faults CUTS:1 -o JSON")).isZero();
+
+    SimSearch.Summary summary = Json.read(out.toString(), SimSearch.Summary.class);
+    assertThat(summary.total().seeds()).isPositive();
+    assertThat(summary.table()).contains("seeds a minute", "STEADY");
+  }
+
+  @Test
+  void aSearchGoesOnAfterAFailure() throws InterruptedException {
+    SimSearch search = new SimSearch(List.of(Scenario.values()), 7, 3, Long.MAX_VALUE);
+
+    SimSearch.Summary summary = search.run(2, SimSearch.HANG, (scenario, seed) -> seed != 7);
+
+    assertThat(summary.scenarios())
+        .hasSize(11)
+        .allMatch(line -> line.seeds() == 3 && line.failures() == 1);
+  }
+
+  @Test
+  void aSeedThatHangsIsNamed() {
+    SimSearch search = new SimSearch(List.of(Scenario.STEADY), 7, 1, Long.MAX_VALUE);
+    CompletableFuture<Boolean> end = new CompletableFuture<>();
+
+    assertThatThrownBy(() -> search.run(1, Duration.ZERO, (scenario, seed) -> end.join()))
+        .hasMessageContainingAll("does not end; repeat:", "sim --seed 7 --scenario STEADY");
+    end.complete(true);
+  }
+
+  @Test
+  void aSeedThatFillsTheHeapIsNamed() {
+    SimSearch search = new SimSearch(List.of(Scenario.STEADY), 7, 1, Long.MAX_VALUE);
+    SimSearch.Trial fills =
+        (scenario, seed) -> {
+          throw new OutOfMemoryError();
+        };
+
+    assertThatThrownBy(() -> search.run(1, SimSearch.HANG, fills))
+        .hasMessageContainingAll("filled the heap", "sim --seed 7 --scenario STEADY");
+  }
+
+  @Test
+  void unknownNamesAndAnEmptySearchAreRefused() {
+    assertThat(sim("--scenario CALM")).isEqualTo(1);
+    assertThat(sim("--faults CUTS,RAIN")).isEqualTo(1);
+    assertThat(sim("--runs 0")).isEqualTo(1);
+
+    assertThat(err.toString()).contains("SWARM, ALL", "'RAIN' is no fault", "at least 1");
+  }
+}
