@@ -72,7 +72,13 @@
                   <formats><format>zip</format></formats>
                   <includeBaseDirectory>false</includeBaseDirectory>
                   <dependencySets>
-                    <dependencySet><scope>runtime</scope><fileMode>0644</fileMode></dependencySet>
+                    <dependencySet>
+                      <scope>runtime</scope>
+                      <fileMode>0644</fileMode>
+                      <!-- An embedded node has no settings, so it never makes a backup to S3. -->
+                      <excludes><exclude>software.amazon.awssdk:*</exclude></excludes>
+                      <useTransitiveFiltering>true</useTransitiveFiltering>
+                    </dependencySet>
                   </dependencySets>
                 </assembly>
               </inlineDescriptors>

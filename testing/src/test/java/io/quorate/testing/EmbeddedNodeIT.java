@@ -6,10 +6,15 @@ import static org.awaitility.Awaitility.await;
 
 import io.quorate.client.ConnectionError;
 import io.quorate.client.Session;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipInputStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -43,6 +48,26 @@ class EmbeddedNodeIT {
     } finally {
       server.destroyForcibly();
     }
+  }
+
+  /** The SDK is a fifth of what each application would download, and no embedded node uses it. */
+  @Test
+  void theServerComesWithoutTheAwsSdk() throws IOException {
+    List<String> classes = new ArrayList<>();
+    try (ZipInputStream server =
+        new ZipInputStream(EmbeddedNode.class.getResourceAsStream("server.zip"))) {
+      while (server.getNextEntry() != null) {
+        try (ZipInputStream jar =
+            new ZipInputStream(new ByteArrayInputStream(server.readAllBytes()))) {
+          for (ZipEntry entry = jar.getNextEntry(); entry != null; entry = jar.getNextEntry()) {
+            classes.add(entry.getName());
+          }
+        }
+      }
+    }
+    assertThat(classes).contains("io/quorate/node/Node.class");
+    assertThat(classes.stream().filter(name -> name.startsWith("software/amazon/")).findAny())
+        .isEmpty();
   }
 
   @Test
