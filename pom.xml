@@ -25,14 +25,14 @@
     <module>cql</module>
     <module>client</module>
     <module>migrate</module>
-    <module>cassandra-reader</module>
+    <module>migrate/cassandra-reader</module>
     <module>node</module>
     <module>simulation</module>
     <module>testing</module>
     <module>tools</module>
     <module>tests/system</module>
     <module>tests/fuzz</module>
-    <module>report</module>
+    <module>tests/report</module>
   </modules>
 
   <properties>
@@ -435,7 +435,7 @@
     </profile>
 
     <profile>
-      <!-- Writes report/target/coverage. .ci/soak uses it. -->
+      <!-- Writes tests/report/target/coverage. .ci/soak uses it. -->
       <id>coverage</id>
       <build>
         <plugins>

@@ -1,7 +1,7 @@
 version: 2
 updates:
   - package-ecosystem: maven
-    directories: [/, /applications]
+    directories: [/, /tests/applications]
     schedule:
       interval: weekly
     groups:
@@ -12,7 +12,7 @@ updates:
       - dependency-name: org.codehaus.mojo:exec-maven-plugin
         versions: ["[3.7,)"]
   - package-ecosystem: npm
-    directory: /applications/express-cassandra
+    directory: /tests/applications/express-cassandra
     schedule:
       interval: monthly
   - package-ecosystem: github-actions

@@ -198,7 +198,7 @@ void licences(Map<String, String> entries, Path home, Path ofTesting) throws IOE
 
 /** Writes the licences and the SBOM of the reader, which has an archive of its own. */
 void reader(Path home) throws IOException {
-  Map<String, Object> sbom = JSON.std.mapFrom(new File("cassandra-reader/target/bom.json"));
+  Map<String, Object> sbom = JSON.std.mapFrom(new File("migrate/cassandra-reader/target/bom.json"));
   try (Stream<Path> jars = Files.list(home.resolve("lib"))) {
     licences(
         entries(objects(sbom.get("components")), home.resolve("lib")),

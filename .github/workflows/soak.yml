@@ -42,4 +42,4 @@ jobs:
           path: |
             target/soak
             target/fuzz/*/findings
-            report/target/coverage
+            tests/report/target/coverage

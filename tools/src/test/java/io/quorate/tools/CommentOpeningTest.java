@@ -41,7 +41,7 @@ class CommentOpeningTest {
   void fewCommentsStartWithAQuestionWord() throws IOException {
     Map<String, Long> tooMany = new TreeMap<>();
     for (Path sources : mainSources()) {
-      String module = sources.getName(1).toString();
+      String module = sources.subpath(1, sources.getNameCount() - 3).toString();
       List<String> words = new ArrayList<>();
       try (Stream<Path> files = Files.walk(sources)) {
         for (Path file : files.filter(file -> file.toString().endsWith(".java")).toList()) {
@@ -83,16 +83,17 @@ class CommentOpeningTest {
         .containsExactly("Whose", "What", "Those", "Whether", "Who", "Whom", "Plain");
   }
 
-  private static List<Path> mainSources() throws IOException {
-    try (Stream<Path> modules = Files.list(Path.of(".."))) {
-      List<Path> sources =
-          modules
-              .map(module -> module.resolve("src/main/java"))
-              .filter(Files::isDirectory)
-              .toList();
-      assertThat(sources).as("modules with sources").hasSizeGreaterThan(10);
-      return sources;
-    }
+  /** Returns the directory with the main sources of each module. */
+  static List<Path> mainSources() throws IOException {
+    List<Path> sources =
+        Pattern.compile("<module>(.*?)<")
+            .matcher(Files.readString(Path.of("../pom.xml")))
+            .results()
+            .map(module -> Path.of("..", module.group(1), "src/main/java"))
+            .filter(Files::isDirectory)
+            .toList();
+    assertThat(sources).as("modules with sources").hasSizeGreaterThan(10);
+    return sources;
   }
 
   /** The first word of each comment. Line comments on consecutive lines are one comment. */

@@ -66,7 +66,8 @@ final class FileOptions {
   Path reader() {
     Path home = Path.of(System.getProperty("quorate.home", "."));
     Path directory = Objects.requireNonNullElse(reader, home.resolve(READER));
-    return Stream.of(directory, directory.resolve("target"))
+    Path module = reader == null ? home.resolve("migrate").resolve(READER) : reader;
+    return Stream.of(directory, module.resolve("target"))
         .filter(each -> Files.isDirectory(each.resolve("lib")))
         .findFirst()
         .orElseThrow(() ->

@@ -48,7 +48,7 @@ final class CassandraFiles {
         home.resolve("classes"),
         Path.of(main.getProtectionDomain().getCodeSource().getLocation().toURI()));
     Files.createSymbolicLink(
-        home.resolve("lib"), Path.of("../../cassandra-reader/target/lib").toRealPath());
+        home.resolve("lib"), Path.of("../../migrate/cassandra-reader/target/lib").toRealPath());
     return home;
   }
 }

@@ -309,7 +309,9 @@ class CassandraMigrationTest {
         CassandraFiles.snapshot(System.getProperty("migration.jmx", "7199"), tag, KEYSPACES);
     return " --files %s --snapshot %s --reader %s"
         .formatted(
-            directory, tag, System.getProperty("migration.reader", "../../cassandra-reader"));
+            directory,
+            tag,
+            System.getProperty("migration.reader", "../../migrate/cassandra-reader"));
   }
 
   private Path passwordFile(Cluster cluster) throws IOException {

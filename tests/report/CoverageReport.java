@@ -13,14 +13,14 @@ import org.jacoco.core.tools.ExecFileLoader;
 void main() throws IOException {
   long missed = 0;
   long covered = 0;
-  List<String> rows = Files.readAllLines(Path.of("report/target/coverage/jacoco.csv"));
+  List<String> rows = Files.readAllLines(Path.of("tests/report/target/coverage/jacoco.csv"));
   List<String> columns = List.of(rows.removeFirst().split(","));
   for (String row : rows) {
     missed += Long.parseLong(row.split(",")[columns.indexOf("LINE_MISSED")]);
     covered += Long.parseLong(row.split(",")[columns.indexOf("LINE_COVERED")]);
   }
   System.out.printf(
-      "coverage: %.1f %% of %d lines (report/target/coverage/index.html)%n",
+      "coverage: %.1f %% of %d lines (tests/report/target/coverage/index.html)%n",
       100.0 * covered / (covered + missed), covered + missed);
 
   Matcher modules = Pattern.compile("<module>(.*?)<").matcher(Files.readString(Path.of("pom.xml")));

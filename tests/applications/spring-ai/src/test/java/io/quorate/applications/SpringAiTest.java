@@ -105,7 +105,10 @@ class SpringAiTest {
     filled.add(IntStream.range(0, DOCUMENTS).mapToObj(SpringAiTest::document).toList());
     // Cassandra refuses searches until its indexes are built.
     SearchRequest any = near("0").filterExpression("colour == 'red' && year > 0").build();
-    await().atMost(Duration.ofMinutes(1)).ignoreExceptions().until(() -> !texts(filled, any).isEmpty());
+    await()
+        .atMost(Duration.ofMinutes(1))
+        .ignoreExceptions()
+        .until(() -> !texts(filled, any).isEmpty());
     return filled;
   }
 

@@ -7,6 +7,7 @@
     <groupId>io.quorate</groupId>
     <artifactId>quorate</artifactId>
     <version>0.2.0-SNAPSHOT</version>
+    <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>quorate-report</artifactId>
   <packaging>pom</packaging>
@@ -57,7 +58,7 @@
               <executable>${java.command}</executable>
               <workingDirectory>${project.parent.basedir}</workingDirectory>
               <arguments>
-                <argument>report/TestReport.java</argument>
+                <argument>tests/report/TestReport.java</argument>
                 <argument>${report.build}</argument>
                 <argument>${maven.build.timestamp}</argument>
               </arguments>
@@ -106,7 +107,7 @@
                 <configuration>
                   <executable>${java.command}</executable>
                   <workingDirectory>${project.parent.basedir}</workingDirectory>
-                  <commandlineArgs>-cp %classpath report/CoverageReport.java</commandlineArgs>
+                  <commandlineArgs>-cp %classpath tests/report/CoverageReport.java</commandlineArgs>
                 </configuration>
               </execution>
             </executions>
