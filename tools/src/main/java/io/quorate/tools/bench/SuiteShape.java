@@ -120,26 +120,9 @@ enum SuiteShape {
       case READ ->
           (_, random) ->
               client.send("SELECT value FROM pairs WHERE key = ?", anyKey(rows, random)).rows(1);
-      case WRITE ->
-          (_, random) ->
-              client
-                  .send(
-                      "INSERT INTO new_pairs (key, value) VALUES (?, ?)",
-                      newKey(random),
-                      value(random))
-                  .applied();
       case ROW_READ ->
           (_, random) ->
               client.send("SELECT * FROM users WHERE key = ?", anyKey(rows, random)).rows(1);
-      case ROW_INSERT ->
-          (_, random) ->
-              client
-                  .send(
-                      "INSERT INTO new_users ("
-                          + USER_COLUMNS
-                          + ") VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)",
-                      user(random.nextLong(), random))
-                  .applied();
       case LITERAL_READ ->
           (_, random) ->
               client
@@ -147,60 +130,13 @@ enum SuiteShape {
                       "SELECT name, email, city, visits FROM users WHERE key = "
                           + anyKey(rows, random))
                   .rows(1);
-      case LITERAL_INSERT -> (_, random) -> client.sendUnprepared(literalInsert(random)).applied();
       case JSON_READ ->
           (_, random) ->
               client.send("SELECT JSON * FROM users WHERE key = ?", anyKey(rows, random)).rows(1);
-      case JSON_INSERT ->
-          (_, random) -> client.send("INSERT INTO new_users JSON ?", jsonUser(random)).applied();
-      case COLLECTION ->
-          (_, random) ->
-              client
-                  .send(
-                      "UPDATE new_users SET tags = tags + ?, settings = settings + ? WHERE key = ?",
-                      Set.of(text(1, random)),
-                      Map.of(text(1, random), text(12, random)),
-                      anyKey(rows, random))
-                  .applied();
-      case DELETE ->
-          (_, random) ->
-              client.send("DELETE FROM new_pairs WHERE key = ?", newKey(random)).applied();
-      case COUNTER ->
-          (_, random) ->
-              client
-                  .send("UPDATE counters SET n = n + 1 WHERE key = ?", anyKey(rows, random))
-                  .applied();
-      case CONDITIONAL, HOT_IF ->
-          // Consecutive keys, so that the requests in flight do not contend.
-          (number, random) ->
-              client
-                  .send(
-                      "UPDATE locks SET value = ? WHERE key = ? IF EXISTS",
-                      value(random),
-                      key(this == HOT_IF ? 0 : number % loaded))
-                  .applied();
       case TXN_1 -> transaction(client, 1, (number, _) -> number % loaded);
       case TXN_2 -> transaction(client, 2, (number, part) -> (2 * number + part) % loaded);
       case TXN_10 -> transaction(client, 10, (number, part) -> (10 * number + part) % loaded);
       case HOT_TXN -> transaction(client, 2, (number, part) -> part * (1 + number % (loaded - 1)));
-      case BATCH ->
-          (_, random) ->
-              client
-                  .sendBatch(
-                      false,
-                      "INSERT INTO new_events (key, seq, value) VALUES (?, ?, ?) USING TTL 86400",
-                      events(random.nextLong(1L << 48), random))
-                  .applied();
-      case LOGGED_BATCH ->
-          (_, random) ->
-              client
-                  .sendBatch(
-                      true,
-                      "INSERT INTO new_pairs (key, value) VALUES (?, ?)",
-                      Stream.generate(() -> new Object[] {newKey(random), value(random)})
-                          .limit(3)
-                          .toList())
-                  .applied();
       case SLICE ->
           (_, random) ->
               client
@@ -234,23 +170,9 @@ enum SuiteShape {
                   .count(PARTITION_ROWS);
       case INDEX -> byTag(client, "SELECT key, value FROM tagged WHERE tag = ?", rows);
       case VIEW_READ -> byTag(client, "SELECT key, value FROM viewed_by_tag WHERE tag = ?", rows);
-      case VIEW_WRITE, NO_VIEW_WRITE -> {
-        String insert = "INSERT INTO " + table + " (key, tag, value) VALUES (?, ?, ?)";
-        yield (_, random) ->
-            client.send(insert, newKey(random), random.nextLong(rows), value(random)).applied();
-      }
       case LARGE_READ ->
           (_, random) ->
               client.send("SELECT value FROM files WHERE key = ?", anyKey(loaded, random)).rows(1);
-      case LARGE_WRITE ->
-          // Overwrites, so that repeated runs do not fill the disk.
-          (_, random) ->
-              client
-                  .send(
-                      "INSERT INTO new_files (key, value) VALUES (?, ?)",
-                      anyKey(rows / 10, random),
-                      bytes(FILE_BYTES, random))
-                  .applied();
       case SCAN -> (_, _) -> client.send("SELECT key, name, visits, score FROM users").rows(rows);
       case SCAN_FILTER ->
           (_, random) ->
@@ -266,6 +188,106 @@ enum SuiteShape {
       case YCSB_D -> mix(95, ycsb::readLatest, ycsb::insert);
       case YCSB_E -> mix(95, ycsb::scan, ycsb::insert);
       case YCSB_F -> mix(50, ycsb::read, ycsb::readModifyWrite);
+      case WRITE,
+          ROW_INSERT,
+          LITERAL_INSERT,
+          JSON_INSERT,
+          COLLECTION,
+          DELETE,
+          COUNTER,
+          CONDITIONAL,
+          HOT_IF,
+          BATCH,
+          LOGGED_BATCH,
+          VIEW_WRITE,
+          NO_VIEW_WRITE,
+          LARGE_WRITE ->
+          writes(client, rows);
+    };
+  }
+
+  private LoadGenerator.Source writes(ApacheClient client, long rows) {
+    long loaded = table.loads(rows);
+    return switch (this) {
+      case WRITE ->
+          (_, random) ->
+              client
+                  .send(
+                      "INSERT INTO new_pairs (key, value) VALUES (?, ?)",
+                      newKey(random),
+                      value(random))
+                  .applied();
+      case ROW_INSERT ->
+          (_, random) ->
+              client
+                  .send(
+                      "INSERT INTO new_users ("
+                          + USER_COLUMNS
+                          + ") VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)",
+                      user(random.nextLong(), random))
+                  .applied();
+      case LITERAL_INSERT -> (_, random) -> client.sendUnprepared(literalInsert(random)).applied();
+      case JSON_INSERT ->
+          (_, random) -> client.send("INSERT INTO new_users JSON ?", jsonUser(random)).applied();
+      case COLLECTION ->
+          (_, random) ->
+              client
+                  .send(
+                      "UPDATE new_users SET tags = tags + ?, settings = settings + ? WHERE key = ?",
+                      Set.of(text(1, random)),
+                      Map.of(text(1, random), text(12, random)),
+                      anyKey(rows, random))
+                  .applied();
+      case DELETE ->
+          (_, random) ->
+              client.send("DELETE FROM new_pairs WHERE key = ?", newKey(random)).applied();
+      case COUNTER ->
+          (_, random) ->
+              client
+                  .send("UPDATE counters SET n = n + 1 WHERE key = ?", anyKey(rows, random))
+                  .applied();
+      case CONDITIONAL, HOT_IF ->
+          // Consecutive keys, so that the requests in flight do not contend.
+          (number, random) ->
+              client
+                  .send(
+                      "UPDATE locks SET value = ? WHERE key = ? IF EXISTS",
+                      value(random),
+                      key(this == HOT_IF ? 0 : number % loaded))
+                  .applied();
+      case BATCH ->
+          (_, random) ->
+              client
+                  .sendBatch(
+                      false,
+                      "INSERT INTO new_events (key, seq, value) VALUES (?, ?, ?) USING TTL 86400",
+                      events(random.nextLong(1L << 48), random))
+                  .applied();
+      case LOGGED_BATCH ->
+          (_, random) ->
+              client
+                  .sendBatch(
+                      true,
+                      "INSERT INTO new_pairs (key, value) VALUES (?, ?)",
+                      Stream.generate(() -> new Object[] {newKey(random), value(random)})
+                          .limit(3)
+                          .toList())
+                  .applied();
+      case VIEW_WRITE, NO_VIEW_WRITE -> {
+        String insert = "INSERT INTO " + table + " (key, tag, value) VALUES (?, ?, ?)";
+        yield (_, random) ->
+            client.send(insert, newKey(random), random.nextLong(rows), value(random)).applied();
+      }
+      case LARGE_WRITE ->
+          // Overwrites, so that repeated runs do not fill the disk.
+          (_, random) ->
+              client
+                  .send(
+                      "INSERT INTO new_files (key, value) VALUES (?, ?)",
+                      anyKey(rows / 10, random),
+                      bytes(FILE_BYTES, random))
+                  .applied();
+      default -> throw new IllegalStateException(this + " is not a write");
     };
   }
 
