@@ -39,6 +39,23 @@ public final class Metrics {
     this.parts = parts;
     this.node = parts.core();
     this.environment = environment;
+    clusterMetrics();
+    replicationMetrics();
+    nodeMetrics();
+    backupMetrics();
+    transactionMetrics(problems);
+    diskMetrics();
+    taskMetrics();
+    gauge("quorate.heap.used.bytes", "Used part of the Java heap", n -> usedHeap());
+    ProcessMetrics.addTo(registry, parts.watch());
+    registry
+        .getPrometheusRegistry()
+        .register(new RequestMetrics(parts.clients().server().shardStats()));
+    registry.getPrometheusRegistry().register(new TableMetrics(node));
+    registry.getPrometheusRegistry().register(new ProblemMetrics(problems));
+  }
+
+  private void clusterMetrics() {
     gauge(
         "quorate.ready",
         "1 if the node serves clients, otherwise 0",
@@ -74,6 +91,9 @@ public final class Metrics {
         "quorate.raft.leader.changes",
         "Changes of the Raft leader since the start",
         n -> raft(n).leaderChanges());
+  }
+
+  private void replicationMetrics() {
     counter("quorate.hints.stored", "Hints stored", _ -> hints().stored());
     counter("quorate.hints.delivered", "Hints delivered", _ -> hints().delivered());
     counter(
@@ -117,6 +137,9 @@ public final class Metrics {
         "quorate.reads.repairs",
         "Mutations sent to outdated replicas by read repair",
         _ -> parts.data().coordinator().readRepairs());
+  }
+
+  private void nodeMetrics() {
     counter(
         "quorate.messages.dropped",
         "Messages dropped, because a node was unreachable or too slow",
@@ -182,6 +205,9 @@ public final class Metrics {
           .description("Rows that this node has written to test the cluster, by the result")
           .register(registry);
     }
+  }
+
+  private void backupMetrics() {
     gauge(
         "quorate.backup.timestamp.seconds",
         "Time of the last complete backup since the Unix epoch; 0 if there was none",
@@ -206,8 +232,9 @@ public final class Metrics {
         "quorate.restore.drill.timestamp.seconds",
         "Time of the last successful 'drill restore' since the Unix epoch; 0 if there was none",
         n -> n.metadata().backups().drilledMillis() / 1_000.0);
-    transactionMetrics(problems);
-    diskMetrics();
+  }
+
+  private void taskMetrics() {
     gauge(
         "quorate.tasks.running",
         "Background tasks that are running or waiting",
@@ -222,13 +249,6 @@ public final class Metrics {
         "quorate.compactions.written.bytes",
         "Bytes written by compactions",
         n -> stats(n).writtenBytes());
-    gauge("quorate.heap.used.bytes", "Used part of the Java heap", n -> usedHeap());
-    ProcessMetrics.addTo(registry, parts.watch());
-    registry
-        .getPrometheusRegistry()
-        .register(new RequestMetrics(parts.clients().server().shardStats()));
-    registry.getPrometheusRegistry().register(new TableMetrics(node));
-    registry.getPrometheusRegistry().register(new ProblemMetrics(problems));
   }
 
   private void transactionMetrics(ProblemWatch watch) {
