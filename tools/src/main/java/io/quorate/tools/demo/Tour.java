@@ -295,9 +295,14 @@ final class Tour implements AutoCloseable {
   }
 
   /** The result of a request; {@code error} is null if it succeeded. */
-  private record Outcome(@Nullable RequestError error, String text) {}
+  record Outcome(@Nullable RequestError error, String text) {
+    @Override
+    public String toString() {
+      return text;
+    }
+  }
 
-  private static Outcome attempt(Runnable request) {
+  static Outcome attempt(Runnable request) {
     try {
       request.run();
       return new Outcome(null, "done");
