@@ -1,8 +1,24 @@
 package io.quorate.tools.cli;
 
+import java.util.function.BooleanSupplier;
+
 /** Lets a command sleep. An interrupt ends the command with a message. */
 public final class Pause {
+  private static final long POLL_MILLIS = 50;
+
   private Pause() {}
+
+  /** Polls a condition. Returns false if it has not held within the time limit. */
+  public static boolean until(long limitNanos, BooleanSupplier condition) {
+    long deadline = System.nanoTime() + limitNanos;
+    while (System.nanoTime() - deadline < 0) {
+      if (condition.getAsBoolean()) {
+        return true;
+      }
+      millis(POLL_MILLIS);
+    }
+    return false;
+  }
 
   public static void millis(long millis) {
     millis(millis, "interrupted");

@@ -13,7 +13,8 @@
  *       rows of a result.
  *   <li>{@code UserTerminal}: the terminal, if there is one. {@code Screen} and {@code Colour}: the
  *       output of the shell and of {@code COPY}.
- *   <li>{@code Pause}: sleeps until a time has passed, or the command is interrupted.
+ *   <li>{@code OutputOption}: chooses between a table and JSON.
+ *   <li>{@code Pause}: sleeps for a time, or until a condition holds.
  *   <li>{@code Launcher}: the script that starts commands and servers.
  * </ul>
  */

@@ -6,6 +6,7 @@ import io.quorate.environment.real.CertificateAuthority;
 import io.quorate.environment.real.PrivateFiles;
 import io.quorate.node.api.Json;
 import io.quorate.tools.cli.CommandFailed;
+import io.quorate.tools.cli.OutputOption;
 import io.quorate.tools.cli.TextTable;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -27,6 +28,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
@@ -69,11 +71,6 @@ public final class InitCommand implements Callable<Integer> {
   private static final int MAX_CREDENTIALS_BYTES = 64 << 10;
   private static final String CREDENTIALS = "s3-credentials";
 
-  private enum Output {
-    TABLE,
-    JSON
-  }
-
   @Parameters(
       index = "0",
       paramLabel = "NAME",
@@ -114,10 +111,7 @@ public final class InitCommand implements Callable<Integer> {
   @Option(names = "--dir", description = "the new directory for the files (default: NAME)")
   private @Nullable Path dir;
 
-  @Option(
-      names = {"-o", "--output"},
-      description = "${COMPLETION-CANDIDATES} (default: ${DEFAULT-VALUE})")
-  private Output output = Output.TABLE;
+  @Mixin private OutputOption output = new OutputOption();
 
   @Spec private CommandSpec spec = CommandSpec.create();
 
@@ -340,7 +334,7 @@ public final class InitCommand implements Callable<Integer> {
                     directory.resolve(server.fileName()).toString()))
             .toList();
     PrintWriter out = spec.commandLine().getOut();
-    if (output == Output.JSON) {
+    if (output.isJson()) {
       out.println(Json.write(new Written(directory.toString(), written)));
     } else {
       TextTable table = new TextTable("server", "rack", "seed", "files for /etc/quorate");

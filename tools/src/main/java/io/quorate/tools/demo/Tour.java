@@ -243,7 +243,7 @@ final class Tour implements AutoCloseable {
       output.print("node 3 has also missed a deletion and a change; this takes up to a minute");
       long begin = System.nanoTime();
       boolean equal =
-          await(
+          Pause.until(
               REPAIR_NANOS,
               () ->
                   text(asked, ConsistencyLevel.ONE, deleted) == null
@@ -328,18 +328,7 @@ final class Tour implements AutoCloseable {
   }
 
   private static boolean await(BooleanSupplier condition) {
-    return await(WAIT_NANOS, condition);
-  }
-
-  private static boolean await(long nanos, BooleanSupplier condition) {
-    long deadline = System.nanoTime() + nanos;
-    while (System.nanoTime() - deadline < 0) {
-      if (condition.getAsBoolean()) {
-        return true;
-      }
-      Pause.millis(100);
-    }
-    return false;
+    return Pause.until(WAIT_NANOS, condition);
   }
 
   @Override

@@ -5,6 +5,7 @@ import io.quorate.client.RequestError;
 import io.quorate.node.api.Json;
 import io.quorate.tools.cli.CommandFailed;
 import io.quorate.tools.cli.ErrorText;
+import io.quorate.tools.cli.OutputOption;
 import io.quorate.tools.cli.TextTable;
 import io.quorate.tools.cluster.LocalCluster;
 import io.quorate.tools.cluster.SteadyLoad;
@@ -20,6 +21,7 @@ import java.util.Locale;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
@@ -41,11 +43,6 @@ import picocli.CommandLine.Spec;
       "'drill restore' tries a backup instead."
     })
 public final class DrillCommand implements Callable<Integer> {
-  private enum Output {
-    TABLE,
-    JSON
-  }
-
   @Parameters(
       arity = "0..1",
       paramLabel = "DRILL",
@@ -86,10 +83,7 @@ public final class DrillCommand implements Callable<Integer> {
   @Option(names = "--heap", description = "largest heap of a node (default: ${DEFAULT-VALUE})")
   private String heap = "512m";
 
-  @Option(
-      names = {"-o", "--output"},
-      description = "${COMPLETION-CANDIDATES} (default: ${DEFAULT-VALUE})")
-  private Output output = Output.TABLE;
+  @Mixin private OutputOption output = new OutputOption();
 
   @Spec private CommandSpec spec = CommandSpec.create();
 
@@ -101,7 +95,7 @@ public final class DrillCommand implements Callable<Integer> {
       reports.add(run(drill));
     }
     PrintWriter out = spec.commandLine().getOut();
-    if (output == Output.JSON) {
+    if (output.isJson()) {
       out.println(Json.write(reports.stream().map(Report::json).toList()));
     } else if (reports.size() > 1) {
       out.println();
@@ -159,7 +153,7 @@ public final class DrillCommand implements Callable<Integer> {
 
   private Report run(Drill drill) throws IOException {
     PrintWriter out =
-        output == Output.JSON ? new PrintWriter(Writer.nullWriter()) : spec.commandLine().getOut();
+        output.isJson() ? new PrintWriter(Writer.nullWriter()) : spec.commandLine().getOut();
     Report report = new Report(drill.name(), out);
     out.println();
     out.println(drill.name() + ": " + drill.title());

@@ -24,6 +24,7 @@ import io.quorate.tools.cli.Amounts;
 import io.quorate.tools.cli.ClientCredentials;
 import io.quorate.tools.cli.CommandFailed;
 import io.quorate.tools.cli.HostPort;
+import io.quorate.tools.cli.OutputOption;
 import io.quorate.tools.cli.TextTable;
 import io.quorate.tools.cli.TimeSpan;
 import io.quorate.tools.cluster.Contact;
@@ -79,11 +80,6 @@ final class RestoreDrillCommand implements Callable<Integer> {
 
   private static final int ADMIN_PORT = 7080;
 
-  private enum Output {
-    TABLE,
-    JSON
-  }
-
   @Parameters(
       arity = "0..1",
       paramLabel = "HOST",
@@ -133,10 +129,7 @@ final class RestoreDrillCommand implements Callable<Integer> {
   @Option(names = "--address", description = "address of the new node (default: a free one)")
   private @Nullable String address;
 
-  @Option(
-      names = {"-o", "--output"},
-      description = "${COMPLETION-CANDIDATES} (default: ${DEFAULT-VALUE})")
-  private Output output = Output.TABLE;
+  @Mixin private OutputOption output = new OutputOption();
 
   @Mixin private ProfileOption profile = new ProfileOption();
 
@@ -446,7 +439,7 @@ final class RestoreDrillCommand implements Callable<Integer> {
     long lost = counts.values().stream().mapToLong(RowComparison.Counts::lost).sum();
     long newer = counts.values().stream().mapToLong(RowComparison.Counts::newer).sum();
     PrintWriter out = spec.commandLine().getOut();
-    if (output == Output.JSON) {
+    if (output.isJson()) {
       List<TableResult> tables = new ArrayList<>();
       counts.forEach((table, one) -> tables.add(new TableResult(table, one)));
       String created = Instant.ofEpochMilli(backup.createdMillis()).toString();

@@ -328,14 +328,7 @@ final class Stage implements AutoCloseable {
   }
 
   static boolean await(BooleanSupplier condition) {
-    long deadline = System.nanoTime() + TIMEOUT_SECONDS * 1_000_000_000L;
-    while (System.nanoTime() - deadline < 0) {
-      if (condition.getAsBoolean()) {
-        return true;
-      }
-      Pause.millis(50);
-    }
-    return false;
+    return Pause.until(TIMEOUT_SECONDS * 1_000_000_000L, condition);
   }
 
   /** Starts nodes, and waits until all nodes see each other as up. */
