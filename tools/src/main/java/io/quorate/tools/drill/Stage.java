@@ -407,7 +407,7 @@ final class Stage implements AutoCloseable {
         "elect",
         sinceNanos,
         last,
-        last.map(event -> event.subject() + " leads in " + event).orElse("nobody leads")
+        last.map(event -> event.subject() + " leads in " + event.text()).orElse("nobody leads")
             + ", known to all other nodes");
     return report.seconds("elect");
   }
