@@ -64,7 +64,10 @@ final class FileOptions {
 
   /** Returns the directory of the reader, in a release or in a source tree. */
   Path reader() {
-    Path home = Path.of(System.getProperty("quorate.home", "."));
+    return reader(Path.of(System.getProperty("quorate.home", ".")));
+  }
+
+  Path reader(Path home) {
     Path directory = Objects.requireNonNullElse(reader, home.resolve(READER));
     Path module = reader == null ? home.resolve("migrate").resolve(READER) : reader;
     return Stream.of(directory, module.resolve("target"))
