@@ -36,9 +36,6 @@ class CodeSizeTest {
   private static final List<String> LARGE_PACKAGES =
       List.of("io/quorate/client", "io/quorate/raft", "io/quorate/sstable/row");
 
-  /** Methods that are still to be split. The test fails if one of them is no longer too long. */
-  private static final List<String> LONG_METHODS = List.of("Assembly.make");
-
   @Test
   void packagesAreSmall() throws IOException {
     assertThat(largePackages(mainSources()).keySet())
@@ -50,7 +47,7 @@ class CodeSizeTest {
   void methodsAreShort() throws IOException {
     List<Path> sources =
         mainSources().stream().filter(file -> !file.toString().endsWith("Codec.java")).toList();
-    assertThat(longMethods(sources)).containsOnlyKeys(LONG_METHODS);
+    assertThat(longMethods(sources)).isEmpty();
   }
 
   /** Negative control. */

@@ -98,6 +98,8 @@ class DrillTest {
   void noRequestFailsWhenTheLeaderIsKilled() throws Exception {
     JsonValue drill = drill("leader-killed");
     assertThat(seconds(drill, "elect")).isPositive();
+    assertThat(drill.at("timeline").elements())
+        .anyMatch(step -> step.text("text").matches("node\\d leads in term \\d+, .*"));
     // Two nodes must report the failure, so that a single partitioned node has no effect.
     assertThat(seconds(drill, "validate")).isGreaterThanOrEqualTo(seconds(drill, "detect"));
     assertThat(seconds(drill, "driver told")).isPositive();
