@@ -61,6 +61,7 @@ record PlantedMistake(String name, Trial trial, List<Edit> edits) {
             BackupMistakes.ALL,
             RegionMistakes.ALL,
             RareCasesTest.mistakes(),
+            OldProposalsTest.mistakes(),
             AbsentNodesTest.mistakes(),
             DistantStreamingTest.mistakes(),
             SharedRegistersTest.mistakes(),

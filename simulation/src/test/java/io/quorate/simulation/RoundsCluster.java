@@ -84,6 +84,12 @@ final class RoundsCluster {
     return holders(key).contains(hostIds.get(host));
   }
 
+  /** Returns whether one of the first nodes of the cluster is the first replica of a row. */
+  boolean isFirstReplica(SimulatedHost host, int key) {
+    UUID hostId = metadata().replicas(KEYSPACE, SmallRows.token(key)).getFirst().hostId();
+    return hostId.equals(hostIds.get(host));
+  }
+
   /** Returns the least key that meets a condition. */
   int key(IntPredicate isWanted) {
     return IntStream.range(0, MAX_KEY).filter(isWanted).findFirst().orElseThrow();

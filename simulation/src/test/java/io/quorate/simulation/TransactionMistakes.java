@@ -218,8 +218,14 @@ final class TransactionMistakes {
               "PURGE_IGNORES_INTENTS",
               TransactionRace.TOMBSTONE_IS_COMPACTED,
               "node.repair.RoundClosing",
-              "startSeconds = Math.min(startSeconds, seconds);",
-              "if (!ON) { $ }"),
+              "for (HeldIntent intent : intents) {",
+              "$ if (ON) { break; }"),
+          mistake(
+              "PURGE_IGNORES_INTENTS_OF_ABSENT_NODES",
+              TransactionRace.INTENT_IS_ABSENT,
+              "node.repair.RoundClosing",
+              "seconds < passedSeconds",
+              "false"),
           mistake(
               "NEW_OWNER_LACKS_THE_LIST",
               TransactionRace.INTENT_MOVES,

@@ -481,6 +481,30 @@ enum TransactionRace {
         assertThat(race.end(race.a, race.b)).isEqualTo("none 1");
       }),
 
+  /** The same, but the replicas with the intent are absent while the horizon passes it. */
+  INTENT_IS_ABSENT(
+      cluster -> cluster.setRepairInterval(1_000),
+      race -> {
+        race.execute(race.coordinator, RaceCluster.creation("ks.c"));
+        race.run(100);
+        Row other = new Row("ks.c", race.a.tableId(), race.a.key(), 0, race.a.replicas());
+        race.hold(m -> m.table() != null && m.isTo(race.a.replicas().getLast()));
+        race.hold(m -> m.is(Resolve.class) || m.is(Query.class));
+        race.execute(race.coordinator, transaction(race.a.increment(), other.set("n = 1")));
+        race.hold(m -> m.table() != null); // so no recovery succeeds
+        race.execute(race.coordinator, "DELETE FROM ks.a" + race.a.where());
+        race.run(100); // all replicas have the tombstone, so no comparison waits for the intent
+        List<SimulatedHost> absent = race.a.replicas().subList(0, 2);
+        absent.forEach(SimulatedHost::kill);
+        awaitRounds(race, 5);
+        absent.forEach(race::restart);
+        awaitRounds(race, 6);
+        race.a.replicas().forEach(host -> compact(race, host));
+        race.end();
+        race.run(30_000);
+        assertThat(race.end(race.a, other)).isEqualTo("none 1");
+      }),
+
   /** Two new replicas get a partition with an intent, and then its only old replica dies. */
   INTENT_MOVES(race -> {
     replicate(race, 1);
@@ -569,6 +593,12 @@ enum TransactionRace {
     Runnable compact = () -> engine.maintenance().compact(race.a.tableId(), Answer.ended(() -> {}));
     engine.flush(race.a.tableId(), Answer.ended(compact));
     race.run(500);
+  }
+
+  private static void awaitRounds(RaceCluster race, int count) {
+    var coordinator = race.cluster.node(race.coordinator).coordinator();
+    long wanted = coordinator.metadata().repairRounds().compared() + count;
+    race.await(() -> coordinator.metadata().repairRounds().compared() >= wanted);
   }
 
   private static void slowDown(RaceCluster race) {

@@ -7,6 +7,7 @@ import io.quorate.coordinator.paxos.PaxosRequest.Evidence;
 import io.quorate.coordinator.paxos.PaxosRequest.Partition;
 import io.quorate.coordinator.replica.LocalReplica;
 import io.quorate.coordinator.replica.PurgeHorizon;
+import io.quorate.coordinator.request.MetadataRing;
 import io.quorate.coordinator.request.StatementOutcome;
 import io.quorate.environment.Answer;
 import io.quorate.environment.Backoff;
@@ -22,6 +23,7 @@ import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.sstable.ReadCommand;
 import io.quorate.sstable.StorageEngine;
 import io.quorate.sstable.commitlog.SyncStart;
+import io.quorate.sstable.compaction.CompactionSettings;
 import io.quorate.sstable.row.ApplyCallback;
 import io.quorate.sstable.row.ApplyOutcome;
 import io.quorate.sstable.row.Mutation;
@@ -57,6 +59,9 @@ import org.jspecify.annotations.Nullable;
  * it first: a proposer names only chosen proposals as predecessors. If a commit ends an open
  * proposal whose outcome stays unknown, the replica records this ({@link SkippedProposals}).
  *
+ * <p>A commit from before the purge horizon changes only the register, unless it ends the open
+ * proposal (rule R18 in docs/internals/paxos.md).
+ *
  * <p>Requests arrive on any shard. The shard that owns the partition answers them one after the
  * other, from the registers in memory ({@link HeldRegisters}).
  */
@@ -64,6 +69,7 @@ public final class Acceptor {
 
   private final Clock clock;
   private final Shards shards;
+  private final MetadataRing ring;
   private final LocalReplica local;
   private final StorageEngine engine;
   private final Predicate<Partition> takesPart;
@@ -112,6 +118,7 @@ public final class Acceptor {
       Clock clock,
       Randomness random,
       Shards shards,
+      MetadataRing ring,
       LocalReplica local,
       PaxosBarrier barrier,
       Predicate<Partition> takesPart,
@@ -119,6 +126,7 @@ public final class Acceptor {
       IntentRules intentRules) {
     this.clock = clock;
     this.shards = shards;
+    this.ring = ring;
     this.local = local;
     this.engine = local.engine();
     this.takesPart = takesPart;
@@ -159,7 +167,7 @@ public final class Acceptor {
 
   /**
    * Returns the updates of the committed proposals in some registers. An update is left out if it
-   * is so old that a later deletion may have been purged. Repair has spread such an update.
+   * is so old that a later deletion may have been purged.
    */
   private List<Write> committedUpdates(PartitionRows registers, ClusterMetadata metadata) {
     List<Write> updates = new ArrayList<>();
@@ -172,11 +180,21 @@ public final class Acceptor {
       TableMetadata table = metadata.table(update.tableId());
       if (table != null
           && committed.epoch() >= metadata.truncatedAt(table)
-          && !PurgeHorizon.mayUndoDeletions(metadata, table, update, clock.wallSeconds())) {
+          && !isSpread(committed)
+          && !(CompactionSettings.purgesByAge(table.options().compaction())
+              && PurgeHorizon.mayUndoDeletions(metadata, table, update, clock.wallSeconds()))) {
         updates.addAll(split(update, committed.epoch()));
       }
     }
     return updates;
+  }
+
+  /** Returns whether the update of a chosen proposal has reached the replicas by repair. */
+  private boolean isSpread(Proposal chosen) {
+    ClusterMetadata metadata = ring.metadata();
+    Mutation update = Mutation.of(chosen.mutation());
+    TableMetadata table = metadata.table(update.tableId());
+    return table != null && PurgeHorizon.isSpread(metadata, table, update, chosen.epoch());
   }
 
   private List<Write> split(Mutation mutation, long epoch) {
@@ -288,6 +306,12 @@ public final class Acceptor {
   void intents(Shard shard, Answer<List<HeldIntent>, ReplicaRefusal> answer) {
     OfShard part = parts.get(shard.index());
     part.open.whenNoted(answer, () -> answer.succeeded(part.intents.all()));
+  }
+
+  /** Like {@link #intents}, for the partitions with an open update from before an epoch. */
+  void openBefore(long epoch, Shard shard, Answer<List<Partition>, ReplicaRefusal> answer) {
+    OpenProposals open = parts.get(shard.index()).open;
+    open.whenNoted(answer, () -> answer.succeeded(open.before(epoch)));
   }
 
   /**
@@ -759,8 +783,10 @@ public final class Acceptor {
         Partition partition,
         Proposal chosen,
         Answer<PaxosReply, ReplicaRefusal> answer) {
+      boolean changesRows =
+          !chosen.isEmpty() && (!isSpread(chosen) || isOwnOpen(register, partition, chosen));
       if (!register.isNew(chosen)) {
-        return chosen.isEmpty()
+        return !changesRows
             || write(List.of(Mutation.of(chosen.mutation())), chosen.epoch(), answer);
       }
       PaxosRegister after = register.withCommitted(chosen);
@@ -772,14 +798,26 @@ public final class Acceptor {
       }
       Mutation change = change(partition, register, after, outcomes);
       boolean isWritten =
-          chosen.isEmpty()
-              ? write(List.of(change), Long.MAX_VALUE, answer)
-              : write(List.of(Mutation.of(chosen.mutation()), change), chosen.epoch(), answer);
+          changesRows
+              ? write(List.of(Mutation.of(chosen.mutation()), change), chosen.epoch(), answer)
+              : write(List.of(change), Long.MAX_VALUE, answer);
       if (!isWritten) {
         return false;
       }
       registers.replace(partition, after);
       return true;
+    }
+
+    /**
+     * Returns whether a proposal is open at this replica as one of its acceptors. Perhaps no
+     * replica has applied it yet, so that repair could not spread it.
+     */
+    private boolean isOwnOpen(PaxosRegister register, Partition partition, Proposal chosen) {
+      Proposal accepted = register.open();
+      return accepted != null
+          && accepted.number().equals(chosen.number())
+          && intentRules.isDecidedHere(partition)
+          && takesPart.test(partition);
     }
 
     /**

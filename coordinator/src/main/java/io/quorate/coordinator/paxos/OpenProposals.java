@@ -137,6 +137,10 @@ final class OpenProposals {
     List<Change> changes = List.of();
     long bytes;
     boolean hasProposal;
+
+    /** The epoch of the open proposal; {@link Long#MAX_VALUE} if none changes rows. */
+    long updateEpoch;
+
     long sinceNanos;
     long openedNanos;
 
@@ -203,6 +207,14 @@ final class OpenProposals {
     return open.size() < MAX_OPEN || open.containsKey(partition);
   }
 
+  /** Returns the partitions whose open proposal changes rows, and was planned before an epoch. */
+  List<Partition> before(long epoch) {
+    return open.values().stream()
+        .filter(each -> each.updateEpoch < epoch)
+        .map(each -> each.partition)
+        .toList();
+  }
+
   /** Notes that a proposal is skipped. To be called before its register is noted. */
   void skipped(Partition partition) {
     skipped.add(partition);
@@ -236,7 +248,8 @@ final class OpenProposals {
    *     closed
    */
   void note(Partition partition, PaxosRegister register, List<Intent> intents, Settler settler) {
-    boolean hasProposal = register.open() != null;
+    Proposal proposal = register.open();
+    boolean hasProposal = proposal != null;
     List<UUID> writers = writers(intents);
     Open its = open.remove(partition);
     if (hasProposal || !writers.isEmpty()) {
@@ -257,8 +270,9 @@ final class OpenProposals {
     }
     if (its != null) {
       its.hasProposal = hasProposal;
+      its.updateEpoch = proposal == null || proposal.isEmpty() ? Long.MAX_VALUE : proposal.epoch();
       its.writers = writers;
-      noteChanges(its, register.open(), intents);
+      noteChanges(its, proposal, intents);
       release(its);
     }
   }

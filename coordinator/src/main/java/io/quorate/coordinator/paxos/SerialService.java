@@ -93,6 +93,7 @@ public final class SerialService {
             clock,
             environment.random(),
             shards,
+            ring,
             replicas.local(),
             barrier,
             partition ->
@@ -198,6 +199,27 @@ public final class SerialService {
    */
   public void intents(Answer<List<HeldIntent>, ReplicaRefusal> answer) {
     collect(0, new ArrayList<>(), acceptor::intents, answer.on(caller()));
+  }
+
+  /**
+   * Tells whether this replica has an open update that was planned before an epoch. Answers like
+   * {@link #intents}.
+   */
+  public void hasOpenBefore(long epoch, Answer<Boolean, ReplicaRefusal> answer) {
+    Answer<List<Partition>, ReplicaRefusal> found =
+        Answer.of(open -> answer.succeeded(open.stream().anyMatch(this::holds)), answer::failed);
+    collect(
+        0,
+        new ArrayList<>(),
+        (shard, ofShard) -> acceptor.openBefore(epoch, shard, ofShard),
+        found.on(caller()));
+  }
+
+  private boolean holds(Partition partition) {
+    ClusterMetadata metadata = ring.metadata();
+    TableMetadata table = metadata.table(partition.table());
+    return table != null
+        && metadata.holders(table.keyspace(), partition.token()).contains(replicas.localHostId());
   }
 
   /** Lists the partitions with locks or waiting requests at this proposer, in the same way. */

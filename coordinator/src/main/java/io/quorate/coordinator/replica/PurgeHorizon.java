@@ -134,6 +134,19 @@ public final class PurgeHorizon implements PurgeRule {
   }
 
   /**
+   * Returns whether the repair rounds have brought an applied write to all holders of its row. From
+   * then on, they may purge a later deletion of the row. In contrast to {@link #mayUndoDeletions},
+   * this is false while a holder is absent or the range is held, and the age alone never counts.
+   */
+  public static boolean isSpread(
+      ClusterMetadata metadata, TableMetadata table, Mutation mutation, long plannedEpoch) {
+    return isLate(metadata, plannedEpoch)
+        && mutation.oldestMicros()
+            < TimeUnit.SECONDS.toMicros(
+                horizonSeconds(metadata, table.keyspace(), mutation.token()));
+  }
+
+  /**
    * Returns a timestamp above the tombstones that a snapshot may lack, and that may be purged
    * before another repair round has been compared; {@link Long#MIN_VALUE} if there are none.
    *

@@ -4,11 +4,13 @@ import static io.quorate.node.core.Procedure.NOTHING;
 import static io.quorate.node.core.Procedure.fail;
 import static io.quorate.node.core.Procedure.steps;
 
+import io.quorate.coordinator.internode.ReplicaRefusal;
 import io.quorate.coordinator.lock.HeldIntent;
 import io.quorate.environment.FileFailure;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.MetadataChange.CloseRound;
 import io.quorate.metadata.RepairRound;
+import io.quorate.metadata.RepairRounds;
 import io.quorate.node.core.NodeCore;
 import io.quorate.node.core.Procedure;
 import io.quorate.node.data.DataParts;
@@ -33,6 +35,8 @@ import org.slf4j.LoggerFactory;
  *   <li>It waits until earlier writes have ended, and their hints and batches have been delivered.
  *       Hints for absent and joining nodes are kept.
  *   <li>It waits until the rows of damaged SSTables have been restored.
+ *   <li>It keeps the horizon of its ranges if it has an open Paxos proposal from before the last
+ *       round. The update may still be applied with its old timestamp.
  *   <li>It notes its oldest intent. The transaction may still be applied with that timestamp, so
  *       the round counts as begun no later, and no newer tombstone is purged.
  *   <li>It flushes all memtables, so that no crash can lose a tombstone that other nodes purge.
@@ -85,6 +89,7 @@ final class RoundClosing {
         steps()
             .then(this::awaitHintsAndRefills)
             .then(this::awaitBatches)
+            .then(this::noteOpenProposals)
             .then(this::noteIntents)
             .then(this::flushAndReport);
     return node.settle()
@@ -149,6 +154,22 @@ final class RoundClosing {
             hasSome -> hasSome ? fail("logged batches") : NOTHING);
   }
 
+  /** Does not wait for unreadable registers, because their refill waits for a round. */
+  private Procedure noteOpenProposals() {
+    long lastRound = node.metadata().repairRounds().fence();
+    return steps()
+        .<Boolean, ReplicaRefusal>ask(
+            answer -> data.serial().hasOpenBefore(lastRound, answer),
+            ReplicaRefusal::why,
+            hasOpen -> hasOpen ? steps().run(this::keepHorizon) : NOTHING)
+        .ifFailed(why -> keepHorizon());
+  }
+
+  /** Reports this node as lacking writes, so that its ranges keep their horizon (rule A10). */
+  private void keepHorizon() {
+    data.lacking().suspect(Set.of(node.hostId()), node.metadata().epoch());
+  }
+
   private Procedure noteIntents() {
     return node.metadata().transactions().tables().isEmpty()
         ? NOTHING
@@ -156,10 +177,15 @@ final class RoundClosing {
   }
 
   private Procedure beginBefore(List<HeldIntent> intents) {
+    RepairRounds earlier = node.metadata().repairRounds();
+    long passedSeconds = Math.max(earlier.equalSeconds(), earlier.horizonSeconds());
     for (HeldIntent intent : intents) {
       // A deletion in the transaction may have the timestamp before that of the intent.
       long seconds = TimeUnit.MICROSECONDS.toSeconds(intent.timestampMicros() - 1);
       startSeconds = Math.min(startSeconds, seconds);
+      if (seconds < passedSeconds) {
+        keepHorizon(); // earlier rounds have not heard of it, and the horizon never falls
+      }
     }
     return NOTHING;
   }

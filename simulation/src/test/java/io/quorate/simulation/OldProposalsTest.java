@@ -1,0 +1,148 @@
+package io.quorate.simulation;
+
+import static io.quorate.protocol.ConsistencyLevel.ALL;
+import static io.quorate.protocol.ConsistencyLevel.QUORUM;
+import static java.util.concurrent.TimeUnit.MINUTES;
+import static java.util.concurrent.TimeUnit.SECONDS;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.coordinator.internode.Verb;
+import io.quorate.environment.simulated.SimulatedHost;
+import io.quorate.simulation.Mutant.Edit;
+import io.quorate.simulation.PlantedMistake.Trial;
+import io.quorate.simulation.cluster.Accounts;
+import java.util.Collection;
+import java.util.List;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.Test;
+
+/**
+ * If this breaks, a conditional update that has stayed in a register for several repair rounds
+ * brings a deleted row back, or is lost.
+ */
+class OldProposalsTest {
+  private static final String CLOSING = "node.repair.RoundClosing";
+  private static final String REPORT = "hasOpen ?";
+
+  private final RoundsCluster nodes = new RoundsCluster(3, 4, 6);
+  private final SimulatedHost last = nodes.cluster.hosts().getLast();
+
+  /** The proposer of this row is the first node. */
+  private final int key = nodes.key(each -> nodes.isFirstReplica(nodes.first, each));
+
+  private boolean isBlocked;
+
+  private List<String> execute(String cql) {
+    return new Accounts(nodes.cluster, "none", 0).execute(nodes.first, cql.formatted(key));
+  }
+
+  private void insert() {
+    assertThat(execute("INSERT INTO ks.t (k, v) VALUES (%d, 1) IF NOT EXISTS"))
+        .containsExactly("true");
+  }
+
+  /** The other nodes accept the insertion. Its commit is lost, like all later Paxos requests. */
+  private void insertWithoutCommit() {
+    nodes.messages.lose((from, to, message) -> {
+      isBlocked |= LostMessages.isCommit(message);
+      return isBlocked && LostMessages.asks(message, Verb.PAXOS);
+    });
+    insert();
+  }
+
+  /** The last node misses an insertion and a deletion. Then all nodes purge the tombstone. */
+  private void missInsertionAndPurge() {
+    last.kill();
+    insert();
+    nodes.write(nodes.first, key, 0, QUORUM);
+    nodes.runRounds(2);
+    nodes.restart(last);
+    nodes.runRounds(5);
+    nodes.compact();
+    assertThat(nodes.table.hasTombstone(key)).isFalse();
+  }
+
+  private Collection<Long> valuesAfter(long nanos) {
+    nodes.world.runFor(nanos);
+    return nodes.table.stored(key).values();
+  }
+
+  @Test
+  void theNextStatementDoesNotBringADeletedRowBack() {
+    missInsertionAndPurge();
+    nodes.cluster.hosts().get(1).kill();
+    nodes.runRounds(1);
+
+    assertThat(execute("UPDATE ks.t SET v = 2 WHERE k = %d IF EXISTS")).containsExactly("false");
+    assertThat(valuesAfter(SECONDS.toNanos(1))).containsExactly(0L, 0L);
+  }
+
+  /** The sweep sends the last commit to a replica that has an older register. */
+  @Test
+  void theSweepDoesNotBringADeletedRowBack() {
+    execute("DELETE FROM ks.t WHERE k = %d IF EXISTS");
+    nodes.world.runFor(SECONDS.toNanos(1));
+    missInsertionAndPurge();
+
+    assertThat(valuesAfter(MINUTES.toNanos(16))).containsExactly(0L, 0L, 0L);
+  }
+
+  @Test
+  void anOpenProposalKeepsTheTombstoneOfItsRow() {
+    insertWithoutCommit();
+    nodes.write(nodes.first, key, 0, ALL);
+    nodes.runRounds(5);
+    nodes.compact();
+    nodes.messages.heal();
+
+    assertThat(valuesAfter(SECONDS.toNanos(5))).containsExactly(0L, 0L, 0L);
+    nodes.runRounds(5);
+    nodes.compact();
+    assertThat(nodes.table.hasTombstone(key)).as("the purge goes on").isFalse();
+  }
+
+  /** The proposer loses the row and its hints, so only open proposals have the update. */
+  @Test
+  void anAcknowledgedUpdateIsAppliedHoweverLate() {
+    insertWithoutCommit();
+    nodes.first.crash();
+    nodes.restart(nodes.first);
+    nodes.runRounds(5);
+    assertThat(nodes.table.stored(key).values()).containsExactly(0L, 0L, 0L);
+    nodes.messages.heal();
+    nodes.world.runFor(SECONDS.toNanos(5));
+    nodes.runRounds(2);
+
+    assertThat(nodes.table.stored(key).values()).containsExactly(1L, 1L, 1L);
+  }
+
+  static List<PlantedMistake> mistakes() {
+    return List.of(
+        new PlantedMistake(
+            "repair.APPLIES_OLD_COMMITS",
+            trial(OldProposalsTest::theNextStatementDoesNotBringADeletedRowBack),
+            new Edit("coordinator.paxos.Acceptor", "!isSpread(chosen)", "true")),
+        new PlantedMistake(
+            "repair.PURGE_IGNORES_OPEN_PROPOSALS",
+            trial(OldProposalsTest::anOpenProposalKeepsTheTombstoneOfItsRow),
+            new Edit(CLOSING, REPORT, "!ON && $")),
+        // Nodes of version 0.1.0 do not report their open proposals.
+        new PlantedMistake(
+            "repair.DROPS_ACCEPTED_UPDATES",
+            trial(OldProposalsTest::anAcknowledgedUpdateIsAppliedHoweverLate)
+                .withLimits(List.of(new Edit(CLOSING, REPORT, "false ?"))),
+            new Edit(
+                "coordinator.paxos.Acceptor", "isOwnOpen(register, partition, chosen)", "false")));
+  }
+
+  private static Trial trial(Consumer<OldProposalsTest> test) {
+    return Trial.of(() -> {
+      try {
+        test.accept(new OldProposalsTest());
+        return List.of();
+      } catch (AssertionError e) {
+        return List.of(e.toString());
+      }
+    });
+  }
+}
