@@ -664,6 +664,41 @@ public final class ClusterMetadata {
     return other == null ? end : Math.min(end, other.ring().lastTokenOfRange(token));
   }
 
+  /** Divides tokens into ranges. All tokens of a range have the same replicas in each keyspace. */
+  public Iterable<TokenRange> ranges(TokenRange tokens) {
+    return tokens.split(this::lastTokenOfRange);
+  }
+
+  /** As {@link #ranges}, and all tokens of a range also have the same purge horizon. */
+  public Iterable<TokenRange> rangesOfOneHorizon(String keyspace, TokenRange tokens) {
+    HeldRanges held = repairRounds.held(keyspace);
+    return tokens.split(token -> Math.min(lastTokenOfRange(token), held.lastTokenOfRange(token)));
+  }
+
+  /**
+   * Returns the token, up to {@code last}, until which the rows of a keyspace have the replicas of
+   * {@code first}, in any order. It may be several ranges away.
+   */
+  public long lastWithSameReplicas(String keyspace, long first, long last) {
+    List<NodeInfo> owners = replicas(keyspace, first);
+    List<NodeInfo> others = otherReplicas(keyspace, first);
+    List<UUID> lost = missed().lostBy(keyspace, first);
+    List<UUID> gained = missed().gainedBy(keyspace, first);
+    long end = lastTokenOfRange(first);
+    while (end < last
+        && areSame(owners, replicas(keyspace, end + 1))
+        && areSame(others, otherReplicas(keyspace, end + 1))
+        && lost.equals(missed().lostBy(keyspace, end + 1))
+        && gained.equals(missed().gainedBy(keyspace, end + 1))) {
+      end = lastTokenOfRange(end + 1);
+    }
+    return Math.min(end, last);
+  }
+
+  private static boolean areSame(List<NodeInfo> some, List<NodeInfo> others) {
+    return some.size() == others.size() && some.containsAll(others);
+  }
+
   /**
    * Returns whether a node {@link #holders holds} all tokens from {@code first} to {@code last}.
    */
@@ -711,18 +746,14 @@ public final class ClusterMetadata {
 
   private List<TokenRange> tokensWhere(LongPredicate isOwned) {
     List<TokenRange> owned = new ArrayList<>();
-    long first = Long.MIN_VALUE;
-    while (true) {
-      long last = lastTokenOfRange(first);
+    for (TokenRange range : ranges(TokenRange.ALL)) {
+      long first = range.first();
       if (isOwned.test(first)) {
         boolean isNext = !owned.isEmpty() && owned.getLast().last() == first - 1;
-        owned.add(new TokenRange(isNext ? owned.removeLast().first() : first, last));
+        owned.add(isNext ? new TokenRange(owned.removeLast().first(), range.last()) : range);
       }
-      if (last == Long.MAX_VALUE) {
-        return owned;
-      }
-      first = last + 1;
     }
+    return owned;
   }
 
   /**

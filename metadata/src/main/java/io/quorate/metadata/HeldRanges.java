@@ -108,21 +108,19 @@ public record HeldRanges(List<Range> ranges) {
    */
   HeldRanges update(LongUnaryOperator lastAlike, Update next) {
     List<Range> updated = new ArrayList<>();
-    long first = Long.MIN_VALUE;
-    while (true) {
-      long last = Math.min(lastAlike.applyAsLong(first), lastTokenOfRange(first));
+    for (TokenRange tokens :
+        TokenRange.ALL.split(
+            token -> Math.min(lastAlike.applyAsLong(token), lastTokenOfRange(token)))) {
+      long first = tokens.first();
       Hold hold = next.apply(first, at(first));
       if (hold != null) {
         Range before = updated.isEmpty() ? null : updated.getLast();
         boolean isNext =
             before != null && before.tokens.last() == first - 1 && before.hold.equals(hold);
         long from = isNext ? updated.removeLast().tokens.first() : first;
-        updated.add(new Range(new TokenRange(from, last), hold));
+        updated.add(new Range(new TokenRange(from, tokens.last()), hold));
       }
-      if (last == Long.MAX_VALUE) {
-        return new HeldRanges(updated);
-      }
-      first = last + 1;
     }
+    return new HeldRanges(updated);
   }
 }

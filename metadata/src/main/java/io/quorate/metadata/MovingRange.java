@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.UUID;
+import java.util.function.LongUnaryOperator;
 import java.util.stream.Stream;
 
 /**
@@ -44,18 +45,19 @@ record MovingRange(
       return moving;
     }
     MissedRanges missed = topology.missed();
+    LongUnaryOperator lastOfRange =
+        token ->
+            Math.min(
+                Math.min(before.ring().lastTokenOfRange(token), missed.lastTokenOfRange(token)),
+                after.ring().lastTokenOfRange(token));
     for (KeyspaceMetadata keyspace : concerned) {
       String name = keyspace.name();
-      long first = Long.MIN_VALUE;
-      while (true) {
-        long last =
-            Math.min(
-                Math.min(before.ring().lastTokenOfRange(first), missed.lastTokenOfRange(first)),
-                after.ring().lastTokenOfRange(first));
+      for (TokenRange tokens : TokenRange.ALL.split(lastOfRange)) {
+        long first = tokens.first();
         MovingRange range =
             new MovingRange(
                 name,
-                new TokenRange(first, last),
+                tokens,
                 before.replicas(name, first),
                 after.replicas(name, first),
                 missed.gainedBy(name, first));
@@ -68,10 +70,6 @@ record MovingRange(
         if (moves) {
           moving.add(range);
         }
-        if (last == Long.MAX_VALUE) {
-          break;
-        }
-        first = last + 1;
       }
     }
     return moving;

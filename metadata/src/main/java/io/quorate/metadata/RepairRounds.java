@@ -187,19 +187,14 @@ public record RepairRounds(
   public long purgedBeforeSeconds(String keyspace, TokenRange tokens) {
     HeldRanges ranges = held(keyspace);
     long seconds = 0;
-    long first = tokens.first();
-    while (true) {
-      Hold hold = ranges.at(first);
+    for (TokenRange range : tokens.split(ranges::lastTokenOfRange)) {
+      Hold hold = ranges.at(range.first());
       if (hold == null) {
         return horizonSeconds;
       }
       seconds = Math.max(seconds, hold.horizonSeconds());
-      long last = ranges.lastTokenOfRange(first);
-      if (last >= tokens.last()) {
-        return seconds;
-      }
-      first = last + 1;
     }
+    return seconds;
   }
 
   /** Returns whether the newest round skips a token, because it moves or has just moved. */

@@ -311,19 +311,15 @@ public final class StorageEngine {
       VectorCommand command, long deadlineNanos, Answer<CodeSearch.Result, ReadFailure> answer) {
     List<TokenRange> ranges = command.wanted().ranges();
     ArrayDeque<VectorReader.Visit> visits = new ArrayDeque<>();
-    for (long first = ranges.getFirst().first(); ; ) {
-      EngineShard owner = shards.owner(first);
-      long last = Math.min(lastToken(owner.shard().index()), ranges.getLast().last());
-      VectorReader.Visit visit = new VectorReader.Visit(owner, first, last);
+    TokenRange span = new TokenRange(ranges.getFirst().first(), ranges.getLast().last());
+    for (TokenRange part : span.split(token -> lastToken(shards.owner(token).shard().index()))) {
+      EngineShard owner = shards.owner(part.first());
+      VectorReader.Visit visit = new VectorReader.Visit(owner, part.first(), part.last());
       if (owner.shard().isCurrent()) {
         visits.addFirst(visit);
       } else {
         visits.addLast(visit);
       }
-      if (last == ranges.getLast().last()) {
-        break;
-      }
-      first = last + 1;
     }
     new VectorReader(command, deadlineNanos, visits, answer).visitNext();
   }

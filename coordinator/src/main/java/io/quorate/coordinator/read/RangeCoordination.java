@@ -25,7 +25,6 @@ import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.environment.Answer;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.Feature;
-import io.quorate.metadata.MissedRanges;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.sstable.row.FragmentDiff;
@@ -184,34 +183,10 @@ public final class RangeCoordination extends TimeoutWheel.Entry {
       return;
     }
     long last =
-        lastWithSameReplicas(metadata, read.table().keyspace(), from.token(), read.lastToken());
+        metadata.lastWithSameReplicas(read.table().keyspace(), from.token(), read.lastToken());
     RangeRead piece = read.within(from, last, rowsLeft);
     current = reduces ? new ReducedPiece(piece, quorum) : new MergedPiece(piece, quorum);
     current.begin();
-  }
-
-  /** Returns the last token of a range up to which all rows have the replicas of the first. */
-  public static long lastWithSameReplicas(
-      ClusterMetadata metadata, String keyspace, long first, long last) {
-    List<NodeInfo> owners = metadata.replicas(keyspace, first);
-    List<NodeInfo> others = metadata.otherReplicas(keyspace, first);
-    MissedRanges missed = metadata.missed();
-    List<UUID> lost = missed.lostBy(keyspace, first);
-    List<UUID> gained = missed.gainedBy(keyspace, first);
-    long end = metadata.lastTokenOfRange(first);
-    while (end < last
-        && end != Long.MAX_VALUE
-        && areSame(owners, metadata.replicas(keyspace, end + 1))
-        && areSame(others, metadata.otherReplicas(keyspace, end + 1))
-        && lost.equals(missed.lostBy(keyspace, end + 1))
-        && gained.equals(missed.gainedBy(keyspace, end + 1))) {
-      end = metadata.lastTokenOfRange(end + 1);
-    }
-    return Math.min(end, last);
-  }
-
-  private static boolean areSame(List<NodeInfo> some, List<NodeInfo> others) {
-    return some.size() == others.size() && some.containsAll(others);
   }
 
   private RequestQuorum quorum(long token) {

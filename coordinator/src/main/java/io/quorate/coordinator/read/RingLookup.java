@@ -113,8 +113,9 @@ abstract class RingLookup<A, R> extends TimeoutWheel.Entry {
    * replicas, and returns the failure for it.
    */
   final Optional<RequestFailure> split(String keyspace, TokenRange tokens, int mostPieces) {
-    long first = tokens.first();
-    while (true) {
+    for (TokenRange range :
+        tokens.split(first -> metadata.lastWithSameReplicas(keyspace, first, tokens.last()))) {
+      long first = range.first();
       RequestQuorum quorum =
           RequestQuorum.ofRead(
               metadata, keyspace, first, context.level(), replicas.localDatacenter());
@@ -122,16 +123,10 @@ abstract class RingLookup<A, R> extends TimeoutWheel.Entry {
       if (unavailable.isPresent() || pieces.size() == mostPieces) {
         return unavailable;
       }
-      long last = RangeCoordination.lastWithSameReplicas(metadata, keyspace, first, tokens.last());
       List<NodeInfo> spare = ReplicaOrder.forRead(replicas, quorum);
-      pieces.add(
-          new Piece(
-              new TokenRange(first, last), quorum, spare, new ArrayList<>(), new ArrayList<>()));
-      if (last == tokens.last()) {
-        return unavailable;
-      }
-      first = last + 1;
+      pieces.add(new Piece(range, quorum, spare, new ArrayList<>(), new ArrayList<>()));
     }
+    return Optional.empty();
   }
 
   /** Returns the last token of the pieces. */

@@ -258,7 +258,7 @@ public final class TableRepair {
     long last =
         scope.onlyFirstReplica
             ? Math.min(metadata.lastTokenOfRange(first), range.last())
-            : RangeCoordination.lastWithSameReplicas(metadata, keyspace, first, range.last());
+            : metadata.lastWithSameReplicas(keyspace, first, range.last());
     RepairRounds rounds = metadata.repairRounds();
     last = Math.min(last, rounds.held(keyspace).lastTokenOfRange(first));
     boolean isSkipped = scope.kind != Kind.COMPLETE && rounds.skips(keyspace, first);

@@ -2,7 +2,6 @@ package io.quorate.coordinator.replica;
 
 import io.quorate.environment.Shards;
 import io.quorate.metadata.ClusterMetadata;
-import io.quorate.metadata.HeldRanges;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.metadata.RepairRounds;
 import io.quorate.metadata.schema.InternalTable;
@@ -218,16 +217,9 @@ public final class PurgeHorizon implements PurgeRule {
     if (rounds.absences().isEmpty() && rounds.held().isEmpty()) {
       return least;
     }
-    HeldRanges held = rounds.held(keyspace);
-    for (TokenRange range : metadata.ownedTokens(hostId, keyspace)) {
-      long token = range.first();
-      while (true) {
-        least = Math.min(least, horizonSeconds(metadata, keyspace, token));
-        long last = Math.min(metadata.lastTokenOfRange(token), held.lastTokenOfRange(token));
-        if (last >= range.last()) {
-          break;
-        }
-        token = last + 1;
+    for (TokenRange owned : metadata.ownedTokens(hostId, keyspace)) {
+      for (TokenRange range : metadata.rangesOfOneHorizon(keyspace, owned)) {
+        least = Math.min(least, horizonSeconds(metadata, keyspace, range.first()));
       }
     }
     return least;

@@ -5,6 +5,7 @@ import io.quorate.metadata.NodeInfo;
 import io.quorate.metadata.schema.KeyspaceMetadata;
 import io.quorate.metadata.schema.Replication;
 import io.quorate.node.backup.ArchivedLogs.Part;
+import io.quorate.sstable.row.TokenRange;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -72,9 +73,9 @@ final class LogCoverage {
       List<NodeInfo> nodes, ClusterMetadata metadata, KeyspaceMetadata keyspace) {
     Set<UUID> hosts = nodes.stream().map(NodeInfo::hostId).collect(Collectors.toSet());
     boolean hasDatacenters = keyspace.replication() instanceof Replication.NetworkTopology;
-    for (long token = Long.MIN_VALUE; ; token++) {
+    for (TokenRange range : metadata.ranges(TokenRange.ALL)) {
       Map<String, Integer> lead = new HashMap<>();
-      for (NodeInfo replica : metadata.replicas(keyspace.name(), token)) {
+      for (NodeInfo replica : metadata.replicas(keyspace.name(), range.first())) {
         lead.merge(
             hasDatacenters ? replica.datacenter() : "",
             hosts.contains(replica.hostId()) ? 1 : -1,
@@ -83,10 +84,7 @@ final class LogCoverage {
       if (lead.values().stream().anyMatch(votes -> votes > 0)) {
         return true;
       }
-      token = metadata.lastTokenOfRange(token);
-      if (token == Long.MAX_VALUE) {
-        return false;
-      }
     }
+    return false;
   }
 }

@@ -7,6 +7,7 @@ import io.quorate.metadata.schema.KeyspaceMetadata;
 import io.quorate.node.api.OverviewAnswers.KeyspaceAvailability;
 import io.quorate.node.api.OverviewAnswers.LevelShares;
 import io.quorate.protocol.ConsistencyLevel;
+import io.quorate.sstable.row.TokenRange;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -126,21 +127,16 @@ record Availability(
   private double share(LongPredicate isAvailable) {
     double available = 0;
     double unavailable = 0;
-    long first = Long.MIN_VALUE;
-    while (true) {
-      long last = metadata.lastTokenOfRange(first);
-      double tokens = Math.max(1, (double) last - (double) first);
-      if (isAvailable.test(first)) {
+    for (TokenRange range : metadata.ranges(TokenRange.ALL)) {
+      double tokens = Math.max(1, (double) range.last() - (double) range.first());
+      if (isAvailable.test(range.first())) {
         available += tokens;
       } else {
         unavailable += tokens;
       }
-      if (last == Long.MAX_VALUE) {
-        return unavailable == 0
-            ? 1
-            : Math.min(available / (available + unavailable), Math.nextDown(1.0));
-      }
-      first = last + 1;
     }
+    return unavailable == 0
+        ? 1
+        : Math.min(available / (available + unavailable), Math.nextDown(1.0));
   }
 }

@@ -5,6 +5,7 @@ import io.quorate.metadata.NodeInfo;
 import io.quorate.metadata.schema.KeyspaceMetadata;
 import io.quorate.metadata.schema.Replication;
 import io.quorate.node.core.NodeCore;
+import io.quorate.sstable.row.TokenRange;
 import io.quorate.sstable.table.StorageTask;
 import java.util.ArrayList;
 import java.util.List;
@@ -179,21 +180,16 @@ public final class Rebuild {
       ClusterMetadata metadata,
       KeyspaceMetadata keyspace,
       String datacenter) {
-    long first = Long.MIN_VALUE;
-    while (true) {
-      long last = metadata.lastTokenOfRange(first);
+    for (TokenRange range : metadata.ranges(TokenRange.ALL)) {
+      long first = range.first();
       List<UUID> lacking = metadata.missed().gainedBy(keyspace.name(), first);
       List<NodeInfo> replicas = metadata.replicas(keyspace.name(), first);
       if (replicas.stream().anyMatch(replica -> replica.hostId().equals(node.hostId()))) {
         for (NodeInfo source :
             sources(replicas, datacenter, host -> node.isAlive(host) && !lacking.contains(host))) {
-          pieces.addAll(Streaming.pieces(metadata, source, keyspace, first, last, false));
+          pieces.addAll(Streaming.pieces(metadata, source, keyspace, first, range.last(), false));
         }
       }
-      if (last == Long.MAX_VALUE) {
-        return;
-      }
-      first = last + 1;
     }
   }
 

@@ -150,10 +150,8 @@ public final class DamagedRows implements NodeService {
     RepairRounds rounds = metadata.repairRounds();
     List<Piece> pieces = new ArrayList<>();
     for (TokenRange range : damaged) {
-      long first = range.first();
-      while (true) {
-        long last = Math.min(range.last(), metadata.lastTokenOfRange(first));
-        last = Math.min(last, rounds.held(table.keyspace()).lastTokenOfRange(first));
+      for (TokenRange tokens : metadata.rangesOfOneHorizon(table.keyspace(), range)) {
+        long first = tokens.first();
         List<NodeInfo> sources = new ArrayList<>(metadata.replicas(table.keyspace(), first));
         if (metadata.ownsAll(hostId, table.keyspace(), first, first)) {
           List<UUID> lacking = metadata.missed().gainedBy(table.keyspace(), first);
@@ -166,12 +164,8 @@ public final class DamagedRows implements NodeService {
           // If tombstones are purged by age, there is no proof that another replica has old rows.
           long before =
               purgesByAge || seconds == 0 ? Long.MIN_VALUE : TimeUnit.SECONDS.toMicros(seconds);
-          pieces.add(new Piece(new TokenRange(first, last), sources, before));
+          pieces.add(new Piece(tokens, sources, before));
         }
-        if (last == range.last()) {
-          break;
-        }
-        first = last + 1;
       }
     }
     return pieces;

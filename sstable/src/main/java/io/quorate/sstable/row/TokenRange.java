@@ -2,7 +2,10 @@ package io.quorate.sstable.row;
 
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.Iterator;
 import java.util.List;
+import java.util.NoSuchElementException;
+import java.util.function.LongUnaryOperator;
 
 /**
  * A range of tokens.
@@ -91,5 +94,35 @@ public record TokenRange(long first, long last) {
 
   public boolean contains(long token) {
     return first <= token && token <= last;
+  }
+
+  /**
+   * Divides this range into consecutive parts. A part is computed only when it is needed.
+   *
+   * @param lastOfPart returns the last token of the part that begins with a token. It may be after
+   *     the end of this range
+   */
+  public Iterable<TokenRange> split(LongUnaryOperator lastOfPart) {
+    return () ->
+        new Iterator<>() {
+          private long next = first;
+          private boolean hasNext = true;
+
+          @Override
+          public boolean hasNext() {
+            return hasNext;
+          }
+
+          @Override
+          public TokenRange next() {
+            if (!hasNext) {
+              throw new NoSuchElementException();
+            }
+            TokenRange part = new TokenRange(next, Math.min(lastOfPart.applyAsLong(next), last));
+            hasNext = part.last < last;
+            next = part.last + 1;
+            return part;
+          }
+        };
   }
 }
