@@ -4,8 +4,8 @@ import io.netty.buffer.ByteBuf;
 import io.quorate.coordinator.internode.Internode;
 import io.quorate.coordinator.internode.Internode.Status;
 import io.quorate.coordinator.internode.Verb;
+import io.quorate.coordinator.internode.Wire;
 import io.quorate.coordinator.quorum.Replicas;
-import io.quorate.coordinator.replica.ReadCodec;
 import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.coordinator.request.Traces;
 import io.quorate.coordinator.tracing.TraceIds;
@@ -46,7 +46,7 @@ public final class TraceLookup implements Traces {
     this.tracing = tracing;
     internode.onRequest(
         Verb.TRACE,
-        ReadCodec::readUuid,
+        Wire::readId,
         (from, epoch, deadline, id, reply) -> {
           TraceRecord found = tracing.find(id);
           ByteBuf response = reply.begin(Status.OK, found == null ? 0 : 1_024);
@@ -75,7 +75,7 @@ public final class TraceLookup implements Traces {
       internode.ask(
           owner.internode(),
           Verb.TRACE,
-          out -> ReadCodec.writeUuid(out, id),
+          out -> Wire.writeId(out, id),
           internode.epoch(),
           deadlineNanos,
           in -> in.isReadable() ? Optional.of(TraceRecord.read(in)) : Optional.<TraceRecord>empty(),

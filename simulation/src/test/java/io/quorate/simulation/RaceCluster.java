@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
+import io.quorate.coordinator.internode.Wire;
 import io.quorate.coordinator.lock.Step;
 import io.quorate.coordinator.lock.StepCodec;
-import io.quorate.coordinator.replica.ReadCodec;
 import io.quorate.environment.Endpoint;
 import io.quorate.environment.MemoryBudget;
 import io.quorate.environment.Messaging;
@@ -320,11 +320,11 @@ final class RaceCluster {
       UUID table = null;
       Step step = null;
       if (MessageTap.isToAcceptor(in) && bytes[0] == 1) {
-        table = ReadCodec.readUuid(in.skipBytes(REQUEST_HEADER_BYTES + 1));
+        table = Wire.readId(in.skipBytes(REQUEST_HEADER_BYTES + 1));
       } else if (MessageTap.isStep(in)) {
-        table = ReadCodec.readUuid(in.skipBytes(REQUEST_HEADER_BYTES));
-        ReadCodec.readKey(in);
-        ReadCodec.readBytes(in); // the data centre
+        table = Wire.readId(in.skipBytes(REQUEST_HEADER_BYTES));
+        Wire.readKey(in);
+        Wire.readBytes16(in); // the data centre
         in.skipBytes(5); // the hop and the lease
         step = StepCodec.readStep(in);
       }

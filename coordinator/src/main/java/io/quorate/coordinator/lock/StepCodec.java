@@ -1,16 +1,15 @@
 package io.quorate.coordinator.lock;
 
 import io.netty.buffer.ByteBuf;
+import io.quorate.coordinator.internode.Wire;
 import io.quorate.coordinator.lock.StepReply.State;
 import io.quorate.coordinator.replica.ReadCodec;
 import io.quorate.coordinator.request.StatementOutcome;
 import io.quorate.coordinator.request.Transaction;
 import io.quorate.sstable.row.FragmentValidator;
 import io.quorate.sstable.row.Slice;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
-import java.util.function.Supplier;
 
 /**
  * The encoding of steps and their replies, and of intents in messages and on disk.
@@ -60,7 +59,7 @@ public final class StepCodec {
     switch (step) {
       case Step.Lock lock -> {
         begin(out, 1, step).writeInt(lock.number());
-        ReadCodec.writeUuid(out, lock.request());
+        Wire.writeId(out, lock.request());
         ReadCodec.writeLimits(out, lock.rows());
         writeClaim(out, lock.claim());
         out.writeBoolean(lock.mayWait()).writeBoolean(lock.readsMajority());
@@ -82,7 +81,7 @@ public final class StepCodec {
   }
 
   private static ByteBuf begin(ByteBuf out, int kind, Step step) {
-    ReadCodec.writeUuid(out.writeByte(kind), step.attemptId());
+    Wire.writeId(out.writeByte(kind), step.attemptId());
     return out;
   }
 
@@ -92,11 +91,11 @@ public final class StepCodec {
       case 1 -> readLock(in);
       case 2 -> readStage(in);
       case 3 -> new Step.Validate(readAttempt(in), in.readLong(), in.readLong());
-      case 4 -> new Step.Query(ReadCodec.readUuid(in));
-      case 5 -> new Step.Resolve(ReadCodec.readUuid(in), in.readBoolean());
-      case 6 -> new Step.Clear(ReadCodec.readUuid(in));
-      case 7 -> new Step.Renew(ReadCodec.readUuid(in));
-      case 8 -> new Step.Release(ReadCodec.readUuid(in), in.readInt());
+      case 4 -> new Step.Query(Wire.readId(in));
+      case 5 -> new Step.Resolve(Wire.readId(in), in.readBoolean());
+      case 6 -> new Step.Clear(Wire.readId(in));
+      case 7 -> new Step.Renew(Wire.readId(in));
+      case 8 -> new Step.Release(Wire.readId(in), in.readInt());
       default -> throw new IllegalArgumentException("unknown kind of step " + kind);
     };
   }
@@ -111,9 +110,9 @@ public final class StepCodec {
 
   private static Step.Lock readLock(ByteBuf in) {
     return new Step.Lock(
-        ReadCodec.readUuid(in),
+        Wire.readId(in),
         in.readInt(),
-        ReadCodec.readUuid(in),
+        Wire.readId(in),
         ReadCodec.readLimits(in),
         readClaim(in),
         in.readBoolean(),
@@ -124,16 +123,13 @@ public final class StepCodec {
     switch (reply) {
       case StepReply.Locked locked -> {
         out.writeByte(1).writeLong(locked.ticket()).writeLong(locked.nowSeconds());
-        writeBytes(out, locked.fragment());
+        Wire.writeBytes32(out, locked.fragment());
       }
       case StepReply.Known known -> writeOutcome(out.writeByte(2), known.outcome());
-      case StepReply.Redirect redirect ->
-          ReadCodec.writeUuid(out.writeByte(4), redirect.proposer());
+      case StepReply.Redirect redirect -> Wire.writeId(out.writeByte(4), redirect.proposer());
       case StepReply.Vote vote -> {
-        out.writeByte(3)
-            .writeByte(STATES.indexOf(vote.state()))
-            .writeShort(vote.confirmedBy().size());
-        vote.confirmedBy().forEach(host -> ReadCodec.writeUuid(out, host));
+        out.writeByte(3).writeByte(STATES.indexOf(vote.state()));
+        Wire.writeList(out, vote.confirmedBy(), Wire::writeId);
       }
     }
   }
@@ -144,16 +140,14 @@ public final class StepCodec {
       case 1 -> new StepReply.Locked(in.readLong(), in.readLong(), readFragment(in));
       case 2 -> new StepReply.Known(readOutcome(in));
       case 3 ->
-          new StepReply.Vote(
-              STATES.get(in.readUnsignedByte()),
-              readList(in.readUnsignedShort(), () -> ReadCodec.readUuid(in)));
-      case 4 -> new StepReply.Redirect(ReadCodec.readUuid(in));
+          new StepReply.Vote(STATES.get(in.readUnsignedByte()), Wire.readList(in, Wire::readId));
+      case 4 -> new StepReply.Redirect(Wire.readId(in));
       default -> throw new IllegalArgumentException("unknown kind of reply " + kind);
     };
   }
 
   private static byte[] readFragment(ByteBuf in) {
-    byte[] fragment = readBytes(in);
+    byte[] fragment = Wire.readBytes32(in);
     FragmentValidator.validate(fragment, 0, fragment.length);
     return fragment;
   }
@@ -162,7 +156,7 @@ public final class StepCodec {
     writeAttempt(out, intent.attempt());
     out.writeLong(intent.timestampMicros()).writeBoolean(intent.isCommitted());
     writeClaim(out, intent.claim());
-    writeBytes(out, intent.mutation());
+    Wire.writeBytes32(out, intent.mutation());
     StatementOutcome outcome = intent.outcome();
     out.writeBoolean(outcome != null);
     if (outcome != null) {
@@ -176,21 +170,21 @@ public final class StepCodec {
         in.readLong(),
         in.readBoolean(),
         readClaim(in),
-        readBytes(in),
+        Wire.readBytes32(in),
         in.readBoolean() ? readOutcome(in) : null);
   }
 
   private static void writeAttempt(ByteBuf out, Attempt attempt) {
-    ReadCodec.writeUuid(out, attempt.id());
+    Wire.writeId(out, attempt.id());
     out.writeLong(attempt.epoch()).writeShort(attempt.participants().size());
     for (Participant each : attempt.participants()) {
-      ReadCodec.writeUuid(out, each.table());
-      ReadCodec.writeBytes(out, each.key());
+      Wire.writeId(out, each.table());
+      Wire.writeBytes16(out, each.key());
     }
   }
 
   private static Attempt readAttempt(ByteBuf in) {
-    UUID id = ReadCodec.readUuid(in);
+    UUID id = Wire.readId(in);
     long epoch = in.readLong();
     int count = in.readUnsignedShort();
     if (count == 0 || count > Transaction.MAX_PARTITIONS) {
@@ -199,53 +193,28 @@ public final class StepCodec {
     return new Attempt(
         id,
         epoch,
-        readList(count, () -> Participant.of(ReadCodec.readUuid(in), ReadCodec.readKey(in))));
+        Wire.readList(in, count, _ -> Participant.of(Wire.readId(in), Wire.readKey(in))));
   }
 
   private static void writeClaim(ByteBuf out, Claim claim) {
     for (List<Slice> slices : List.of(claim.rows(), claim.written())) {
       out.writeInt(slices.size());
-      for (Slice slice : slices) {
-        writeBytes(out, slice.start());
-        writeBytes(out, slice.end());
-      }
+      slices.forEach(slice -> ReadCodec.writeSlice(out, slice));
     }
   }
 
   private static Claim readClaim(ByteBuf in) {
-    Supplier<Slice> slice = () -> new Slice(readBytes(in), readBytes(in));
-    return new Claim(readList(in.readInt(), slice), readList(in.readInt(), slice));
+    return new Claim(
+        Wire.readList(in, in.readInt(), ReadCodec::readSlice),
+        Wire.readList(in, in.readInt(), ReadCodec::readSlice));
   }
 
   public static void writeOutcome(ByteBuf out, StatementOutcome outcome) {
-    ReadCodec.writeUuid(out, outcome.statement());
-    writeBytes(out.writeBoolean(outcome.applied()), outcome.rows());
+    Wire.writeId(out, outcome.statement());
+    Wire.writeBytes32(out.writeBoolean(outcome.applied()), outcome.rows());
   }
 
   public static StatementOutcome readOutcome(ByteBuf in) {
-    return new StatementOutcome(ReadCodec.readUuid(in), in.readBoolean(), readBytes(in));
-  }
-
-  /** Reads elements. The count is not trusted, so no memory is reserved for it. */
-  public static <T> List<T> readList(int count, Supplier<T> element) {
-    List<T> elements = new ArrayList<>();
-    for (int i = 0; i < count; i++) {
-      elements.add(element.get());
-    }
-    return List.copyOf(elements);
-  }
-
-  public static void writeBytes(ByteBuf out, byte[] bytes) {
-    out.writeInt(bytes.length).writeBytes(bytes);
-  }
-
-  public static byte[] readBytes(ByteBuf in) {
-    int length = in.readInt();
-    if (length < 0 || length > in.readableBytes()) {
-      throw new IllegalArgumentException("a value of " + length + " bytes is truncated");
-    }
-    byte[] bytes = new byte[length];
-    in.readBytes(bytes);
-    return bytes;
+    return new StatementOutcome(Wire.readId(in), in.readBoolean(), Wire.readBytes32(in));
   }
 }

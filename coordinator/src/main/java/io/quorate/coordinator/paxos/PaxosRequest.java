@@ -3,6 +3,7 @@ package io.quorate.coordinator.paxos;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
+import io.quorate.coordinator.internode.Wire;
 import io.quorate.coordinator.lock.Participant;
 import io.quorate.coordinator.quorum.Replicas;
 import io.quorate.coordinator.quorum.RequestQuorum;
@@ -16,8 +17,6 @@ import io.quorate.protocol.Murmur3;
 import io.quorate.sstable.row.Digest;
 import io.quorate.sstable.row.Mutation;
 import io.quorate.sstable.row.ReadLimits;
-import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
@@ -252,7 +251,7 @@ public sealed interface PaxosRequest {
         ProposalCodec.writeBallot(out, read.ballot());
         ProposalCodec.writeNumber(out, read.predecessor());
         ReadCodec.writeLimits(out, read.rows());
-        writeStatements(out, read.statements());
+        Wire.writeList(out, read.statements(), Wire::writeId);
       }
       case Accept accept -> {
         begin(out, 3);
@@ -296,32 +295,19 @@ public sealed interface PaxosRequest {
     return ByteBufUtil.getBytes(out);
   }
 
-  private static void writeStatements(ByteBuf out, List<UUID> statements) {
-    out.writeShort(statements.size());
-    statements.forEach(statement -> ReadCodec.writeUuid(out, statement));
-  }
-
-  private static List<UUID> readStatements(ByteBuf in) {
-    int count = in.readUnsignedShort();
-    List<UUID> statements = new ArrayList<>();
-    for (int i = 0; i < count; i++) {
-      statements.add(ReadCodec.readUuid(in));
-    }
-    return statements;
-  }
-
   private static void writeEvidence(ByteBuf out, @Nullable Evidence evidence) {
     out.writeBoolean(evidence != null);
     if (evidence != null) {
       ReadCodec.writeLimits(out, evidence.rows());
-      writeStatements(out, evidence.statements());
+      Wire.writeList(out, evidence.statements(), Wire::writeId);
       out.writeLong(evidence.digest().high()).writeLong(evidence.digest().low());
     }
   }
 
   private static @Nullable Evidence readEvidence(ByteBuf in) {
     return in.readBoolean()
-        ? new Evidence(ReadCodec.readLimits(in), readStatements(in), ReadCodec.readDigest(in))
+        ? new Evidence(
+            ReadCodec.readLimits(in), Wire.readList(in, Wire::readId), ReadCodec.readDigest(in))
         : null;
   }
 
@@ -331,15 +317,15 @@ public sealed interface PaxosRequest {
   }
 
   static void writePartition(ByteBuf out, Partition partition) {
-    ReadCodec.writeUuid(out, partition.table());
-    ReadCodec.writeBytes(out, partition.key());
-    ReadCodec.writeBytes(out, partition.scope().getBytes(StandardCharsets.UTF_8));
+    Wire.writeId(out, partition.table());
+    Wire.writeBytes16(out, partition.key());
+    Wire.writeText(out, partition.scope());
   }
 
   static Partition readPartition(ByteBuf in) {
-    UUID table = ReadCodec.readUuid(in);
-    byte[] key = ReadCodec.readKey(in);
-    String scope = new String(ReadCodec.readBytes(in), StandardCharsets.UTF_8);
+    UUID table = Wire.readId(in);
+    byte[] key = Wire.readKey(in);
+    String scope = Wire.readText(in);
     return new Partition(table, Murmur3.token(key), key, scope);
   }
 
@@ -355,7 +341,7 @@ public sealed interface PaxosRequest {
               ProposalCodec.readBallot(in),
               ProposalCodec.readNumber(in),
               ReadCodec.readLimits(in),
-              readStatements(in));
+              Wire.readList(in, Wire::readId));
       case 3 -> new Accept(partition, readEvidence(in), readProposal(in, partition));
       case 4 -> new Commit(partition, readProposal(in, partition), in.readBoolean());
       case 5 ->

@@ -1,9 +1,9 @@
 package io.quorate.coordinator.paxos;
 
 import io.netty.buffer.ByteBuf;
+import io.quorate.coordinator.internode.Wire;
 import io.quorate.coordinator.lock.Intent;
 import io.quorate.coordinator.lock.StepCodec;
-import io.quorate.coordinator.replica.ReadCodec;
 import io.quorate.coordinator.request.StatementOutcome;
 import java.util.List;
 
@@ -31,7 +31,7 @@ final class ProposalCodec {
 
   static void writeBallot(ByteBuf out, Ballot ballot) {
     out.writeLong(ballot.micros());
-    ReadCodec.writeUuid(out, ballot.node());
+    Wire.writeId(out, ballot.node());
   }
 
   /** Decodes a ballot, and checks its time. */
@@ -40,7 +40,7 @@ final class ProposalCodec {
     if (micros < 0 || micros > LATEST_MICROS) {
       throw new IllegalArgumentException("a ballot at the invalid time " + micros);
     }
-    return new Ballot(micros, ReadCodec.readUuid(in));
+    return new Ballot(micros, Wire.readId(in));
   }
 
   static void writeNumber(ByteBuf out, ProposalNumber number) {
@@ -60,10 +60,9 @@ final class ProposalCodec {
     List<Intent> intents = proposal.intents();
     out.writeShort(proposal.outcomes().size() | (intents.isEmpty() ? 0 : HAS_INTENTS));
     proposal.outcomes().forEach(outcome -> StepCodec.writeOutcome(out, outcome));
-    StepCodec.writeBytes(out, proposal.mutation());
+    Wire.writeBytes32(out, proposal.mutation());
     if (!intents.isEmpty()) {
-      out.writeShort(intents.size());
-      intents.forEach(intent -> StepCodec.writeIntent(out, intent));
+      Wire.writeList(out, intents, StepCodec::writeIntent);
     }
   }
 
@@ -74,12 +73,10 @@ final class ProposalCodec {
     long nowSeconds = in.readLong();
     int head = in.readUnsignedShort();
     List<StatementOutcome> outcomes =
-        StepCodec.readList(head & ~HAS_INTENTS, () -> StepCodec.readOutcome(in));
-    byte[] mutation = StepCodec.readBytes(in);
+        Wire.readList(in, head & ~HAS_INTENTS, StepCodec::readOutcome);
+    byte[] mutation = Wire.readBytes32(in);
     List<Intent> intents =
-        (head & HAS_INTENTS) == 0
-            ? List.of()
-            : StepCodec.readList(in.readUnsignedShort(), () -> StepCodec.readIntent(in));
+        (head & HAS_INTENTS) == 0 ? List.of() : Wire.readList(in, StepCodec::readIntent);
     if (intents.size() > 1
         && intents.stream().map(each -> each.attempt().id()).distinct().count() < intents.size()) {
       throw new IllegalArgumentException("a proposal with two intents of one attempt");
@@ -88,11 +85,10 @@ final class ProposalCodec {
   }
 
   static void writeOutcomes(ByteBuf out, List<StatementOutcome> outcomes) {
-    out.writeShort(outcomes.size());
-    outcomes.forEach(outcome -> StepCodec.writeOutcome(out, outcome));
+    Wire.writeList(out, outcomes, StepCodec::writeOutcome);
   }
 
   static List<StatementOutcome> readOutcomes(ByteBuf in) {
-    return StepCodec.readList(in.readUnsignedShort(), () -> StepCodec.readOutcome(in));
+    return Wire.readList(in, StepCodec::readOutcome);
   }
 }

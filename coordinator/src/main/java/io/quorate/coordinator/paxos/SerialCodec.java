@@ -2,6 +2,7 @@ package io.quorate.coordinator.paxos;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
+import io.quorate.coordinator.internode.Wire;
 import io.quorate.coordinator.lock.Hop;
 import io.quorate.coordinator.replica.ReadCodec;
 import io.quorate.coordinator.request.RequestFailure;
@@ -18,7 +19,6 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.UUID;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -82,12 +82,12 @@ final class SerialCodec {
       SerialStatement statement,
       ConsistencyLevel serial,
       ConsistencyLevel commit) {
-    ReadCodec.writeUuid(out, id);
+    Wire.writeId(out, id);
     out.writeByte(2 * hop.code() + (isRepetition ? 1 : 0));
     out.writeShort(serial.code());
     out.writeShort(commit.code());
-    ReadCodec.writeUuid(out, statement.table().id());
-    ReadCodec.writeBytes(out, statement.key());
+    Wire.writeId(out, statement.table().id());
+    Wire.writeBytes16(out, statement.key());
     if (statement instanceof SerialRead read) {
       out.writeByte(READ);
       ReadCodec.writeLimits(out, read.read().limits());
@@ -98,15 +98,15 @@ final class SerialCodec {
   }
 
   static Request readRequest(ByteBuf in) {
-    UUID id = ReadCodec.readUuid(in);
+    UUID id = Wire.readId(in);
     int flags = in.readUnsignedByte();
     ConsistencyLevel serial = ConsistencyLevel.ofCode(in.readUnsignedShort());
     ConsistencyLevel commit = ConsistencyLevel.ofCode(in.readUnsignedShort());
     if (!serial.isSerial() || (commit.isSerial() && commit != serial)) {
       throw new IllegalArgumentException("levels " + serial + " and " + commit);
     }
-    UUID table = ReadCodec.readUuid(in);
-    byte[] key = ReadCodec.readKey(in);
+    UUID table = Wire.readId(in);
+    byte[] key = Wire.readKey(in);
     int kind = in.readByte();
     if (kind != READ && kind != UPDATE) {
       throw new IllegalArgumentException("unknown kind of statement " + kind);
@@ -174,7 +174,7 @@ final class SerialCodec {
   }
 
   static void writeRedirect(ByteBuf out, Submission.Redirect redirect) {
-    ReadCodec.writeUuid(out.writeByte(9), redirect.proposer());
+    Wire.writeId(out.writeByte(9), redirect.proposer());
     out.writeBoolean(redirect.wasProposed());
   }
 
@@ -188,12 +188,11 @@ final class SerialCodec {
   }
 
   private static void writeName(ByteBuf out, String name) {
-    byte[] bytes = name.getBytes(StandardCharsets.UTF_8);
-    out.writeInt(bytes.length).writeBytes(bytes);
+    Wire.writeBytes32(out, name.getBytes(StandardCharsets.UTF_8));
   }
 
   private static String readName(ByteBuf in) {
-    return in.readSlice(in.readInt()).toString(StandardCharsets.UTF_8);
+    return new String(Wire.readBytes32(in), StandardCharsets.UTF_8);
   }
 
   /** A reply as it arrives. */
@@ -225,7 +224,7 @@ final class SerialCodec {
           succeeded(
               new Outcome(in.readBoolean(), new ReadResult(ByteBufUtil.getBytes(in), 0, null)));
       case 9 -> {
-        var redirect = new Submission.Redirect(ReadCodec.readUuid(in), in.readBoolean());
+        var redirect = new Submission.Redirect(Wire.readId(in), in.readBoolean());
         yield (answer, redirected) -> redirected.accept(redirect);
       }
       default -> throw new IllegalArgumentException("unknown kind of reply " + kind);
@@ -236,7 +235,7 @@ final class SerialCodec {
     int count = in.readUnsignedShort();
     String keyspace = readName(in);
     String function = readName(in);
-    List<String> types = Stream.generate(() -> readName(in)).limit(count).toList();
+    List<String> types = Wire.readList(in, count, SerialCodec::readName);
     return RequestFailure.ofFunction(
         in.toString(StandardCharsets.UTF_8),
         new ErrorDetails.FunctionFailure(keyspace, function, types));

@@ -2,6 +2,7 @@ package io.quorate.coordinator.repair;
 
 import io.netty.buffer.ByteBuf;
 import io.quorate.coordinator.internode.ReplicaRefusal;
+import io.quorate.coordinator.internode.Wire;
 import io.quorate.coordinator.replica.LocalReplica;
 import io.quorate.coordinator.replica.ReadCodec;
 import io.quorate.coordinator.request.Coordinator.RangeRows;
@@ -47,9 +48,8 @@ final class RangeChecksum implements Answer<RangeRows, ReplicaRefusal> {
     }
 
     void write(ByteBuf out) {
-      ReadCodec.writeUuid(out, table);
-      out.writeLong(range.first());
-      out.writeLong(range.last());
+      Wire.writeId(out, table);
+      Wire.writeRange(out, range);
       out.writeLong(nowSeconds);
       out.writeLong(leftOut.beforeSeconds());
       out.writeLong(leftOut.belowTimestampMicros());
@@ -58,8 +58,8 @@ final class RangeChecksum implements Answer<RangeRows, ReplicaRefusal> {
     }
 
     static Request read(ByteBuf in) {
-      UUID table = ReadCodec.readUuid(in);
-      TokenRange range = new TokenRange(in.readLong(), in.readLong());
+      UUID table = Wire.readId(in);
+      TokenRange range = Wire.readRange(in);
       long nowSeconds = in.readLong();
       Purge leftOut = new Purge(in.readLong(), in.readLong(), in.readLong());
       return new Request(table, range, nowSeconds, leftOut, in.readLong());

@@ -1,14 +1,13 @@
 package io.quorate.coordinator.replica;
 
 import io.netty.buffer.ByteBuf;
+import io.quorate.coordinator.internode.Wire;
 import io.quorate.protocol.Murmur3;
 import io.quorate.sstable.IndexCommand;
 import io.quorate.sstable.index.Candidates;
 import io.quorate.sstable.index.TermRange;
 import io.quorate.sstable.row.RangePosition;
 import io.quorate.sstable.row.TokenRange;
-import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 
@@ -28,38 +27,31 @@ import java.util.UUID;
 public record IndexRequest(IndexCommand command, List<TokenRange> owned, AwaitedUpdates updates) {
 
   public void write(ByteBuf out) {
-    ReadCodec.writeUuid(out, command.tableId());
-    ReadCodec.writeBytes(out, command.signature().getBytes(StandardCharsets.UTF_8));
+    Wire.writeId(out, command.tableId());
+    Wire.writeText(out, command.signature());
     TermRange terms = command.terms();
-    ReadCodec.writeBytes(out, terms.start());
-    ReadCodec.writeBytes(out, terms.end());
-    ReadCodec.writeBytes(out, terms.infix());
+    Wire.writeBytes16(out, terms.start());
+    Wire.writeBytes16(out, terms.end());
+    Wire.writeBytes16(out, terms.infix());
     out.writeBoolean(terms.isOneTerm());
     ReadCodec.writePosition(out, command.from());
     out.writeLong(command.lastToken());
     out.writeInt(command.limit());
     ReadCodec.writeUpdates(out, updates);
-    out.writeShort(owned.size());
-    owned.forEach(range -> out.writeLong(range.first()).writeLong(range.last()));
+    Wire.writeList(out, owned, Wire::writeRange);
   }
 
   static IndexRequest read(ByteBuf in) {
-    UUID table = ReadCodec.readUuid(in);
-    String signature = new String(ReadCodec.readBytes(in), StandardCharsets.UTF_8);
+    UUID table = Wire.readId(in);
+    String signature = Wire.readText(in);
     TermRange terms =
         new TermRange(
-            ReadCodec.readBytes(in),
-            ReadCodec.readBytes(in),
-            ReadCodec.readBytes(in),
-            in.readBoolean());
+            Wire.readBytes16(in), Wire.readBytes16(in), Wire.readBytes16(in), in.readBoolean());
     IndexCommand command =
         new IndexCommand(
             table, signature, terms, ReadCodec.readPosition(in), in.readLong(), in.readInt());
     AwaitedUpdates updates = ReadCodec.readUpdates(in);
-    List<TokenRange> owned = new ArrayList<>();
-    for (int left = in.readUnsignedShort(); left > 0; left--) {
-      owned.add(new TokenRange(in.readLong(), in.readLong()));
-    }
+    List<TokenRange> owned = Wire.readList(in, Wire::readRange);
     if (command.from().token() > command.lastToken()) {
       throw new IllegalArgumentException("a search ends before it starts");
     }
@@ -71,21 +63,20 @@ public record IndexRequest(IndexCommand command, List<TokenRange> owned, Awaited
     if (candidates.reached() != null) {
       ReadCodec.writePosition(out, candidates.reached());
     }
-    out.writeShort(candidates.positions().size());
-    candidates.positions().forEach(position -> ReadCodec.writePosition(out, position));
+    Wire.writeList(out, candidates.positions(), ReadCodec::writePosition);
   }
 
   public static Candidates readCandidates(ByteBuf in) {
     RangePosition reached = in.readBoolean() ? ReadCodec.readPosition(in) : null;
-    List<RangePosition> positions = new ArrayList<>();
-    for (int left = in.readUnsignedShort(); left > 0; left--) {
-      RangePosition position = ReadCodec.readPosition(in);
-      if (position.key().length == 0 || position.afterRow().length == 0) {
-        throw new IllegalArgumentException("a candidate is neither a row nor a partition");
-      }
-      ReadCodec.checkToken(position.token(), Murmur3.token(position.key()));
-      positions.add(position);
+    return new Candidates(Wire.readList(in, IndexRequest::readCandidate), reached);
+  }
+
+  private static RangePosition readCandidate(ByteBuf in) {
+    RangePosition position = ReadCodec.readPosition(in);
+    if (position.key().length == 0 || position.afterRow().length == 0) {
+      throw new IllegalArgumentException("a candidate is neither a row nor a partition");
     }
-    return new Candidates(positions, reached);
+    ReadCodec.checkToken(position.token(), Murmur3.token(position.key()));
+    return position;
   }
 }

@@ -2,6 +2,7 @@ package io.quorate.coordinator.replica;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
+import io.quorate.coordinator.internode.Wire;
 import io.quorate.coordinator.request.Coordinator.RangeRows;
 import io.quorate.coordinator.request.RangeRead;
 import io.quorate.protocol.Murmur3;
@@ -41,6 +42,9 @@ import java.util.UUID;
  *   bytes       := length u16 | bytes
  *   row         := length u32 | row key, or a bound of row keys
  * </pre>
+ *
+ * <p>A row key is longer than its values, which can have 65,535 bytes. So its length has four
+ * bytes.
  */
 public final class ReadCodec {
   private static final int STATIC = 1;
@@ -58,23 +62,23 @@ public final class ReadCodec {
 
   public static void write(
       ByteBuf out, UUID table, long token, byte[] key, ReadLimits limits, AwaitedUpdates updates) {
-    writeUuid(out, table);
+    Wire.writeId(out, table);
     out.writeLong(token);
-    writeBytes(out, key);
+    Wire.writeBytes16(out, key);
     writeUpdates(out, updates);
     writeLimits(out, limits);
   }
 
   static Received<ReadCommand> readCommand(ByteBuf in) {
-    UUID table = readUuid(in);
+    UUID table = Wire.readId(in);
     long token = in.readLong();
-    byte[] key = readKey(in);
+    byte[] key = Wire.readKey(in);
     AwaitedUpdates updates = readUpdates(in);
     return new Received<>(new ReadCommand(table, token, key, readLimits(in)), updates);
   }
 
   public static void writeRange(ByteBuf out, RangeRead read, AwaitedUpdates updates) {
-    writeUuid(out, read.table().id());
+    Wire.writeId(out, read.table().id());
     writePosition(out, read.from());
     out.writeLong(read.lastToken());
     out.writeInt(read.rowLimit());
@@ -86,7 +90,7 @@ public final class ReadCodec {
 
   /** Decodes the output of {@link #writeRange} as a command for the storage engine. */
   public static Received<RangeCommand> readRange(ByteBuf in) {
-    UUID table = readUuid(in);
+    UUID table = Wire.readId(in);
     RangePosition from = readPosition(in);
     long lastToken = in.readLong();
     int rowLimit = in.readInt();
@@ -117,81 +121,31 @@ public final class ReadCodec {
     }
   }
 
-  public static byte[] readKey(ByteBuf in) {
-    byte[] key = readBytes(in);
-    if (key.length == 0) {
-      throw new IllegalArgumentException("an empty partition key");
-    }
-    return key;
-  }
-
-  public static void writeUuid(ByteBuf out, UUID uuid) {
-    out.writeLong(uuid.getMostSignificantBits());
-    out.writeLong(uuid.getLeastSignificantBits());
-  }
-
-  public static UUID readUuid(ByteBuf in) {
-    return new UUID(in.readLong(), in.readLong());
-  }
-
-  public static void writeBytes(ByteBuf out, byte[] bytes) {
-    writeUnsignedShort(out, bytes.length);
-    out.writeBytes(bytes);
-  }
-
-  /** Writes a length or a count. Rejects a number that two bytes cannot hold. */
-  private static void writeUnsignedShort(ByteBuf out, int value) {
-    if (value > 0xFFFF) {
-      throw new IllegalArgumentException(value + " does not fit into two bytes");
-    }
-    out.writeShort(value);
-  }
-
-  public static byte[] readBytes(ByteBuf in) {
-    byte[] bytes = new byte[in.readUnsignedShort()];
-    in.readBytes(bytes);
-    return bytes;
-  }
-
-  /** Writes a row key. It is longer than its values, which can have 65,535 bytes. */
-  static void writeRowKey(ByteBuf out, byte[] rowKey) {
-    out.writeInt(rowKey.length).writeBytes(rowKey);
-  }
-
-  static byte[] readRowKey(ByteBuf in) {
-    int length = in.readInt();
-    if (length < 0 || length > in.readableBytes()) {
-      throw new IllegalArgumentException("a row key of " + length + " bytes is truncated");
-    }
-    byte[] rowKey = new byte[length];
-    in.readBytes(rowKey);
-    return rowKey;
-  }
-
   public static void writeLimits(ByteBuf out, ReadLimits limits) {
     out.writeByte((limits.includeStatic() ? STATIC : 0) | (limits.reversed() ? REVERSED : 0));
     out.writeInt(limits.liveRows());
     out.writeLong(limits.nowSeconds());
-    writeUnsignedShort(out, limits.slices().size());
-    for (Slice slice : limits.slices()) {
-      writeRowKey(out, slice.start());
-      writeRowKey(out, slice.end());
-    }
+    Wire.writeList(out, limits.slices(), ReadCodec::writeSlice);
     writeCells(out, limits.cells());
   }
 
   private static void writeCells(ByteBuf out, CellSelection cells) {
     if (cells.isInParts()) {
-      writeCellKey(out.writeByte(IN_PARTS), cells.from());
+      Wire.writeBytes32(out.writeByte(IN_PARTS), cells.from());
     } else if (cells.wantsAll()) {
       out.writeByte(cells.kind() == CellSelection.Kind.WHOLE ? WHOLE_ROWS : ALL_CELLS);
     } else {
-      writeUnsignedShort(out.writeByte(SELECTED_CELLS), cells.wanted().size());
-      for (Slice range : cells.wanted()) {
-        writeCellKey(out, range.start());
-        writeCellKey(out, range.end());
-      }
+      Wire.writeList(out.writeByte(SELECTED_CELLS), cells.wanted(), ReadCodec::writeSlice);
     }
+  }
+
+  public static void writeSlice(ByteBuf out, Slice slice) {
+    Wire.writeBytes32(out, slice.start());
+    Wire.writeBytes32(out, slice.end());
+  }
+
+  public static Slice readSlice(ByteBuf in) {
+    return new Slice(Wire.readBytes32(in), Wire.readBytes32(in));
   }
 
   private static CellSelection readCells(ByteBuf in) {
@@ -199,24 +153,12 @@ public final class ReadCodec {
     return switch (kind) {
       case WHOLE_ROWS -> CellSelection.WHOLE;
       case ALL_CELLS -> CellSelection.ALL;
-      case IN_PARTS -> CellSelection.partFrom(readCellKey(in));
-      case SELECTED_CELLS -> {
-        List<Slice> ranges = new ArrayList<>();
-        for (int left = in.readUnsignedShort(); left > 0; left--) {
-          ranges.add(new Slice(readCellKey(in), readCellKey(in)));
-        }
-        yield new CellSelection(CellSelection.Kind.SELECTED, ranges, RowKeys.LOWEST);
-      }
+      case IN_PARTS -> CellSelection.partFrom(Wire.readBytes32(in));
+      case SELECTED_CELLS ->
+          new CellSelection(
+              CellSelection.Kind.SELECTED, Wire.readList(in, ReadCodec::readSlice), RowKeys.LOWEST);
       default -> throw new IllegalArgumentException("unknown kind of selected cells " + kind);
     };
-  }
-
-  private static void writeCellKey(ByteBuf out, byte[] key) {
-    out.writeInt(key.length).writeBytes(key);
-  }
-
-  private static byte[] readCellKey(ByteBuf in) {
-    return ByteBufUtil.getBytes(in.readSlice(in.readInt()));
   }
 
   public static void writeUpdates(ByteBuf out, AwaitedUpdates updates) {
@@ -248,11 +190,7 @@ public final class ReadCodec {
       throw new IllegalArgumentException("a limit of " + liveRows + " rows");
     }
     long nowSeconds = in.readLong();
-    int count = in.readUnsignedShort();
-    List<Slice> slices = new ArrayList<>(count);
-    for (int i = 0; i < count; i++) {
-      slices.add(new Slice(readRowKey(in), readRowKey(in)));
-    }
+    List<Slice> slices = Wire.readList(in, ReadCodec::readSlice);
     return new ReadLimits(
         slices,
         (flags & STATIC) != 0,
@@ -264,13 +202,14 @@ public final class ReadCodec {
 
   public static void writePosition(ByteBuf out, RangePosition position) {
     out.writeLong(position.token());
-    writeBytes(out, position.key());
-    writeRowKey(out, position.afterRow());
-    writeCellKey(out, position.fromCell());
+    Wire.writeBytes16(out, position.key());
+    Wire.writeBytes32(out, position.afterRow());
+    Wire.writeBytes32(out, position.fromCell());
   }
 
   static RangePosition readPosition(ByteBuf in) {
-    return new RangePosition(in.readLong(), readBytes(in), readRowKey(in), readCellKey(in));
+    return new RangePosition(
+        in.readLong(), Wire.readBytes16(in), Wire.readBytes32(in), Wire.readBytes32(in));
   }
 
   public static void writeResult(ByteBuf out, ReadResult result) {
@@ -278,14 +217,14 @@ public final class ReadCodec {
     byte[] reached = result.reached();
     out.writeBoolean(reached != null);
     if (reached != null) {
-      writeRowKey(out, reached);
+      Wire.writeBytes32(out, reached);
     }
     out.writeBytes(result.fragment());
   }
 
   public static ReadResult readResult(ByteBuf in) {
     int liveRows = in.readInt();
-    byte[] reached = in.readBoolean() ? readRowKey(in) : null;
+    byte[] reached = in.readBoolean() ? Wire.readBytes32(in) : null;
     byte[] fragment = new byte[in.readableBytes()];
     in.readBytes(fragment);
     FragmentValidator.validate(fragment, 0, fragment.length);
@@ -304,9 +243,8 @@ public final class ReadCodec {
     out.writeInt(rows.partitions().size());
     for (PartitionRows partition : rows.partitions()) {
       out.writeLong(partition.token());
-      writeBytes(out, partition.key());
-      out.writeInt(partition.fragment().length);
-      out.writeBytes(partition.fragment());
+      Wire.writeBytes16(out, partition.key());
+      Wire.writeBytes32(out, partition.fragment());
     }
   }
 
@@ -319,14 +257,9 @@ public final class ReadCodec {
     List<PartitionRows> partitions = new ArrayList<>();
     for (int i = 0; i < count; i++) {
       long token = in.readLong();
-      byte[] key = readKey(in);
+      byte[] key = Wire.readKey(in);
       checkToken(token, Murmur3.token(key));
-      int length = in.readInt();
-      if (length < 0 || length > in.readableBytes()) {
-        throw new IllegalArgumentException("a fragment of " + length + " bytes is truncated");
-      }
-      byte[] fragment = new byte[length];
-      in.readBytes(fragment);
+      byte[] fragment = Wire.readBytes32(in);
       FragmentValidator.validate(fragment, 0, fragment.length);
       partitions.add(new PartitionRows(token, key, fragment));
     }

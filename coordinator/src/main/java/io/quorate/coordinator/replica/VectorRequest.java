@@ -1,6 +1,7 @@
 package io.quorate.coordinator.replica;
 
 import io.netty.buffer.ByteBuf;
+import io.quorate.coordinator.internode.Wire;
 import io.quorate.coordinator.request.Neighbours;
 import io.quorate.coordinator.request.Neighbours.Neighbour;
 import io.quorate.protocol.Murmur3;
@@ -10,8 +11,6 @@ import io.quorate.sstable.index.VectorSpace;
 import io.quorate.sstable.index.WantedRows;
 import io.quorate.sstable.row.RangePosition;
 import io.quorate.sstable.row.TokenRange;
-import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 
@@ -32,14 +31,14 @@ public record VectorRequest(VectorCommand command, long nowSeconds, AwaitedUpdat
 
   public void write(ByteBuf out) {
     VectorSpace space = command.space();
-    ReadCodec.writeUuid(out, command.tableId());
+    Wire.writeId(out, command.tableId());
     out.writeInt(space.columnId()).writeShort(space.dimension());
-    ReadCodec.writeBytes(out, space.measure().name().getBytes(StandardCharsets.US_ASCII));
+    Wire.writeText(out, space.measure().name());
     for (float value : command.vector()) {
       out.writeFloat(value);
     }
     out.writeInt(command.wanted().ranges().size());
-    command.wanted().ranges().forEach(each -> out.writeLong(each.first()).writeLong(each.last()));
+    command.wanted().ranges().forEach(each -> Wire.writeRange(out, each));
     long[] filter = command.wanted().filter();
     out.writeInt(filter == null ? 0 : filter.length);
     for (int i = 0; filter != null && i < filter.length; i++) {
@@ -50,20 +49,15 @@ public record VectorRequest(VectorCommand command, long nowSeconds, AwaitedUpdat
   }
 
   static VectorRequest read(ByteBuf in) {
-    UUID table = ReadCodec.readUuid(in);
+    UUID table = Wire.readId(in);
     VectorSpace space =
         new VectorSpace(
-            in.readInt(),
-            in.readUnsignedShort(),
-            VectorMeasure.valueOf(new String(ReadCodec.readBytes(in), StandardCharsets.US_ASCII)));
+            in.readInt(), in.readUnsignedShort(), VectorMeasure.valueOf(Wire.readText(in)));
     float[] vector = new float[space.dimension()];
     for (int i = 0; i < vector.length; i++) {
       vector[i] = in.readFloat();
     }
-    List<TokenRange> ranges = new ArrayList<>();
-    for (int left = in.readInt(); left > 0; left--) {
-      ranges.add(new TokenRange(in.readLong(), in.readLong()));
-    }
+    List<TokenRange> ranges = Wire.readList(in, in.readInt(), Wire::readRange);
     int words = in.readInt();
     if (words < 0 || words > in.readableBytes() / Long.BYTES) {
       throw new IllegalArgumentException("a filter of " + words + " words");
@@ -85,7 +79,7 @@ public record VectorRequest(VectorCommand command, long nowSeconds, AwaitedUpdat
 
   static void writeNeighbours(ByteBuf out, Neighbours found) {
     out.writeBoolean(found.isAbandoned()).writeFloat(found.floor());
-    out.writeShort(found.rows().size());
+    Wire.writeCount(out, found.rows().size());
     for (Neighbour neighbour : found.rows()) {
       ReadCodec.writePosition(out, neighbour.row());
       out.writeFloat(neighbour.score());
@@ -95,15 +89,15 @@ public record VectorRequest(VectorCommand command, long nowSeconds, AwaitedUpdat
   public static Neighbours readNeighbours(ByteBuf in) {
     boolean isAbandoned = in.readBoolean();
     float floor = in.readFloat();
-    List<Neighbour> rows = new ArrayList<>();
-    for (int left = in.readUnsignedShort(); left > 0; left--) {
-      RangePosition row = ReadCodec.readPosition(in);
-      if (row.key().length == 0 || !row.isInsidePartition()) {
-        throw new IllegalArgumentException("a neighbour is not a row");
-      }
-      ReadCodec.checkToken(row.token(), Murmur3.token(row.key()));
-      rows.add(new Neighbour(row, in.readFloat()));
+    return new Neighbours(Wire.readList(in, VectorRequest::readNeighbour), floor, isAbandoned);
+  }
+
+  private static Neighbour readNeighbour(ByteBuf in) {
+    RangePosition row = ReadCodec.readPosition(in);
+    if (row.key().length == 0 || !row.isInsidePartition()) {
+      throw new IllegalArgumentException("a neighbour is not a row");
     }
-    return new Neighbours(rows, floor, isAbandoned);
+    ReadCodec.checkToken(row.token(), Murmur3.token(row.key()));
+    return new Neighbour(row, in.readFloat());
   }
 }

@@ -1,6 +1,7 @@
 package io.quorate.coordinator.replica;
 
 import io.netty.buffer.ByteBuf;
+import io.quorate.coordinator.internode.Wire;
 import io.quorate.coordinator.request.Coordinator;
 import io.quorate.sstable.row.PartitionRows;
 import io.quorate.sstable.row.StoreKey;
@@ -28,13 +29,13 @@ public record ViewAnswer(List<PartitionRows> rows, byte @Nullable [] reached) {
   static void write(ByteBuf out, ViewAnswer answer) {
     out.writeBoolean(answer.reached != null);
     if (answer.reached != null) {
-      ReadCodec.writeRowKey(out, answer.reached);
+      Wire.writeBytes32(out, answer.reached);
     }
     ReadCodec.writeRows(out, new Coordinator.RangeRows(answer.rows, null));
   }
 
   public static ViewAnswer read(ByteBuf in) {
-    byte[] reached = in.readBoolean() ? ReadCodec.readRowKey(in) : null;
+    byte[] reached = in.readBoolean() ? Wire.readBytes32(in) : null;
     if (reached != null
         && (reached.length <= StoreKey.KEY_OFFSET
             || reached.length <= StoreKey.partitionLength(reached, 0))) {

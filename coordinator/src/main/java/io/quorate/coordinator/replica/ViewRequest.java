@@ -1,10 +1,10 @@
 package io.quorate.coordinator.replica;
 
 import io.netty.buffer.ByteBuf;
+import io.quorate.coordinator.internode.Wire;
 import io.quorate.sstable.index.KeyRange;
 import io.quorate.sstable.row.ReadLimits;
 import io.quorate.sstable.row.TokenRange;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 
@@ -73,34 +73,25 @@ public record ViewRequest(
   }
 
   public void write(ByteBuf out) {
-    ReadCodec.writeUuid(out, table);
-    ReadCodec.writeUuid(out, view);
-    ReadCodec.writeRowKey(out, start);
-    ReadCodec.writeRowKey(out, end);
+    Wire.writeId(out, table);
+    Wire.writeId(out, view);
+    Wire.writeBytes32(out, start);
+    Wire.writeBytes32(out, end);
     ReadCodec.writeLimits(out, limits);
     out.writeInt(mostBytes);
     ReadCodec.writeUpdates(out, updates);
-    out.writeShort(owned.size());
-    owned.forEach(range -> out.writeLong(range.first()).writeLong(range.last()));
+    Wire.writeList(out, owned, Wire::writeRange);
   }
 
   static ViewRequest read(ByteBuf in) {
     return new ViewRequest(
-        ReadCodec.readUuid(in),
-        ReadCodec.readUuid(in),
-        ReadCodec.readRowKey(in),
-        ReadCodec.readRowKey(in),
+        Wire.readId(in),
+        Wire.readId(in),
+        Wire.readBytes32(in),
+        Wire.readBytes32(in),
         ReadCodec.readLimits(in),
         in.readInt(),
         ReadCodec.readUpdates(in),
-        readRanges(in));
-  }
-
-  private static List<TokenRange> readRanges(ByteBuf in) {
-    List<TokenRange> ranges = new ArrayList<>();
-    for (int left = in.readUnsignedShort(); left > 0; left--) {
-      ranges.add(new TokenRange(in.readLong(), in.readLong()));
-    }
-    return ranges;
+        Wire.readList(in, Wire::readRange));
   }
 }

@@ -1,11 +1,10 @@
 package io.quorate.coordinator.stream;
 
 import io.netty.buffer.ByteBuf;
-import io.quorate.coordinator.replica.ReadCodec;
+import io.quorate.coordinator.internode.Wire;
 import io.quorate.sstable.row.TokenRange;
 import io.quorate.sstable.transfer.Chunk;
 import io.quorate.sstable.transfer.Offer;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 
@@ -35,18 +34,12 @@ final class FileCodec {
     }
 
     void write(ByteBuf out) {
-      ReadCodec.writeUuid(out, table);
-      out.writeShort(ranges.size());
-      ranges.forEach(range -> out.writeLong(range.first()).writeLong(range.last()));
+      Wire.writeId(out, table);
+      Wire.writeList(out, ranges, Wire::writeRange);
     }
 
     static Wanted read(ByteBuf in) {
-      UUID table = ReadCodec.readUuid(in);
-      List<TokenRange> ranges = new ArrayList<>();
-      for (int left = in.readUnsignedShort(); left > 0; left--) {
-        ranges.add(new TokenRange(in.readLong(), in.readLong()));
-      }
-      return new Wanted(table, ranges);
+      return new Wanted(Wire.readId(in), Wire.readList(in, Wire::readRange));
     }
 
     /** Reads the answer to this request. */

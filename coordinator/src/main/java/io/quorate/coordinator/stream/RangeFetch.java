@@ -4,6 +4,7 @@ import io.netty.buffer.ByteBuf;
 import io.quorate.coordinator.internode.Internode;
 import io.quorate.coordinator.internode.ReplicaRefusal;
 import io.quorate.coordinator.internode.Verb;
+import io.quorate.coordinator.internode.Wire;
 import io.quorate.coordinator.paxos.Acceptor;
 import io.quorate.coordinator.paxos.RegisterFloor;
 import io.quorate.coordinator.paxos.RegisterRows;
@@ -231,7 +232,7 @@ public final class RangeFetch {
       Consumer<Page> received) {
     Consumer<ByteBuf> payload =
         request -> {
-          ReadCodec.writeUuid(request, from);
+          Wire.writeId(request, from);
           ReadCodec.writePosition(request, first);
           request.writeLong(last);
           request.writeInt(pageRows);

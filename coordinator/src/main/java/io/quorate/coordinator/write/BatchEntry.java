@@ -3,6 +3,7 @@ package io.quorate.coordinator.write;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
+import io.quorate.coordinator.internode.Wire;
 import io.quorate.coordinator.replica.ReadCodec;
 import io.quorate.environment.Invariant;
 import io.quorate.metadata.schema.InternalTable;
@@ -59,7 +60,7 @@ record BatchEntry(
     static final int SIZE_BYTES = 24;
 
     static Removal read(ByteBuf in) {
-      return new Removal(ReadCodec.readUuid(in), readMicros(in));
+      return new Removal(Wire.readId(in), readMicros(in));
     }
 
     byte[] encode() {
@@ -136,15 +137,15 @@ record BatchEntry(
 
   /** Writes the message that asks another node to keep a copy. */
   void writeCopy(ByteBuf out, UUID coordinator) {
-    ReadCodec.writeUuid(out, id);
-    ReadCodec.writeUuid(out, coordinator);
+    Wire.writeId(out, id);
+    Wire.writeId(out, coordinator);
     out.writeLong(micros).writeLong(epoch).writeBytes(mutations);
   }
 
   /** Decodes the output of {@link #writeCopy}, and checks all mutations. */
   static BatchEntry readCopy(ByteBuf in) {
-    UUID id = ReadCodec.readUuid(in);
-    UUID coordinator = ReadCodec.readUuid(in);
+    UUID id = Wire.readId(in);
+    UUID coordinator = Wire.readId(in);
     long micros = readMicros(in);
     long epoch = in.readLong();
     byte[] mutations = ByteBufUtil.getBytes(in);

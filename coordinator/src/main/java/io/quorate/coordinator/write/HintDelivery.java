@@ -6,11 +6,11 @@ import io.quorate.coordinator.internode.Internode;
 import io.quorate.coordinator.internode.Peers;
 import io.quorate.coordinator.internode.ReplicaRefusal;
 import io.quorate.coordinator.internode.Verb;
+import io.quorate.coordinator.internode.Wire;
 import io.quorate.coordinator.quorum.HintedMutation;
 import io.quorate.coordinator.quorum.Hints;
 import io.quorate.coordinator.replica.LocalReplica;
 import io.quorate.coordinator.replica.PurgeHorizon;
-import io.quorate.coordinator.replica.ReadCodec;
 import io.quorate.coordinator.request.MetadataRing;
 import io.quorate.environment.Answer;
 import io.quorate.environment.Clock;
@@ -107,7 +107,7 @@ public final class HintDelivery {
   @SuppressWarnings("ArrayRecordComponent") // never compared
   private record HandedOverHint(UUID target, byte[] hint) {
     static HandedOverHint decode(ByteBuf payload) {
-      UUID target = ReadCodec.readUuid(payload);
+      UUID target = Wire.readId(payload);
       byte[] hint = ByteBufUtil.getBytes(payload);
       HintedMutation.check(hint);
       return new HandedOverHint(target, hint);
@@ -315,7 +315,7 @@ public final class HintDelivery {
     }
     Consumer<ByteBuf> payload =
         out -> {
-          ReadCodec.writeUuid(out, target);
+          Wire.writeId(out, target);
           out.writeBytes(hint.encode());
         };
     int bytes = hint.mutation().sizeBytes();

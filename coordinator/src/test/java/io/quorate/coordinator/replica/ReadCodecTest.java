@@ -9,6 +9,7 @@ import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.quorate.coordinator.internode.Internode;
 import io.quorate.coordinator.internode.Internode.MalformedPayload;
+import io.quorate.coordinator.internode.Wire;
 import io.quorate.coordinator.request.Coordinator.RangeRows;
 import io.quorate.environment.Invariant;
 import io.quorate.environment.simulated.Seeds;
@@ -72,7 +73,7 @@ class ReadCodecTest {
     RANGE(true) {
       @Override
       void write(ByteBuf out, Random random) {
-        ReadCodec.writeUuid(out, uuid(random));
+        Wire.writeId(out, uuid(random));
         ReadCodec.writePosition(out, position(random));
         out.writeLong(random.nextLong());
         out.writeInt(1 + random.nextInt(1_000));
@@ -86,7 +87,7 @@ class ReadCodecTest {
       void copy(ByteBuf in, ByteBuf out) {
         ReadCodec.Received<RangeCommand> received = ReadCodec.readRange(in);
         RangeCommand read = received.command();
-        ReadCodec.writeUuid(out, read.tableId());
+        Wire.writeId(out, read.tableId());
         ReadCodec.writePosition(out, read.from());
         out.writeLong(read.endToken());
         out.writeInt(read.limits().liveRows());
@@ -293,10 +294,10 @@ class ReadCodecTest {
   @Test
   void lengthsThatDoNotFitAreNotWritten() {
     ByteBuf out = Unpooled.buffer();
-    ReadCodec.writeBytes(out, new byte[0xFFFF]);
-    assertThat(ReadCodec.readBytes(out)).hasSize(0xFFFF);
+    Wire.writeBytes16(out, new byte[0xFFFF]);
+    assertThat(Wire.readBytes16(out)).hasSize(0xFFFF);
     assertThatIllegalArgumentException()
-        .isThrownBy(() -> ReadCodec.writeBytes(out, new byte[0x10000]));
+        .isThrownBy(() -> Wire.writeBytes16(out, new byte[0x10000]));
     List<Slice> slices = new ArrayList<>();
     for (int row = 0; row <= 0xFFFF; row++) {
       slices.add(Slice.ofRow(new byte[] {0x40, (byte) (row >> 8), (byte) row}));

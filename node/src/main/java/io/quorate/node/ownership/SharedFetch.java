@@ -3,6 +3,7 @@ package io.quorate.node.ownership;
 import io.netty.buffer.ByteBuf;
 import io.quorate.coordinator.internode.Internode;
 import io.quorate.coordinator.internode.Verb;
+import io.quorate.coordinator.internode.Wire;
 import io.quorate.environment.Answer;
 import io.quorate.environment.Clock;
 import io.quorate.environment.Shard;
@@ -293,14 +294,14 @@ final class SharedFetch {
   }
 
   static ByteBuf writeRanges(ByteBuf out, List<TokenRange> ranges) {
-    ranges.forEach(range -> out.writeLong(range.first()).writeLong(range.last()));
+    ranges.forEach(range -> Wire.writeRange(out, range));
     return out;
   }
 
   private static List<TokenRange> readRanges(ByteBuf in) {
     List<TokenRange> ranges = new ArrayList<>();
     while (in.isReadable()) {
-      ranges.add(new TokenRange(in.readLong(), in.readLong()));
+      ranges.add(Wire.readRange(in));
     }
     return TokenRange.union(ranges);
   }
