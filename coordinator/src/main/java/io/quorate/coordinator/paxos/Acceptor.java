@@ -6,6 +6,7 @@ import io.quorate.coordinator.lock.Intent;
 import io.quorate.coordinator.paxos.PaxosRequest.Evidence;
 import io.quorate.coordinator.paxos.PaxosRequest.Partition;
 import io.quorate.coordinator.replica.LocalReplica;
+import io.quorate.coordinator.replica.MemoryHold;
 import io.quorate.coordinator.replica.PurgeHorizon;
 import io.quorate.coordinator.request.MetadataRing;
 import io.quorate.coordinator.request.StatementOutcome;
@@ -492,8 +493,8 @@ public final class Acceptor {
 
     private void confirmRows(
         PaxosRequest.Read read, PaxosReply.Rows found, Answer<PaxosReply, ReplicaRefusal> answer) {
-      HeldRows held = new HeldRows(local.memory());
-      if (!held.hold(found)) {
+      MemoryHold held = new MemoryHold(local.memory());
+      if (!held.takeUnlessFull(found.rowBytes())) {
         answer.failed(new ReplicaRefusal("there is no memory for the rows now"));
         return;
       }

@@ -14,6 +14,7 @@ import io.quorate.coordinator.lock.StepReply;
 import io.quorate.coordinator.paxos.PaxosRequest.Evidence;
 import io.quorate.coordinator.paxos.PaxosRequest.Partition;
 import io.quorate.coordinator.quorum.RequestQuorum;
+import io.quorate.coordinator.replica.MemoryHold;
 import io.quorate.coordinator.replica.Reconciliation;
 import io.quorate.coordinator.request.PartitionRead;
 import io.quorate.coordinator.request.RequestFailure;
@@ -116,7 +117,7 @@ final class PaxosQueue {
   private final ArrayDeque<Submission> queue = new ArrayDeque<>();
 
   /** The rows of the current batch. */
-  private final HeldRows held;
+  private final MemoryHold held;
 
   private final Rivalry rivalry;
   private boolean busy;
@@ -198,7 +199,7 @@ final class PaxosQueue {
     this.partition = partition;
     this.idle = idle;
     this.rivalry = new Rivalry(node.replicas());
-    this.held = new HeldRows(node.replicas().memory());
+    this.held = new MemoryHold(node.replicas().memory());
   }
 
   Partition partition() {
@@ -555,7 +556,7 @@ final class PaxosQueue {
             new PaxosRound.Listener() {
               @Override
               public boolean keeps(PaxosReply reply) {
-                return owners != current || held.hold(reply);
+                return owners != current || held.takeUnlessFull(reply.rowBytes());
               }
 
               @Override
@@ -647,7 +648,7 @@ final class PaxosQueue {
     long now = batch.rows().nowSeconds();
     if (!(reply instanceof PaxosReply.Rows own)
         || !batch.fitsIntoMessage()
-        || !held.hold(own)
+        || !held.takeUnlessFull(own.rowBytes())
         || SerialRows.endsBetween(
             own.result().fragment(), now - QuietRead.SKEW_SECONDS, now + QuietRead.SKEW_SECONDS)) {
       batch();
@@ -848,7 +849,7 @@ final class PaxosQueue {
             ids,
             Answer.of(
                 reply -> {
-                  if (owners == current && !held.hold(reply)) {
+                  if (owners == current && !held.takeUnlessFull(reply.rowBytes())) {
                     endBallot(highest);
                   } else if (reply instanceof PaxosReply.Rows own) {
                     Proof proof = new Proof(new Evidence(rows, ids, own.digest()), asked);

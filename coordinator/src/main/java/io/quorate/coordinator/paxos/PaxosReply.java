@@ -25,6 +25,11 @@ import org.jspecify.annotations.Nullable;
  */
 sealed interface PaxosReply {
 
+  /** Returns the size of the rows in this reply. */
+  default long rowBytes() {
+    return this instanceof Rows rows ? rows.result().sizeBytes() : 0;
+  }
+
   /**
    * The replica follows the ballot from now on.
    *

@@ -19,7 +19,6 @@
  *   <li>{@code QuietRead}: a SERIAL read without a ballot. {@code Rivalry}: the rules between the
  *       proposers of two data centres.
  *   <li>{@code Acceptor}: answers proposers. {@code HeldRegisters}: its registers in memory.
- *   <li>{@code HeldRows}: accounts for large rows while a proposer or an acceptor waits.
  * </ul>
  *
  * <p>The rules, which are immutable and do no I/O:

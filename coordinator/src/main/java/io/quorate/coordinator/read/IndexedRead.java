@@ -3,13 +3,13 @@ package io.quorate.coordinator.read;
 import io.quorate.coordinator.index.IndexCondition;
 import io.quorate.coordinator.quorum.Replicas;
 import io.quorate.coordinator.replica.LocalReplica;
+import io.quorate.coordinator.replica.MemoryHold;
 import io.quorate.coordinator.request.Coordinator.RangeRows;
 import io.quorate.coordinator.request.PartitionRead;
 import io.quorate.coordinator.request.RangeRead;
 import io.quorate.coordinator.request.RequestContext;
 import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.environment.Answer;
-import io.quorate.environment.MemoryBudget;
 import io.quorate.sstable.index.Candidates;
 import io.quorate.sstable.row.PartitionRows;
 import io.quorate.sstable.row.RangePosition;
@@ -58,7 +58,7 @@ public final class IndexedRead {
 
   private final Replicas replicas;
   private final RequestContext context;
-  private final MemoryBudget.Account memory;
+  private final MemoryHold held;
   private final RangeRead range;
   private final List<IndexCondition> conditions;
   private final Answer<RangeRows, RequestFailure> answer;
@@ -74,9 +74,6 @@ public final class IndexedRead {
 
   private int rowsLeft;
   private long resultBytes;
-
-  /** The size of all rows that this read holds in memory. */
-  private long heldBytes;
 
   /** Grows while the rows are small, so that 32 large partitions are seldom read at once. */
   private int window = 4;
@@ -118,7 +115,7 @@ public final class IndexedRead {
       Answer<RangeRows, RequestFailure> answer) {
     this.replicas = replicas;
     this.context = context;
-    this.memory = replicas.memory();
+    this.held = new MemoryHold(replicas.memory());
     this.range = range;
     this.conditions = conditions;
     this.answer = answer;
@@ -205,14 +202,13 @@ public final class IndexedRead {
   private boolean hold(long bytes) {
     if (bytes < LocalReplica.LARGE_BYTES) {
       window = Math.min(2 * window, WINDOW);
-      memory.change(bytes);
-    } else if (memory.take(bytes)) {
+      held.add(bytes);
+    } else if (held.take(bytes)) {
       window = 1;
     } else {
       fail(RequestFailure.noMemory());
       return false;
     }
-    heldBytes += bytes;
     return true;
   }
 
@@ -245,6 +241,6 @@ public final class IndexedRead {
 
   private void finish() {
     done = true;
-    memory.change(-heldBytes);
+    held.release();
   }
 }

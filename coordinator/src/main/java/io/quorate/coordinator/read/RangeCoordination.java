@@ -12,7 +12,7 @@ import io.quorate.coordinator.quorum.ReplicaResponse;
 import io.quorate.coordinator.quorum.Replicas;
 import io.quorate.coordinator.quorum.RequestQuorum;
 import io.quorate.coordinator.replica.AwaitedUpdates;
-import io.quorate.coordinator.replica.LocalReplica;
+import io.quorate.coordinator.replica.MemoryHold;
 import io.quorate.coordinator.replica.ReadCodec;
 import io.quorate.coordinator.replica.Reconciliation;
 import io.quorate.coordinator.replica.ScanAnswer;
@@ -101,7 +101,7 @@ public final class RangeCoordination extends TimeoutWheel.Entry {
   private boolean done;
 
   /** Size of the replicas' rows that this read holds in memory. */
-  private long heldBytes;
+  private final MemoryHold held;
 
   private RangeCoordination(
       Replicas replicas,
@@ -120,6 +120,7 @@ public final class RangeCoordination extends TimeoutWheel.Entry {
     this.deadlineNanos = context.deadlineNanos();
     this.trace = CoordinationTrace.of(context);
     this.answer = answer;
+    this.held = new MemoryHold(replicas.memory());
     this.rowsLeft = read.rowLimit();
     this.reduces = read.reduction() != null && metadata.features().contains(Feature.REPLICA_SCANS);
   }
@@ -233,7 +234,7 @@ public final class RangeCoordination extends TimeoutWheel.Entry {
   private void finish() {
     done = true;
     leaveWheel();
-    replicas.memory().change(-heldBytes);
+    held.release();
   }
 
   @Override
@@ -368,14 +369,10 @@ public final class RangeCoordination extends TimeoutWheel.Entry {
       if (done) {
         return;
       }
-      long bytes = sizeBytes(value);
-      if (heldBytes > 0 || bytes < LocalReplica.LARGE_BYTES) {
-        replicas.memory().change(bytes); // as in ReadCoordination.hold
-      } else if (!replicas.memory().take(bytes)) {
+      if (!held.takeAnswer(sizeBytes(value))) {
         fail(RequestFailure.noMemory());
         return;
       }
-      heldBytes += bytes;
       answered.add(replica);
       answers.add(value);
       mergeIfEnough();

@@ -15,6 +15,7 @@ import io.quorate.coordinator.quorum.Replicas;
 import io.quorate.coordinator.quorum.RequestQuorum;
 import io.quorate.coordinator.replica.AwaitedUpdates;
 import io.quorate.coordinator.replica.LocalReplica;
+import io.quorate.coordinator.replica.MemoryHold;
 import io.quorate.coordinator.replica.ReadCodec;
 import io.quorate.coordinator.replica.Reconciliation;
 import io.quorate.coordinator.request.CausalSession;
@@ -79,8 +80,8 @@ public final class ReadCoordination extends TimeoutWheel.Entry {
   private boolean wantsRows;
   private boolean done;
 
-  /** Size of the replicas' rows that this read holds in memory. */
-  private long heldBytes;
+  /** Null until a replica has returned large rows. Most reads count no memory. */
+  private @Nullable MemoryHold held;
 
   /** True while the answer waits for repairs, after {@link #done} was set. */
   private boolean repairing;
@@ -500,27 +501,20 @@ public final class ReadCoordination extends TimeoutWheel.Entry {
   }
 
   private void release() {
-    if (heldBytes > 0) {
-      replicas.memory().change(-heldBytes);
-      heldBytes = 0;
+    if (held != null) {
+      held.release();
     }
   }
 
-  /**
-   * Counts a replica's rows against the memory budget. Fails the read if the budget is used up. A
-   * read that already holds rows of another replica may exceed the budget, so that it can complete
-   * and free its memory.
-   */
+  /** Counts a replica's rows against the memory budget. Fails the read if the budget is used up. */
   private void hold(int bytes) {
     if (done || bytes < LocalReplica.LARGE_BYTES) {
       return;
     }
-    if (heldBytes > 0) {
-      replicas.memory().change(bytes);
-      heldBytes += bytes;
-    } else if (replicas.memory().take(bytes)) {
-      heldBytes += bytes;
-    } else {
+    if (held == null) {
+      held = new MemoryHold(replicas.memory());
+    }
+    if (!held.takeAnswer(bytes)) {
       finish();
       fail(RequestFailure.noMemory());
     }

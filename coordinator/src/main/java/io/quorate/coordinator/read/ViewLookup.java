@@ -4,7 +4,7 @@ import io.quorate.coordinator.internode.Verb;
 import io.quorate.coordinator.quorum.Replanning;
 import io.quorate.coordinator.quorum.Replicas;
 import io.quorate.coordinator.replica.AwaitedUpdates;
-import io.quorate.coordinator.replica.LocalReplica;
+import io.quorate.coordinator.replica.MemoryHold;
 import io.quorate.coordinator.replica.ViewAnswer;
 import io.quorate.coordinator.replica.ViewRequest;
 import io.quorate.coordinator.replica.ViewRow;
@@ -38,12 +38,12 @@ final class ViewLookup extends RingLookup<ViewAnswer, ViewLookup.Found> {
   private static final int LEAST_BYTES = 16 << 10;
 
   private final Search search;
+  private final MemoryHold held;
 
   /** The rows by their keys in the table. */
   private final Map<ByteBuffer, Versions> rows = new LinkedHashMap<>();
 
   private byte @Nullable [] reached;
-  private long heldBytes;
 
   /**
    * The rows that a lookup wants.
@@ -81,6 +81,7 @@ final class ViewLookup extends RingLookup<ViewAnswer, ViewLookup.Found> {
       Answer<Found, RequestFailure> answer) {
     super(replicas, metadata, context, answer);
     this.search = search;
+    this.held = new MemoryHold(replicas.memory());
   }
 
   static void start(
@@ -131,7 +132,11 @@ final class ViewLookup extends RingLookup<ViewAnswer, ViewLookup.Found> {
   @Override
   void addAnswer(NodeRequest request, ViewAnswer found) {
     trace.sentOfView(request.node(), found.rows().size());
-    if (isDone() || !hold(found.sizeBytes())) {
+    if (isDone()) {
+      return;
+    }
+    if (!held.takeAnswer(found.sizeBytes())) {
+      fail(RequestFailure.noMemory());
       return;
     }
     if (found.reached() != null && !search.range.spans(found.reached())) {
@@ -145,17 +150,6 @@ final class ViewLookup extends RingLookup<ViewAnswer, ViewLookup.Found> {
       finish();
       answer.succeeded(result());
     }
-  }
-
-  private boolean hold(long bytes) {
-    if (heldBytes > 0 || bytes < LocalReplica.LARGE_BYTES) {
-      replicas.memory().change(bytes); // as in ReadCoordination.hold
-    } else if (!replicas.memory().take(bytes)) {
-      fail(RequestFailure.noMemory());
-      return false;
-    }
-    heldBytes += bytes;
-    return true;
   }
 
   private void addRow(PartitionRows stored) {
@@ -214,6 +208,6 @@ final class ViewLookup extends RingLookup<ViewAnswer, ViewLookup.Found> {
   @Override
   void finish() {
     super.finish();
-    replicas.memory().change(-heldBytes);
+    held.release();
   }
 }

@@ -2,6 +2,7 @@ package io.quorate.coordinator.read;
 
 import io.quorate.coordinator.quorum.CoordinationTrace;
 import io.quorate.coordinator.quorum.Replicas;
+import io.quorate.coordinator.replica.MemoryHold;
 import io.quorate.coordinator.replica.ViewRequest;
 import io.quorate.coordinator.replica.ViewRow;
 import io.quorate.coordinator.request.Coordinator;
@@ -71,6 +72,7 @@ public final class ViewRead {
 
   private final Answer<ViewRows, RequestFailure> answer;
   private final ViewRows rows;
+  private final MemoryHold held;
   private final ArrayDeque<byte[]> disputed = new ArrayDeque<>();
 
   /** The range of this round. */
@@ -82,7 +84,6 @@ public final class ViewRead {
   private double skew;
   private int rounds;
   private int openReads;
-  private long heldBytes;
   private boolean isAdvancing;
   private boolean done;
 
@@ -104,6 +105,7 @@ public final class ViewRead {
             .withLiveRows(Math.min(wanted.liveRows(), ViewRequest.MAX_ROWS))
             .withCells(withKey(view, wanted.cells()));
     this.answer = answer;
+    this.held = new MemoryHold(replicas.memory());
     this.rows = new ViewRows(view.keys(), range);
     this.skew = 1 / ViewRequest.share(List.of(tokens));
   }
@@ -273,22 +275,18 @@ public final class ViewRead {
         context,
         Answer.of(
             result -> {
-              if (!done && hold(result.sizeBytes())) {
+              if (done) {
+                return;
+              }
+              if (held.take(result.sizeBytes())) {
                 PartitionRows stored =
                     new PartitionRows(read.token(), read.key(), result.fragment());
                 then.accept(ViewRow.of(view.keys(), stored, limits.nowSeconds()));
+              } else {
+                fail(RequestFailure.noMemory());
               }
             },
             this::fail));
-  }
-
-  private boolean hold(long bytes) {
-    if (!replicas.memory().take(bytes)) {
-      fail(RequestFailure.noMemory());
-      return false;
-    }
-    heldBytes += bytes;
-    return true;
   }
 
   private void resolved(@Nullable ViewRow row) {
@@ -324,6 +322,6 @@ public final class ViewRead {
 
   private void finish() {
     done = true;
-    replicas.memory().change(-heldBytes);
+    held.release();
   }
 }

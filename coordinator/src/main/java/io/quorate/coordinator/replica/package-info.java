@@ -14,6 +14,7 @@
  *   <li>{@code GainGuard}: names the reads and writes that this node refuses while it gains a
  *       range.
  *   <li>{@code Reconciliation}: merges the rows of several replicas.
+ *   <li>{@code MemoryHold}: the memory of the rows that a request keeps while it waits.
  *   <li>{@code PurgeHorizon}: tells compaction which tombstones all replicas have.
  *   <li>{@code ReplicaSearch}: finds the nearest rows of this node for a {@code VectorRequest}.
  * </ul>

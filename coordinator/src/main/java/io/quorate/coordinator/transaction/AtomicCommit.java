@@ -9,6 +9,7 @@ import io.quorate.coordinator.lock.StepReply.State;
 import io.quorate.coordinator.paxos.ForwardedSteps;
 import io.quorate.coordinator.paxos.PaxosRequest.Partition;
 import io.quorate.coordinator.quorum.Replicas;
+import io.quorate.coordinator.replica.MemoryHold;
 import io.quorate.environment.Invariant;
 import java.util.ArrayList;
 import java.util.List;
@@ -37,7 +38,7 @@ final class AtomicCommit extends TimeoutWheel.Entry {
   private int missing;
 
   /** The memory of the attempt's rows and changes. */
-  private long heldBytes;
+  private final MemoryHold held;
 
   private boolean isOver;
   private boolean isDecided;
@@ -66,6 +67,7 @@ final class AtomicCommit extends TimeoutWheel.Entry {
     this.attempt = attempt;
     this.deadlineNanos = deadlineNanos;
     this.ended = ended;
+    this.held = new MemoryHold(replicas.memory());
     for (Participant each : attempt.participants()) {
       Partition partition = new Partition(each.table(), each.token(), each.key(), scope);
       links.add(new ProposerLink(replicas, steps, attempt, partition, retries, links));
@@ -85,11 +87,7 @@ final class AtomicCommit extends TimeoutWheel.Entry {
 
   /** Reserves memory until the end of the attempt. Returns false if there is not enough. */
   boolean hold(long totalBytes) {
-    if (totalBytes > heldBytes && !replicas.memory().take(totalBytes - heldBytes)) {
-      return false;
-    }
-    heldBytes = Math.max(heldBytes, totalBytes);
-    return true;
+    return isOver || totalBytes <= held.bytes() || held.take(totalBytes - held.bytes());
   }
 
   private void planTick() {
@@ -111,7 +109,7 @@ final class AtomicCommit extends TimeoutWheel.Entry {
     if (!isOver) {
       isOver = true;
       leaveWheel();
-      replicas.memory().change(-heldBytes);
+      held.release();
       links.forEach(ProposerLink::stop);
       ended.run();
     }
