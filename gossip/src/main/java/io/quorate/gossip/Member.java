@@ -70,70 +70,24 @@ public record Member(
 
   /** Returns a copy with another load. */
   public Member withLoadBytes(long bytes) {
-    return new Member(
-        hostId,
-        endpoint,
-        cqlAddress,
-        datacenter,
-        rack,
-        releaseVersion,
-        bytes,
-        metadataEpoch,
-        schemaVersion,
-        builtViews,
-        health,
-        status);
+    return with(bytes, metadataEpoch, schemaVersion, builtViews, health, status);
   }
 
   /** Returns a copy with another epoch. */
   public Member withMetadataEpoch(long epoch) {
-    return new Member(
-        hostId,
-        endpoint,
-        cqlAddress,
-        datacenter,
-        rack,
-        releaseVersion,
-        loadBytes,
-        epoch,
-        schemaVersion,
-        builtViews,
-        health,
-        status);
+    return with(loadBytes, epoch, schemaVersion, builtViews, health, status);
   }
 
   /** Returns a copy with another schema version. */
   public Member withSchemaVersion(UUID version) {
-    return new Member(
-        hostId,
-        endpoint,
-        cqlAddress,
-        datacenter,
-        rack,
-        releaseVersion,
-        loadBytes,
-        metadataEpoch,
-        version,
-        builtViews,
-        health,
-        status);
+    return with(loadBytes, metadataEpoch, version, builtViews, health, status);
   }
 
   /** Returns a copy with other built views. */
   public Member withBuiltViews(Collection<UUID> views) {
-    return new Member(
-        hostId,
-        endpoint,
-        cqlAddress,
-        datacenter,
-        rack,
-        releaseVersion,
-        loadBytes,
-        metadataEpoch,
-        schemaVersion,
-        views.stream().limit(MAX_BUILT_VIEWS).map(UUID::hashCode).collect(Collectors.toSet()),
-        health,
-        status);
+    Set<Integer> hashes =
+        views.stream().limit(MAX_BUILT_VIEWS).map(UUID::hashCode).collect(Collectors.toSet());
+    return with(loadBytes, metadataEpoch, schemaVersion, hashes, health, status);
   }
 
   public boolean hasBuilt(UUID view) {
@@ -142,23 +96,22 @@ public record Member(
 
   /** Returns a copy with another health. */
   public Member withHealth(String newHealth) {
-    return new Member(
-        hostId,
-        endpoint,
-        cqlAddress,
-        datacenter,
-        rack,
-        releaseVersion,
-        loadBytes,
-        metadataEpoch,
-        schemaVersion,
-        builtViews,
-        newHealth,
-        status);
+    return with(loadBytes, metadataEpoch, schemaVersion, builtViews, newHealth, status);
   }
 
   /** Returns a copy with another status. */
   public Member withStatus(Status newStatus) {
+    return with(loadBytes, metadataEpoch, schemaVersion, builtViews, health, newStatus);
+  }
+
+  /** Returns a copy with other values of the attributes that change while a node runs. */
+  private Member with(
+      long bytes,
+      long epoch,
+      @Nullable UUID version,
+      Set<Integer> views,
+      String newHealth,
+      Status newStatus) {
     return new Member(
         hostId,
         endpoint,
@@ -166,11 +119,11 @@ public record Member(
         datacenter,
         rack,
         releaseVersion,
-        loadBytes,
-        metadataEpoch,
-        schemaVersion,
-        builtViews,
-        health,
+        bytes,
+        epoch,
+        version,
+        views,
+        newHealth,
         newStatus);
   }
 

@@ -1,5 +1,6 @@
 package io.quorate.coordinator.counter;
 
+import io.quorate.coordinator.internode.HybridClock;
 import io.quorate.sstable.row.FragmentOverlap;
 import io.quorate.sstable.row.FragmentReader;
 import io.quorate.sstable.row.FragmentWriter;
@@ -31,9 +32,6 @@ import org.jspecify.annotations.Nullable;
  * <p>Does no I/O. Not thread-safe.
  */
 final class CounterUpdate {
-  /** Timestamps up to this lead come from clocks that differ. */
-  private static final long MAX_LEAD_MICROS = 60_000_000;
-
   private final Mutation mutation;
   private final SortedMap<byte[], SortedMap<Integer, Long>> rows =
       new TreeMap<>(Arrays::compareUnsigned);
@@ -204,7 +202,7 @@ final class CounterUpdate {
 
   /** Returns the mutation that stores the totals. A timestamp in the future does not spread. */
   Mutation totals(byte[] part, long clockMicros) {
-    boolean meetsFuture = newestMicros > clockMicros + MAX_LEAD_MICROS;
+    boolean meetsFuture = newestMicros > clockMicros + HybridClock.MAX_LEAD_MICROS;
     long timestampMicros = meetsFuture ? clockMicros : Math.max(clockMicros, newestMicros + 1);
     FragmentWriter writer = new FragmentWriter();
     writer.begin(mutation.tableId(), mutation.token(), partitionKey());

@@ -15,6 +15,12 @@ public final class HybridClock {
   /** Returned instead of a timestamp while this node gives none. */
   public static final long NONE = Long.MIN_VALUE;
 
+  /**
+   * Stored timestamps up to this lead over the clock come from clocks that differ, and their effect
+   * ends soon. A later timestamp is a mistake of a client.
+   */
+  public static final long MAX_LEAD_MICROS = 60_000_000;
+
   private final Clock clock;
   private final AtomicLong lastMicros = new AtomicLong();
 

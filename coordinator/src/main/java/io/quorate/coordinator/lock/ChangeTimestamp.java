@@ -1,5 +1,6 @@
 package io.quorate.coordinator.lock;
 
+import io.quorate.coordinator.internode.HybridClock;
 import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.metadata.schema.ColumnMetadata;
 import io.quorate.metadata.schema.TableMetadata;
@@ -9,7 +10,6 @@ import io.quorate.sstable.row.Mutation;
 import io.quorate.sstable.row.RowReader;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 import java.util.function.IntPredicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -27,8 +27,6 @@ import org.jspecify.annotations.Nullable;
  * @param refusal null if the changes may have the timestamp
  */
 public record ChangeTimestamp(long micros, @Nullable RequestFailure refusal) {
-  /** Timestamps up to this lead come from clocks that differ. Their effect ends soon. */
-  private static final long MAX_LEAD_MICROS = TimeUnit.MINUTES.toMicros(1);
 
   /**
    * The change of one partition.
@@ -76,8 +74,8 @@ public record ChangeTimestamp(long micros, @Nullable RequestFailure refusal) {
     if (replaced == Long.MAX_VALUE) {
       return refused("A value has the greatest possible timestamp, so no update can replace it");
     }
-    long far = clockMicros + MAX_LEAD_MICROS;
-    long asFar = Math.max(far, Math.max(far, replaced) - MAX_LEAD_MICROS);
+    long far = clockMicros + HybridClock.MAX_LEAD_MICROS;
+    long asFar = Math.max(far, Math.max(far, replaced) - HybridClock.MAX_LEAD_MICROS);
     if (replaced >= far && !changes.stream().allMatch(each -> each.touchesOnlyDataSince(asFar))) {
       return refused(
           ("The statement replaces a value of table %s whose timestamp %d is in the future. Its"

@@ -70,7 +70,7 @@ final class CellCursor extends SelectCursor implements Answer<ReadResult, Reques
         .coordinator()
         .read(
             new PartitionRead(plan.table(), key.token(), key.key(), part),
-            context.request(context.parameters().consistency(), execution.deadlineNanos),
+            execution.request(),
             this);
   }
 

@@ -89,7 +89,7 @@ final class KeyCursor extends SelectCursor implements Answer<ReadResult, Request
         .coordinator()
         .read(
             new PartitionRead(plan.table(), key.token(), key.key(), limits),
-            context.request(context.parameters().consistency(), execution.deadlineNanos),
+            execution.request(),
             this);
   }
 
@@ -116,7 +116,7 @@ final class KeyCursor extends SelectCursor implements Answer<ReadResult, Request
                 limits.withLiveRows(Integer.MAX_VALUE),
                 CHUNK_ROWS),
             searches,
-            context.request(context.parameters().consistency(), execution.deadlineNanos),
+            execution.request(),
             Answer.of(rows -> succeeded(rowsOf(key, rows)), this::failed));
   }
 

@@ -139,7 +139,7 @@ final class LargeRows {
                   .coordinator()
                   .read(
                       new PartitionRead(table, partition.token(), partition.key(), part),
-                      context.request(context.parameters().consistency(), execution.deadlineNanos),
+                      execution.request(),
                       this));
     }
 

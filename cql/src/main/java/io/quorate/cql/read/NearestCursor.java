@@ -5,7 +5,6 @@ import io.quorate.coordinator.request.Neighbours;
 import io.quorate.coordinator.request.Neighbours.Neighbour;
 import io.quorate.coordinator.request.PartitionRead;
 import io.quorate.coordinator.request.RangeRead;
-import io.quorate.coordinator.request.RequestContext;
 import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.cql.where.ClusteringSlices;
 import io.quorate.environment.Answer;
@@ -118,10 +117,6 @@ final class NearestCursor extends SelectCursor {
     return Answer.of(value -> continueWith(() -> next.accept(value)), execution::failed);
   }
 
-  private RequestContext request() {
-    return context.request(context.parameters().consistency(), execution.deadlineNanos);
-  }
-
   private ReadLimits limits(List<Slice> wanted, int rows) {
     return new ReadLimits(wanted, includeStatic, false, rows, context.nowSeconds(), cells);
   }
@@ -138,7 +133,7 @@ final class NearestCursor extends SelectCursor {
         .coordinator()
         .read(
             first,
-            request(),
+            execution.request(),
             then(result -> {
               if (result.cut()) {
                 begin();
@@ -173,7 +168,9 @@ final class NearestCursor extends SelectCursor {
             tokens().last(),
             limits(slices, Integer.MAX_VALUE),
             candidates.isEmpty() ? FEW_ROWS : CHUNK_ROWS);
-    context.coordinator().findCandidates(range, searches, request(), then(this::addCandidates));
+    context
+        .coordinator()
+        .findCandidates(range, searches, execution.request(), then(this::addCandidates));
   }
 
   private void addCandidates(Candidates found) {
@@ -223,7 +220,7 @@ final class NearestCursor extends SelectCursor {
             bloomFilter,
             count,
             context.nowSeconds());
-    context.coordinator().findNearest(search, request(), then(this::beginRound));
+    context.coordinator().findNearest(search, execution.request(), then(this::beginRound));
   }
 
   private void beginRound(Neighbours found) {
@@ -296,7 +293,7 @@ final class NearestCursor extends SelectCursor {
           .coordinator()
           .read(
               new PartitionRead(plan.table(), row.token(), row.key(), limits),
-              request(),
+              execution.request(),
               Answer.of(take, execution::failed));
     }
   }

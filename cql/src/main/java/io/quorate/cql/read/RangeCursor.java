@@ -122,12 +122,7 @@ final class RangeCursor extends SelectCursor implements Answer<RangeRows, Reques
     RangeRead read =
         new RangeRead(plan.table(), start, lastToken, limits, (int) wanted).reducedBy(reduction);
     if (everyRowCounts() || budget.perPartition() != SelectPlan.NO_LIMIT || plan.table().isView()) {
-      context
-          .coordinator()
-          .readRange(
-              read,
-              context.request(context.parameters().consistency(), execution.deadlineNanos),
-              this);
+      context.coordinator().readRange(read, execution.request(), this);
     } else {
       readAhead.read(read, this);
     }
@@ -141,7 +136,7 @@ final class RangeCursor extends SelectCursor implements Answer<RangeRows, Reques
         .readIndexed(
             new RangeRead(plan.table(), start, lastToken, limits, indexedRows),
             searches,
-            context.request(context.parameters().consistency(), execution.deadlineNanos),
+            execution.request(),
             this);
   }
 

@@ -3,7 +3,6 @@ package io.quorate.cql.read;
 import io.quorate.coordinator.request.Coordinator.RangeRows;
 import io.quorate.coordinator.request.RangeRead;
 import io.quorate.coordinator.request.RequestFailure;
-import io.quorate.cql.request.ExecutionContext;
 import io.quorate.environment.Answer;
 import io.quorate.sstable.row.RangePosition;
 import java.util.ArrayDeque;
@@ -115,13 +114,7 @@ final class ReadAhead {
     }
 
     void start() {
-      ExecutionContext context = execution.context;
-      context
-          .coordinator()
-          .readRange(
-              read,
-              context.request(context.parameters().consistency(), execution.deadlineNanos),
-              this);
+      execution.context.coordinator().readRange(read, execution.request(), this);
     }
 
     void passTo(Answer<RangeRows, RequestFailure> answer) {

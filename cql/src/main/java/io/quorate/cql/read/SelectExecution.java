@@ -1,5 +1,6 @@
 package io.quorate.cql.read;
 
+import io.quorate.coordinator.request.RequestContext;
 import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.cql.request.Errors;
 import io.quorate.cql.request.ExecutionContext;
@@ -155,6 +156,11 @@ final class SelectExecution {
       }
     } while (again && !done);
     running = false;
+  }
+
+  /** Returns the context for a read of this execution. */
+  RequestContext request() {
+    return context.request(context.parameters().consistency(), deadlineNanos);
   }
 
   /**

@@ -23,8 +23,6 @@ import java.util.stream.Collectors;
 
 /** Checks {@code CREATE INDEX}, and the changes of columns that have indexes. Stateless. */
 final class IndexDefinitions {
-  private static final int MAX_NAME_LENGTH = 222;
-
   /** Cassandra's name for an index without a class. */
   private static final String PLAIN_CLASS = "legacy_local_table";
 
@@ -77,7 +75,7 @@ final class IndexDefinitions {
     String name = create.name();
     if (name == null) {
       name = freeName(keyspace, table, column);
-    } else if (!name.matches("\\w+") || name.length() > MAX_NAME_LENGTH) {
+    } else if (!name.matches("\\w+") || name.length() > SchemaLimits.MAX_NAME_LENGTH) {
       throw RequestException.config("Illegal index name " + name);
     }
     return new IndexMetadata(name, column.id(), target, className, create.options());
@@ -165,7 +163,8 @@ final class IndexDefinitions {
   /** Returns {@code table_column_idx}, with a number if another index has that name. */
   static String freeName(KeyspaceMetadata keyspace, TableMetadata table, ColumnMetadata column) {
     String stem = (table.name() + "_" + column.name()).replaceAll("\\W", "");
-    String base = stem.substring(0, Math.min(stem.length(), MAX_NAME_LENGTH - 10)) + "_idx";
+    String base =
+        stem.substring(0, Math.min(stem.length(), SchemaLimits.MAX_NAME_LENGTH - 10)) + "_idx";
     String name = base;
     for (int i = 1; keyspace.tableOfIndex(name) != null || table.index(name) != null; i++) {
       name = base + "_" + i;

@@ -7,8 +7,8 @@ import io.quorate.protocol.types.TypeSize;
 final class SchemaLimits {
   private static final int MAX_KEYSPACE_NAME_LENGTH = 48;
 
-  /** The limit for the names of tables, types and fields. */
-  private static final int MAX_NAME_LENGTH = 222;
+  /** The limit for the names of tables, indexes, types and fields. */
+  static final int MAX_NAME_LENGTH = 222;
 
   private SchemaLimits() {}
 

@@ -32,11 +32,6 @@ public final class RowKeys {
     return HIGHEST.clone();
   }
 
-  /** A new copy of the smallest bound above the static row. */
-  public static byte[] lowestRegular() {
-    return REGULAR.clone();
-  }
-
   public static boolean isStatic(byte[] bytes, int offset, int length) {
     return length == 1 && bytes[offset] == 1;
   }
