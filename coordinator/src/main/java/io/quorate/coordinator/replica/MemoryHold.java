@@ -10,6 +10,7 @@ import io.quorate.environment.MemoryBudget;
 public final class MemoryHold {
   private final MemoryBudget.Account memory;
   private long heldBytes;
+  private boolean hasLargeAnswer;
 
   public MemoryHold(MemoryBudget.Account memory) {
     this.memory = memory;
@@ -36,15 +37,16 @@ public final class MemoryHold {
 
   /**
    * Holds the answer of a replica. Returns false if the read must fail. A small answer is always
-   * taken. A read that already holds an answer may exceed the limit, so that it can complete and
+   * taken. A read that already holds a large one may exceed the limit, so that it can complete and
    * free its memory.
    */
   public boolean takeAnswer(long bytes) {
-    if (heldBytes == 0 && bytes >= LocalReplica.LARGE_BYTES) {
-      return take(bytes);
+    if (hasLargeAnswer || bytes < LocalReplica.LARGE_BYTES) {
+      add(bytes);
+      return true;
     }
-    add(bytes);
-    return true;
+    hasLargeAnswer = take(bytes);
+    return hasLargeAnswer;
   }
 
   /**
@@ -64,6 +66,7 @@ public final class MemoryHold {
   }
 
   public void release() {
+    hasLargeAnswer = false;
     if (heldBytes > 0) {
       add(-heldBytes);
     }

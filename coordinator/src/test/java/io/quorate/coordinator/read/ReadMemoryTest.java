@@ -60,6 +60,20 @@ class ReadMemoryTest {
     assertThat(nodes.memory.usedBytes()).as("all is given back").isZero();
   }
 
+  /** The small answer of the coordinator arrives first. It must not admit the large ones. */
+  @Test
+  void largeRowsNeedFreeMemoryAlsoAfterASmallAnswer() throws IOException {
+    SimulatedReplicas others = new SimulatedReplicas(3, new Replication.Simple(3));
+    others.put(1, others.peer(1));
+    others.valueBytes = 64 << 10;
+    others.put(1, others.peer(2), others.peer(3));
+    others.memory.open().change(others.memory.totalBytes());
+    RecordedAnswer<RangeRows, RequestFailure> read = others.peer(1).readAll(ConsistencyLevel.ALL);
+    others.run(SimulatedReplicas.TIMEOUT_NANOS);
+    assertThat(read.failure().code()).isEqualTo(ErrorCode.OVERLOADED);
+    assertThat(others.memory.usedBytes()).isEqualTo(others.memory.totalBytes());
+  }
+
   /** Small reads are served even if other clients use all of the memory. */
   @Test
   void smallRangeReadsWorkWithoutFreeMemory() throws IOException {
