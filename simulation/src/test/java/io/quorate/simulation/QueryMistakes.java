@@ -48,14 +48,14 @@ final class QueryMistakes {
           mistake(
               Scenario.QUERIES,
               "SKIPS_SSTABLES_OLDER_THAN_THE_INDEX",
-              2,
+              3,
               "sstable.file.SSTable",
               "search.scan(rows, RowKeys.LOWEST, null, effort);",
               "{}"),
           mistake(
               Scenario.QUERIES,
               "SKIPS_MEMTABLES_THAT_ARE_FLUSHED",
-              18,
+              19,
               "sstable.IndexReader",
               "frozen.search(search, effort);",
               "{}"),
@@ -122,14 +122,14 @@ final class QueryMistakes {
           mistake(
               Scenario.VIEWS,
               "SKIPS_MEMTABLES_THAT_ARE_FLUSHED",
-              1,
+              6,
               "sstable.OrderedReader",
               "search.search(postings, effort);",
               "{}"),
           mistake(
               Scenario.VIEWS,
               "REUSES_A_SCAN_OF_ANOTHER_RANGE",
-              1,
+              4,
               "sstable.RowScans",
               "result.postings.covers(command.range(), command.span())",
               "true"),

@@ -4,7 +4,7 @@
  * <ul>
  *   <li>{@code Replicas}: reaches this node, other nodes, and hints for nodes that are down. {@code
  *       ReplicaOrder}: the replicas that a request prefers. {@code Fanout}: one copy of a request
- *       for each other data centre. {@code ReplicaResponse}: the answer of one of them.
+ *       for each other data centre.
  *   <li>{@code QuorumTracker}: counts answers against a consistency level. {@code RequestQuorum}
  *       counts them in both sets of owners while ownership changes.
  *   <li>{@code Replanning}: sends a request again if ownership has changed meanwhile.

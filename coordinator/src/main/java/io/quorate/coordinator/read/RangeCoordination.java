@@ -1,14 +1,7 @@
 package io.quorate.coordinator.read;
 
-import io.netty.buffer.ByteBuf;
-import io.quorate.coordinator.internode.Internode;
-import io.quorate.coordinator.internode.ReplicaRefusal;
-import io.quorate.coordinator.internode.TimeoutWheel;
 import io.quorate.coordinator.internode.Verb;
-import io.quorate.coordinator.quorum.CoordinationTrace;
 import io.quorate.coordinator.quorum.Replanning;
-import io.quorate.coordinator.quorum.ReplicaOrder;
-import io.quorate.coordinator.quorum.ReplicaResponse;
 import io.quorate.coordinator.quorum.Replicas;
 import io.quorate.coordinator.quorum.RequestQuorum;
 import io.quorate.coordinator.replica.AwaitedUpdates;
@@ -31,20 +24,20 @@ import io.quorate.sstable.row.FragmentDiff;
 import io.quorate.sstable.row.PartitionRows;
 import io.quorate.sstable.row.RangePosition;
 import io.quorate.sstable.row.ReadResult;
+import io.quorate.sstable.row.TokenRange;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
  * One read of partitions in token order. The range is split into pieces that have the same
- * replicas. For each piece, as many replicas as the level needs are asked, in one of two ways:
+ * replicas. The pieces are read one after the other, each by a {@link RingLookup}, in one of two
+ * ways:
  *
  * <ul>
  *   <li>One replica filters, projects and aggregates its rows, and all send a digest of their whole
@@ -68,7 +61,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Owned by the calling shard.
  */
-public final class RangeCoordination extends TimeoutWheel.Entry {
+public final class RangeCoordination {
   /**
    * Limit of truncated pieces. Where most rows are deleted, the read returns few rows instead of
    * timing out.
@@ -76,10 +69,9 @@ public final class RangeCoordination extends TimeoutWheel.Entry {
   private static final int MAX_TRUNCATED_PIECES = 4;
 
   private final Replicas replicas;
-  private final CoordinationTrace trace;
   private final ClusterMetadata metadata;
   private final RangeRead read;
-  private final ConsistencyLevel level;
+  private final RequestContext context;
 
   /** Replicas that a repair leaves out. */
   private final Set<UUID> without;
@@ -87,7 +79,6 @@ public final class RangeCoordination extends TimeoutWheel.Entry {
   /** True if replicas get the rows that they lack. */
   private final boolean sendsRepairs;
 
-  private final long deadlineNanos;
   private final Answer<RangeRows, RequestFailure> answer;
   private final List<PartitionRows> rows = new ArrayList<>();
   private final List<byte[]> summaries = new ArrayList<>();
@@ -97,8 +88,6 @@ public final class RangeCoordination extends TimeoutWheel.Entry {
 
   private int rowsLeft;
   private int truncatedPieces;
-  private @Nullable Piece<?> current;
-  private boolean done;
 
   /** Size of the replicas' rows that this read holds in memory. */
   private final MemoryHold held;
@@ -116,9 +105,7 @@ public final class RangeCoordination extends TimeoutWheel.Entry {
     this.replicas = replicas;
     this.metadata = metadata;
     this.read = read;
-    this.level = context.level();
-    this.deadlineNanos = context.deadlineNanos();
-    this.trace = CoordinationTrace.of(context);
+    this.context = context;
     this.answer = answer;
     this.held = new MemoryHold(replicas.memory());
     this.rowsLeft = read.rowLimit();
@@ -167,12 +154,7 @@ public final class RangeCoordination extends TimeoutWheel.Entry {
         answer,
         (metadata, planned) ->
             new RangeCoordination(replicas, metadata, read, without, sendsRepairs, context, planned)
-                .start());
-  }
-
-  private void start() {
-    replicas.internode().timeouts().enter(this, deadlineNanos);
-    readPiece(read.from());
+                .readPiece(read.from()));
   }
 
   /** Reads from {@code from} to the end of the tokens that have the same replicas. */
@@ -186,8 +168,8 @@ public final class RangeCoordination extends TimeoutWheel.Entry {
     long last =
         metadata.lastWithSameReplicas(read.table().keyspace(), from.token(), read.lastToken());
     RangeRead piece = read.within(from, last, rowsLeft);
-    current = reduces ? new ReducedPiece(piece, quorum) : new MergedPiece(piece, quorum);
-    current.begin();
+    PieceRead<?> lookup = reduces ? new ReducedRead(piece, quorum) : new MergedRead(piece, quorum);
+    lookup.begin();
   }
 
   private RequestQuorum quorum(long token) {
@@ -196,13 +178,14 @@ public final class RangeCoordination extends TimeoutWheel.Entry {
           metadata, read.table().keyspace(), token, without, replicas.localDatacenter());
     }
     return RequestQuorum.ofRead(
-        metadata, read.table().keyspace(), token, level, replicas.localDatacenter());
+        metadata, read.table().keyspace(), token, context.level(), replicas.localDatacenter());
   }
 
-  private void pieceRead(
-      RangeRead piece, List<PartitionRows> found, int countedRows, @Nullable RangePosition next) {
-    rows.addAll(found);
-    rowsLeft -= countedRows;
+  private void addRows(RangeRead piece, RangeRows found) {
+    rows.addAll(found.partitions());
+    summaries.addAll(found.summaries());
+    rowsLeft -= found.countedRows();
+    RangePosition next = found.next();
     RangePosition following = next;
     if (following == null) {
       following =
@@ -218,70 +201,35 @@ public final class RangeCoordination extends TimeoutWheel.Entry {
   }
 
   private void succeed(@Nullable RangePosition next) {
-    if (!done) {
-      finish();
-      answer.succeeded(new RangeRows(rows, next, read.rowLimit() - rowsLeft, summaries));
-    }
+    held.release();
+    answer.succeeded(new RangeRows(rows, next, read.rowLimit() - rowsLeft, summaries));
   }
 
   private void fail(RequestFailure failure) {
-    if (!done) {
-      finish();
-      answer.failed(failure);
-    }
-  }
-
-  private void finish() {
-    done = true;
-    leaveWheel();
     held.release();
+    answer.failed(failure);
   }
 
-  @Override
-  public void timedOut() {
-    Piece<?> piece = Objects.requireNonNull(current);
-    int received = piece.answered.size();
-    fail(RequestFailure.readTimeout(level, received, piece.quorum.required(), received > 0));
-  }
-
-  /** A range of tokens that have the same replicas, and the answers of these. */
-  private abstract class Piece<T> {
+  /** The read of one piece. It collects the answers of the replicas until the level is reached. */
+  private abstract class PieceRead<T> extends RingLookup<T, RangeRows> {
     final RangeRead piece;
     final RequestQuorum quorum;
-    final AwaitedUpdates updates;
 
-    /** Live replicas that have not been asked, by preference. */
-    private final List<NodeInfo> spare;
-
-    /** Replicas that were asked and have not refused. */
-    private final List<NodeInfo> asked = new ArrayList<>();
-
-    /** Replicas whose answers have arrived, in the order of {@link #answers}. */
-    final List<NodeInfo> answered = new ArrayList<>();
-
+    /** The answers, in the order of {@link #answered}. */
     final List<T> answers = new ArrayList<>();
-    private final TimeoutWheel.Entry speculation =
-        new TimeoutWheel.Entry() {
-          @Override
-          public void timedOut() {
-            areSlow = true;
-            asked.stream().filter(replica -> !answered.contains(replica)).forEach(trace::isLate);
-            ask();
-          }
-        };
-    private boolean areSlow;
-    private int refusals;
-    boolean merged;
 
-    Piece(RangeRead piece, RequestQuorum quorum) {
+    boolean isMerged;
+
+    PieceRead(RangeRead piece, RequestQuorum quorum) {
+      super(
+          RangeCoordination.this.replicas,
+          RangeCoordination.this.metadata,
+          RangeCoordination.this.context,
+          Answer.of(found -> addRows(piece, found), RangeCoordination.this::fail));
       this.piece = piece;
       this.quorum = quorum;
-      this.updates = quorum.awaitedUpdates(deadlineNanos - replicas.nowNanos());
-      this.spare = ReplicaOrder.forRead(replicas, quorum);
+      addPiece(new TokenRange(piece.from().token(), piece.lastToken()), quorum);
     }
-
-    /** Sends the request to a replica, which may be this node. */
-    abstract void request(NodeInfo replica, Answer<T, ReplicaRefusal> taker);
 
     abstract long sizeBytes(T answer);
 
@@ -290,98 +238,28 @@ public final class RangeCoordination extends TimeoutWheel.Entry {
     /** Called when the level is reached. */
     abstract void merge();
 
-    void begin() {
-      ask();
-      if (!spare.isEmpty() && !done && !merged) {
-        replicas
-            .internode()
-            .timeouts()
-            .enter(speculation, replicas.nowNanos() + replicas.bulkOverdueAfterNanos(asked));
-      }
+    final List<NodeInfo> answered() {
+      return pieces.getFirst().answered();
     }
 
-    /**
-     * Asks further replicas until the level can be reached by those that are expected to answer.
-     */
-    private void ask() {
-      List<NodeInfo> counted = new ArrayList<>(areSlow ? answered : asked);
-      while (!done && !merged) {
-        NodeInfo next = quorum.next(counted, spare);
-        if (next == null) {
-          return;
-        }
-        counted.add(next);
-        asked.add(next);
-        contact(next);
-      }
-    }
-
-    final boolean isReplacing() {
-      return areSlow || refusals > 0;
-    }
-
-    private void contact(NodeInfo replica) {
-      Answer<T, ReplicaRefusal> taker =
-          Answer.of(
-              value -> addAnswer(replica, value), refusal -> handleRefusal(replica, refusal.why()));
-      if (replicas.isLocal(replica) && replicas.isStale(metadata.epoch())) {
-        taker.failed(Replicas.STALE);
-      } else {
-        request(replica, taker);
-      }
-    }
-
-    final void send(
-        NodeInfo replica,
-        Verb verb,
-        Consumer<ByteBuf> encoder,
-        Internode.Decoder<T> decoder,
-        Answer<T, ReplicaRefusal> taker) {
-      Internode internode = replicas.internode();
-      ByteBuf request =
-          internode.request(
-              replica.internode(),
-              verb,
-              128,
-              new ReplicaResponse<>(replica, trace, decoder, taker),
-              deadlineNanos,
-              metadata.epoch());
-      encoder.accept(request);
-      internode.send(replica.internode(), request);
-    }
-
-    /** Handles the refusal of a replica. */
-    final void handleRefusal(NodeInfo replica, String why) {
-      trace.refused(replica, why);
-      refusals++;
-      asked.remove(replica);
-      ask();
-      if (!done && !quorum.isReachedBy(asked)) {
-        speculation.leaveWheel();
-        fail(
-            RequestFailure.readFailure(
-                level, answers.size(), quorum.required(), refusals, !answers.isEmpty(), why));
-      }
-    }
-
-    private void addAnswer(NodeInfo replica, T value) {
-      traceAnswer(replica, value);
-      if (done) {
+    @Override
+    final void addAnswer(NodeRequest request, T value) {
+      traceAnswer(request.node(), value);
+      if (isDone()) {
         return;
       }
       if (!held.takeAnswer(sizeBytes(value))) {
         fail(RequestFailure.noMemory());
         return;
       }
-      answered.add(replica);
+      request.countAnswer();
       answers.add(value);
       mergeIfEnough();
     }
 
     final void mergeIfEnough() {
-      if (!merged && quorum.isReachedBy(answered)) {
-        merged = true;
-        speculation.leaveWheel();
+      if (!isDone() && !isMerged && firstOpen() == null) {
+        isMerged = true;
         trace.reached(quorum);
         merge();
       }
@@ -389,15 +267,16 @@ public final class RangeCoordination extends TimeoutWheel.Entry {
   }
 
   /** A piece that one replica reduces, and the others confirm. */
-  private final class ReducedPiece extends Piece<ScanAnswer> {
+  private final class ReducedRead extends PieceRead<ScanAnswer> {
     private boolean hasAsked;
 
-    ReducedPiece(RangeRead piece, RequestQuorum quorum) {
+    ReducedRead(RangeRead piece, RequestQuorum quorum) {
       super(piece, quorum);
     }
 
     @Override
-    void request(NodeInfo replica, Answer<ScanAnswer, ReplicaRefusal> taker) {
+    void send(NodeRequest request, AwaitedUpdates updates) {
+      NodeInfo replica = request.node();
       // A replacement is asked for rows too, because it may replace the first replica.
       boolean wantsRows = !hasAsked || isReplacing();
       hasAsked = true;
@@ -408,16 +287,12 @@ public final class RangeCoordination extends TimeoutWheel.Entry {
       }
       RangeRead wanted = wantsRows ? piece : piece.reducedBy(null);
       boolean wantsDigest = !quorum.isReachedBy(List.of(replica));
-      if (replicas.isLocal(replica)) {
-        replicas.scanLocally(wanted, updates, wantsDigest, taker);
-      } else {
-        send(
-            replica,
-            Verb.SCAN,
-            out -> ScanRequest.write(out, wanted, updates, wantsDigest),
-            ScanAnswer::read,
-            taker);
-      }
+      deliver(
+          request,
+          Verb.SCAN,
+          out -> ScanRequest.write(out, wanted, updates, wantsDigest),
+          ScanAnswer::read,
+          taker -> replicas.scanLocally(wanted, updates, wantsDigest, taker));
     }
 
     @Override
@@ -436,12 +311,11 @@ public final class RangeCoordination extends TimeoutWheel.Entry {
 
     @Override
     void merge() {
+      finish();
       if (answers.stream().allMatch(answers.getFirst()::agreesWith)) {
-        for (ScanAnswer answer : answers) {
-          if (answer.hasRows()) {
-            RangeRows reduced = answer.rows();
-            summaries.addAll(reduced.summaries());
-            pieceRead(piece, reduced.partitions(), reduced.countedRows(), reduced.next());
+        for (ScanAnswer each : answers) {
+          if (each.hasRows()) {
+            answer.succeeded(each.rows());
             return;
           }
         }
@@ -454,24 +328,20 @@ public final class RangeCoordination extends TimeoutWheel.Entry {
   }
 
   /** A piece of which all replicas return their whole rows. */
-  private final class MergedPiece extends Piece<RangeRows> {
-    MergedPiece(RangeRead piece, RequestQuorum quorum) {
+  private final class MergedRead extends PieceRead<RangeRows> {
+    MergedRead(RangeRead piece, RequestQuorum quorum) {
       super(piece, quorum);
     }
 
     @Override
-    void request(NodeInfo replica, Answer<RangeRows, ReplicaRefusal> taker) {
-      trace.asksForRange(replica, piece);
-      if (replicas.isLocal(replica)) {
-        replicas.readRangeLocally(piece, updates, taker);
-      } else {
-        send(
-            replica,
-            Verb.READ_RANGE,
-            out -> ReadCodec.writeRange(out, piece, updates),
-            ReadCodec::readRows,
-            taker);
-      }
+    void send(NodeRequest request, AwaitedUpdates updates) {
+      trace.asksForRange(request.node(), piece);
+      deliver(
+          request,
+          Verb.READ_RANGE,
+          out -> ReadCodec.writeRange(out, piece, updates),
+          ReadCodec::readRows,
+          taker -> replicas.readRangeLocally(piece, updates, taker));
     }
 
     @Override
@@ -509,8 +379,9 @@ public final class RangeCoordination extends TimeoutWheel.Entry {
     }
 
     private void repaired(Merged merged) {
-      if (!done) {
-        pieceRead(piece, merged.found, merged.countedRows, merged.next);
+      if (!isDone()) {
+        finish();
+        answer.succeeded(new RangeRows(merged.found, merged.next, merged.countedRows, List.of()));
       }
     }
 
@@ -547,14 +418,15 @@ public final class RangeCoordination extends TimeoutWheel.Entry {
         if (missing != null) {
           PartitionRead repaired =
               new PartitionRead(read.table(), position.token, position.key, read.limits());
-          trace.repairs(answered.get(i), missing);
+          NodeInfo replica = answered().get(i);
+          trace.repairs(replica, missing);
           replicas.repair(
-              answered.get(i),
+              replica,
               repaired,
               missing,
               metadata.epoch(),
-              deadlineNanos,
-              repairs.of(answered.get(i)));
+              context.deadlineNanos(),
+              repairs.of(replica));
         }
       }
       boolean hasEnough = wanted.liveRows() >= read.limits().liveRows();
@@ -576,18 +448,13 @@ public final class RangeCoordination extends TimeoutWheel.Entry {
 
     /** Uses another replica instead of one that refused its repair. */
     private void replaceRefusing(ReadRepairs.Refused<NodeInfo> refused) {
-      if (done) {
+      if (isDone()) {
         return;
       }
-      NodeInfo replica = refused.replica();
-      int position = answered.indexOf(replica);
-      answered.remove(position);
-      answers.remove(position);
-      merged = false;
+      answers.remove(answered().indexOf(refused.replica()));
+      isMerged = false;
+      handleRefusal(new NodeRequest(refused.replica(), pieces), refused.why());
       mergeIfEnough();
-      if (!merged) {
-        handleRefusal(replica, refused.why());
-      }
     }
   }
 

@@ -2,12 +2,13 @@ package io.quorate.coordinator.read;
 
 import io.netty.buffer.ByteBuf;
 import io.quorate.coordinator.internode.Internode;
+import io.quorate.coordinator.internode.Internode.MalformedPayload;
+import io.quorate.coordinator.internode.Internode.Status;
 import io.quorate.coordinator.internode.ReplicaRefusal;
 import io.quorate.coordinator.internode.TimeoutWheel;
 import io.quorate.coordinator.internode.Verb;
 import io.quorate.coordinator.quorum.CoordinationTrace;
 import io.quorate.coordinator.quorum.ReplicaOrder;
-import io.quorate.coordinator.quorum.ReplicaResponse;
 import io.quorate.coordinator.quorum.Replicas;
 import io.quorate.coordinator.quorum.RequestQuorum;
 import io.quorate.coordinator.replica.AwaitedUpdates;
@@ -27,10 +28,13 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One round trip to the indexes of the replicas of many tokens. The tokens are split into
- * <em>pieces</em> that have the same replicas, and each piece needs as many answers as the level
- * says. A node gets one request for all its pieces. If it refuses or is late, other replicas of
- * these pieces are asked.
+ * One round trip to enough replicas of a range of tokens, for a scan or a search. The tokens are
+ * split into <em>pieces</em> that have the same replicas, and each piece needs as many answers as
+ * the level says. A node gets one request for all its pieces.
+ *
+ * <p>The rules are those of {@link ReadCoordination}. If a replica refuses, another one is asked at
+ * once. If a replica is late, another one is asked too, and the first answers count. The new
+ * replica may be late in its turn, and is then replaced as well.
  *
  * <p>A subclass writes the requests and merges the answers. Owned by the calling shard.
  *
@@ -52,7 +56,7 @@ abstract class RingLookup<A, R> extends TimeoutWheel.Entry {
   /** The number of first pieces that are known to have enough answers. */
   private int completePieces;
 
-  private boolean areSlow;
+  private boolean hasLateReplicas;
   private int refusals;
   private boolean isDone;
 
@@ -60,8 +64,7 @@ abstract class RingLookup<A, R> extends TimeoutWheel.Entry {
       new TimeoutWheel.Entry() {
         @Override
         public void timedOut() {
-          areSlow = true;
-          ask();
+          replaceLate();
         }
       };
 
@@ -70,12 +73,15 @@ abstract class RingLookup<A, R> extends TimeoutWheel.Entry {
    *
    * @param spare live replicas that were not asked for this piece, by preference
    * @param asked replicas that were asked and have not refused
+   * @param awaited asked replicas that have not answered, and are not late
+   * @param answered in the order of their answers
    */
   record Piece(
       TokenRange tokens,
       RequestQuorum quorum,
       List<NodeInfo> spare,
       List<NodeInfo> asked,
+      List<NodeInfo> awaited,
       List<NodeInfo> answered) {}
 
   /** The request to one node, and the pieces for which its answer counts. */
@@ -85,7 +91,10 @@ abstract class RingLookup<A, R> extends TimeoutWheel.Entry {
     }
 
     void countAnswer() {
-      pieces.forEach(piece -> piece.answered.add(node));
+      for (Piece piece : pieces) {
+        piece.awaited.remove(node);
+        piece.answered.add(node);
+      }
     }
   }
 
@@ -123,10 +132,16 @@ abstract class RingLookup<A, R> extends TimeoutWheel.Entry {
       if (unavailable.isPresent() || pieces.size() == mostPieces) {
         return unavailable;
       }
-      List<NodeInfo> spare = ReplicaOrder.forRead(replicas, quorum);
-      pieces.add(new Piece(range, quorum, spare, new ArrayList<>(), new ArrayList<>()));
+      addPiece(range, quorum);
     }
     return Optional.empty();
+  }
+
+  /** Adds the next piece, which has enough live replicas. */
+  final void addPiece(TokenRange tokens, RequestQuorum quorum) {
+    List<NodeInfo> spare = ReplicaOrder.forRead(replicas, quorum);
+    pieces.add(
+        new Piece(tokens, quorum, spare, new ArrayList<>(), new ArrayList<>(), new ArrayList<>()));
   }
 
   /** Returns the last token of the pieces. */
@@ -136,29 +151,29 @@ abstract class RingLookup<A, R> extends TimeoutWheel.Entry {
 
   /** Sends the requests for the pieces, of which there is at least one. */
   final void begin() {
-    TimeoutWheel timeouts = replicas.internode().timeouts();
-    timeouts.enter(this, context.deadlineNanos());
+    replicas.internode().timeouts().enter(this, context.deadlineNanos());
     ask();
-    if (!isDone && pieces.stream().anyMatch(piece -> !piece.spare.isEmpty())) {
-      List<NodeInfo> asked = pieces.stream().flatMap(piece -> piece.asked.stream()).toList();
-      timeouts.enter(speculation, replicas.nowNanos() + replicas.bulkOverdueAfterNanos(asked));
-    }
   }
 
   /** Asks further replicas until each piece can reach the level by those that should answer. */
   private void ask() {
     Map<UUID, NodeRequest> requests = new LinkedHashMap<>();
     for (Piece piece : pieces) {
-      List<NodeInfo> counted = new ArrayList<>(areSlow ? piece.answered : piece.asked);
+      List<NodeInfo> counted = new ArrayList<>(piece.answered);
+      counted.addAll(piece.awaited);
       for (NodeInfo next; (next = piece.quorum.next(counted, piece.spare)) != null; ) {
         NodeInfo node = next;
         counted.add(node);
         piece.asked.add(node);
+        piece.awaited.add(node);
         requests
             .computeIfAbsent(node.hostId(), hostId -> new NodeRequest(node, new ArrayList<>()))
             .pieces
             .add(piece);
       }
+    }
+    if (!requests.isEmpty()) {
+      awaitAnswers();
     }
     for (NodeRequest request : requests.values()) {
       AwaitedUpdates updates = AwaitedUpdates.NONE;
@@ -169,6 +184,31 @@ abstract class RingLookup<A, R> extends TimeoutWheel.Entry {
         send(request, updates);
       }
     }
+  }
+
+  /** Begins the wait again, so that every replica has the same time to answer. */
+  private void awaitAnswers() {
+    speculation.leaveWheel();
+    if (pieces.stream().anyMatch(piece -> !piece.spare.isEmpty())) {
+      long overdueNanos = replicas.nowNanos() + replicas.bulkOverdueAfterNanos(awaited());
+      replicas.internode().timeouts().enter(speculation, overdueNanos);
+    }
+  }
+
+  private List<NodeInfo> awaited() {
+    return pieces.stream().flatMap(piece -> piece.awaited.stream()).toList();
+  }
+
+  private void replaceLate() {
+    hasLateReplicas = true;
+    awaited().stream().distinct().forEach(trace::isLate);
+    pieces.forEach(piece -> piece.awaited.clear());
+    ask();
+  }
+
+  /** Returns whether a replica has refused or was late. */
+  final boolean isReplacing() {
+    return hasLateReplicas || refusals > 0;
   }
 
   /**
@@ -184,9 +224,6 @@ abstract class RingLookup<A, R> extends TimeoutWheel.Entry {
       Internode.Decoder<A> decoder,
       Consumer<Answer<A, ReplicaRefusal>> locally) {
     NodeInfo node = request.node;
-    Answer<A, ReplicaRefusal> taker =
-        Answer.of(
-            ofNode -> addAnswer(request, ofNode), refusal -> handleRefusal(request, refusal.why()));
     if (!replicas.isLocal(node)) {
       Internode internode = replicas.internode();
       ByteBuf message =
@@ -194,15 +231,44 @@ abstract class RingLookup<A, R> extends TimeoutWheel.Entry {
               node.internode(),
               verb,
               256,
-              new ReplicaResponse<>(node, trace, decoder, taker),
+              new Response(request, decoder),
               context.deadlineNanos(),
               metadata.epoch());
       writer.accept(message);
       internode.send(node.internode(), message);
     } else if (replicas.isStale(metadata.epoch())) {
-      taker.failed(Replicas.STALE);
+      handleRefusal(request, Replicas.STALE.why());
     } else {
-      locally.accept(taker);
+      locally.accept(
+          Answer.of(
+              ofNode -> addAnswer(request, ofNode),
+              refusal -> handleRefusal(request, refusal.why())));
+    }
+  }
+
+  /** Receives the response of another node. */
+  private final class Response extends Internode.Pending {
+    private final NodeRequest request;
+    private final Internode.Decoder<A> decoder;
+
+    Response(NodeRequest request, Internode.Decoder<A> decoder) {
+      this.request = request;
+      this.decoder = decoder;
+    }
+
+    @Override
+    public void responded(Status status, ByteBuf payload) throws MalformedPayload {
+      if (status == Status.OK) {
+        addAnswer(request, Internode.decode(payload, decoder));
+      } else {
+        handleRefusal(request, Internode.text(payload));
+      }
+    }
+
+    @Override
+    public void expired() {
+      // The round trip has the same deadline, and handles it.
+      trace.isSilent(request.node);
     }
   }
 
@@ -217,10 +283,19 @@ abstract class RingLookup<A, R> extends TimeoutWheel.Entry {
     return null;
   }
 
+  /** Replaces a node that has refused. If it had answered before, that answer no longer counts. */
   final void handleRefusal(NodeRequest request, String why) {
     trace.refused(request.node, why);
+    if (isDone) {
+      return;
+    }
     refusals++;
-    request.pieces.forEach(piece -> piece.asked.remove(request.node));
+    for (Piece piece : request.pieces) {
+      piece.asked.remove(request.node);
+      piece.awaited.remove(request.node);
+      piece.answered.remove(request.node);
+    }
+    completePieces = 0;
     ask();
     for (Piece piece : request.pieces) {
       if (!isDone && !piece.quorum.isReachedBy(piece.asked)) {
@@ -235,10 +310,12 @@ abstract class RingLookup<A, R> extends TimeoutWheel.Entry {
   @Override
   public final void timedOut() {
     Piece open = firstOpen();
-    Piece late = open == null ? pieces.getFirst() : open;
+    int required = (open == null ? pieces.getFirst() : open).quorum.required();
+    // If enough replicas have answered, a repair is late. Cassandra reports one answer too few.
+    int received = open == null ? required - 1 : open.answered.size();
     fail(
         RequestFailure.readTimeout(
-            context.level(), late.answered.size(), late.quorum.required(), false));
+            context.level(), received, required, open == null || received > 0));
   }
 
   final boolean isDone() {

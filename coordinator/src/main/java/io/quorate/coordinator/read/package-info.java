@@ -13,7 +13,7 @@
  *   <li>{@code ReadRepairs}: the repairs that the answer of a read waits for.
  *   <li>{@code CandidateLookup}: the first step of such a read, which finds only keys.
  *   <li>{@code VectorLookup}: asks the replicas for their rows that are nearest to a vector.
- *   <li>{@code RingLookup}: the choice of replicas, the retries and the time-out of all lookups.
+ *   <li>{@code RingLookup}: asks enough replicas of a range, for scans and for all lookups.
  * </ul>
  *
  * <p>Invariant: a read at QUORUM is answered after the rows that it returns are on a quorum, unless

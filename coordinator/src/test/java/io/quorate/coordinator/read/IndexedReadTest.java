@@ -25,6 +25,7 @@ import io.quorate.metadata.schema.Replication;
 import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.ErrorCode;
+import io.quorate.protocol.ErrorDetails;
 import io.quorate.protocol.types.BigEndian;
 import io.quorate.protocol.types.CqlType.Scalar;
 import io.quorate.sstable.index.TermRange;
@@ -215,6 +216,28 @@ class IndexedReadTest {
     RangeRows first = ask(peer(1), ONE, RangePosition.startOf(Long.MIN_VALUE), is(V, 5)).value();
     assertThat(first.partitions()).hasSize(3);
     assertThat(rows(peer(1), ONE, is(V, 5))).hasSize(20).doesNotHaveDuplicates();
+  }
+
+  /** For some pairs, the replica that replaces a late one is late too. */
+  @Test
+  void aSearchAtQuorumSucceedsWithAnyTwoLateReplicasOfFive() throws IOException {
+    nodes = start(5, 5);
+    for (int one = 2; one <= 5; one++) {
+      for (int other = one + 1; other <= 5; other++) {
+        nodes.peers.forEach(peer -> peer.latenessNanos = 0);
+        peer(one).latenessNanos = 2 * TIMEOUT_NANOS;
+        peer(other).latenessNanos = 2 * TIMEOUT_NANOS;
+        assertThat(rows(peer(1), QUORUM, is(V, 5))).isEmpty();
+      }
+    }
+  }
+
+  @Test
+  void aTimeoutSaysThatSomeReplicasHaveAnswered() {
+    peer(3).latenessNanos = 2 * TIMEOUT_NANOS;
+    RangePosition start = RangePosition.startOf(Long.MIN_VALUE);
+    assertThat(ask(peer(1), ConsistencyLevel.ALL, start, is(V, 5)).failure().details())
+        .isEqualTo(new ErrorDetails.ReadTimeout(ConsistencyLevel.ALL, 2, 3, true));
   }
 
   private Peer peer(int number) {
