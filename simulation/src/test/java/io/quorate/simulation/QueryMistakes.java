@@ -171,14 +171,14 @@ final class QueryMistakes {
           mistake(
               Scenario.SEARCHES,
               "SKIPS_SSTABLES_OLDER_THAN_THE_INDEX",
-              17,
+              19,
               "sstable.file.SSTable",
               "CodeSearch.ofRows(scanCursor(bytes -> {}))",
               "any -> true"),
           mistake(
               Scenario.SEARCHES,
               "SKIPS_MEMTABLES_THAT_ARE_FLUSHED",
-              49,
+              76,
               "sstable.VectorReader",
               "frozen.addTo(search);",
               "{}"));
