@@ -25,7 +25,7 @@ public final class ProfileOption {
       scope = ScopeType.INHERIT,
       description =
           "the cluster and the login in ~/.config/quorate/NAME.yaml, or in a file whose name ends"
-              + " with .yaml (or QUORATE_PROFILE)")
+              + " with .yaml (or QUORATE_PROFILE, but not for bench and migrate)")
   private @Nullable String name;
 
   private final Map<String, String> variables;
@@ -42,7 +42,10 @@ public final class ProfileOption {
     this.findsInstalledNode = findsInstalledNode;
   }
 
-  /** For commands that write much data: they must not choose a server's node by default. */
+  /**
+   * For commands that write much data. They must not reach a server's node by default, or through a
+   * forgotten {@code QUORATE_PROFILE}.
+   */
   public static ProfileOption withoutInstalledNode() {
     return new ProfileOption(System.getenv(), Contact.DEFAULT_DIRECTORY, false);
   }
@@ -139,7 +142,8 @@ public final class ProfileOption {
     if (dir != null && name != null) {
       throw new CommandFailed("--dir and --profile both name a cluster: give only one");
     }
-    String chosen = name == null ? variables.getOrDefault("QUORATE_PROFILE", "") : name;
+    String usual = findsInstalledNode ? variables.getOrDefault("QUORATE_PROFILE", "") : "";
+    String chosen = name == null ? usual : name;
     if (dir != null || (name == null && chosen.isEmpty())) {
       return null;
     }

@@ -56,6 +56,14 @@ class ProfileOptionTest {
   }
 
   @Test
+  void aCommandThatWritesMuchDataIgnoresTheVariable() {
+    Map<String, String> variables = Map.of("HOME", home.toString(), "QUORATE_PROFILE", "shop");
+    ProfileOption option = new ProfileOption(variables, home.resolve(".quorate"), false);
+    assertThat(option.isChosen(null)).isFalse();
+    assertThat(CommandLine.populateCommand(option, "--profile", "shop").isChosen(null)).isTrue();
+  }
+
+  @Test
   void optionsComeBeforeAProfile() {
     assertThat(login("-u", "ben", "-pw", "b"))
         .isEqualTo(new ClientCredentials("ben", "b", null, null));
