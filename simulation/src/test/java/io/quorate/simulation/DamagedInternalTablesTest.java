@@ -11,6 +11,7 @@ import io.quorate.environment.Shards;
 import io.quorate.environment.simulated.RecordedAnswer;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.environment.simulated.SimulatedWorld;
+import io.quorate.metadata.MetadataChange;
 import io.quorate.metadata.schema.InternalTable;
 import io.quorate.protocol.Murmur3;
 import io.quorate.simulation.cluster.Registers;
@@ -25,6 +26,8 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
@@ -134,6 +137,17 @@ class DamagedInternalTablesTest {
       assertThat(swap(register, 0, 2)).isFalse();
       assertThat(swap(register, 1, 2)).isTrue();
     }
+  }
+
+  /** A round asks for the intents in the registers, and the refill waits for a round. */
+  @Test
+  void registersAreRestoredInAClusterWithTransactions() throws IOException {
+    UUID table = ((MetadataChange.CreateTable) ConditionalRegisters.creation()).table().id();
+    new Registers(cluster, new History())
+        .change(new MetadataChange.TransactionChange.Admit(new TreeSet<>(Set.of(table))));
+    assertThat(swap(0, 0, 1)).isTrue();
+
+    damageAndHeal(InternalTable.REGISTERS.id(), List.of(victim));
   }
 
   /** The join needs the registers, so they must not wait for its end. */

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.coordinator.internode.Verb;
 import io.quorate.environment.simulated.SimulatedHost;
+import io.quorate.node.RunningNode;
 import io.quorate.simulation.Mutant.Edit;
 import io.quorate.simulation.PlantedMistake.Trial;
 import io.quorate.simulation.cluster.Accounts;
@@ -116,8 +117,25 @@ class OldProposalsTest {
     assertThat(nodes.table.stored(key).values()).containsExactly(1L, 1L, 1L);
   }
 
+  /** A replica may have missed the commit, and the round does not wait for its hint. */
+  @Test
+  void anUpdateThatIsAppliedBetweenTwoRoundsKeepsTheHorizon() {
+    insertWithoutCommit();
+    nodes.runRounds(1);
+    nodes.messages.heal();
+    execute("UPDATE ks.t SET v = 2 WHERE k = %d IF v = 0");
+    nodes.runRounds(1);
+
+    RunningNode second = nodes.cluster.node(nodes.cluster.hosts().get(1));
+    assertThat(second.parts().data().lacking().all()).contains(second.core().hostId());
+  }
+
   static List<PlantedMistake> mistakes() {
     return List.of(
+        new PlantedMistake(
+            "repair.PURGE_IGNORES_LATE_COMMITS",
+            trial(OldProposalsTest::anUpdateThatIsAppliedBetweenTwoRoundsKeepsTheHorizon),
+            new Edit("coordinator.paxos.Acceptor", "hasAppliedLate.getAndSet(false)", "false")),
         new PlantedMistake(
             "repair.APPLIES_OLD_COMMITS",
             trial(OldProposalsTest::theNextStatementDoesNotBringADeletedRowBack),

@@ -224,7 +224,7 @@ final class TransactionMistakes {
               "PURGE_IGNORES_INTENTS_OF_ABSENT_NODES",
               TransactionRace.INTENT_IS_ABSENT,
               "node.repair.RoundClosing",
-              "seconds < passedSeconds",
+              "least < passedSeconds",
               "false"),
           mistake(
               "NEW_OWNER_LACKS_THE_LIST",

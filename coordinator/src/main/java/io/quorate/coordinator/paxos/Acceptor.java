@@ -36,6 +36,7 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.UUID;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -71,6 +72,7 @@ public final class Acceptor {
   private final Clock clock;
   private final Shards shards;
   private final MetadataRing ring;
+  private final AtomicBoolean hasAppliedLate = new AtomicBoolean();
   private final LocalReplica local;
   private final StorageEngine engine;
   private final Predicate<Partition> takesPart;
@@ -307,6 +309,14 @@ public final class Acceptor {
   void intents(Shard shard, Answer<List<HeldIntent>, ReplicaRefusal> answer) {
     OfShard part = parts.get(shard.index());
     part.open.whenNoted(answer, () -> answer.succeeded(part.intents.all()));
+  }
+
+  /**
+   * Returns whether this replica has applied an open proposal from before the last closed repair
+   * round, since the last call. The next round does not wait for the hints of its commit.
+   */
+  boolean takeLateCommit() {
+    return hasAppliedLate.getAndSet(false);
   }
 
   /** Like {@link #intents}, for the partitions with an open update from before an epoch. */
@@ -789,6 +799,11 @@ public final class Acceptor {
       if (!register.isNew(chosen)) {
         return !changesRows
             || write(List.of(Mutation.of(chosen.mutation())), chosen.epoch(), answer);
+      }
+      if (changesRows
+          && PurgeHorizon.isLate(ring.metadata(), chosen.epoch())
+          && isOwnOpen(register, partition, chosen)) {
+        hasAppliedLate.set(true);
       }
       PaxosRegister after = register.withCommitted(chosen);
       List<StatementOutcome> outcomes = chosen.outcomes();

@@ -202,12 +202,15 @@ public final class SerialService {
   }
 
   /**
-   * Tells whether this replica has an open update that was planned before an epoch. Answers like
-   * {@link #intents}.
+   * Tells whether this replica has an open update that was planned before an epoch, or has applied
+   * such an update since the last call. Answers like {@link #intents}.
    */
   public void hasOpenBefore(long epoch, Answer<Boolean, ReplicaRefusal> answer) {
     Answer<List<Partition>, ReplicaRefusal> found =
-        Answer.of(open -> answer.succeeded(open.stream().anyMatch(this::holds)), answer::failed);
+        Answer.of(
+            open ->
+                answer.succeeded(acceptor.takeLateCommit() || open.stream().anyMatch(this::holds)),
+            answer::failed);
     collect(
         0,
         new ArrayList<>(),

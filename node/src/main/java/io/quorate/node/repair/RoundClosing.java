@@ -42,7 +42,7 @@ import org.slf4j.LoggerFactory;
  *   <li>It flushes all memtables, so that no crash can lose a tombstone that other nodes purge.
  * </ol>
  *
- * <p>Owned by the metadata ring's shard.
+ * <p>Owned by the first shard.
  */
 final class RoundClosing {
   private static final Logger log = LoggerFactory.getLogger(RoundClosing.class);
@@ -84,7 +84,9 @@ final class RoundClosing {
   }
 
   Procedure close() {
-    // The attempt begins at its top after each wait, because hints or damage may have come since.
+    // A step that has to wait fails with the thing that it waits for. The attempt then begins at
+    // its
+    // top, because hints or damage may have come since.
     Procedure attempt =
         steps()
             .then(this::awaitHintsAndRefills)
@@ -154,40 +156,43 @@ final class RoundClosing {
             hasSome -> hasSome ? fail("logged batches") : NOTHING);
   }
 
-  /** Does not wait for unreadable registers, because their refill waits for a round. */
+  /** Neither this step nor the next waits for unreadable registers: their refill needs a round. */
   private Procedure noteOpenProposals() {
     long lastRound = node.metadata().repairRounds().fence();
     return steps()
         .<Boolean, ReplicaRefusal>ask(
             answer -> data.serial().hasOpenBefore(lastRound, answer),
             ReplicaRefusal::why,
-            hasOpen -> hasOpen ? steps().run(this::keepHorizon) : NOTHING)
-        .ifFailed(why -> keepHorizon());
+            hasOpen -> hasOpen ? fail("it has had an old open proposal") : NOTHING)
+        .ifFailed(this::keepHorizon);
   }
 
   /** Reports this node as lacking writes, so that its ranges keep their horizon (rule A10). */
-  private void keepHorizon() {
+  private void keepHorizon(String why) {
+    log.info("repair round {} frees no tombstones in the ranges of this node: {}", round, why);
     data.lacking().suspect(Set.of(node.hostId()), node.metadata().epoch());
   }
 
   private Procedure noteIntents() {
     return node.metadata().transactions().tables().isEmpty()
         ? NOTHING
-        : steps().ask(data.serial()::intents, refusal -> "its Paxos registers", this::beginBefore);
+        : steps()
+            .ask(data.serial()::intents, ReplicaRefusal::why, this::beginBefore)
+            .ifFailed(this::keepHorizon);
   }
 
   private Procedure beginBefore(List<HeldIntent> intents) {
     RepairRounds earlier = node.metadata().repairRounds();
     long passedSeconds = Math.max(earlier.equalSeconds(), earlier.horizonSeconds());
+    long least = Long.MAX_VALUE;
     for (HeldIntent intent : intents) {
       // A deletion in the transaction may have the timestamp before that of the intent.
       long seconds = TimeUnit.MICROSECONDS.toSeconds(intent.timestampMicros() - 1);
       startSeconds = Math.min(startSeconds, seconds);
-      if (seconds < passedSeconds) {
-        keepHorizon(); // earlier rounds have not heard of it, and the horizon never falls
-      }
+      least = Math.min(least, seconds);
     }
-    return NOTHING;
+    // Earlier rounds have not heard of such an intent, and the horizon never falls.
+    return least < passedSeconds ? fail("it has an old intent") : NOTHING;
   }
 
   private Procedure flushAndReport() {
