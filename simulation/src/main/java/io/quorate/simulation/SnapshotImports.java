@@ -11,6 +11,7 @@ import io.quorate.metadata.NodeInfo;
 import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.metadata.schema.TableOptions;
 import io.quorate.node.RunningNode;
+import io.quorate.node.core.Procedure;
 import io.quorate.node.repair.ImportAdmission;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.simulation.cluster.SimulatedCluster;
@@ -167,10 +168,11 @@ final class SnapshotImports {
             name,
             any -> true,
             (origin, any) -> target);
-    ImportAdmission.admit(node.core(), request)
-        .run(() -> store.importFrom(request, then(host, imported)))
-        .ifFailed(why -> story.tell(host.name() + " imports nothing: " + why))
-        .start(node.core().shard());
+    Procedure steps =
+        ImportAdmission.admit(node.core(), request)
+            .run(() -> store.importFrom(request, then(host, imported)))
+            .ifFailed(why -> story.tell(host.name() + " imports nothing: " + why));
+    node.core().shard().execute(() -> node.core().worker().start(steps));
   }
 
   private <T> Answer<T, IOException> then(SimulatedHost host, Runnable next) {

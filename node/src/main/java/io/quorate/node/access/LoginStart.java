@@ -35,7 +35,7 @@ import org.slf4j.LoggerFactory;
  *       Only that node reports its generated password.
  * </ol>
  *
- * <p>Owned by the metadata ring's shard.
+ * <p>Owned by the first shard.
  */
 public final class LoginStart implements NodeService {
   private static final Logger log = LoggerFactory.getLogger(LoginStart.class);

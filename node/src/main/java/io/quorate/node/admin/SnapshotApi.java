@@ -21,6 +21,7 @@ import io.quorate.node.backup.RestoreSource;
 import io.quorate.node.backup.SnapshotContents;
 import io.quorate.node.config.BackupConfig;
 import io.quorate.node.core.NodeCore;
+import io.quorate.node.core.Procedure;
 import io.quorate.node.repair.ImportAdmission;
 import io.quorate.node.state.Tasks;
 import io.quorate.sstable.snapshot.Exports;
@@ -346,10 +347,11 @@ final class SnapshotApi {
         new ImportTargets(
                 environment.clock(), node.hostId(), node.ring(), source, request.isTrue("merge"))
             .request(request.isTrue("only_verify"), skipsDamaged);
-    ImportAdmission.admit(node, wanted)
-        .run(() -> attempt(reply, () -> beginImport(wanted, request, reply)))
-        .ifFailed(why -> reply.accept(Reply.error(500, why)))
-        .start(shard);
+    Procedure steps =
+        ImportAdmission.admit(node, wanted)
+            .run(() -> attempt(reply, () -> beginImport(wanted, request, reply)))
+            .ifFailed(why -> reply.accept(Reply.error(500, why)));
+    shard.execute(() -> steps.start(shard));
   }
 
   /** Describes the result of a task on snapshots. */

@@ -224,7 +224,11 @@ public record NodeCore(
     return propose(change, _ -> Procedure.NOTHING).orElse(_ -> Procedure.NOTHING);
   }
 
-  /** Proposes a change again and again, until it has taken effect or is no longer needed. */
+  /**
+   * Proposes a change again and again.
+   *
+   * @param isWanted returns false when the metadata show its effect, or when it is no longer needed
+   */
   public Procedure proposeWhile(BooleanSupplier isWanted, MetadataChange change) {
     return insist(change, Backoff.afterRefusal(environment.random())).onlyWhile(isWanted);
   }

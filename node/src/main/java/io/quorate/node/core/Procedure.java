@@ -25,10 +25,13 @@ import java.util.function.Supplier;
  *     .onlyWhile(this::isNeeded)
  * }</pre>
  *
- * <p>A procedure only describes the work. It is immutable, and does nothing until a {@link Worker}
- * starts it. So an argument is evaluated when the procedure is written, and a function when its
- * step is reached. {@link #retry}, {@link #orElse} and {@link #onlyWhile} apply to all steps before
- * them. To apply one to a single step, nest it with {@link #then(Procedure)}.
+ * <p>A procedure is immutable, and its steps run only when a {@link Worker} starts it. So an
+ * argument is evaluated when the procedure is written, and a function when its step is reached. A
+ * method that returns a procedure may read or change the state when it is called. Add it with
+ * {@code then(this::method)}, so that it is called in its turn.
+ *
+ * <p>{@link #retry}, {@link #orElse} and {@link #onlyWhile} apply to all steps before them. To
+ * apply one to a single step, nest it with {@link #then(Procedure)}.
  *
  * <p>A step may fail with a reason for the operator, and then the later steps are skipped. An
  * exception is a bug. It is not caught, so it reaches the shard like that of any other task.
@@ -222,6 +225,7 @@ public final class Procedure {
    * <p>Each failure must be handled by {@link #retry}, {@link #orElse} or {@link #ifFailed}.
    */
   public void start(Shard shard) {
+    Invariant.check(shard.isCurrent(), "a procedure starts on its shard");
     body.start(
         new Run(shard, () -> true, () -> {}),
         () -> {},

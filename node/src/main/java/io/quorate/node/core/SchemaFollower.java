@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Creates, alters, truncates and drops the tables of the storage engine according to the metadata.
- * Called with each new version before requests can see it. Owned by the metadata ring's shard.
+ * Called with each new version before requests can see it. Owned by the first shard.
  */
 final class SchemaFollower {
   private static final Logger log = LoggerFactory.getLogger(SchemaFollower.class);

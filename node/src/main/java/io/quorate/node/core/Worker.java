@@ -4,7 +4,10 @@ import io.quorate.environment.Shard;
 import io.quorate.node.state.Lifecycle;
 import io.quorate.node.state.NodeState;
 
-/** Runs the background work of one service, until the node stops. Owned by the first shard. */
+/**
+ * Runs the background work of one service, until the node stops. It goes on while the node is
+ * drained. Owned by the first shard.
+ */
 public final class Worker {
   private final Shard shard;
   private final Lifecycle life;
@@ -26,7 +29,7 @@ public final class Worker {
     return running == 0;
   }
 
-  /** Runs a task now, and then at an interval. */
+  /** Runs a task now, and then at an interval. It does not count for {@link #isIdle}. */
   public void every(long intervalNanos, Runnable task) {
     if (isNodeRunning()) {
       task.run();

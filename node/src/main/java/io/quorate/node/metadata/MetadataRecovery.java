@@ -36,8 +36,8 @@ import org.slf4j.LoggerFactory;
  * operator, lets the most up-to-date member start a new ring; the other reachable members follow.
  * Other members are told to follow when they are back.
  *
- * <p>Works on any node. Owned by the metadata ring's shard; the public methods may be called from
- * any shard, and answer on that shard.
+ * <p>Works on any node. Owned by the first shard; the public methods may be called from any shard,
+ * and answer on that shard.
  */
 public final class MetadataRecovery {
   private static final Logger log = LoggerFactory.getLogger(MetadataRecovery.class);

@@ -31,7 +31,7 @@ import org.slf4j.LoggerFactory;
  * at a time (Raft dissertation, section 4.3). Only the leader of the ring does this. While
  * ownership changes, voters are not replaced, except for those that are lost or leave the cluster.
  *
- * <p>Owned by the metadata ring's shard.
+ * <p>Owned by the first shard.
  */
 public final class MetadataVoters implements NodeService {
   private static final Logger log = LoggerFactory.getLogger(MetadataVoters.class);

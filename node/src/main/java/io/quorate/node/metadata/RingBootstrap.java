@@ -29,7 +29,7 @@ import org.slf4j.LoggerFactory;
  * <p>All voters are needed before the first one has started the ring; afterwards a majority is
  * enough. The decision is recorded on disk ({@link MembershipRecord}) before the first vote.
  *
- * <p>Owned by the metadata ring's shard.
+ * <p>Owned by the first shard.
  */
 final class RingBootstrap {
   private static final Logger log = LoggerFactory.getLogger(RingBootstrap.class);

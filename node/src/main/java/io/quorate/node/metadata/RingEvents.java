@@ -10,7 +10,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The events of this node's member of the metadata ring. Logs them, and tells the node when the
- * member has started or failed. Owned by the metadata ring's shard.
+ * member has started or failed. Owned by the first shard.
  */
 public final class RingEvents implements RaftListener {
   private static final Logger log = LoggerFactory.getLogger(RingEvents.class);

@@ -32,7 +32,7 @@ import org.slf4j.LoggerFactory;
  * durably. With older metadata it could remove rows that it has just gained, or answer reads of the
  * removed rows after a power loss.
  *
- * <p>Owned by the metadata ring's shard.
+ * <p>Owned by the first shard.
  */
 public final class Cleanup implements NodeService {
   private static final Logger log = LoggerFactory.getLogger(Cleanup.class);

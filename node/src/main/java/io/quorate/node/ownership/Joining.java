@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
  * <p>A node that the metadata contain already joins again at each start. It serves clients at once,
  * even without a majority of the metadata ring, since data requests do not need one.
  *
- * <p>Owned by the metadata ring's shard.
+ * <p>Owned by the first shard.
  */
 public final class Joining {
   private static final Logger log = LoggerFactory.getLogger(Joining.class);

@@ -53,8 +53,7 @@ import org.slf4j.LoggerFactory;
  * report of the complete fetch may commit at any time, even after a restart of this node. The
  * {@link StreamingLog} of the change exists from the end of the removal on.
  *
- * <p>Owned by the metadata ring's shard. The guard and {@link #troubles} are safe for concurrent
- * use.
+ * <p>Owned by the first shard. The guard and {@link #troubles} are safe for concurrent use.
  */
 public final class OutdatedRows implements GainGuard {
   private static final Logger log = LoggerFactory.getLogger(OutdatedRows.class);

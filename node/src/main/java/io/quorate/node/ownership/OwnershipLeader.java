@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
  * Proposes the changes of ownership that need no operator ({@link NextChange}). Only the leader of
  * the metadata ring does this.
  *
- * <p>Owned by the metadata ring's shard.
+ * <p>Owned by the first shard.
  */
 public final class OwnershipLeader implements NodeService, Membership.Listener {
   private static final Logger log = LoggerFactory.getLogger(OwnershipLeader.class);

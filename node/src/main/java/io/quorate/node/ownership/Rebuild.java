@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * this node directly: by then the other replicas know the new owners, and refuse requests of
  * coordinators that do not.
  *
- * <p>Owned by the metadata ring's node.shard().
+ * <p>Owned by the first shard.
  */
 public final class Rebuild {
   private static final String FILE = "rebuild";
@@ -73,7 +73,7 @@ public final class Rebuild {
 
   /**
    * Starts a rebuild after catching up with the metadata. Safe for any thread; callbacks run on the
-   * node.shard().
+   * shard.
    *
    * @param datacenter data centre to fetch from
    * @param keyspace null for all keyspaces that both data centres have

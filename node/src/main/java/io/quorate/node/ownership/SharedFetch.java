@@ -55,7 +55,7 @@ import org.slf4j.LoggerFactory;
  *     answer        (first token i64 | last token i64)*           none while the node fetches
  * </pre>
  *
- * <p>Owned by the metadata ring's shard.
+ * <p>Owned by the first shard.
  */
 final class SharedFetch {
   private static final Logger log = LoggerFactory.getLogger(SharedFetch.class);

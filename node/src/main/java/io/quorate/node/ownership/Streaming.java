@@ -57,7 +57,7 @@ import org.slf4j.LoggerFactory;
  * updates its node has applied; so the rows that are fetched later have these updates. In the other
  * order, this node could take an update for applied that its rows do not have.
  *
- * <p>Owned by the metadata ring's shard.
+ * <p>Owned by the first shard.
  */
 public final class Streaming {
   private static final Logger log = LoggerFactory.getLogger(Streaming.class);

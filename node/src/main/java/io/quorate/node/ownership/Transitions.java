@@ -31,7 +31,7 @@ import org.slf4j.LoggerFactory;
  * metadata: acknowledges a step, once none of its shards plans requests with the previous one, not
  * even after a restart; fetches the rows that it will own; and stops when it has been removed.
  *
- * <p>Owned by the metadata ring's shard.
+ * <p>Owned by the first shard.
  */
 public final class Transitions implements NodeService {
   private static final Logger log = LoggerFactory.getLogger(Transitions.class);

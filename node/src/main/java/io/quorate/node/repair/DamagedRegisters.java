@@ -44,7 +44,7 @@ import org.slf4j.LoggerFactory;
  *       applied.
  * </ol>
  *
- * <p>Owned by the metadata ring's shard.
+ * <p>Owned by the first shard.
  */
 public final class DamagedRegisters implements NodeService {
   private static final Logger log = LoggerFactory.getLogger(DamagedRegisters.class);

@@ -54,7 +54,7 @@ import org.slf4j.LoggerFactory;
  * <p>If all replicas are damaged at once, a row may have no copy left. The node then keeps what was
  * readable, answers reads again, and reports the tokens in its log and in the task.
  *
- * <p>Owned by the metadata ring's shard.
+ * <p>Owned by the first shard.
  */
 public final class DamagedRows implements NodeService {
   private static final Logger log = LoggerFactory.getLogger(DamagedRows.class);

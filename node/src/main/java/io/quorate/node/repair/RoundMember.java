@@ -42,7 +42,7 @@ import org.slf4j.LoggerFactory;
  * the last round, or it knows of a live node that may lack writes. A node that is behind does not,
  * because it stays out of the rounds until it has caught up.
  *
- * <p>Owned by the metadata ring's shard.
+ * <p>Owned by the first shard.
  */
 public final class RoundMember implements NodeService {
   private static final Logger log = LoggerFactory.getLogger(RoundMember.class);
