@@ -1,8 +1,9 @@
 package io.quorate.node;
 
+import static io.quorate.node.core.Procedure.steps;
+
 import io.quorate.coordinator.replica.PurgeHorizon;
 import io.quorate.cql.Rehearsal;
-import io.quorate.environment.Answer;
 import io.quorate.environment.Endpoint;
 import io.quorate.environment.Environment;
 import io.quorate.environment.FileFailure;
@@ -14,6 +15,7 @@ import io.quorate.node.clients.MetadataEvents;
 import io.quorate.node.config.NodeConfig;
 import io.quorate.node.config.ReleaseVersion;
 import io.quorate.node.config.StartupException;
+import io.quorate.node.core.Procedure;
 import io.quorate.node.history.NodeHistory;
 import io.quorate.node.keys.Encryption;
 import io.quorate.node.keys.KeyReloader;
@@ -33,7 +35,6 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.file.Path;
-import java.util.Iterator;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.function.Supplier;
@@ -155,10 +156,12 @@ public final class Node {
               lastRound);
       NodeHistory history =
           new NodeHistory(Encryption.forData(environment, encryption), data, config.internode());
-      createInternalTables(
-          engine,
-          List.of(InternalTable.values()).iterator(),
-          () -> shard.execute(() -> run(opened, history)));
+      Procedure rest =
+          steps()
+              .forEach(List.of(InternalTable.values()), table -> create(engine, table))
+              .run(() -> run(opened, history))
+              .ifFailed(life::fail);
+      shard.execute(() -> rest.start(shard));
     } catch (IOException e) {
       releaseDirectory();
       life.fail(FileFailure.describe(e));
@@ -203,21 +206,12 @@ public final class Node {
   }
 
   /** Creates the tables that are not in the schema, one after the other. */
-  private void createInternalTables(
-      StorageEngine engine, Iterator<InternalTable> tables, Runnable then) {
-    if (!tables.hasNext()) {
-      then.run();
-      return;
-    }
-    InternalTable table = tables.next();
-    engine.createTable(
-        table.id(),
-        TableSettings.DEFAULT.withGcGraceSeconds(0).withSyncMode(SyncMode.GROUP),
-        Answer.of(
-            done -> createInternalTables(engine, tables, then),
-            failure ->
-                life.fail(
-                    "cannot create the internal table " + table + ": " + failure.getMessage())));
+  private static Procedure create(StorageEngine engine, InternalTable table) {
+    TableSettings settings =
+        TableSettings.DEFAULT.withGcGraceSeconds(0).withSyncMode(SyncMode.GROUP);
+    return steps()
+        .io(answer -> engine.createTable(table.id(), settings, answer))
+        .orElse(why -> Procedure.fail("cannot create the internal table " + table + ": " + why));
   }
 
   private void run(Assembly.Opened opened, NodeHistory history) {

@@ -99,8 +99,8 @@ public final class RunningNode {
     this.shard = node.shard();
     this.config = node.config();
     this.life = node.life();
-    this.problemWatch = new ProblemWatch(environment, parts);
-    this.recorder = new HistoryRecorder(environment, parts, problemWatch, history);
+    this.problemWatch = new ProblemWatch(parts);
+    this.recorder = new HistoryRecorder(parts, problemWatch, history);
     this.admin =
         new AdminPort(
             parts,

@@ -17,9 +17,7 @@ class SickNodeTest {
   private final RegionsCluster regions = new RegionsCluster(2, 1);
   private final SimulatedCluster cluster = regions.cluster;
   private final List<ProblemWatch> watches =
-      cluster.hosts().stream()
-          .map(host -> new ProblemWatch(cluster.environment(host), cluster.node(host).parts()))
-          .toList();
+      cluster.hosts().stream().map(host -> new ProblemWatch(cluster.node(host).parts())).toList();
 
   @Test
   void aSickLeaderIsNamedByAllNodesAndGivesWay() {

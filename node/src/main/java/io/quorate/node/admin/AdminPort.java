@@ -45,27 +45,25 @@ public final class AdminPort {
     AdminAccess access = new AdminAccess(parts.access().authenticator(), parts.access().audit());
     this.server =
         new AdminServer(environment.shards().count(), node.config().adminHostNames(), access);
-    new StatusApi(environment, parts, problems).addTo(server);
+    new StatusApi(parts, problems).addTo(server);
     server.post(
         "/v1/drain", (request, reply) -> drain.accept(() -> reply.accept(AdminServer.Reply.EMPTY)));
-    ClusterRoutes cluster = new ClusterRoutes(environment, node, problems.thread(), server);
-    new OverviewApi(environment, parts, problems).addTo(server, cluster);
+    ClusterRoutes cluster = new ClusterRoutes(node, problems.thread(), server);
+    new OverviewApi(parts, problems).addTo(server, cluster);
     new HistoryApi(environment.clock(), parts.data().clock(), history, problems.thread())
         .addTo(cluster);
-    new CheckupApi(environment, node, parts.watch(), problems, machine).addTo(cluster);
-    new ClientsApi(environment, node, clients).addTo(server, cluster);
-    server.postStatement(
-        "/v1/query", new QueryApi(environment, node, clients, parts.clients().tracing()));
-    new ThreadsApi(environment, node, clients).addTo(server);
-    new SettingsApi(environment.clock(), node, parts.data().coordinator()).addTo(server);
-    new UpgradeApi(environment.clock(), node).addTo(server);
-    new TablesApi(environment, node).addTo(server);
+    new CheckupApi(node, parts.watch(), problems, machine).addTo(cluster);
+    new ClientsApi(node, clients).addTo(server, cluster);
+    server.postStatement("/v1/query", new QueryApi(node, clients, parts.clients().tracing()));
+    new ThreadsApi(node, clients).addTo(server);
+    new SettingsApi(node, parts.data().coordinator()).addTo(server);
+    new UpgradeApi(node).addTo(server);
+    new TablesApi(node).addTo(server);
     new PartitionsApi(node, parts.data().serial()).addTo(cluster);
     new HistogramsApi(node, clients).addTo(server);
-    new MaintenanceApi(environment, node, ownership.rebuild(), parts.repair().tables())
-        .addTo(server, cluster);
-    EncryptionApi.addTo(server, environment, node, parts.encryption());
-    new OwnershipApi(environment, node, ownership.rebuild(), ownership.transitions()).addTo(server);
+    new MaintenanceApi(node, ownership.rebuild(), parts.repair().tables()).addTo(server, cluster);
+    EncryptionApi.addTo(server, node, parts.encryption());
+    new OwnershipApi(node, ownership.rebuild(), ownership.transitions()).addTo(server);
     new MetadataRingApi(node, parts.metadataRing().recovery()).addTo(server);
     SnapshotApi snapshots = new SnapshotApi(environment, node, backup.store(), parts::rowsImported);
     snapshots.addTo(server);

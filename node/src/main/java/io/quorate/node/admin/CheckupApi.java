@@ -1,6 +1,5 @@
 package io.quorate.node.admin;
 
-import io.quorate.environment.Environment;
 import io.quorate.node.admin.AdminServer.Reply;
 import io.quorate.node.api.CheckupAnswers.NodeCheckup;
 import io.quorate.node.core.NodeCore;
@@ -24,19 +23,16 @@ import org.jspecify.annotations.Nullable;
 final class CheckupApi {
   private static final int MAX_WAITING = 16;
 
-  private final Environment environment;
   private final NodeCore node;
   private final StorageWatch watch;
   private final ProblemWatch problems;
   private final @Nullable Supplier<List<Problem>> machine;
 
   CheckupApi(
-      Environment environment,
       NodeCore node,
       StorageWatch watch,
       ProblemWatch problems,
       @Nullable Supplier<List<Problem>> machine) {
-    this.environment = environment;
     this.node = node;
     this.watch = watch;
     this.problems = problems;
@@ -46,7 +42,7 @@ final class CheckupApi {
   void addTo(ClusterRoutes cluster) {
     // The checks of the machine block, perhaps at a network file system that does not answer.
     Executor thread =
-        machine == null ? problems.thread() : environment.background().serial("checkup");
+        machine == null ? problems.thread() : node.environment().background().serial("checkup");
     AtomicInteger waiting = new AtomicInteger();
     cluster.collect(
         "/v1/checkup",
@@ -66,8 +62,7 @@ final class CheckupApi {
           });
         },
         NodeCheckup.class,
-        heard ->
-            Checklist.ofCluster(node.metadata(), heard, environment.clock().wallMicros() / 1_000));
+        heard -> Checklist.ofCluster(node.metadata(), heard, node.clock().wallMicros() / 1_000));
   }
 
   private NodeCheckup checkNode() {

@@ -1,6 +1,5 @@
 package io.quorate.node.admin;
 
-import io.quorate.environment.Environment;
 import io.quorate.environment.Shard;
 import io.quorate.node.admin.AdminServer.Reply;
 import io.quorate.node.admin.AdminServer.Request;
@@ -28,8 +27,8 @@ final class ClientsApi {
   private final NodeCore node;
   private final Clients clients;
 
-  ClientsApi(Environment environment, NodeCore node, Clients clients) {
-    this.firstShard = environment.shards().get(0);
+  ClientsApi(NodeCore node, Clients clients) {
+    this.firstShard = node.shard();
     this.node = node;
     this.clients = clients;
   }

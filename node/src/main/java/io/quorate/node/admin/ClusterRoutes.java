@@ -6,7 +6,6 @@ import io.quorate.coordinator.internode.ReplicaRefusal;
 import io.quorate.coordinator.internode.Verb;
 import io.quorate.environment.Answer;
 import io.quorate.environment.Clock;
-import io.quorate.environment.Environment;
 import io.quorate.environment.Shard;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.node.admin.AdminServer.Reply;
@@ -110,9 +109,9 @@ final class ClusterRoutes {
   private record Question(String route, Map<String, String> parameters) {}
 
   /** Registers a message handler, so it must be created before the messaging starts. */
-  ClusterRoutes(Environment environment, NodeCore node, Executor thread, AdminServer server) {
-    this.clock = environment.clock();
-    this.shard = environment.shards().get(0);
+  ClusterRoutes(NodeCore node, Executor thread, AdminServer server) {
+    this.clock = node.clock();
+    this.shard = node.shard();
     this.thread = thread;
     this.node = node;
     this.server = server;

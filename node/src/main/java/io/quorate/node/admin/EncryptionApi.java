@@ -1,7 +1,6 @@
 package io.quorate.node.admin;
 
 import io.quorate.environment.Answer;
-import io.quorate.environment.Environment;
 import io.quorate.environment.FileFailure;
 import io.quorate.environment.encrypted.MasterKeys;
 import io.quorate.metadata.BackupState;
@@ -52,15 +51,14 @@ final class EncryptionApi {
   /** True while files are counted. That reads each header, so requests must not pile up. */
   private final AtomicBoolean isCounting = new AtomicBoolean();
 
-  private EncryptionApi(Environment environment, NodeCore node, Encryption encryption) {
+  private EncryptionApi(NodeCore node, Encryption encryption) {
     this.node = node;
     this.encryption = encryption;
-    this.rotations = environment.background().serial("encryption");
-    this.counts = environment.background().serial("encryption");
+    this.rotations = node.environment().background().serial("encryption");
+    this.counts = node.environment().background().serial("encryption");
   }
 
-  static void addTo(
-      AdminServer server, Environment environment, NodeCore node, @Nullable Encryption encryption) {
+  static void addTo(AdminServer server, NodeCore node, @Nullable Encryption encryption) {
     if (encryption == null) {
       AdminServer.Route off =
           (request, reply) ->
@@ -74,7 +72,7 @@ final class EncryptionApi {
       server.post("/v1/encryption/rewrite", off);
       return;
     }
-    EncryptionApi api = new EncryptionApi(environment, node, encryption);
+    EncryptionApi api = new EncryptionApi(node, encryption);
     server.get("/v1/encryption", (request, reply) -> api.status(reply));
     server.post("/v1/encryption/rotate", AdminServer.json(request -> api.rotate()));
     server.post("/v1/encryption/rewrite", AdminServer.json(request -> api.rewrite()));

@@ -1,7 +1,6 @@
 package io.quorate.node.admin;
 
 import io.quorate.environment.Answer;
-import io.quorate.environment.Environment;
 import io.quorate.environment.FileFailure;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.schema.TableMetadata;
@@ -45,13 +44,11 @@ import java.util.function.Supplier;
  * </pre>
  */
 final class MaintenanceApi {
-  private final Environment environment;
   private final NodeCore node;
   private final Rebuild rebuild;
   private final TableRepairs repairs;
 
-  MaintenanceApi(Environment environment, NodeCore node, Rebuild rebuild, TableRepairs repairs) {
-    this.environment = environment;
+  MaintenanceApi(NodeCore node, Rebuild rebuild, TableRepairs repairs) {
     this.node = node;
     this.rebuild = rebuild;
     this.repairs = repairs;
@@ -112,7 +109,7 @@ final class MaintenanceApi {
     return new Task(
         task.id(),
         progress,
-        (environment.clock().wallMicros() - task.startedMicros()) / 1_000_000,
+        (node.clock().wallMicros() - task.startedMicros()) / 1_000_000,
         failure == null ? work.outcome() : FileFailure.describe(failure),
         result == null ? null : SnapshotApi.describeResult(result));
   }

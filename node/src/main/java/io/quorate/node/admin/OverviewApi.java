@@ -1,6 +1,5 @@
 package io.quorate.node.admin;
 
-import io.quorate.environment.Environment;
 import io.quorate.node.admin.AdminServer.Reply;
 import io.quorate.node.api.OverviewAnswers.SeenProblem;
 import io.quorate.node.core.NodeCore;
@@ -32,11 +31,11 @@ final class OverviewApi {
   private final ClusterStatements statements;
   private final AvailabilityWatch availability;
 
-  OverviewApi(Environment environment, NodeParts parts, ProblemWatch problems) {
+  OverviewApi(NodeParts parts, ProblemWatch problems) {
     this.node = parts.core();
     this.problems = problems;
     this.availability = new AvailabilityWatch(node);
-    this.own = new OwnMetrics(environment.clock(), parts, problems);
+    this.own = new OwnMetrics(parts, problems);
     this.statements = new ClusterStatements(node, parts.clients().server(), problems.thread());
   }
 

@@ -2,7 +2,6 @@ package io.quorate.node.admin;
 
 import io.quorate.environment.Answer;
 import io.quorate.environment.Endpoint;
-import io.quorate.environment.Environment;
 import io.quorate.metadata.ChangeOutcome;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.MetadataChange;
@@ -57,13 +56,11 @@ import org.jspecify.annotations.Nullable;
  * <p>Changes continue in the background; {@code /v1/transition} shows their progress.
  */
 final class OwnershipApi {
-  private final Environment environment;
   private final NodeCore node;
   private final Rebuild rebuild;
   private final Transitions transitions;
 
-  OwnershipApi(Environment environment, NodeCore node, Rebuild rebuild, Transitions transitions) {
-    this.environment = environment;
+  OwnershipApi(NodeCore node, Rebuild rebuild, Transitions transitions) {
     this.node = node;
     this.rebuild = rebuild;
     this.transitions = transitions;
@@ -398,7 +395,7 @@ final class OwnershipApi {
     node.ring()
         .change(
             change,
-            environment.clock().nanos() + patienceNanos,
+            node.clock().nanos() + patienceNanos,
             Answer.of(
                 outcome -> {
                   reply.accept(

@@ -2,7 +2,6 @@ package io.quorate.node.admin;
 
 import io.quorate.coordinator.tracing.TraceRecord;
 import io.quorate.coordinator.tracing.Tracing;
-import io.quorate.environment.Environment;
 import io.quorate.environment.Network.Connection;
 import io.quorate.environment.TlsMode;
 import io.quorate.node.admin.AdminServer.Reply;
@@ -105,11 +104,11 @@ final class QueryApi implements AdminServer.StatementRoute {
     }
   }
 
-  QueryApi(Environment environment, NodeCore node, Clients clients, Tracing tracing) {
+  QueryApi(NodeCore node, Clients clients, Tracing tracing) {
     this.node = node;
     this.clients = clients;
     this.tracing = tracing;
-    this.formatter = environment.background().serial("query-editor");
+    this.formatter = node.environment().background().serial("query-editor");
   }
 
   @Override

@@ -3,7 +3,6 @@ package io.quorate.node.admin;
 import io.quorate.coordinator.RingCoordinator;
 import io.quorate.cql.system.SettingsTable.Setting;
 import io.quorate.environment.Answer;
-import io.quorate.environment.Clock;
 import io.quorate.metadata.ChangeOutcome;
 import io.quorate.metadata.MetadataChange.ChangeSetting;
 import io.quorate.metadata.NodeInfo;
@@ -33,12 +32,10 @@ final class SettingsApi {
   /** Not {@code metadata_request_timeout_ms}: a value that is too short could not be reset. */
   private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-  private final Clock clock;
   private final NodeCore node;
   private final RingCoordinator coordinator;
 
-  SettingsApi(Clock clock, NodeCore node, RingCoordinator coordinator) {
-    this.clock = clock;
+  SettingsApi(NodeCore node, RingCoordinator coordinator) {
     this.node = node;
     this.coordinator = coordinator;
   }
@@ -65,7 +62,7 @@ final class SettingsApi {
     node.ring()
         .change(
             new ChangeSetting(key, text == null ? null : node.settings().checked(key, text)),
-            clock.nanos() + node.ring().patienceNanos(PATIENCE_NANOS),
+            node.clock().nanos() + node.ring().patienceNanos(PATIENCE_NANOS),
             Answer.of(
                 outcome -> {
                   if (outcome instanceof ChangeOutcome.Invalid invalid) {
@@ -84,7 +81,7 @@ final class SettingsApi {
 
   private void awaitNodes(String key, Consumer<Reply> reply) {
     coordinator.awaitAdoption(
-        clock.nanos() + node.ring().patienceNanos(PATIENCE_NANOS),
+        node.clock().nanos() + node.ring().patienceNanos(PATIENCE_NANOS),
         Answer.of(
             down -> reply.accept(changed(key, down.isEmpty() ? null : later(down))),
             failure -> reply.accept(changed(key, failure.message()))));

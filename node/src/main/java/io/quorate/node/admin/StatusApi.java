@@ -1,7 +1,6 @@
 package io.quorate.node.admin;
 
 import io.quorate.environment.Endpoint;
-import io.quorate.environment.Environment;
 import io.quorate.environment.Shard;
 import io.quorate.gossip.Member;
 import io.quorate.gossip.Membership;
@@ -57,7 +56,6 @@ final class StatusApi {
   /** Time limit for updating the metrics of the storage before an answer. */
   private static final long UPDATE_LIMIT_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-  private final Environment environment;
   private final NodeParts parts;
   private final NodeCore node;
   private final ProblemWatch problems;
@@ -65,13 +63,12 @@ final class StatusApi {
   private final long startedNanos;
   private volatile @Nullable Metrics metrics;
 
-  StatusApi(Environment environment, NodeParts parts, ProblemWatch problems) {
-    this.environment = environment;
-    this.parts = parts;
+  StatusApi(NodeParts parts, ProblemWatch problems) {
     this.node = parts.core();
+    this.parts = parts;
     this.problems = problems;
 
-    this.startedNanos = environment.clock().nanos();
+    this.startedNanos = node.clock().nanos();
   }
 
   void addTo(AdminServer server) {
@@ -123,7 +120,7 @@ final class StatusApi {
     Metrics known = metrics;
     if (known == null) {
       // Created on the first request: many nodes are never scraped, and this keeps the start fast.
-      known = new Metrics(parts, problems, environment);
+      known = new Metrics(parts, problems);
       metrics = known;
     }
     return new Reply(200, "text/plain; version=0.0.4; charset=utf-8", known.scrape());
@@ -135,7 +132,7 @@ final class StatusApi {
    */
   private AdminServer.Route afterUpdate(Supplier<Object> answer) {
     return (request, reply) -> {
-      Shard shard = environment.shards().currentOrFirst();
+      Shard shard = node.environment().shards().currentOrFirst();
       AtomicBoolean replied = new AtomicBoolean();
       Runnable once =
           () -> {
@@ -237,10 +234,10 @@ final class StatusApi {
         node.self().rack(),
         node.config().dataDirectory().toAbsolutePath().toString(),
         node.generation(),
-        (environment.clock().nanos() - startedNanos) / 1_000_000_000,
+        (node.clock().nanos() - startedNanos) / 1_000_000_000,
         runtime.totalMemory() - runtime.freeMemory(),
         runtime.maxMemory(),
-        environment.shards().count(),
+        node.environment().shards().count(),
         parts.clients().server().connectionCount(),
         node.metadata().epoch(),
         node.engine().status().cachedBytes(),

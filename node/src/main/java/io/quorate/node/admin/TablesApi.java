@@ -2,7 +2,6 @@ package io.quorate.node.admin;
 
 import io.quorate.cql.schema.Descriptions;
 import io.quorate.environment.Answer;
-import io.quorate.environment.Environment;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.metadata.codec.MetadataCodec;
@@ -53,8 +52,8 @@ final class TablesApi {
   private final Executor background;
   private final NodeCore node;
 
-  TablesApi(Environment environment, NodeCore node) {
-    this.background = environment.background().pool();
+  TablesApi(NodeCore node) {
+    this.background = node.environment().background().pool();
     this.node = node;
   }
 

@@ -1,6 +1,5 @@
 package io.quorate.node.admin;
 
-import io.quorate.environment.Environment;
 import io.quorate.environment.Shard;
 import io.quorate.node.admin.AdminServer.Reply;
 import io.quorate.node.admin.AdminServer.Request;
@@ -31,12 +30,10 @@ final class ThreadsApi {
 
   private static final long NOT_KNOWN = -1;
 
-  private final Environment environment;
   private final NodeCore node;
   private final Clients clients;
 
-  ThreadsApi(Environment environment, NodeCore node, Clients clients) {
-    this.environment = environment;
+  ThreadsApi(NodeCore node, Clients clients) {
     this.node = node;
     this.clients = clients;
   }
@@ -46,12 +43,12 @@ final class ThreadsApi {
   }
 
   private void threads(Request request, Consumer<Reply> reply) {
-    int count = environment.shards().count();
+    int count = node.environment().shards().count();
     AtomicLongArray delays = new AtomicLongArray(count);
-    long begin = environment.clock().nanos();
-    for (Shard shard : environment.shards().all()) {
+    long begin = node.clock().nanos();
+    for (Shard shard : node.environment().shards().all()) {
       delays.set(shard.index(), NOT_KNOWN);
-      shard.execute(() -> delays.set(shard.index(), environment.clock().nanos() - begin));
+      shard.execute(() -> delays.set(shard.index(), node.clock().nanos() - begin));
     }
     AtomicBoolean replied = new AtomicBoolean();
     Consumer<@Nullable List<ConnectedClient>> once =
@@ -61,7 +58,7 @@ final class ThreadsApi {
           }
         };
     clients.describe(clients -> once.accept(clients));
-    environment.shards().currentOrFirst().schedule(LIMIT_NANOS, () -> once.accept(null));
+    node.environment().shards().currentOrFirst().schedule(LIMIT_NANOS, () -> once.accept(null));
   }
 
   private Threads describe(AtomicLongArray delays, @Nullable List<ConnectedClient> clients) {
@@ -71,7 +68,8 @@ final class ThreadsApi {
       Long micros = nanos == NOT_KNOWN ? null : nanos / 1_000;
       shards.add(new ShardLoad(shard, micros, clients == null ? null : requests(shard, clients)));
     }
-    return new Threads(shards, environment.background().load(), environment.messaging().dropped());
+    return new Threads(
+        shards, node.environment().background().load(), node.environment().messaging().dropped());
   }
 
   private static ShardRequests requests(int shard, List<ConnectedClient> clients) {

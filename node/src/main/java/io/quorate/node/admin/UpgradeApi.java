@@ -1,7 +1,8 @@
 package io.quorate.node.admin;
 
-import io.quorate.environment.Answer;
-import io.quorate.environment.Clock;
+import static io.quorate.node.core.Procedure.NOTHING;
+import static io.quorate.node.core.Procedure.fail;
+
 import io.quorate.environment.Endpoint;
 import io.quorate.metadata.ChangeOutcome;
 import io.quorate.metadata.ClusterMetadata;
@@ -10,13 +11,13 @@ import io.quorate.metadata.NodeInfo;
 import io.quorate.node.admin.AdminServer.Reply;
 import io.quorate.node.api.ClusterAnswers.Upgrade;
 import io.quorate.node.core.NodeCore;
+import io.quorate.node.core.Procedure;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
@@ -29,13 +30,9 @@ import java.util.function.Consumer;
  * </pre>
  */
 final class UpgradeApi {
-  private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(10);
-
-  private final Clock clock;
   private final NodeCore node;
 
-  UpgradeApi(Clock clock, NodeCore node) {
-    this.clock = clock;
+  UpgradeApi(NodeCore node) {
     this.node = node;
   }
 
@@ -64,14 +61,14 @@ final class UpgradeApi {
 
   /** Outdated metadata could show a finished upgrade where there is none. */
   private void catchUpAndFinalize(Consumer<Reply> reply) {
-    node.ring()
-        .catchUp(
-            clock.nanos() + node.ring().patienceNanos(PATIENCE_NANOS),
-            () -> enablePending(reply),
-            why -> reply.accept(Reply.error(503, "the metadata ring does not answer: " + why)));
+    node.catchUp()
+        .orElse(why -> fail("the metadata ring does not answer: " + why))
+        .then(() -> enablePending(reply))
+        .ifFailed(why -> reply.accept(Reply.error(503, why)))
+        .start(node.environment().shards().currentOrFirst());
   }
 
-  private void enablePending(Consumer<Reply> reply) {
+  private Procedure enablePending(Consumer<Reply> reply) {
     Upgrade before = describe(node.metadata());
     if (before.state().equals("MIXED")) {
       reply.accept(
@@ -80,18 +77,16 @@ final class UpgradeApi {
               "the nodes run different versions ("
                   + String.join(", ", before.versions().keySet())
                   + "): upgrade the others first, or remove those that are lost"));
-      return;
+      return NOTHING;
     }
-    node.ring()
-        .change(
-            new MetadataChange.EnableFeatures(new TreeSet<>(before.pendingFeatures())),
-            clock.nanos() + node.ring().patienceNanos(PATIENCE_NANOS),
-            Answer.of(
-                outcome ->
-                    reply.accept(
-                        outcome instanceof ChangeOutcome.Invalid invalid
-                            ? Reply.error(409, invalid.message())
-                            : Reply.json(describe(node.metadata()))),
-                failure -> reply.accept(Reply.error(503, failure.message()))));
+    return node.propose(
+        new MetadataChange.EnableFeatures(new TreeSet<>(before.pendingFeatures())),
+        outcome -> {
+          reply.accept(
+              outcome instanceof ChangeOutcome.Invalid invalid
+                  ? Reply.error(409, invalid.message())
+                  : Reply.json(describe(node.metadata())));
+          return NOTHING;
+        });
   }
 }

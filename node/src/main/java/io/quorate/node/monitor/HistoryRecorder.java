@@ -3,7 +3,6 @@ package io.quorate.node.monitor;
 import io.quorate.coordinator.internode.ClusterClock;
 import io.quorate.environment.Clock;
 import io.quorate.environment.Endpoint;
-import io.quorate.environment.Environment;
 import io.quorate.environment.Shard;
 import io.quorate.gossip.Member;
 import io.quorate.gossip.Membership;
@@ -67,13 +66,12 @@ public final class HistoryRecorder {
   private ClusterMetadata lastMetadata = ClusterMetadata.EMPTY;
   private Set<String> lastProblems = Set.of();
 
-  public HistoryRecorder(
-      Environment environment, NodeParts parts, ProblemWatch problems, NodeHistory history) {
-    this.clock = environment.clock();
-    this.shard = environment.shards().get(0);
+  public HistoryRecorder(NodeParts parts, ProblemWatch problems, NodeHistory history) {
+    this.node = parts.core();
+    this.clock = node.clock();
+    this.shard = node.shard();
     this.thread = problems.thread();
     this.parts = parts;
-    this.node = parts.core();
     this.problems = problems;
     this.history = history;
     this.workLog = new WorkLog(node.tasks(), parts.watch().reports(), node::tableName);

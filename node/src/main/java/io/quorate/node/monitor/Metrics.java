@@ -7,7 +7,6 @@ import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.quorate.coordinator.internode.Peers;
 import io.quorate.coordinator.lock.TransactionMetrics;
-import io.quorate.environment.Environment;
 import io.quorate.environment.FileSystem.Operation;
 import io.quorate.gossip.Membership;
 import io.quorate.hintedhandoff.HintStats;
@@ -32,13 +31,11 @@ public final class Metrics {
       new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
   private final NodeParts parts;
   private final NodeCore node;
-  private final Environment environment;
 
-  public Metrics(NodeParts parts, ProblemWatch problems, Environment environment) {
+  public Metrics(NodeParts parts, ProblemWatch problems) {
+    this.node = parts.core();
 
     this.parts = parts;
-    this.node = parts.core();
-    this.environment = environment;
     clusterMetrics();
     replicationMetrics();
     nodeMetrics();
@@ -143,7 +140,7 @@ public final class Metrics {
     counter(
         "quorate.messages.dropped",
         "Messages dropped, because a node was unreachable or too slow",
-        n -> environment.messaging().dropped());
+        n -> node.environment().messaging().dropped());
     gauge(
         "quorate.clock.offset.seconds",
         "Difference of the wall clock from the median of all nodes; positive if it is ahead",
@@ -392,7 +389,7 @@ public final class Metrics {
   }
 
   private double ageSeconds(long createdMillis) {
-    return (environment.clock().wallMicros() / 1_000 - createdMillis) / 1_000.0;
+    return (node.clock().wallMicros() / 1_000 - createdMillis) / 1_000.0;
   }
 
   private void gauge(String name, String description, ToDoubleFunction<NodeCore> value) {

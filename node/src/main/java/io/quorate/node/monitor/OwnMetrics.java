@@ -1,6 +1,5 @@
 package io.quorate.node.monitor;
 
-import io.quorate.environment.Clock;
 import io.quorate.environment.Histogram;
 import io.quorate.hintedhandoff.HintStats;
 import io.quorate.metadata.ClusterMetadata;
@@ -34,7 +33,6 @@ import org.jspecify.annotations.Nullable;
 public final class OwnMetrics {
   private static final long FRESH_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-  private final Clock clock;
   private final NodeParts parts;
   private final NodeCore node;
   private final ProblemWatch problems;
@@ -43,10 +41,9 @@ public final class OwnMetrics {
   private @Nullable ReportedMetrics last;
   private long lastNanos;
 
-  public OwnMetrics(Clock clock, NodeParts parts, ProblemWatch problems) {
-    this.clock = clock;
-    this.parts = parts;
+  public OwnMetrics(NodeParts parts, ProblemWatch problems) {
     this.node = parts.core();
+    this.parts = parts;
     this.problems = problems;
   }
 
@@ -58,7 +55,7 @@ public final class OwnMetrics {
   public void ask(Consumer<ReportedMetrics> done) {
     Executor thread = problems.thread();
     thread.execute(() -> {
-      if (last != null && clock.nanos() - lastNanos < FRESH_NANOS) {
+      if (last != null && node.clock().nanos() - lastNanos < FRESH_NANOS) {
         done.accept(last);
         return;
       }
@@ -69,9 +66,9 @@ public final class OwnMetrics {
   }
 
   private ReportedMetrics refreshed(Map<UUID, Long> memtables) {
-    if (last == null || clock.nanos() - lastNanos >= FRESH_NANOS) {
+    if (last == null || node.clock().nanos() - lastNanos >= FRESH_NANOS) {
       last = collect(memtables);
-      lastNanos = clock.nanos();
+      lastNanos = node.clock().nanos();
     }
     return last;
   }
@@ -129,7 +126,7 @@ public final class OwnMetrics {
 
   /** Returns the hints on this node, beginning with the target that has most. */
   private List<WaitingHints> hints() {
-    long nowMillis = clock.wallMicros() / 1_000;
+    long nowMillis = node.clock().wallMicros() / 1_000;
     List<WaitingHints> all = new ArrayList<>();
     for (HintStats.Target each : parts.data().hints().stats().targets()) {
       NodeInfo target = node.metadata().member(each.target());

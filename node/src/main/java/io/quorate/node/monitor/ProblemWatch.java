@@ -2,7 +2,6 @@ package io.quorate.node.monitor;
 
 import io.quorate.cql.request.LargeData.Violation;
 import io.quorate.environment.Answer;
-import io.quorate.environment.Environment;
 import io.quorate.gossip.Member;
 import io.quorate.hintedhandoff.HintStats.Target;
 import io.quorate.metadata.ClusterMetadata;
@@ -54,7 +53,6 @@ public final class ProblemWatch {
 
   private static final int MAX_SET_ASIDE = 10;
 
-  private final Environment environment;
   private final Executor thread;
   private final NodeParts parts;
   private final NodeCore node;
@@ -79,13 +77,12 @@ public final class ProblemWatch {
   /** The state at the last call of {@link #look} at which the registers could be read. */
   private volatile TransactionStatus transactions;
 
-  public ProblemWatch(Environment environment, NodeParts parts) {
-    this.environment = environment;
-    this.thread = environment.background().serial("metrics");
-    this.parts = parts;
+  public ProblemWatch(NodeParts parts) {
     this.node = parts.core();
-    long now = environment.clock().nanos();
-    this.recentLoad = new RecentLoad(environment.clock(), node, parts.clients().server());
+    this.thread = node.environment().background().serial("metrics");
+    this.parts = parts;
+    long now = node.clock().nanos();
+    this.recentLoad = new RecentLoad(node, parts.clients().server());
     this.peerProblems = new PeerProblems(node);
     this.last = recentLoad.now().to();
     this.noCompactionNanos = now;
@@ -110,7 +107,7 @@ public final class ProblemWatch {
   public void look() {
     EngineStatus storage = node.engine().status();
     storage.timestampsAbove(
-        environment.clock().wallMicros() + FUTURE_MICROS,
+        node.clock().wallMicros() + FUTURE_MICROS,
         future -> storage.usedPartitions(used -> thread.execute(() -> look(used, future))));
     // Damaged registers are reported as damaged files.
     TransactionStatus.ask(
@@ -118,7 +115,7 @@ public final class ProblemWatch {
   }
 
   private void look(UsedPartitions used, Map<UUID, Long> futureTimestamps) {
-    long now = environment.clock().nanos();
+    long now = node.clock().nanos();
     LoadTotals totals = recentLoad.now().to();
     List<Problem> seen = new LoadProblems(new Load(last, totals), used, node.metadata()).find();
     last = totals;
@@ -335,7 +332,7 @@ public final class ProblemWatch {
 
   private void addOldHints(List<Problem> problems) {
     ClusterMetadata metadata = node.metadata();
-    long nowMillis = environment.clock().wallMicros() / 1_000;
+    long nowMillis = node.clock().wallMicros() / 1_000;
     for (Target target : parts.data().hints().stats().targets()) {
       if (target.hints() > 0 && nowMillis - target.oldestMillis() > OLD_HINT_MILLIS) {
         NodeInfo info = metadata.member(target.target());

@@ -1,6 +1,5 @@
 package io.quorate.node.monitor;
 
-import io.quorate.environment.Clock;
 import io.quorate.node.clients.Clients;
 import io.quorate.node.core.NodeCore;
 import java.util.concurrent.TimeUnit;
@@ -12,7 +11,6 @@ import java.util.concurrent.TimeUnit;
 final class RecentLoad {
   private static final long LEAST_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-  private final Clock clock;
   private final NodeCore node;
   private final Clients clients;
 
@@ -21,16 +19,15 @@ final class RecentLoad {
 
   private LoadTotals newer;
 
-  RecentLoad(Clock clock, NodeCore node, Clients clients) {
-    this.clock = clock;
+  RecentLoad(NodeCore node, Clients clients) {
     this.node = node;
     this.clients = clients;
-    this.newer = LoadTotals.of(node, clients, clock.nanos());
+    this.newer = LoadTotals.of(node, clients, node.clock().nanos());
     this.older = newer;
   }
 
   Load now() {
-    LoadTotals now = LoadTotals.of(node, clients, clock.nanos());
+    LoadTotals now = LoadTotals.of(node, clients, node.clock().nanos());
     if (now.atNanos() - newer.atNanos() >= LEAST_NANOS) {
       older = newer;
       newer = now;

@@ -152,7 +152,7 @@ final class RoundClosing {
   private Procedure awaitBatches() {
     return steps()
         .<Boolean>receive(
-            answer -> data.batches().hasBefore(round, answer::accept),
+            answer -> data.batches().hasBefore(round, answer),
             hasSome -> hasSome ? fail("logged batches") : NOTHING);
   }
 
