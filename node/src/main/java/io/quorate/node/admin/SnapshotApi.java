@@ -62,7 +62,6 @@ final class SnapshotApi {
 
   private final Environment environment;
   private final NodeCore node;
-  private final ObjectStore backupStore;
   private final Runnable rowsImported;
 
   private final ObjectStore store;
@@ -75,7 +74,6 @@ final class SnapshotApi {
     this.store = backupStore;
     this.environment = environment;
     this.node = node;
-    this.backupStore = backupStore;
     this.rowsImported = rowsImported;
     this.reader = environment.background().serial("restore");
   }

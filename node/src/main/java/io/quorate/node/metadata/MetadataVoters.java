@@ -171,7 +171,7 @@ public final class MetadataVoters implements NodeService {
     changes.start(
         steps()
             .<ConfigurationOutcome>receive(
-                outcome -> raft.changeVoters(wanted, deadlineNanos, outcome::accept),
+                outcome -> raft.changeVoters(wanted, deadlineNanos, outcome),
                 outcome -> steps().run(() -> report(wanted, outcome))));
   }
 

@@ -133,7 +133,7 @@ public final class Cleanup implements NodeService {
     List<TokenRange> others = TokenRange.complement(kept.tokens);
     return steps()
         .<Boolean>receive(
-            answer -> node.engine().hasEntriesIn(kept.table.id(), others, answer::accept),
+            answer -> node.engine().hasEntriesIn(kept.table.id(), others, answer),
             hasOthers -> hasOthers ? cleanUp(kept.table, kept.tokens) : NOTHING);
   }
 

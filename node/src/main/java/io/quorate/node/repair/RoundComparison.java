@@ -101,7 +101,7 @@ final class RoundComparison {
     }
     return steps()
         .<Boolean>receive(
-            answer -> storage.beginComparison(scope.table(), answer::accept),
+            answer -> storage.beginComparison(scope.table(), answer),
             mayBegin -> mayBegin ? compare(scope) : retryLater(scope, scope.tokens()))
         .then(this::compareAll);
   }
