@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.environment.simulated.SimulatedWorld;
 import io.quorate.protocol.ConsistencyLevel;
+import io.quorate.protocol.Response;
 import io.quorate.simulation.FlawedMessaging.Flaw;
 import io.quorate.simulation.cluster.Registers;
 import io.quorate.simulation.cluster.SimulatedCluster;
@@ -174,6 +175,35 @@ class ClusterClockTest {
     run.seconds(1);
     assertThat(run.rewrite(50).lost).isZero();
     assertThat(run.refused).isZero();
+  }
+
+  /** The timestamp of such an update is that of its proposer, whichever node the client asks. */
+  @Test
+  void anotherReplicaProposesWhileAClockIsFarAhead() {
+    RaceCluster race = new RaceCluster(cluster -> {});
+    race.a.proposer().jumpClock(7 * SECOND_MICROS);
+    race.run(3_000);
+
+    for (SimulatedHost host : race.cluster.hosts()) {
+      assertThat(race.send(host, race.a.set("n = 1") + " IF EXISTS", ConsistencyLevel.QUORUM).get())
+          .as("through " + host.name())
+          .isInstanceOf(Response.Rows.class);
+    }
+  }
+
+  @Test
+  void theRefusalOfTheOnlyReplicaNamesIt() {
+    RaceCluster race = new RaceCluster(cluster -> {});
+    race.execute(race.coordinator, "ALTER KEYSPACE ks" + RaceCluster.replication(1));
+    race.await(() -> !race.cluster.metadata().isChanging());
+    race.a.proposer().jumpClock(7 * SECOND_MICROS);
+    race.run(3_000);
+
+    String update = race.a.set("n = 1") + " IF EXISTS";
+    assertThat(race.send(race.coordinator, update, ConsistencyLevel.QUORUM).get())
+        .isInstanceOfSatisfying(
+            Response.Failure.class,
+            failure -> assertThat(failure.message()).contains(race.a.proposer().name(), "ahead"));
   }
 
   /** A node does not wait for the clocks of nodes that are down. */

@@ -152,7 +152,12 @@ public final class ClusterClock {
       return;
     }
     Map<UUID, Peers.Link> found =
-        links.tick(self, peers.all(), syncNanos.getAsLong() / 1_000, timestamps.monotonicMicros());
+        links.tick(
+            self,
+            peers.all(),
+            syncNanos.getAsLong() / 1_000,
+            lead.isWrong(),
+            timestamps.monotonicMicros());
     internode.peers().publish(found);
     Peers.Trouble trouble = Objects.requireNonNull(found.get(hostId)).trouble();
     if (trouble != ownTrouble) {

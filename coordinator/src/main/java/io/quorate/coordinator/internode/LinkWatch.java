@@ -149,10 +149,15 @@ final class LinkWatch {
    * Judges the links and this node.
    *
    * @param regular the nodes to which this node sends at each tick
+   * @param isClockWrong whether this node gives no timestamps
    * @return the links with a round trip, and this node as a link without one
    */
   Map<UUID, Link> tick(
-      NodeInfo self, Collection<NodeInfo> regular, long syncMicros, long nowMicros) {
+      NodeInfo self,
+      Collection<NodeInfo> regular,
+      long syncMicros,
+      boolean isClockWrong,
+      long nowMicros) {
     boolean wasPaused = nowMicros - tickMicros > BROKEN_MICROS - ECHO_MICROS;
     tickMicros = nowMicros;
     watched
@@ -171,7 +176,7 @@ final class LinkWatch {
     }
     Long neighbour = nearest.get(self.datacenter());
     condition = new Condition(bounded(syncMicros), neighbour == null ? 0 : bounded(neighbour + 1));
-    own.update(ownSymptom(self), nowMicros);
+    own.update(ownSymptom(self, isClockWrong), nowMicros);
 
     Map<UUID, Link> links = new LinkedHashMap<>();
     links.put(self.hostId(), link(self, 0, syncMicros, own));
@@ -213,13 +218,14 @@ final class LinkWatch {
         : null;
   }
 
-  private @Nullable Trouble ownSymptom(NodeInfo self) {
+  private @Nullable Trouble ownSymptom(NodeInfo self, boolean isClockWrong) {
     if (exceedsNeighbours(self, Condition::nearestMicros, NETWORK_MARGIN_MICROS)) {
       return Trouble.SLOW_NODE;
     }
-    return exceedsNeighbours(self, Condition::syncMicros, DISK_MARGIN_MICROS)
-        ? Trouble.SLOW_DISK
-        : null;
+    if (exceedsNeighbours(self, Condition::syncMicros, DISK_MARGIN_MICROS)) {
+      return Trouble.SLOW_DISK;
+    }
+    return isClockWrong ? Trouble.WRONG_CLOCK : null;
   }
 
   /** Compares a figure of this node with its median among the other nodes of the data centre. */

@@ -36,6 +36,8 @@ public final class Peers {
     SLOW_DISK,
     /** All its messages are late, because of its network or its processor. */
     SLOW_NODE,
+    /** Its clock is so far ahead that it gives no timestamps, and so can propose no update. */
+    WRONG_CLOCK,
     /** The link to it is much slower than the other links to its data centre. */
     SLOW_LINK,
     /** Its messages arrive, but it gets none from this node. */

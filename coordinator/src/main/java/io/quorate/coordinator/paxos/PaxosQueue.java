@@ -959,7 +959,7 @@ final class PaxosQueue {
               - 2L * partition.key().length
               - Intent.sizeBytes(intents());
       if (!batch.evaluate(found.rows(), found.known(), node.timestamps()::nextMicros, maxBytes)) {
-        failAll(RequestFailure.overloaded(node.timestamps().refusal()));
+        failAll(wrongClock(owners));
         return;
       }
     }
@@ -984,6 +984,16 @@ final class PaxosQueue {
     } else {
       check(owners, found.proof(), confirmed -> answer(batch.decided));
     }
+  }
+
+  /** Names this node, because the client may have asked another one. */
+  private RequestFailure wrongClock(Owners owners) {
+    NodeInfo self = owners.metadata.member(node.hostId());
+    return RequestFailure.overloaded(
+        "The replica %s refuses the update: %s"
+            .formatted(
+                self == null ? node.hostId() : self.internode().brief(),
+                node.timestamps().refusal()));
   }
 
   private void evaluate(Owners owners, StepBatch batch, Found found) {

@@ -21,7 +21,7 @@ public interface ClusterAnswers {
       Repair repair,
       List<String> problems) {}
 
-  /** A sick node has a trouble: {@code SLOW_DISK} or {@code SLOW_NODE}. */
+  /** A sick node has a trouble: {@code SLOW_DISK}, {@code SLOW_NODE} or {@code WRONG_CLOCK}. */
   record NodeStatus(
       UUID hostId,
       Endpoint address,

@@ -9,6 +9,7 @@ import io.quorate.node.state.Alert;
 import io.quorate.node.state.Problem;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
@@ -42,7 +43,7 @@ final class PeerProblems {
       Trouble trouble = peers.reportOf(other.hostId());
       if (trouble != null && sick.add(other.hostId()) && wereSick.contains(other.hostId())) {
         // Without figures, so that the overview lists the reports of all nodes as one problem.
-        problems.add(problem(other, trouble, ""));
+        problem(other, trouble, "").ifPresent(problems::add);
       }
     }
     wereSick = sick;
@@ -51,25 +52,29 @@ final class PeerProblems {
       if (trouble != null
           && link.troubledNanos() >= LASTING_NANOS
           && !(trouble == Trouble.SLOW_LINK && sick.contains(link.node().hostId()))) {
-        problems.add(problem(link.node(), trouble, figure(link, trouble)));
+        problem(link.node(), trouble, figure(link, trouble)).ifPresent(problems::add);
       }
     }
     return problems;
   }
 
-  private Problem problem(NodeInfo about, Trouble trouble, String figure) {
+  private Optional<Problem> problem(NodeInfo about, Trouble trouble, String figure) {
     String own = node.self().internode().brief();
     String host = about.internode().brief();
-    return switch (trouble) {
-      case SLOW_DISK ->
-          Alert.NODE_SICK.because(host + " has a much slower disk than the other nodes" + figure);
-      case SLOW_NODE ->
-          Alert.NODE_SICK.because(host + " has a slow network or lacks CPU time" + figure);
-      case SLOW_LINK ->
-          Alert.LINK_SLOW.because("the link between " + own + " and " + host + " is slow" + figure);
-      case DEAF -> broken(own, host);
-      case SILENT -> broken(host, own);
-    };
+    return Optional.ofNullable(
+        switch (trouble) {
+          case SLOW_DISK ->
+              Alert.NODE_SICK.because(
+                  host + " has a much slower disk than the other nodes" + figure);
+          case SLOW_NODE ->
+              Alert.NODE_SICK.because(host + " has a slow network or lacks CPU time" + figure);
+          case SLOW_LINK ->
+              Alert.LINK_SLOW.because(
+                  "the link between " + own + " and " + host + " is slow" + figure);
+          case DEAF -> broken(own, host);
+          case SILENT -> broken(host, own);
+          case WRONG_CLOCK -> null; // that node has an alert of its own
+        });
   }
 
   private static Problem broken(String from, String to) {
@@ -82,7 +87,7 @@ final class PeerProblems {
       case SLOW_DISK -> ": a sync takes " + millis(link.syncNanos());
       case SLOW_NODE -> ": its shortest round trip takes " + millis(shortestRoundTripNanos());
       case SLOW_LINK -> ": a round trip takes " + millis(link.roundTripNanos());
-      case DEAF, SILENT -> "";
+      case WRONG_CLOCK, DEAF, SILENT -> "";
     };
   }
 
