@@ -165,7 +165,7 @@ final class Faults {
   }
 
   /**
-   * Ends the faults. Clocks stay wrong, links, disks and processors stay slow, and late copies
+   * Ends the faults. Most clocks stay wrong, links, disks and processors stay slow, and late copies
    * still arrive.
    */
   void end() {
@@ -176,5 +176,8 @@ final class Faults {
     network.heal();
     imports.end();
     operator.end();
+    if (run.has(Fault.CLOCK_JUMPS)) {
+      run.after(NodeFaults.CORRECTION_MILLIS, nodes::correctClocksOfLastProposers);
+    }
   }
 }

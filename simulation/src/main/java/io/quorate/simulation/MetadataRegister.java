@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 
 /**
  * A register in the metadata ring, with clients that read it and change it by compare-and-set at
@@ -42,6 +43,7 @@ final class MetadataRegister implements Actor {
   private int counted;
   private int nextValue = 1;
   private boolean working;
+  private BooleanSupplier onlyReads = () -> false;
 
   /**
    * Creates the register.
@@ -63,6 +65,7 @@ final class MetadataRegister implements Actor {
   @Override
   public void begin(Simulation run) {
     working = true;
+    onlyReads = run::awaitsBackup;
     List.of("m0", "m1", "m2").forEach(this::pause);
   }
 
@@ -105,7 +108,7 @@ final class MetadataRegister implements Actor {
         cluster.serves(host) ? cluster.node(host).coordinator().metadata().table(TABLE_ID) : null;
     if (table == null) {
       pause(client);
-    } else if (world.random().nextInt(2) == 0) {
+    } else if (world.random().nextInt(2) == 0 || onlyReads.getAsBoolean()) {
       read(client, host);
     } else {
       swap(client, host, table);

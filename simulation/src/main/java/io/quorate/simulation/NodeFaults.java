@@ -4,12 +4,19 @@ import io.quorate.environment.Randomness;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.simulation.cluster.SimulatedCluster;
 import io.quorate.simulation.cluster.Story;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** The faults of processes, power and clocks. {@link Fault} describes each of them. */
 final class NodeFaults {
+  /** The interval at which the operator looks at the clocks. It is longer than an excursion. */
+  static final int CORRECTION_MILLIS = 4_000;
+
+  /** A clock that is further ahead of the median gives no timestamps (docs/clocks.md). */
+  private static final long MAX_AHEAD_MICROS = 5_000_000;
+
   private final Simulation run;
   private final SimulatedCluster cluster;
   private final Story story;
@@ -181,6 +188,29 @@ final class NodeFaults {
     run.after(
         random.nextInt(3_000),
         () -> victims.forEach(host -> host.jumpClock(TimeUnit.MILLISECONDS.toMicros(-millis))));
+  }
+
+  /**
+   * A node whose clock is far ahead proposes no updates. So the operator corrects such clocks, but
+   * only if they may be those of all replicas of a row.
+   */
+  void correctClocksOfLastProposers() {
+    List<SimulatedHost> hosts = new ArrayList<>(cluster.hosts());
+    hosts.removeIf(host -> !cluster.serves(host));
+    long[] walls = hosts.stream().mapToLong(this::wallMicros).sorted().toArray();
+    long median = walls.length == 0 ? 0 : walls[(walls.length - 1) / 2];
+    hosts.removeIf(host -> wallMicros(host) - median <= MAX_AHEAD_MICROS);
+    if (hosts.size() >= (run.has(Fault.REPLICATION_CHANGES) ? 1 : run.recipe.replicas())) {
+      for (SimulatedHost host : hosts) {
+        story.tell("the clock of " + host.name() + " is corrected");
+        host.jumpClock(median - wallMicros(host));
+      }
+    }
+    run.after(CORRECTION_MILLIS, this::correctClocksOfLastProposers);
+  }
+
+  private long wallMicros(SimulatedHost host) {
+    return cluster.clock(host).wallMicros();
   }
 
   void jumpClock(SimulatedHost victim, int mostMillis, Randomness random) {

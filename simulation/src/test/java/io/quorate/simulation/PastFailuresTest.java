@@ -149,6 +149,31 @@ class PastFailuresTest {
     assertThat(drop.ended).isNotEqualTo(AppendHistory.NEVER);
   }
 
+  /** The only replica refused transactions for ever, because nobody corrected its clock. */
+  @Test
+  void aClockIsCorrectedIfNoOtherReplicaCanPropose() {
+    Verdict verdict =
+        Simulation.run(
+            recipe(Workload.LISTS, Setting.ONE_REPLICA, Fault.CLOCK_JUMPS),
+            cluster -> cluster.hosts().getLast().jumpClock(SECONDS.toMicros(7)));
+
+    assertThat(verdict.violations()).isEmpty();
+    assertThat(verdict.story()).anyMatch(line -> line.endsWith("is corrected"));
+  }
+
+  /** Each ALTER TABLE made the nodes take their slow snapshots again, so no backup succeeded. */
+  @Test
+  void theSchemaRestsForABackupAfterTheFaults() {
+    Verdict verdict =
+        Simulation.run(recipe(Workload.METADATA, Workload.RESTORES, Fault.SLOW_SYNCS));
+
+    assertThat(verdict.violations()).isEmpty();
+  }
+
+  private static Recipe recipe(Ingredient... ingredients) {
+    return new Recipe(1, 4, 0, 1, List.of(ingredients), FaultSelection.ALL);
+  }
+
   private static TransactionClients start(SimulatedCluster cluster, String table) {
     cluster.startAll();
     TransactionClients clients =
