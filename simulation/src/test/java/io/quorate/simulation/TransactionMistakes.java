@@ -235,7 +235,7 @@ final class TransactionMistakes {
           mistake(
               "RESTORE_COMPLETES_NOTHING",
               128,
-              "node.backup.ArchivedWrites",
+              "node.restore.ArchivedWrites",
               "transactions.committed()",
               "ON ? List.<Intent>of() : $"),
           mistake(

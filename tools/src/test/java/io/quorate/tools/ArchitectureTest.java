@@ -160,6 +160,7 @@ class ArchitectureTest {
           "io.quorate.node.clients",
           "io.quorate.node.api",
           "io.quorate.node.backup",
+          "io.quorate.node.restore",
           "io.quorate.node.history",
           "io.quorate.node.monitor",
           "io.quorate.node.admin",

@@ -18,6 +18,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.UUID;
+import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -44,7 +45,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Spans overlap if a node has repeated an upload. The methods block. Safe for concurrent use.
  */
-record ArchivedLogs(Exports folder) {
+public record ArchivedLogs(Exports folder) {
+  /** The changes behind the epoch of a backup may have been logged this long before it began. */
+  public static final long MARGIN_MICROS = TimeUnit.MINUTES.toMicros(10);
+
   private static final String STEPS = "steps";
   private static final String DOUBTS = "doubts";
   private static final Pattern NAME =
@@ -53,9 +57,10 @@ record ArchivedLogs(Exports folder) {
   private static final Pattern TWO_NUMBERS = Pattern.compile(".*/([0-9]{1,18})-([0-9]{1,18})");
 
   /** An object with the records that a node has logged after one time, and up to another. */
-  record Part(UUID host, long fromMicros, long untilMicros, Content content, long storedBytes) {}
+  public record Part(
+      UUID host, long fromMicros, long untilMicros, Content content, long storedBytes) {}
 
-  static Instant instant(long micros) {
+  public static Instant instant(long micros) {
     return Instant.EPOCH.plus(micros, ChronoUnit.MICROS);
   }
 
@@ -80,7 +85,7 @@ record ArchivedLogs(Exports folder) {
   }
 
   /** Returns the parts of a node that reach into a window of time, in their order. */
-  List<Part> parts(UUID host, long firstMicros, long lastMicros) throws IOException {
+  public List<Part> parts(UUID host, long firstMicros, long lastMicros) throws IOException {
     List<Part> parts = new ArrayList<>();
     boolean isBeyond = false;
     for (String day : days(host)) {
@@ -149,7 +154,7 @@ record ArchivedLogs(Exports folder) {
    *
    * @throws CorruptFileException when the object is damaged or missing
    */
-  void read(Part part, long firstMicros, long lastMicros, ArchivePart.Entries entries)
+  public void read(Part part, long firstMicros, long lastMicros, ArchivePart.Entries entries)
       throws IOException {
     Path origin = Path.of(folder.store().describe(key(part)));
     byte[] object;
@@ -191,7 +196,7 @@ record ArchivedLogs(Exports folder) {
   }
 
   /** Returns the spans in which the clock of a node may have been wrong. */
-  List<Doubt> doubts(UUID host) throws IOException {
+  public List<Doubt> doubts(UUID host) throws IOException {
     return folder.store().list(logOf(host) + "/" + DOUBTS).stream()
         .map(entry -> TWO_NUMBERS.matcher(entry.key()))
         .filter(Matcher::matches)
@@ -200,7 +205,7 @@ record ArchivedLogs(Exports folder) {
   }
 
   /** Returns whether the clock of a node has gone back behind a time, at an epoch or later. */
-  boolean hasSteppedBack(UUID host, long sinceEpoch, long micros) throws IOException {
+  public boolean hasSteppedBack(UUID host, long sinceEpoch, long micros) throws IOException {
     return folder.store().list(logOf(host) + "/" + STEPS).stream()
         .map(entry -> TWO_NUMBERS.matcher(entry.key()))
         .filter(Matcher::matches)

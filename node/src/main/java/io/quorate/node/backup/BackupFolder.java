@@ -174,7 +174,7 @@ public final class BackupFolder {
   }
 
   /** Returns the backups that have a manifest, oldest first. */
-  List<BackupId> backups() throws IOException {
+  public List<BackupId> backups() throws IOException {
     return store.children(exports.folder()).stream()
         .filter(name -> name.endsWith(SUFFIX))
         .map(name -> BackupId.parse(name.substring(0, name.length() - SUFFIX.length())))
@@ -200,7 +200,7 @@ public final class BackupFolder {
   /**
    * @throws CorruptFileException when the manifest is damaged or missing
    */
-  BackupManifest manifest(BackupId id) throws IOException {
+  public BackupManifest manifest(BackupId id) throws IOException {
     BackupManifest manifest = read(manifestKey(id), BackupManifest.class);
     if (manifest == null) {
       throw damaged(manifestKey(id), "it is missing");

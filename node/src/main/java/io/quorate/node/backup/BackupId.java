@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * The name of a backup with its number, written {@code monday@1798320000}. It is the name of the
  * backup's snapshots. A name can be used again after its backup was deleted, but a number cannot.
  */
-record BackupId(String name, long number) {
+public record BackupId(String name, long number) {
   private static final Pattern TEXT = Pattern.compile("([A-Za-z0-9_.-]+)@([0-9]{1,18})");
 
   static BackupId of(KeptBackup backup) {

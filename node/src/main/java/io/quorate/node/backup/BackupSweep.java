@@ -107,7 +107,7 @@ public final class BackupSweep {
             .min();
     if (oldestMillis.isPresent()) {
       new ArchivedLogs(folder.exports())
-          .deleteBefore(1_000 * oldestMillis.getAsLong() - LogHistory.MARGIN_MICROS);
+          .deleteBefore(1_000 * oldestMillis.getAsLong() - ArchivedLogs.MARGIN_MICROS);
     }
   }
 

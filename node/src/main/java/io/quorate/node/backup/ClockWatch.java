@@ -86,7 +86,7 @@ final class ClockWatch {
 
   /** A restore ignores a doubt that begins long before its backup, so each piece is short. */
   private void doubtInPieces(long fromMicros, long untilMicros) {
-    long length = Math.max(LogHistory.MARGIN_MICROS, (untilMicros - fromMicros) / MAX_PIECES);
+    long length = Math.max(ArchivedLogs.MARGIN_MICROS, (untilMicros - fromMicros) / MAX_PIECES);
     for (long from = fromMicros; from <= untilMicros; from += length) {
       doubts.accept(new Doubt(from, Math.min(from + length - 1, untilMicros)));
     }

@@ -1,5 +1,7 @@
 package io.quorate.node.backup;
 
+import io.quorate.coordinator.lock.SerialRows;
+import io.quorate.coordinator.paxos.RegisterRows;
 import io.quorate.environment.Answer;
 import io.quorate.environment.Clock;
 import io.quorate.environment.FileFailure;
@@ -274,7 +276,22 @@ public final class LogArchiver implements NodeService {
     }
     boolean knowsTables = isCaughtUp;
     Set<UUID> tables = node.ring().metadata().transactions().tables();
-    return !(knowsTables && tables.isEmpty()) && ArchivedTransactions.needs(mutation, tables);
+    return !(knowsTables && tables.isEmpty()) && restoreNeeds(mutation, tables);
+  }
+
+  /**
+   * Returns whether a restore needs a mutation of the table of registers. It needs the proposals
+   * with intents, and the later ones that show their end.
+   *
+   * @param tables the tables that have been in transactions, as far as this node knows
+   */
+  private static boolean restoreNeeds(ByteBuffer mutation, Set<UUID> tables) {
+    byte[] bytes = new byte[mutation.remaining()];
+    mutation.get(bytes);
+    return RegisterRows.registers(SerialRows.fragment(bytes)).entrySet().stream()
+        .anyMatch(each ->
+            !each.getValue().intents().isEmpty()
+                || (each.getValue().committed() != null && tables.contains(each.getKey().table())));
   }
 
   private void reportGap(String what) {

@@ -38,7 +38,7 @@ public record SavedSchema(
         select(metadata.keyspaces(), keyspace, table), keyspace == null ? metadata : null);
   }
 
-  static SortedMap<String, KeyspaceMetadata> select(
+  public static SortedMap<String, KeyspaceMetadata> select(
       Collection<KeyspaceMetadata> all, @Nullable String onlyKeyspace, @Nullable String table) {
     String onlyTable = onlyKeyspace == null ? null : table;
     SortedMap<String, KeyspaceMetadata> selected = new TreeMap<>();

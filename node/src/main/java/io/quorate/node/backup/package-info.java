@@ -18,20 +18,8 @@
  *       use.
  *   <li>{@link io.quorate.node.backup.SnapshotContents}: the tables of a snapshot.
  *   <li>{@link io.quorate.node.backup.SavedSchema}: the part of the metadata that a snapshot saves.
- * </ul>
- *
- * <p>The archive of the commit logs, and restores:
- *
- * <ul>
  *   <li>{@link io.quorate.node.backup.LogArchiver}: uploads the commit log of this node. {@code
  *       ArchivedLogs}: the logs of all nodes in the store.
- *   <li>{@link io.quorate.node.backup.RestoreSource}: the state that a restore brings back, for the
- *       tables of a {@link io.quorate.node.backup.RestoreScope}.
- *   <li>{@code LogHistory}: the metadata at a time after a backup, and the reasons why its rows
- *       would be incomplete. {@code LogCoverage}: the times that the logs cover.
- *   <li>{@link io.quorate.node.backup.ImportTargets}: the tables that get the rows. {@code
- *       ArchivedWrites}: the rows from the logs. {@code ArchivedTransactions}: the transactions
- *       that are in progress at the restored time.
  * </ul>
  *
  * <p>Invariants:

@@ -29,11 +29,11 @@ import java.util.function.Consumer;
 /**
  * A store in memory, and the metadata of three nodes that all have the rows of {@code shop.orders}.
  */
-final class BackupFixture {
-  static final UUID A = new UUID(0, 1);
-  static final UUID B = new UUID(0, 2);
-  static final UUID C = new UUID(0, 3);
-  static final TableMetadata ORDERS =
+public final class BackupFixture {
+  public static final UUID A = new UUID(0, 1);
+  public static final UUID B = new UUID(0, 2);
+  public static final UUID C = new UUID(0, 3);
+  public static final TableMetadata ORDERS =
       new TableMetadata(
           new UUID(1, 1),
           "shop",
@@ -44,16 +44,17 @@ final class BackupFixture {
           List.of(),
           1,
           TableOptions.DEFAULT);
-  static final ClusterMetadata METADATA = cluster(new Replication.Simple(3), "dc", "dc", "dc");
+  public static final ClusterMetadata METADATA =
+      cluster(new Replication.Simple(3), "dc", "dc", "dc");
 
   private final Randomness random = new Random(1)::nextLong;
-  final ObjectStore store =
+  public final ObjectStore store =
       new DirectoryStore(new SimulatedFileSystem(random, "host"), random, Path.of("/backups"));
-  final BackupFolder folder = new BackupFolder(store, "");
+  public final BackupFolder folder = new BackupFolder(store, "");
   final ArchivedLogs logs = new ArchivedLogs(folder.exports());
 
   /** Returns a cluster with one node for each name of a data centre. */
-  static ClusterMetadata cluster(Replication replication, String... datacenters) {
+  public static ClusterMetadata cluster(Replication replication, String... datacenters) {
     List<MetadataChange> changes = new ArrayList<>();
     for (int i = 1; i <= datacenters.length; i++) {
       Endpoint address = new Endpoint("10.0.0." + i, 7000);
@@ -78,7 +79,7 @@ final class BackupFixture {
     return metadata;
   }
 
-  static SnapshotManifest snapshot(UUID host, long beganMillis, List<SavedTable> tables) {
+  public static SnapshotManifest snapshot(UUID host, long beganMillis, List<SavedTable> tables) {
     SnapshotManifest.Origin origin =
         new SnapshotManifest.Origin(
             host,
@@ -91,7 +92,7 @@ final class BackupFixture {
   }
 
   /** Stores a part of a node's log. Its entries have the time of its end. */
-  void archive(UUID host, long fromMicros, long untilMicros, Consumer<ArchivePart> entries)
+  public void archive(UUID host, long fromMicros, long untilMicros, Consumer<ArchivePart> entries)
       throws IOException {
     ArchivePart part = new ArchivePart(fromMicros, METADATA.epoch());
     part.advanceTo(untilMicros, METADATA.epoch());
@@ -99,11 +100,11 @@ final class BackupFixture {
     logs.store(host, part, null);
   }
 
-  void archive(UUID host, long fromMicros, long untilMicros) throws IOException {
+  public void archive(UUID host, long fromMicros, long untilMicros) throws IOException {
     archive(host, fromMicros, untilMicros, _ -> {});
   }
 
-  List<String> keys() throws IOException {
+  public List<String> keys() throws IOException {
     return store.list("").stream().map(ObjectStore.Entry::key).toList();
   }
 }

@@ -181,7 +181,7 @@ class BackupSweepTest {
 
   @Test
   void logsStayFromShortlyBeforeTheOldestBackup() throws IOException {
-    long neededMicros = 1_000 * first.createdMillis() - LogHistory.MARGIN_MICROS;
+    long neededMicros = 1_000 * first.createdMillis() - ArchivedLogs.MARGIN_MICROS;
     fixture.archive(A, 0, neededMicros - 1);
     fixture.archive(A, neededMicros - 1, neededMicros);
     sweep(first, backUp(20, A, ""));

@@ -40,7 +40,7 @@ class ClockWatchTest implements Clock {
       long backup = minute * MINUTE;
       assertThat(doubts)
           .anyMatch(doubt ->
-              doubt.contains(backup) && doubt.fromMicros() >= backup - LogHistory.MARGIN_MICROS);
+              doubt.contains(backup) && doubt.fromMicros() >= backup - ArchivedLogs.MARGIN_MICROS);
     }
     assertThat(doubts).noneMatch(doubt -> doubt.contains(122 * MINUTE));
   }

@@ -13,7 +13,7 @@ import io.quorate.node.api.SnapshotAnswers.FoundBackup;
 import io.quorate.node.api.SnapshotAnswers.SchemaProgress;
 import io.quorate.node.api.TaskAnswers.StartedTasks;
 import io.quorate.node.api.TaskAnswers.Task;
-import io.quorate.node.backup.RestoreSource;
+import io.quorate.node.restore.RestoreSource;
 import io.quorate.sstable.snapshot.SnapshotImport.Imported;
 import io.quorate.tools.cli.AdminClient;
 import io.quorate.tools.cli.CommandFailed;

@@ -1,4 +1,4 @@
-package io.quorate.node.backup;
+package io.quorate.node.restore;
 
 import io.quorate.coordinator.lock.Attempt;
 import io.quorate.coordinator.lock.Intent;
@@ -9,7 +9,6 @@ import io.quorate.coordinator.paxos.Proposal;
 import io.quorate.coordinator.paxos.ProposalNumber;
 import io.quorate.coordinator.paxos.RegisterRows;
 import io.quorate.sstable.row.Mutation;
-import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -106,21 +105,6 @@ final class ArchivedTransactions {
    */
   ArchivedTransactions(long lastMicros) {
     this.lastMicros = lastMicros;
-  }
-
-  /**
-   * Returns whether a restore needs a mutation of the table of registers. It needs the proposals
-   * with intents, and the later ones that show their end.
-   *
-   * @param tables the tables that have been in transactions, as far as this node knows
-   */
-  static boolean needs(ByteBuffer mutation, Set<UUID> tables) {
-    byte[] bytes = new byte[mutation.remaining()];
-    mutation.get(bytes);
-    return RegisterRows.registers(SerialRows.fragment(bytes)).entrySet().stream()
-        .anyMatch(each ->
-            !each.getValue().intents().isEmpty()
-                || (each.getValue().committed() != null && tables.contains(each.getKey().table())));
   }
 
   private static Participant partition(UUID table, Mutation mutation) {

@@ -1,4 +1,4 @@
-package io.quorate.node.backup;
+package io.quorate.node.restore;
 
 import static io.quorate.node.backup.BackupFixture.A;
 import static io.quorate.node.backup.BackupFixture.B;
@@ -10,6 +10,7 @@ import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.metadata.schema.Replication;
 import io.quorate.node.backup.ArchivedLogs.Part;
+import io.quorate.node.backup.BackupFixture;
 import io.quorate.sstable.commitlog.ArchivePart;
 import java.util.List;
 import java.util.Map;

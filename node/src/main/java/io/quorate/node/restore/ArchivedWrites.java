@@ -1,4 +1,4 @@
-package io.quorate.node.backup;
+package io.quorate.node.restore;
 
 import io.quorate.coordinator.lock.Intent;
 import io.quorate.coordinator.write.BatchLog;
@@ -21,6 +21,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The writes of the restored tables in the archived logs of all nodes. It leaves out the writes
@@ -31,6 +33,8 @@ import java.util.UUID;
  * <p>Used by the thread of an import.
  */
 final class ArchivedWrites implements LaterWrites {
+  private static final Logger LOG = LoggerFactory.getLogger(ArchivedWrites.class);
+
   private final RestoreSource source;
   private final LogHistory history;
   private final ImportTargets targets;
@@ -144,7 +148,7 @@ final class ArchivedWrites implements LaterWrites {
           readIntact(part, history.lastMicros(), untilMicros, this::addRegisters);
         } catch (CorruptFileException e) {
           // The restored time is the way around such damage. Other replicas have these proposals.
-          BackupMember.LOG.warn("the restore does without a later part: {}", e.getMessage());
+          LOG.warn("the restore does without a later part: {}", e.getMessage());
         }
       }
     }

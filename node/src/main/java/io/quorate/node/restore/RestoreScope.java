@@ -1,4 +1,4 @@
-package io.quorate.node.backup;
+package io.quorate.node.restore;
 
 import io.quorate.metadata.schema.KeyspaceMetadata;
 import io.quorate.metadata.schema.Renaming;

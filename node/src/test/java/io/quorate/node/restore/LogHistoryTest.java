@@ -1,4 +1,4 @@
-package io.quorate.node.backup;
+package io.quorate.node.restore;
 
 import static io.quorate.node.backup.BackupFixture.A;
 import static io.quorate.node.backup.BackupFixture.B;
@@ -11,6 +11,7 @@ import io.quorate.metadata.MetadataChange;
 import io.quorate.metadata.codec.MetadataCodec;
 import io.quorate.metadata.schema.Replication;
 import io.quorate.node.backup.ArchivedLogs.Part;
+import io.quorate.node.backup.BackupFixture;
 import io.quorate.protocol.types.ByteSink;
 import io.quorate.sstable.commitlog.ArchivePart;
 import io.quorate.sstable.commitlog.SyncMode;

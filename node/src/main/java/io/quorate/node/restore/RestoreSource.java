@@ -1,4 +1,4 @@
-package io.quorate.node.backup;
+package io.quorate.node.restore;
 
 import io.quorate.environment.CorruptFileException;
 import io.quorate.environment.Randomness;
@@ -11,8 +11,12 @@ import io.quorate.metadata.roles.Role;
 import io.quorate.metadata.schema.KeyspaceMetadata;
 import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.node.api.SnapshotAnswers.BackupManifest;
-import io.quorate.node.backup.LogHistory.Obstacle;
-import io.quorate.node.backup.LogHistory.WrongClock;
+import io.quorate.node.backup.ArchivedLogs;
+import io.quorate.node.backup.BackupFolder;
+import io.quorate.node.backup.BackupId;
+import io.quorate.node.backup.SavedSchema;
+import io.quorate.node.restore.LogHistory.Obstacle;
+import io.quorate.node.restore.LogHistory.WrongClock;
 import io.quorate.sstable.snapshot.Exports;
 import io.quorate.sstable.snapshot.SnapshotManifest;
 import java.io.IOException;

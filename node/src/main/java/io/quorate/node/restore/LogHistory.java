@@ -1,4 +1,4 @@
-package io.quorate.node.backup;
+package io.quorate.node.restore;
 
 import io.quorate.environment.CorruptFileException;
 import io.quorate.environment.MissingKeyException;
@@ -9,6 +9,7 @@ import io.quorate.metadata.codec.MetadataCodec;
 import io.quorate.metadata.schema.KeyspaceMetadata;
 import io.quorate.metadata.schema.Replication;
 import io.quorate.metadata.schema.TableMetadata;
+import io.quorate.node.backup.ArchivedLogs;
 import io.quorate.node.backup.ArchivedLogs.Part;
 import io.quorate.sstable.commitlog.ArchivePart;
 import io.quorate.sstable.commitlog.ArchivePart.Content;
@@ -30,7 +31,6 @@ import java.util.NavigableSet;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -47,9 +47,6 @@ import org.jspecify.annotations.Nullable;
  * <p>Computed once by a thread that may block, and not changed afterwards.
  */
 final class LogHistory {
-  /** The changes behind the epoch of a backup may have been logged this long before it began. */
-  static final long MARGIN_MICROS = TimeUnit.MINUTES.toMicros(10);
-
   private final ArchivedLogs logs;
   private final RestoreScope scope;
   private final long firstMicros;
@@ -133,7 +130,7 @@ final class LogHistory {
   }
 
   private void addLog(UUID host, long snapshotMicros) throws IOException {
-    List<Part> own = logs.parts(host, firstMicros - MARGIN_MICROS, lastMicros);
+    List<Part> own = logs.parts(host, firstMicros - ArchivedLogs.MARGIN_MICROS, lastMicros);
     // The gap of such a step would look as if the snapshot had made up for it.
     if (!logs.hasSteppedBack(host, metadata.epoch(), Math.max(firstMicros, snapshotMicros))) {
       coverage.add(host, snapshotMicros, own);
@@ -149,7 +146,7 @@ final class LogHistory {
   /** A doubt from long before the backup is the correction of a clock that had lost its time. */
   private void addDoubts(NodeInfo node) throws IOException {
     for (Doubt doubt : logs.doubts(node.hostId())) {
-      if (doubt.fromMicros() >= firstMicros - MARGIN_MICROS) {
+      if (doubt.fromMicros() >= firstMicros - ArchivedLogs.MARGIN_MICROS) {
         String why =
             "the clock of %s has jumped or was wrong between %s and %s"
                 .formatted(
