@@ -221,8 +221,7 @@ final class BackupRules {
   }
 
   private String about(UUID host, String why) {
-    NodeInfo node = metadata.member(host);
-    return (node == null ? host : node.internode()) + ": " + why;
+    return metadata.addressOf(host) + ": " + why;
   }
 
   private static String shortened(String why) {
@@ -343,7 +342,7 @@ final class BackupRules {
             sealed.bytes(),
             backup.keyIds(),
             false));
-    kept = schedule.retained(all, each -> before.isLeased(each, backup.createdMillis()));
+    kept = schedule.retained(all, each -> isRead(each, backup.createdMillis()));
     failure = null;
     end(true);
   }
@@ -373,6 +372,15 @@ final class BackupRules {
     return kept.stream().filter(each -> each.number() == number).findAny().orElse(null);
   }
 
+  /** Returns whether a command or the running restore reads a backup at a wall time. */
+  private boolean isRead(KeptBackup backup, long wallMillis) {
+    Restore restore = metadata.restore();
+    return before.isLeased(backup, wallMillis)
+        || (restore != null
+            && restore.isRunning()
+            && restore.source().backup().equals(backup.name()));
+  }
+
   private Stream<BackupState.Lease> leasesWithout(UUID reader) {
     return leases.stream().filter(each -> !each.reader().equals(reader));
   }
@@ -399,7 +407,7 @@ final class BackupRules {
     if (backup == null) {
       return;
     }
-    if (!delete.isForced() && before.isLeased(backup, delete.wallMillis())) {
+    if (!delete.isForced() && isRead(backup, delete.wallMillis())) {
       refuse(
           "a restore, a drill or a verification is reading "
               + backup.name()

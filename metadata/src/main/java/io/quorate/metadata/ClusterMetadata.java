@@ -46,7 +46,8 @@ public final class ClusterMetadata {
           Roles.NONE,
           ClusterSettings.NONE,
           BackupState.NONE,
-          TransactionState.NONE);
+          TransactionState.NONE,
+          null);
 
   private final long epoch;
   private final long schemaEpoch;
@@ -58,6 +59,7 @@ public final class ClusterMetadata {
   private final ClusterSettings settings;
   private final BackupState backups;
   private final TransactionState transactions;
+  private final @Nullable Restore restore;
   private final UUID schemaVersion;
 
   /** Computed at the first use, so that a replay of many changes does not compute it for each. */
@@ -89,7 +91,8 @@ public final class ClusterMetadata {
       Roles roles,
       ClusterSettings settings,
       BackupState backups,
-      TransactionState transactions) {
+      TransactionState transactions,
+      @Nullable Restore restore) {
     this(
         null,
         epoch,
@@ -101,7 +104,8 @@ public final class ClusterMetadata {
         roles,
         settings,
         backups,
-        transactions);
+        transactions,
+        restore);
   }
 
   /**
@@ -119,12 +123,14 @@ public final class ClusterMetadata {
       Roles roles,
       ClusterSettings settings,
       BackupState backups,
-      TransactionState transactions) {
+      TransactionState transactions,
+      @Nullable Restore restore) {
     this.repairRounds = repairRounds;
     this.roles = roles;
     this.settings = settings;
     this.backups = backups;
     this.transactions = transactions;
+    this.restore = restore;
     this.features = Collections.unmodifiableSortedSet(features);
     this.epoch = epoch;
     this.schemaEpoch = schemaEpoch;
@@ -159,6 +165,7 @@ public final class ClusterMetadata {
     ClusterSettings settings = ClusterMetadata.this.settings;
     BackupState backups = ClusterMetadata.this.backups;
     TransactionState transactions = ClusterMetadata.this.transactions;
+    @Nullable Restore restore = ClusterMetadata.this.restore;
   }
 
   /** Returns the value of the next epoch, with the parts that a change replaces. */
@@ -176,7 +183,8 @@ public final class ClusterMetadata {
         draft.roles,
         draft.settings,
         draft.backups,
-        draft.transactions);
+        draft.transactions,
+        draft.restore);
   }
 
   /**
@@ -293,6 +301,12 @@ public final class ClusterMetadata {
     return members.get(hostId);
   }
 
+  /** Returns the address of a node for a message, or its host ID if it is no member. */
+  public String addressOf(UUID hostId) {
+    NodeInfo node = member(hostId);
+    return String.valueOf(node == null ? hostId : node.internode());
+  }
+
   public Topology topology() {
     return topology;
   }
@@ -377,7 +391,8 @@ public final class ClusterMetadata {
         roles,
         settings,
         backups,
-        transactions);
+        transactions,
+        restore);
   }
 
   /**
@@ -448,6 +463,18 @@ public final class ClusterMetadata {
 
   ClusterMetadata with(BackupState changed) {
     return next(draft -> draft.backups = changed).followedByPauses();
+  }
+
+  /** Returns the running restore, or else the last one; null if there was none. */
+  public @Nullable Restore restore() {
+    return restore;
+  }
+
+  ClusterMetadata with(Restore changed, long newEpoch) {
+    return next(draft -> {
+      draft.epoch = newEpoch;
+      draft.restore = changed;
+    });
   }
 
   /** Returns the tables that may have intents, and the pauses of their transactions. */
@@ -800,6 +827,7 @@ public final class ClusterMetadata {
       case MetadataChange.RoundChange round -> change(round);
       case MetadataChange.ChangeSetting setting -> changeSetting(setting);
       case MetadataChange.BackupChange ofBackups -> BackupRules.apply(this, ofBackups);
+      case MetadataChange.RestoreChange ofRestore -> RestoreRules.apply(this, ofRestore);
       case MetadataChange.TransactionChange ofPauses -> PauseRules.apply(this, ofPauses);
       case MetadataChange.CreateAs create -> createAs(create);
       case MetadataChange.ChangeRoles ofRoles -> changeRoles(ofRoles);

@@ -29,10 +29,14 @@ public final class Feature {
    */
   public static final String REGIONS = "regions";
 
+  /** The metadata have a {@link Restore}, so that the nodes drive it. */
+  public static final String RESTORES = "restores";
+
   /** The features that this build supports. */
   public static final SortedSet<String> KNOWN =
       Collections.unmodifiableSortedSet(
-          new TreeSet<>(List.of(REPLICA_SCANS, VECTOR_SEARCH, VIEWS, TRANSACTIONS, REGIONS)));
+          new TreeSet<>(
+              List.of(REPLICA_SCANS, VECTOR_SEARCH, VIEWS, TRANSACTIONS, REGIONS, RESTORES)));
 
   private Feature() {}
 }

@@ -425,4 +425,57 @@ public sealed interface MetadataChange {
     /** A drill has restored a backup. */
     record Drilled(long wallMillis) implements BackupChange {}
   }
+
+  /** A change of the {@link Restore}. One that comes twice or late has no effect. */
+  sealed interface RestoreChange extends MetadataChange {
+
+    /**
+     * Begins a restore.
+     *
+     * @param lastNumber of the restore after which this was proposed; 0 for none
+     * @param asked the node that the operator has asked
+     * @param down the nodes that are down
+     */
+    record Begin(long lastNumber, RestoreOrder order, UUID asked, SortedSet<UUID> down)
+        implements RestoreChange {}
+
+    /** Ends a running restore. Its changes so far stay. */
+    record Cancel(long number, String why) implements RestoreChange {}
+
+    /** A change that counts only while the restore waits for a node in a turn. */
+    sealed interface OfTurn extends RestoreChange {
+      long turn();
+
+      UUID hostId();
+    }
+
+    /** The driver changes the schema, a role or a setting, or truncates a table. */
+    record Apply(long turn, UUID hostId, MetadataChange change, List<String> notes)
+        implements OfTurn {
+      public Apply {
+        notes = RestoreRules.bounded(notes);
+      }
+    }
+
+    /** A node has completed the step. */
+    record Report(long turn, UUID hostId, Restore.@Nullable Finding finding, List<String> notes)
+        implements OfTurn {
+      public Report {
+        notes = RestoreRules.bounded(notes);
+      }
+    }
+
+    /** A node cannot complete the step. */
+    record Fail(long turn, UUID hostId, String why) implements OfTurn {
+      public Fail {
+        why = RestoreRules.shortened(why);
+      }
+    }
+
+    /** A partial restore goes on without a node that is down. */
+    record LeaveOut(long turn, UUID hostId) implements OfTurn {}
+
+    /** The driver is down, and another node takes its step in a new turn. */
+    record HandOver(long turn, UUID hostId, UUID successor) implements OfTurn {}
+  }
 }

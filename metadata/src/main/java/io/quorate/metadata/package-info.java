@@ -49,6 +49,10 @@
  * {@link io.quorate.metadata.KeptBackup}. A {@link io.quorate.metadata.BackupOrder} asks for one.
  * {@code BackupRules} applies the changes.
  *
+ * <p>Restores: a {@link io.quorate.metadata.RestoreOrder} asks for a {@link
+ * io.quorate.metadata.Restore} of the tables in a {@link io.quorate.metadata.RestoreScope}. {@code
+ * RestoreRules} applies the changes.
+ *
  * <p>Transactions: {@link io.quorate.metadata.TransactionState} has the tables that may have
  * intents, and each {@link io.quorate.metadata.TransactionPause}. {@code PauseRules} applies the
  * changes.

@@ -405,7 +405,8 @@ class OverlapsTest {
           now.roles(),
           ClusterSettings.NONE,
           BackupState.NONE,
-          TransactionState.NONE);
+          TransactionState.NONE,
+          null);
     }
 
     /**

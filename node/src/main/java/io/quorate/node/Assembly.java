@@ -24,6 +24,7 @@ import io.quorate.node.ownership.OwnershipParts;
 import io.quorate.node.ownership.Transitions;
 import io.quorate.node.repair.ClosedRound;
 import io.quorate.node.repair.RepairParts;
+import io.quorate.node.restore.RestoreParts;
 import io.quorate.node.state.Lifecycle;
 import io.quorate.node.state.Tasks;
 import io.quorate.raft.PeerId;
@@ -126,6 +127,11 @@ final class Assembly {
     StreamPace pace =
         new StreamPace(core.clock(), () -> clients.server().requestMicros((kind, level) -> true));
     OwnershipParts ownership = OwnershipParts.of(core, data, downtime, outdatedRows, pace, events);
+    RepairParts repair =
+        RepairParts.of(
+            core, data, downtime, ownership.fetches(), opened.lastRound(), events::refused);
+    Canaries canaries = new Canaries(core, data.coordinator());
+    BackupParts backup = BackupParts.of(core, data, downtime, opened.encryption());
     return new NodeParts(
         core,
         metadata,
@@ -133,10 +139,10 @@ final class Assembly {
         access,
         clients,
         ownership,
-        RepairParts.of(
-            core, data, downtime, ownership.fetches(), opened.lastRound(), events::refused),
-        new Canaries(core, data.coordinator()),
-        BackupParts.of(core, data, downtime, opened.encryption()),
+        repair,
+        canaries,
+        backup,
+        RestoreParts.of(core, data, clients, backup, downtime),
         opened.tlsKeys(),
         opened.encryption(),
         opened.watch());

@@ -157,7 +157,7 @@ final class SnapshotImports {
                         cluster.wallSeconds(host)));
     Runnable imported =
         () -> {
-          node.parts().rowsImported();
+          node.parts().restore().imports().rowsImported();
           story.count("imports");
           story.tell(host.name() + " has imported " + name + (merges ? " of another table" : ""));
         };

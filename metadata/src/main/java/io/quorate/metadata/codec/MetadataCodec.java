@@ -10,6 +10,7 @@ import io.quorate.metadata.MissedRanges;
 import io.quorate.metadata.Newcomer;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.metadata.RepairRounds;
+import io.quorate.metadata.Restore;
 import io.quorate.metadata.Topology;
 import io.quorate.metadata.TransactionState;
 import io.quorate.metadata.Transition;
@@ -47,7 +48,7 @@ import java.util.function.Function;
  *               | [9] map of table id to its lifetime limit | [10] list of newcomer
  *               | [11] list of missed | [12] map of key to (text | epoch i64) of a setting
  *               | [13] {@link BackupCodec backups} | [14] {@link TransactionStateCodec transactions}
- *               | 0 u8
+ *               | [15] {@link RestoreCodec restore} | 0 u8
  *   node       := components of {@link NodeInfo} in their order, without the name | [1] name | 0 u8
  *   transition := number i64 | kind | step | awaited | receivers | absent | dead | list of node
  *               | [1] keyspace | its previous replication | 0 u8
@@ -80,6 +81,7 @@ public final class MetadataCodec {
   private static final int SETTINGS = 12;
   private static final int BACKUPS = 13;
   private static final int TRANSACTIONS = 14;
+  private static final int RESTORE = 15;
 
   private static final int NAME = 1;
   private static final int REPLACED = 1;
@@ -120,6 +122,7 @@ public final class MetadataCodec {
       case MetadataChange.LeaveOutOfTransition c -> 29;
       case MetadataChange.BackupChange c -> 31;
       case MetadataChange.TransactionChange c -> 32;
+      case MetadataChange.RestoreChange c -> 33;
     };
   }
 
@@ -127,7 +130,7 @@ public final class MetadataCodec {
     return write(change, MetadataCodec::writeChange);
   }
 
-  private static void writeChange(MetadataOutput out, MetadataChange change) throws IOException {
+  static void writeChange(MetadataOutput out, MetadataChange change) throws IOException {
     out.writeByte(code(change));
     switch (change) {
       case MetadataChange.CreateKeyspace c -> {
@@ -231,6 +234,7 @@ public final class MetadataCodec {
       }
       case MetadataChange.BackupChange c -> BackupCodec.writeChange(out, c);
       case MetadataChange.TransactionChange c -> TransactionStateCodec.writeChange(out, c);
+      case MetadataChange.RestoreChange c -> RestoreCodec.writeChange(out, c);
       case MetadataChange.ChangeSetting c -> {
         out.writeUTF(c.key());
         out.writeBoolean(c.text() != null);
@@ -309,6 +313,7 @@ public final class MetadataCodec {
       case 29 -> new MetadataChange.LeaveOutOfTransition(in.readLong(), in.readUuid());
       case 31 -> BackupCodec.readChange(in);
       case 32 -> TransactionStateCodec.readChange(in);
+      case 33 -> RestoreCodec.readChange(in);
       default -> throw MetadataInput.unknown("kind " + code + " of change");
     };
   }
@@ -317,6 +322,15 @@ public final class MetadataCodec {
     int code = in.readByte();
     if (code != 1 && code != 4) {
       throw MetadataInput.unknown("kind " + code + " of creation");
+    }
+    return in.endRecord(readChange(in, code));
+  }
+
+  /** Reads a change inside the change of a restore. It is never a further one of these. */
+  static MetadataChange readChangeOfDriver(MetadataInput in) throws IOException {
+    int code = in.readByte();
+    if (code == 33) {
+      throw MetadataInput.unknown("kind " + code + " of a change by a driver");
     }
     return in.endRecord(readChange(in, code));
   }
@@ -370,6 +384,11 @@ public final class MetadataCodec {
     if (!metadata.transactions().equals(TransactionState.NONE)) {
       out.beginSection(TRANSACTIONS);
       TransactionStateCodec.write(out, metadata.transactions());
+    }
+    Restore restore = metadata.restore();
+    if (restore != null) {
+      out.beginSection(RESTORE);
+      RestoreCodec.write(out, restore);
     }
     out.endRecord();
   }
@@ -452,7 +471,8 @@ public final class MetadataCodec {
             roles,
             settings,
             backups,
-            transactions));
+            transactions,
+            in.beginSection(RESTORE) ? RestoreCodec.read(in) : null));
   }
 
   private static SortedMap<UUID, Long> ofTables(KeyspaceMetadata keyspace, Map<UUID, Long> all) {

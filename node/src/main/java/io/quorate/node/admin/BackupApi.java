@@ -11,19 +11,17 @@ import io.quorate.node.api.SnapshotAnswers.FoundBackup;
 import io.quorate.node.backup.BackupFolder;
 import io.quorate.node.backup.SavedSchema;
 import io.quorate.node.core.NodeCore;
-import io.quorate.sstable.row.TokenRange;
+import io.quorate.node.restore.LocalImports;
 import io.quorate.sstable.snapshot.Exports;
 import io.quorate.sstable.snapshot.SnapshotManifest;
 import java.io.IOException;
 import java.util.Collection;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
 /**
- * The requests of {@code nodetool restore} to each node of a cluster.
+ * The requests of the restore drill, and of a {@code nodetool} that drives a restore by itself.
  *
  * <pre>
  *   GET  /v1/epoch                                 the current epoch, by a linearizable read
@@ -33,14 +31,16 @@ import java.util.function.Consumer;
 final class BackupApi {
 
   private final NodeCore node;
+  private final LocalImports imports;
   private final SnapshotApi snapshots;
 
   /** Reads manifests. A slow store must not hold up the shared pool. */
   private final Executor thread;
 
-  BackupApi(Environment environment, NodeCore node, SnapshotApi snapshots) {
+  BackupApi(Environment environment, NodeCore node, LocalImports imports, SnapshotApi snapshots) {
 
     this.node = node;
+    this.imports = imports;
     this.snapshots = snapshots;
 
     this.thread = environment.background().serial("backups");
@@ -111,21 +111,6 @@ final class BackupApi {
         exports.stream().map(export -> export.origin().hostId()).toList(),
         keyspaces.stream().map(KeyspaceMetadata::name).toList(),
         keyspaces.stream().mapToInt(keyspace -> keyspace.tables().size()).sum(),
-        exports.stream().anyMatch(this::hasOwnedTokens));
-  }
-
-  /** Returns whether an export is that of this node, and has all tokens that it owns now. */
-  private boolean hasOwnedTokens(SnapshotManifest export) {
-    if (!export.origin().hostId().equals(node.hostId())) {
-      return false;
-    }
-    ClusterMetadata metadata = node.metadata();
-    Map<String, List<TokenRange>> saved = new TreeMap<>();
-    export.tables().forEach(table -> saved.put(table.name().split("\\.")[0], table.owned()));
-    return saved.entrySet().stream()
-        .allMatch(keyspace ->
-            metadata.readTokens(node.hostId(), keyspace.getKey()).stream()
-                .allMatch(
-                    now -> TokenRange.allContain(keyspace.getValue(), now.first(), now.last())));
+        exports.stream().anyMatch(imports::hasOwnedTokens));
   }
 }

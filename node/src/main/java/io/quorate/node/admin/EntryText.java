@@ -57,6 +57,7 @@ final class EntryText {
       case MetadataChange.RoundChange _ -> new Words("repair round");
       case MetadataChange.TransactionChange.Admit _ -> new Words("transactions enabled");
       case MetadataChange.TransactionChange _ -> new Words("pause of transactions");
+      case MetadataChange.RestoreChange _ -> new Words("restore");
       case MetadataChange.BackupChange _ -> new Words("backup");
     };
   }

@@ -1,58 +1,78 @@
 package io.quorate.node.admin;
 
-import io.quorate.environment.Environment;
-import io.quorate.metadata.ClusterMetadata;
-import io.quorate.metadata.NodeInfo;
+import io.quorate.environment.Answer;
+import io.quorate.metadata.RestoreOrder;
+import io.quorate.metadata.RestoreOrder.PresentRows;
+import io.quorate.metadata.RestoreScope;
 import io.quorate.node.admin.AdminServer.Reply;
 import io.quorate.node.admin.AdminServer.Request;
 import io.quorate.node.api.RestoreAnswers.RestorableSpan;
 import io.quorate.node.api.RestoreAnswers.RestorableTimes;
 import io.quorate.node.api.RestoreAnswers.RestorePlan;
+import io.quorate.node.api.RestoreAnswers.RestoreStatus;
+import io.quorate.node.api.SnapshotAnswers.SchemaProgress;
 import io.quorate.node.backup.LogArchiver;
 import io.quorate.node.core.NodeCore;
-import io.quorate.node.restore.RestoreScope;
+import io.quorate.node.core.Procedure;
+import io.quorate.node.restore.RestoreControl;
 import io.quorate.node.restore.RestoreSource;
+import io.quorate.node.restore.SchemaRestoration;
 import io.quorate.sstable.snapshot.Exports;
 import java.io.IOException;
-import java.time.Instant;
-import java.time.OffsetDateTime;
-import java.time.format.DateTimeParseException;
-import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * The requests of {@code nodetool restore}, other than the imports of {@link SnapshotApi}.
+ * The requests of {@code nodetool restore}.
  *
  * <pre>
+ *   POST /v1/restore           begins a restore, unless the same one is running. Further
+ *                              parameters: merge, replace, partial, this_node, roles, settings
+ *   GET  /v1/restore/status    the running restore, or the last one
+ *   POST /v1/restore/cancel
  *   POST /v1/archive           uploads the commit log of this node now
  *   GET  /v1/restore/times     the times that can be restored
  *   GET  /v1/restore           the state that a restore would bring back
- *   POST /v1/restore/schema    makes the changes of one {@link SchemaRestoration.Stage}
+ *   POST /v1/restore/schema    makes the changes of one {@link SchemaRestoration.Stage}, for a
+ *                              nodetool that drives the restore, as that of 0.1.0 does
  * </pre>
  *
  * <p>These parameters name the state: {@code name} of the backup, {@code directory}, {@code to} for
  * a later time, {@code keyspace} and {@code table}, {@code as_keyspace} and {@code as_table}.
  */
 final class RestoreApi {
-  private static final String LATEST = "latest";
+  /** A request for the schema replies after this time with the number of changes that are left. */
+  private static final long WORK_NANOS = TimeUnit.SECONDS.toNanos(3);
 
-  private final Environment environment;
+  /** Each request plans all changes again. So with many changes, it works for a longer time. */
+  private static final long NANOS_PER_CHANGE = TimeUnit.MILLISECONDS.toNanos(20);
+
   private final NodeCore node;
+  private final RestoreControl restores;
   private final LogArchiver archiver;
   private final SnapshotApi snapshots;
 
-  RestoreApi(Environment environment, NodeCore node, LogArchiver archiver, SnapshotApi snapshots) {
-    this.environment = environment;
+  RestoreApi(NodeCore node, RestoreControl restores, LogArchiver archiver, SnapshotApi snapshots) {
     this.node = node;
+    this.restores = restores;
     this.archiver = archiver;
     this.snapshots = snapshots;
   }
 
   void addTo(AdminServer server) {
+    server.post("/v1/restore", (request, reply) -> restores.begin(order(request), answer(reply)));
+    server.post("/v1/restore/cancel", (request, reply) -> restores.cancel(answer(reply)));
+    server.get(
+        "/v1/restore/status",
+        (request, reply) -> {
+          RestoreStatus status = restores.status();
+          reply.accept(
+              status == null ? Reply.error(404, "no restore was begun") : Reply.json(status));
+        });
     server.post(
         "/v1/archive",
         (request, reply) -> archiver.uploadNow(() -> reply.accept(Reply.json(Map.of()))));
@@ -79,30 +99,52 @@ final class RestoreApi {
         request.parameter("as_table"));
   }
 
-  /** Reads the state that a request names. Blocks. */
-  static RestoreSource source(Exports folder, Request request) throws IOException {
-    RestoreScope scope = scope(request);
-    String to = request.parameter("to");
-    Instant time =
-        to == null ? null : to.equals(LATEST) ? RestoreSource.lastTime(folder, scope) : time(to);
-    return time != null && request.parameter("name") == null
-        ? RestoreSource.at(folder, time, scope)
-        : RestoreSource.of(folder, SnapshotApi.name(request), time, scope);
+  private static Answer<RestoreStatus, String> answer(Consumer<Reply> reply) {
+    return Answer.of(
+        status -> reply.accept(Reply.json(status)), why -> reply.accept(Reply.error(409, why)));
   }
 
-  private static Instant time(String text) {
-    try {
-      Instant time = OffsetDateTime.parse(text.replaceFirst(" ", "T")).toInstant();
-      if (time.isAfter(Instant.EPOCH) && time.isBefore(RestoreSource.END_OF_TIME)) {
-        return time.truncatedTo(ChronoUnit.MICROS);
-      }
-    } catch (DateTimeParseException e) {
-      // The message below shows the form.
+  private static RestoreOrder order(Request request) {
+    return new RestoreOrder(
+        backup(request),
+        time(request),
+        request.parameterOr("directory", ""),
+        scope(request),
+        presentRows(request, request.isTrue("replace")),
+        request.isTrue("this_node"),
+        request.isTrue("partial"),
+        wish(request, "roles"),
+        wish(request, "settings"),
+        request.role());
+  }
+
+  private static String backup(Request request) {
+    boolean findsBackup = request.parameter("name") == null && request.parameter("to") != null;
+    return findsBackup ? "" : SnapshotApi.name(request);
+  }
+
+  private static String time(Request request) {
+    String to = request.parameter("to");
+    if (to == null) {
+      return "";
     }
-    throw new IllegalArgumentException(
-        "'"
-            + text
-            + "' is not a time with its zone, such as 2026-12-18T16:36:23Z or 2026-12-18T17:36:23+01:00");
+    return to.equals(RestoreOrder.LATEST) ? to : RestoreSource.parseTime(to).toString();
+  }
+
+  private static PresentRows presentRows(Request request, boolean replaces) {
+    if (replaces) {
+      return PresentRows.REPLACE;
+    }
+    return request.isTrue("merge") ? PresentRows.MERGE : PresentRows.KEEP;
+  }
+
+  private static RestoreOrder.Wish wish(Request request, String part) {
+    return RestoreOrder.Wish.of(request.parameter(part) == null ? null : request.isTrue(part));
+  }
+
+  /** Reads the state that a request names. Blocks. */
+  static RestoreSource source(Exports folder, Request request) throws IOException {
+    return RestoreSource.named(folder, backup(request), time(request), scope(request));
   }
 
   private static RestorableTimes times(Exports folder, Request request) throws IOException {
@@ -115,43 +157,44 @@ final class RestoreApi {
   }
 
   private RestorePlan plan(Exports folder, Request request) throws IOException {
-    // The state at a future time would include the truncations of this restore.
-    String to = Objects.requireNonNullElse(request.parameter("to"), LATEST);
-    Instant now = Instant.EPOCH.plus(environment.clock().wallMicros(), ChronoUnit.MICROS);
-    if (!to.equals(LATEST) && time(to).isAfter(now)) {
-      throw new IllegalArgumentException(to + " is in the future: it is " + now + " at this node");
-    }
-    RestoreSource source = source(folder, request);
-    ClusterMetadata cluster = node.metadata();
-    ClusterMetadata saved = source.metadata();
-    boolean isOtherCluster =
-        saved != null
-            && source.scope().keyspace() == null
-            && saved.members().stream()
-                .map(NodeInfo::hostId)
-                .noneMatch(host -> cluster.member(host) != null || cluster.isRemoved(host));
-    Instant time = source.time();
-    return new RestorePlan(
-        source.backup(),
-        time == null ? null : time.toString(),
-        source.keyspaces().size(),
-        source.tables().size(),
-        source.problems(),
-        source.notes(),
-        // A new cluster has at most its first superuser.
-        isOtherCluster && cluster.roles().all().size() <= 1,
-        isOtherCluster && cluster.settings().values().isEmpty(),
-        source.hasTransactions());
+    RestoreSource.refuseFuture(time(request), node.clock());
+    return source(folder, request).plan(node.metadata());
   }
 
+  /** With {@code replace=EPOCH}, it truncates the tables that were not truncated since then. */
   private void restoreSchema(Request request, Consumer<Reply> reply) {
+    SchemaRestoration.Stage stage =
+        SchemaRestoration.Stage.valueOf(request.required("stage").toUpperCase(Locale.ROOT));
+    SchemaRestoration.Options options =
+        new SchemaRestoration.Options(
+            request.role(),
+            presentRows(request, request.parameter("replace") != null),
+            request.number("replace", 0),
+            request.isTrue("roles"),
+            request.isTrue("settings"));
     snapshots.reading(
         request,
         reply,
         folder -> {
-          SchemaRestoration restoration =
-              new SchemaRestoration(environment, node, source(folder, request), request, reply);
-          environment.shards().currentOrFirst().execute(restoration::start);
+          SchemaRestoration changes =
+              new SchemaRestoration(node, source(folder, request), stage, options);
+          node.shard().execute(() -> makeSome(changes, reply).start(node.shard()));
+        });
+  }
+
+  private Procedure makeSome(SchemaRestoration changes, Consumer<Reply> reply) {
+    long endNanos = node.clock().nanos() + Math.max(WORK_NANOS, NANOS_PER_CHANGE * changes.left());
+    List<String> notes = new ArrayList<>(changes.exposures());
+    return changes
+        .make((change, _) -> change, () -> node.clock().nanos() - endNanos <= 0)
+        .run(() -> {
+          changes.made().forEach(step -> notes.addAll(step.notes()));
+          reply.accept(
+              Reply.json(new SchemaProgress(changes.left(), notes, changes.differences())));
+        })
+        .ifFailed(why -> {
+          int status = changes.isUnanswered() ? 503 : changes.isDenied() ? 403 : 409;
+          reply.accept(Reply.error(status, why));
         });
   }
 }

@@ -3,7 +3,6 @@ package io.quorate.node.admin;
 import io.quorate.environment.Answer;
 import io.quorate.environment.Environment;
 import io.quorate.environment.FileFailure;
-import io.quorate.environment.ObjectStore;
 import io.quorate.environment.Shard;
 import io.quorate.node.admin.AdminServer.Reply;
 import io.quorate.node.admin.AdminServer.Request;
@@ -15,13 +14,12 @@ import io.quorate.node.api.SnapshotAnswers.Intact;
 import io.quorate.node.api.SnapshotAnswers.ListedSnapshot;
 import io.quorate.node.api.SnapshotAnswers.Verified;
 import io.quorate.node.api.TaskAnswers.StartedTasks;
-import io.quorate.node.backup.BackupFolder;
 import io.quorate.node.backup.SnapshotContents;
-import io.quorate.node.config.BackupConfig;
 import io.quorate.node.core.NodeCore;
 import io.quorate.node.core.Procedure;
 import io.quorate.node.repair.ImportAdmission;
 import io.quorate.node.restore.ImportTargets;
+import io.quorate.node.restore.LocalImports;
 import io.quorate.node.restore.RestoreSource;
 import io.quorate.node.state.Tasks;
 import io.quorate.sstable.snapshot.Exports;
@@ -32,11 +30,9 @@ import io.quorate.sstable.snapshot.SnapshotManifest.SavedTable;
 import io.quorate.sstable.snapshot.Snapshots;
 import io.quorate.sstable.table.StorageTask;
 import java.io.IOException;
-import java.nio.file.InvalidPathException;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.Executor;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -62,20 +58,12 @@ final class SnapshotApi {
 
   private final Environment environment;
   private final NodeCore node;
-  private final Runnable rowsImported;
+  private final LocalImports imports;
 
-  private final ObjectStore store;
-
-  /** Reads manifests and logs. A slow store must not hold up the shared pool. */
-  private final Executor reader;
-
-  SnapshotApi(
-      Environment environment, NodeCore node, ObjectStore backupStore, Runnable rowsImported) {
-    this.store = backupStore;
+  SnapshotApi(Environment environment, NodeCore node, LocalImports imports) {
     this.environment = environment;
     this.node = node;
-    this.rowsImported = rowsImported;
-    this.reader = environment.background().serial("restore");
+    this.imports = imports;
   }
 
   void addTo(AdminServer server) {
@@ -103,58 +91,22 @@ final class SnapshotApi {
 
   /** Returns the name of a snapshot, which is also the name of its directory. */
   static String name(Request request) {
-    return checkedName(request.required("name"));
-  }
-
-  private static String checkedName(String name) {
-    if (!name.matches("[A-Za-z0-9_-][A-Za-z0-9_.-]{0,99}")) {
-      throw new IllegalArgumentException("a name has 1 to 100 letters, digits, '_', '-' and '.'");
-    }
-    return name;
+    return LocalImports.checkedName(request.required("name"));
   }
 
   /**
-   * Resolves the directory of exports that a request names; by default the configured one. Clients
-   * of the admin interface must not be able to access other directories, neither by {@code ..} nor
-   * by a link. Runs in the background, so that a slow disk does not block the shard.
+   * Resolves the directory of exports that a request names; by default the configured one. Runs in
+   * the background, so that a slow disk does not block the shard.
    */
   void inDirectory(Request request, Consumer<Reply> reply, Consumer<Exports> then) {
-    BackupConfig config = node.config().backups();
-    Path root = config.directory();
-    String given = Objects.requireNonNullElse(request.parameter("directory"), "");
-    if (config.bucket() != null) {
-      attempt(
-          reply,
-          () ->
-              then.accept(
-                  new BackupFolder(store, given.isEmpty() ? "" : checkedName(given)).exports()));
-      return;
-    }
+    String given = request.parameterOr("directory", "");
     Shard shard = environment.shards().currentOrFirst();
-    environment
-        .background()
-        .pool()
-        .execute(() -> {
-          String refusal;
-          try {
-            Path directory = environment.files().realPath(root.resolve(given));
-            Path realRoot = environment.files().realPath(root);
-            if (directory.startsWith(realRoot)) {
-              Exports exports =
-                  new BackupFolder(store, realRoot.relativize(directory).toString()).exports();
-              shard.execute(() -> attempt(reply, () -> then.accept(exports)));
-              return;
-            }
-            refusal =
-                given
-                    + " is not below "
-                    + root
-                    + ", this node's backup_directory (see quorate.yaml)";
-          } catch (IOException | InvalidPathException e) {
-            refusal = "'directory' cannot be used: " + e.getMessage();
-          }
-          reply.accept(Reply.error(400, refusal));
-        });
+    Runnable resolve =
+        () -> {
+          Exports folder = imports.folder(given);
+          shard.execute(() -> attempt(reply, () -> then.accept(folder)));
+        };
+    environment.background().pool().execute(() -> attempt(reply, resolve));
   }
 
   /** Work that reads from the store, and may refuse its request by an exception. */
@@ -168,16 +120,18 @@ final class SnapshotApi {
         request,
         reply,
         folder ->
-            reader.execute(() ->
-                attempt(
-                    reply,
-                    () -> {
-                      try {
-                        work.run(folder);
-                      } catch (IOException e) {
-                        reply.accept(Reply.error(500, FileFailure.describe(e)));
-                      }
-                    })));
+            imports
+                .reader()
+                .execute(() ->
+                    attempt(
+                        reply,
+                        () -> {
+                          try {
+                            work.run(folder);
+                          } catch (IOException e) {
+                            reply.accept(Reply.error(500, FileFailure.describe(e)));
+                          }
+                        })));
   }
 
   static long number(Request request, String parameter) {
@@ -286,7 +240,7 @@ final class SnapshotApi {
   private void export(Request request, Consumer<Reply> reply) {
     String name = name(request);
     String given = request.parameter("since");
-    String since = given == null ? null : checkedName(given);
+    String since = given == null ? null : LocalImports.checkedName(given);
     inDirectory(
         request,
         reply,
@@ -296,22 +250,7 @@ final class SnapshotApi {
   }
 
   private void beginImport(SnapshotImport.Request wanted, Request request, Consumer<Reply> reply) {
-    this.<SnapshotImport.Imported>begin(
-        request,
-        reply,
-        answer ->
-            snapshots()
-                .importFrom(
-                    wanted,
-                    Answer.of(
-                        imported -> {
-                          rowsImported.run();
-                          answer.succeeded(imported);
-                        },
-                        failure -> {
-                          rowsImported.run(); // some tables may have got their rows
-                          answer.failed(failure);
-                        })));
+    this.<SnapshotImport.Imported>begin(request, reply, answer -> imports.begin(wanted, answer));
   }
 
   private void importFrom(Request request, Consumer<Reply> reply) {
@@ -342,8 +281,7 @@ final class SnapshotApi {
       throw new IOException(String.join("; ", source.problems()));
     }
     SnapshotImport.Request wanted =
-        new ImportTargets(
-                environment.clock(), node.hostId(), node.ring(), source, request.isTrue("merge"))
+        new ImportTargets(node, source, request.isTrue("merge"), Set.of())
             .request(request.isTrue("only_verify"), skipsDamaged);
     Procedure steps =
         ImportAdmission.admit(node, wanted)

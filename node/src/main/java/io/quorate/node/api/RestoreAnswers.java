@@ -26,6 +26,43 @@ public interface RestoreAnswers {
       boolean restoresSettings,
       @Nullable Boolean hasTransactions) {}
 
+  /**
+   * {@code GET /v1/restore/status}: the running restore, or the last one.
+   *
+   * @param name the backup or the time that the operator has named
+   * @param awaited the nodes that have not completed the step; empty when the restore has ended
+   * @param progress lines about the steps so far, and about awaited nodes that are down
+   * @param doneBytes the bytes that the answering node has read in this step
+   * @param failure null unless the restore has ended without a result
+   * @param result null unless the restore is complete
+   */
+  record RestoreStatus(
+      long number,
+      String name,
+      String step,
+      List<String> awaited,
+      List<String> progress,
+      long doneBytes,
+      long totalBytes,
+      @Nullable String failure,
+      @Nullable Restored result) {}
+
+  /**
+   * The result of a restore, with descriptions of the nodes that were down.
+   *
+   * @param time null for the state of the backup
+   */
+  record Restored(
+      String backup,
+      String created,
+      @Nullable String time,
+      int nodes,
+      List<String> tables,
+      long damagedFiles,
+      long missingFiles,
+      List<String> notes,
+      List<String> down) {}
+
   /** {@code GET /v1/restore/times}: the times that can be restored. */
   record RestorableTimes(List<RestorableSpan> spans) {}
 

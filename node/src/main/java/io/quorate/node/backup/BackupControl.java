@@ -177,7 +177,7 @@ public final class BackupControl {
         answer::failed,
         () -> {
           BackupId id = folder.find(name);
-          if (id == null || !isOwnAndReadable(folder, node.state())) {
+          if (id == null || !folder.isOwnAndReadable(node.state())) {
             answer.succeeded(Done.DONE);
           } else {
             propose(new BackupChange.TakeLease(reader, id.number(), node.wallMillis()), answer);
@@ -213,7 +213,7 @@ public final class BackupControl {
 
   private BackupChange takeOver(BackupState state) throws IOException {
     BackupFolder folder = node.folder();
-    boolean isOwn = isOwnAndReadable(folder, state);
+    boolean isOwn = folder.isOwnAndReadable(state);
     UUID folderId =
         isOwn ? Objects.requireNonNull(state.folderId()) : node.environment().random().nextUuid();
     if (!isOwn) {
@@ -237,15 +237,6 @@ public final class BackupControl {
         folderId,
         node.wallMillis() / 1_000,
         found.values().stream().sorted(Comparator.comparingLong(KeptBackup::number)).toList());
-  }
-
-  private static boolean isOwnAndReadable(BackupFolder folder, BackupState state)
-      throws IOException {
-    try {
-      return folder.isOwnedBy(state);
-    } catch (CorruptFileException damaged) {
-      return false;
-    }
   }
 
   private static KeptBackup kept(BackupManifest manifest) {
@@ -278,7 +269,7 @@ public final class BackupControl {
 
   private List<ListedBackup> list(BackupFolder folder) throws IOException {
     BackupState state = node.state();
-    boolean isOwn = isOwnAndReadable(folder, state);
+    boolean isOwn = folder.isOwnAndReadable(state);
     Set<BackupId> sealed = new LinkedHashSet<>(folder.backups());
     List<ListedBackup> listed = new ArrayList<>();
     if (isOwn) {
@@ -321,7 +312,7 @@ public final class BackupControl {
   /** A backup that has failed or was deleted keeps its manifest until the next sweep. */
   private BackupId find(BackupFolder folder, String name) throws IOException {
     BackupState state = node.state();
-    boolean isOwn = isOwnAndReadable(folder, state);
+    boolean isOwn = folder.isOwnAndReadable(state);
     KeptBackup kept = state.named(name);
     if (isOwn && kept != null) {
       return BackupId.of(kept);
@@ -381,7 +372,7 @@ public final class BackupControl {
     private void read(BackupCheck check) throws IOException {
       if (!check.isDone()) {
         node.after(throttle.pauseNanos(check.step()), () -> onThread(() -> read(check)));
-      } else if (check.problems().isEmpty() || !isOwnAndReadable(folder, node.state())) {
+      } else if (check.problems().isEmpty() || !folder.isOwnAndReadable(node.state())) {
         succeed(check);
       } else if (node.state().isGone(check.number())) {
         fail("backup " + name + " was deleted meanwhile");

@@ -129,6 +129,23 @@ public final class BackupFolder {
     return owner != null && owner.folderId().equals(state.folderId());
   }
 
+  /** Returns whether this cluster's folder has a backup that the cluster does not keep. */
+  public boolean isAboutToLose(String name, BackupState state) throws IOException {
+    BackupId id = find(name);
+    return id != null
+        && isOwnAndReadable(state)
+        && state.kept().stream().noneMatch(each -> each.number() == id.number());
+  }
+
+  /** As {@link #isOwnedBy}, but false if the object with the owner is damaged. */
+  boolean isOwnAndReadable(BackupState state) throws IOException {
+    try {
+      return isOwnedBy(state);
+    } catch (CorruptFileException damaged) {
+      return false;
+    }
+  }
+
   /** Fails unless the cluster with this state may write and delete here. */
   void checkOwner(BackupState state) throws IOException {
     Owner owner = read(exports.key(OWNER), Owner.class);

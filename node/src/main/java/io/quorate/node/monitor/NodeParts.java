@@ -11,6 +11,7 @@ import io.quorate.node.keys.KeyReloader;
 import io.quorate.node.metadata.MetadataParts;
 import io.quorate.node.ownership.OwnershipParts;
 import io.quorate.node.repair.RepairParts;
+import io.quorate.node.restore.RestoreParts;
 import io.quorate.node.state.NodeFeature;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -30,23 +31,18 @@ public record NodeParts(
     RepairParts repair,
     Canaries canaries,
     BackupParts backup,
+    RestoreParts restore,
     KeyReloader tlsKeys,
     @Nullable Encryption encryption,
     StorageWatch watch) {
 
   /** Returns the features with background services, in the order of their start. */
   public List<NodeFeature> features() {
-    return List.of(metadataRing, data, access, ownership, repair, canaries, backup);
+    return List.of(metadataRing, data, access, ownership, repair, canaries, backup, restore);
   }
 
   /** Returns whether the node has joined the cluster, and serves clients unless it is a witness. */
   public boolean isServing() {
     return core.life().isNormal() && (core.config().isWitness() || clients.server().isListening());
-  }
-
-  /** Records that the other replicas may lack rows that were imported here. */
-  public void rowsImported() {
-    data.lacking().add(core.hostId(), core.metadata().epoch());
-    clients.backdatedWrites().addImport();
   }
 }

@@ -1,12 +1,11 @@
 package io.quorate.node.restore;
 
 import io.quorate.coordinator.replica.PurgeHorizon;
-import io.quorate.coordinator.request.MetadataRing;
-import io.quorate.environment.Clock;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.restore.RestoredTable;
 import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.node.backup.SavedSchema;
+import io.quorate.node.core.NodeCore;
 import io.quorate.sstable.row.TokenRange;
 import io.quorate.sstable.snapshot.SnapshotImport;
 import io.quorate.sstable.snapshot.SnapshotImport.PurgedTombstones;
@@ -16,30 +15,30 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.UUID;
 
 /** Finds the tables that receive the rows of one import. Used by the thread of the import. */
 public final class ImportTargets implements SnapshotImport.Targets {
-  private final Clock clock;
-  private final UUID hostId;
-  private final MetadataRing ring;
+  private final NodeCore node;
   private final RestoreSource source;
   private final boolean merges;
+  private final Set<UUID> emptied;
   private final ClusterMetadata metadata;
   private final Map<UUID, SavedSchema> schemasByHost = new HashMap<>();
   private final Map<String, List<TokenRange>> ownedByKeyspace = new HashMap<>();
 
   /**
    * @param merges true to accept that deleted rows come back
+   * @param emptied the tables that the running restore has created or truncated. They count as
+   *     empty even if they have the rows of an import that was interrupted
    */
-  public ImportTargets(
-      Clock clock, UUID hostId, MetadataRing ring, RestoreSource source, boolean merges) {
-    this.clock = clock;
-    this.hostId = hostId;
-    this.ring = ring;
+  public ImportTargets(NodeCore node, RestoreSource source, boolean merges, Set<UUID> emptied) {
+    this.node = node;
+    this.emptied = emptied;
     this.source = source;
     this.merges = merges;
-    this.metadata = ring.metadata();
+    this.metadata = node.metadata();
   }
 
   /** Returns the request that imports the rows of the source into these tables. */
@@ -81,7 +80,7 @@ public final class ImportTargets implements SnapshotImport.Targets {
         restored.mapping(),
         omissions,
         ownedByKeyspace.computeIfAbsent(
-            table.keyspace(), keyspace -> metadata.ownedTokens(hostId, keyspace)),
+            table.keyspace(), keyspace -> metadata.ownedTokens(node.hostId(), keyspace)),
         merges ? PurgedTombstones.IGNORED : purged(table));
   }
 
@@ -97,6 +96,11 @@ public final class ImportTargets implements SnapshotImport.Targets {
   private PurgedTombstones purged(TableMetadata table) {
     return (origin, files, isEmpty) ->
         PurgeHorizon.purgedSinceSnapshot(
-            ring.metadata(), table, origin, files, isEmpty, clock.wallSeconds());
+            node.metadata(),
+            table,
+            origin,
+            files,
+            isEmpty || emptied.contains(table.id()),
+            node.clock().wallSeconds());
   }
 }

@@ -5,6 +5,7 @@ import io.quorate.environment.MissingKeyException;
 import io.quorate.metadata.ChangeOutcome;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.NodeInfo;
+import io.quorate.metadata.RestoreScope;
 import io.quorate.metadata.codec.MetadataCodec;
 import io.quorate.metadata.schema.KeyspaceMetadata;
 import io.quorate.metadata.schema.Replication;

@@ -1,8 +1,12 @@
 package io.quorate.node.restore;
 
+import io.quorate.environment.Clock;
 import io.quorate.environment.CorruptFileException;
 import io.quorate.environment.Randomness;
 import io.quorate.metadata.ClusterMetadata;
+import io.quorate.metadata.NodeInfo;
+import io.quorate.metadata.RestoreOrder;
+import io.quorate.metadata.RestoreScope;
 import io.quorate.metadata.restore.SchemaRestore;
 import io.quorate.metadata.roles.Access;
 import io.quorate.metadata.roles.Permission;
@@ -10,6 +14,7 @@ import io.quorate.metadata.roles.Resource;
 import io.quorate.metadata.roles.Role;
 import io.quorate.metadata.schema.KeyspaceMetadata;
 import io.quorate.metadata.schema.TableMetadata;
+import io.quorate.node.api.RestoreAnswers.RestorePlan;
 import io.quorate.node.api.SnapshotAnswers.BackupManifest;
 import io.quorate.node.backup.ArchivedLogs;
 import io.quorate.node.backup.BackupFolder;
@@ -22,6 +27,9 @@ import io.quorate.sstable.snapshot.SnapshotManifest;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
+import java.time.OffsetDateTime;
+import java.time.format.DateTimeParseException;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -122,6 +130,46 @@ public final class RestoreSource {
       throw folder.missing(backup);
     }
     return new RestoreSource(folder, backup, snapshots, time, scope);
+  }
+
+  /**
+   * Returns the state that an operator has named, as in a {@link RestoreOrder}.
+   *
+   * @throws IllegalArgumentException with a message for the operator
+   */
+  public static RestoreSource named(Exports folder, String backup, String to, RestoreScope scope)
+      throws IOException {
+    if (to.isEmpty()) {
+      return of(folder, backup, null, scope);
+    }
+    Instant time = to.equals(RestoreOrder.LATEST) ? lastTime(folder, scope) : parseTime(to);
+    return backup.isEmpty() ? at(folder, time, scope) : of(folder, backup, time, scope);
+  }
+
+  /**
+   * @throws IllegalArgumentException with a message for the operator
+   */
+  public static Instant parseTime(String text) {
+    try {
+      Instant time = OffsetDateTime.parse(text.replaceFirst(" ", "T")).toInstant();
+      if (time.isAfter(Instant.EPOCH) && time.isBefore(END_OF_TIME)) {
+        return time.truncatedTo(ChronoUnit.MICROS);
+      }
+    } catch (DateTimeParseException e) {
+      // The message below shows the form.
+    }
+    throw new IllegalArgumentException(
+        "'"
+            + text
+            + "' is not a time with its zone, such as 2026-12-18T16:36:23Z or 2026-12-18T17:36:23+01:00");
+  }
+
+  /** The state at a future time would include the truncations of its own restore. */
+  public static void refuseFuture(String to, Clock clock) {
+    Instant now = ArchivedLogs.instant(clock.wallMicros());
+    if (!to.isEmpty() && !to.equals(RestoreOrder.LATEST) && parseTime(to).isAfter(now)) {
+      throw new IllegalArgumentException(to + " is in the future: it is " + now + " at this node");
+    }
   }
 
   /** Returns the state at a time, from the last complete backup before it. */
@@ -311,6 +359,28 @@ public final class RestoreSource {
   public @Nullable TableMetadata target(TableMetadata table, ClusterMetadata cluster) {
     TableMetadata renamed = scope.renamed(table);
     return cluster.table(renamed.keyspace(), renamed.name());
+  }
+
+  /** Describes a restore of this state into a cluster. */
+  public RestorePlan plan(ClusterMetadata cluster) {
+    ClusterMetadata then = metadata();
+    boolean isOtherCluster =
+        then != null
+            && scope().keyspace() == null
+            && then.members().stream()
+                .map(NodeInfo::hostId)
+                .noneMatch(host -> cluster.member(host) != null || cluster.isRemoved(host));
+    return new RestorePlan(
+        backup(),
+        time == null ? null : time.toString(),
+        keyspaces().size(),
+        tables().size(),
+        problems(),
+        notes(),
+        // A new cluster has at most its first superuser.
+        isOtherCluster && cluster.roles().all().size() <= 1,
+        isOtherCluster && cluster.settings().values().isEmpty(),
+        hasTransactions());
   }
 
   /** Returns the reasons why the restored state would be incomplete. */

@@ -8,6 +8,7 @@ import static io.quorate.node.backup.BackupFixture.ORDERS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.metadata.MetadataChange;
+import io.quorate.metadata.RestoreScope;
 import io.quorate.metadata.codec.MetadataCodec;
 import io.quorate.metadata.schema.Replication;
 import io.quorate.node.backup.ArchivedLogs.Part;

@@ -37,6 +37,8 @@ public final class StorageTask {
     EXPORT,
     /** Importing the rows of an exported snapshot. */
     IMPORT,
+    /** A restore of the whole cluster. The task belongs to the node's part in it. */
+    RESTORE,
     /** Verifying the checksums of a snapshot's files. */
     VERIFY_SNAPSHOT,
     /** Fetching rows from other nodes. The task belongs to the node's streaming. */

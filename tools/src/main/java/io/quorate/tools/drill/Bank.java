@@ -152,8 +152,7 @@ final class Bank implements Drill {
         session.execute(
             "CREATE KEYSPACE drill WITH replication ="
                 + " {'class': 'SimpleStrategy', 'replication_factor': 1}");
-        new ClusterRestore(Stage.admin(copy.node(1)), false, false, nowhere)
-            .restore(BACKUP, Map.of(), "", false);
+        new ClusterRestore(Stage.admin(copy.node(1)), nowhere).restore(BACKUP);
         BankWorkload.Audit audit = BankWorkload.audit(session);
         stage
             .report()

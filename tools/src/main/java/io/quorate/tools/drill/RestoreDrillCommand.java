@@ -215,8 +215,8 @@ final class RestoreDrillCommand implements Callable<Integer> {
       cluster.startPrivate(address, settings(backup), START_LIMIT);
       NodeDirectory node = cluster.nodes().getFirst();
       createKeyspaces(live, backup, node);
-      new ClusterRestore(node.admin(Duration.ofMillis(ANSWER_MILLIS)), false, false, progress)
-          .restore(backup.name(), Map.of(), "", false);
+      new ClusterRestore(node.admin(Duration.ofMillis(ANSWER_MILLIS)), progress)
+          .restore(backup.name());
       double seconds = (System.nanoTime() - begun) / 1e9;
       int code = report(backup, seconds, compare(live, node, backup, progress));
       try {

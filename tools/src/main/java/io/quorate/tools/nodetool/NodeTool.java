@@ -696,9 +696,9 @@ public final class NodeTool implements Callable<Integer> {
         : print(watch().awaitEnd(begun), _ -> done + "\n");
   }
 
-  /** Returns the restore client for all nodes of the cluster, or for the contacted node only. */
-  ClusterRestore restores(boolean onlyThisNode, boolean partial) {
-    return new ClusterRestore(node(), onlyThisNode, partial, spec.commandLine().getErr());
+  /** Returns the writer for lines about the progress of a command. */
+  PrintWriter progress() {
+    return spec.commandLine().getErr();
   }
 
   TransitionWatch watch() {

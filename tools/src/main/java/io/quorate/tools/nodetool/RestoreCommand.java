@@ -1,9 +1,15 @@
 package io.quorate.tools.nodetool;
 
+import io.quorate.metadata.Feature;
+import io.quorate.metadata.RestoreOrder.Wish;
+import io.quorate.node.api.ClusterAnswers.Upgrade;
 import io.quorate.node.api.RestoreAnswers.RestorableSpan;
 import io.quorate.node.api.RestoreAnswers.RestorableTimes;
+import io.quorate.node.api.RestoreAnswers.RestoreStatus;
+import io.quorate.node.api.RestoreAnswers.Restored;
+import io.quorate.tools.cli.AdminClient;
 import io.quorate.tools.cli.CommandFailed;
-import io.quorate.tools.nodetool.ClusterRestore.Wish;
+import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -23,6 +29,7 @@ import picocli.CommandLine.ParentCommand;
     description = {
       "Restores a backup or a point in time, on all nodes of the cluster.",
       "Creates missing keyspaces, types, tables, columns and indexes. A new cluster also gets the roles and settings. Present rows stay, unless --replace is given.",
+      "The nodes go on if this command ends. The same command follows the running restore.",
       "",
       "  nodetool restore monday",
       "  nodetool restore monday shop.orders --as orders_monday",
@@ -91,9 +98,27 @@ final class RestoreCommand implements Callable<Integer> {
   @Option(names = "--merge", description = MERGE)
   private boolean merges;
 
+  @Option(names = "--status", description = "only show the running restore, or the last one")
+  private boolean showsStatus;
+
+  @Option(names = "--cancel", description = "end the running restore; its changes so far stay")
+  private boolean cancels;
+
   @Override
   public Integer call() {
     NodeTool nodetool = Objects.requireNonNull(parent);
+    AdminClient node = nodetool.node();
+    if (showsStatus || cancels) {
+      if (!words.isEmpty() || time != null || (showsStatus && cancels)) {
+        throw new CommandFailed(
+            "--status and --cancel take no backup, no time and no other option");
+      }
+      return nodetool.print(
+          cancels
+              ? node.post("/v1/restore/cancel", Map.of(), RestoreStatus.class)
+              : node.get(ClusterRestore.STATUS, RestoreStatus.class),
+          RestoreCommand::describeStatus);
+    }
     if (replaces && (merges || onlyThisNode)) {
       throw new CommandFailed(
           "--replace discards the rows of all nodes: it excludes --merge and --this-node");
@@ -103,17 +128,35 @@ final class RestoreCommand implements Callable<Integer> {
           "--as excludes --roles: permissions are restored for the old names only");
     }
     Map<String, String> state = state();
-    ClusterRestore cluster = nodetool.restores(onlyThisNode, partial || showsTimes);
+    PrintWriter progress = nodetool.progress();
     if (showsTimes) {
-      return nodetool.print(cluster.times(state), RestoreCommand::describe);
+      RestorableTimes times =
+          new RestoreByRequests(node, onlyThisNode, true, progress).times(state);
+      return nodetool.print(times, RestoreCommand::describe);
     }
-    ClusterRestore.Options options =
-        new ClusterRestore.Options(state, merges, replaces, wish(roles), wish(settings));
-    return nodetool.print(cluster.restore(options), SnapshotReports::restored);
+    Restored restored =
+        node.get("/v1/upgrade", Upgrade.class).features().contains(Feature.RESTORES)
+            ? new ClusterRestore(node, progress).restore(withOptions(state))
+            : new RestoreByRequests(node, onlyThisNode, partial, progress)
+                .restore(
+                    new RestoreByRequests.Options(
+                        state, merges, replaces, Wish.of(roles), Wish.of(settings)));
+    return nodetool.print(restored, SnapshotReports::restored);
   }
 
-  private static Wish wish(@Nullable Boolean option) {
-    return option == null ? Wish.IF_CLUSTER_IS_NEW : option ? Wish.YES : Wish.NO;
+  private Map<String, String> withOptions(Map<String, String> state) {
+    Map<String, String> parameters = new LinkedHashMap<>(state);
+    parameters.put("merge", Boolean.toString(merges));
+    parameters.put("replace", Boolean.toString(replaces));
+    parameters.put("partial", Boolean.toString(partial));
+    parameters.put("this_node", Boolean.toString(onlyThisNode));
+    if (roles != null) {
+      parameters.put("roles", roles.toString());
+    }
+    if (settings != null) {
+      parameters.put("settings", settings.toString());
+    }
+    return parameters;
   }
 
   /** Returns the request parameters that name the restored state. */
@@ -140,6 +183,21 @@ final class RestoreCommand implements Callable<Integer> {
     state.put("directory", directory);
     state.values().removeIf(Objects::isNull);
     return state;
+  }
+
+  private static String describeStatus(RestoreStatus status) {
+    Restored result = status.result();
+    if (result != null) {
+      return SnapshotReports.restored(result);
+    }
+    return status.awaited().isEmpty()
+        ? "the restore of " + status.name() + " has ended\n" + status.failure() + "\n"
+        : "the restore of "
+            + status.name()
+            + " is running: "
+            + ClusterRestore.line(status)
+            + "\n"
+            + Reports.lines("", status.progress());
   }
 
   private static String describe(RestorableTimes times) {

@@ -1,5 +1,6 @@
 package io.quorate.tools.nodetool;
 
+import io.quorate.node.api.RestoreAnswers.Restored;
 import io.quorate.node.api.SnapshotAnswers.Contents;
 import io.quorate.node.api.SnapshotAnswers.Created;
 import io.quorate.node.api.SnapshotAnswers.Exported;
@@ -113,7 +114,7 @@ final class SnapshotReports {
     return out + Reports.lines("", answer.omissions());
   }
 
-  static String restored(ClusterRestore.Restored restore) {
+  static String restored(Restored restore) {
     StringBuilder out = new StringBuilder("restored ");
     out.append(restore.time() == null ? restore.backup() : restore.time())
         .append(" at ")

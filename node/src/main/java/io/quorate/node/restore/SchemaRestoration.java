@@ -1,14 +1,12 @@
-package io.quorate.node.admin;
+package io.quorate.node.restore;
 
-import io.quorate.coordinator.request.RequestFailure;
-import io.quorate.environment.Answer;
-import io.quorate.environment.Clock;
-import io.quorate.environment.Environment;
 import io.quorate.environment.Randomness;
 import io.quorate.metadata.ChangeOutcome;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.ClusterSettings;
 import io.quorate.metadata.MetadataChange;
+import io.quorate.metadata.RestoreOrder.PresentRows;
+import io.quorate.metadata.RestoreScope;
 import io.quorate.metadata.restore.RoleRestore;
 import io.quorate.metadata.restore.SchemaRestore;
 import io.quorate.metadata.restore.SchemaRestore.Step;
@@ -18,91 +16,82 @@ import io.quorate.metadata.roles.Resource;
 import io.quorate.metadata.roles.Role;
 import io.quorate.metadata.roles.Roles;
 import io.quorate.metadata.schema.TableMetadata;
-import io.quorate.node.admin.AdminServer.Reply;
-import io.quorate.node.admin.AdminServer.Request;
-import io.quorate.node.api.SnapshotAnswers.SchemaProgress;
 import io.quorate.node.core.NodeCore;
-import io.quorate.node.restore.RestoreScope;
-import io.quorate.node.restore.RestoreSource;
+import io.quorate.node.core.Procedure;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
-import java.util.Locale;
 import java.util.Objects;
-import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
+import java.util.function.BiFunction;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes the changes of the metadata for a restore, one after the other, for one request. It replies
- * after some seconds with the number of changes that are left, so that the command can show its
- * progress and ask again. The role needs the same permissions as for the statements.
+ * The changes of the metadata for one stage of a restore. They are planned from the differences
+ * between the backup and the cluster. So a new plan has only the changes that are still missing.
+ * The role needs the same permissions as for the statements.
  *
- * <p>Owned by one shard.
+ * <p>Planned by any thread, and then owned by the first shard.
  */
-final class SchemaRestoration implements Answer<ChangeOutcome, RequestFailure> {
-  private static final long WORK_NANOS = TimeUnit.SECONDS.toNanos(3);
-
-  /** Each request plans all changes again. So with many changes, it works for a longer time. */
-  private static final long NANOS_PER_CHANGE = TimeUnit.MILLISECONDS.toNanos(20);
-
-  private final Clock clock;
+public final class SchemaRestoration {
   private final NodeCore node;
   private final String role;
   private final RestoreSource source;
-  private final Request request;
+  private final Options options;
   private final ClusterMetadata cluster;
-  private final Consumer<Reply> reply;
-  private final long endNanos;
   private final Deque<Step> left = new ArrayDeque<>();
+  private final List<Step> made = new ArrayList<>();
   private final List<String> conflicts = new ArrayList<>();
   private final List<String> differences = new ArrayList<>();
-  private final List<String> notes = new ArrayList<>();
+  private final List<String> exposures = new ArrayList<>();
+  private boolean isDenied;
+  private boolean isUnanswered;
 
   /** The stages of a restore, in their order. */
-  enum Stage {
-    /** Creates the missing keyspaces, types and tables. Then the nodes verify the files. */
+  public enum Stage {
+    /** Creates the missing keyspaces, types and tables. */
     CREATE,
-    /**
-     * Brings back columns and indexes. With {@code replace=EPOCH}, it truncates the tables that
-     * were not truncated since that epoch. Then the nodes import the rows.
-     */
+    /** Brings back columns and indexes, and truncates the tables that are replaced. */
     ALTER,
-    /** Brings back {@code roles=true} and {@code settings=true}, or names the differences. */
+    /** Brings back roles and settings, or names the differences. */
     FINISH
   }
+
+  /**
+   * The choices of the operator.
+   *
+   * @param role empty if the node needs no login
+   * @param beginEpoch a table that was truncated after this epoch is not truncated again
+   */
+  public record Options(
+      String role,
+      PresentRows presentRows,
+      long beginEpoch,
+      boolean restoresRoles,
+      boolean restoresSettings) {}
 
   /**
    * Plans the changes.
    *
    * @throws IllegalArgumentException with a message for the operator
    */
-  SchemaRestoration(
-      Environment environment,
-      NodeCore node,
-      RestoreSource source,
-      Request request,
-      Consumer<Reply> reply) {
-    this.clock = environment.clock();
+  public SchemaRestoration(NodeCore node, RestoreSource source, Stage stage, Options options) {
     this.node = node;
-    this.role = request.role();
+    this.role = options.role();
     this.source = source;
-    this.request = request;
-    this.reply = reply;
+    this.options = options;
     this.cluster = node.metadata();
     ClusterMetadata saved = source.metadata();
-    if (saved == null && (request.isTrue("roles") || request.isTrue("settings"))) {
+    if (saved == null && (options.restoresRoles() || options.restoresSettings())) {
       throw new IllegalArgumentException("only a backup of all keyspaces has roles and settings");
     }
-    Stage stage = Stage.valueOf(request.required("stage").toUpperCase(Locale.ROOT));
     if (stage != Stage.FINISH) {
-      planSchema(stage, environment.random());
+      planSchema(stage, node.environment().random());
     } else if (saved != null && !source.scope().renames()) {
       planRoles(saved.roles());
       planSettings(saved.settings());
     }
-    this.endNanos = clock.nanos() + Math.max(WORK_NANOS, NANOS_PER_CHANGE * left.size());
   }
 
   private void planSchema(Stage stage, Randomness random) {
@@ -110,7 +99,7 @@ final class SchemaRestoration implements Answer<ChangeOutcome, RequestFailure> {
         new SchemaRestore(
             source.keyspacesWithMasksOf(cluster), cluster, () -> source.newTableId(random));
     if (stage == Stage.CREATE && !role.isEmpty()) {
-      notes.addAll(source.exposures(cluster));
+      exposures.addAll(source.exposures(cluster));
     }
     left.addAll(plan.steps());
     left.removeIf(
@@ -122,12 +111,11 @@ final class SchemaRestoration implements Answer<ChangeOutcome, RequestFailure> {
             .map(table -> source.target(table, cluster))
             .filter(Objects::nonNull)
             .toList();
-    String replace = request.parameter("replace");
-    if (replace == null) {
+    if (options.presentRows() != PresentRows.REPLACE) {
       refuseToMix(existing);
     } else if (stage == Stage.ALTER) {
       for (TableMetadata table : existing) {
-        if (cluster.truncatedAt(table) <= Long.parseLong(replace)) {
+        if (cluster.truncatedAt(table) <= options.beginEpoch()) {
           left.add(new Step(new MetadataChange.TruncateTable(table.id()), List.of()));
         }
       }
@@ -142,7 +130,7 @@ final class SchemaRestoration implements Answer<ChangeOutcome, RequestFailure> {
             .filter(table -> !source.hasCreated(table))
             .map(TableMetadata::toString)
             .toList();
-    if (isExact && !request.isTrue("merge") && !names.isEmpty()) {
+    if (isExact && options.presentRows() == PresentRows.KEEP && !names.isEmpty()) {
       conflicts.add(
           "%s%s exists: restore under a new name with --as, discard the present rows with --replace, or keep them with --merge"
               .formatted(
@@ -164,7 +152,7 @@ final class SchemaRestoration implements Answer<ChangeOutcome, RequestFailure> {
                 resource ->
                     resource.keyspace().equals(scope.keyspace())
                         && (scope.table() == null || resource.name().equals(scope.table())));
-    if (request.isTrue("roles")) {
+    if (options.restoresRoles()) {
       left.addAll(plan.steps());
       differences.addAll(plan.differences());
     } else if (!plan.steps().isEmpty()) {
@@ -181,7 +169,7 @@ final class SchemaRestoration implements Answer<ChangeOutcome, RequestFailure> {
           if (present != null && present.text().equals(value.text())) {
             return;
           }
-          if (request.isTrue("settings")) {
+          if (options.restoresSettings()) {
             left.add(
                 new Step(
                     new MetadataChange.ChangeSetting(key, value.text()),
@@ -193,9 +181,16 @@ final class SchemaRestoration implements Answer<ChangeOutcome, RequestFailure> {
         });
   }
 
-  void start() {
+  /**
+   * Makes the changes, one after the other. Ends early if somebody else has changed the schema.
+   *
+   * @param proposal gives the proposal for a change and its notes
+   * @param goesOn asked before each change
+   */
+  public Procedure make(
+      BiFunction<MetadataChange, List<String>, MetadataChange> proposal, BooleanSupplier goesOn) {
     String lack = source.lackingPermission(role, cluster);
-    if (lack == null && !role.isEmpty() && request.isTrue("roles") && !isSuperuser(cluster)) {
+    if (lack == null && !role.isEmpty() && options.restoresRoles() && !isSuperuser(cluster)) {
       lack = "only a superuser may restore roles";
     }
     // No table is truncated unless all of them can be.
@@ -205,12 +200,16 @@ final class SchemaRestoration implements Answer<ChangeOutcome, RequestFailure> {
       }
     }
     if (lack != null) {
-      reply.accept(Reply.error(403, lack));
-    } else if (conflicts.isEmpty()) {
-      next();
-    } else {
-      reply.accept(Reply.error(409, String.join("; ", conflicts)));
+      return deny(lack);
     }
+    return conflicts.isEmpty()
+        ? next(proposal, goesOn)
+        : Procedure.fail(String.join("; ", conflicts));
+  }
+
+  private Procedure deny(String lack) {
+    isDenied = true;
+    return Procedure.fail(lack);
   }
 
   private boolean isSuperuser(ClusterMetadata metadata) {
@@ -218,24 +217,38 @@ final class SchemaRestoration implements Answer<ChangeOutcome, RequestFailure> {
     return known != null && metadata.roles().isSuperuser(known);
   }
 
-  private void next() {
-    if (left.isEmpty() || clock.nanos() - endNanos > 0) {
-      answer();
-      return;
+  private Procedure next(
+      BiFunction<MetadataChange, List<String>, MetadataChange> proposal, BooleanSupplier goesOn) {
+    if (left.isEmpty() || !goesOn.getAsBoolean()) {
+      return Procedure.NOTHING;
     }
-    MetadataChange change = left.getFirst().change();
-    String lack = lackingPermission(change, node.metadata());
+    Step step = left.getFirst();
+    String lack = lackingPermission(step.change(), node.metadata());
     if (lack != null) {
-      reply.accept(Reply.error(403, lack));
-      return;
+      return deny(lack);
     }
-    long timeoutNanos = TimeUnit.MILLISECONDS.toNanos(node.config().metadataTimeoutMillis());
-    node.ring().change(MetadataChange.by(role, change), clock.nanos() + timeoutNanos, this);
+    isUnanswered = true;
+    return node.propose(
+        proposal.apply(MetadataChange.by(role, step.change()), step.notes()),
+        outcome -> {
+          isUnanswered = false;
+          return switch (outcome) {
+            case ChangeOutcome.Applied _ -> {
+              made.add(left.removeFirst());
+              yield next(proposal, goesOn);
+            }
+            case ChangeOutcome.Invalid invalid -> Procedure.fail(invalid.message());
+            case ChangeOutcome.Conflict _,
+                ChangeOutcome.Unchanged _,
+                ChangeOutcome.AlreadyExists _ ->
+                Procedure.NOTHING;
+          };
+        });
   }
 
   private @Nullable String lackingPermission(MetadataChange change, ClusterMetadata metadata) {
-    // The admin port has checked the permission for settings. Roles end in a conflict if the roles
-    // have changed since the plan.
+    // Settings need the permission to order a restore. Roles end in a conflict if the roles have
+    // changed since the plan.
     if (role.isEmpty()
         || change instanceof MetadataChange.ChangeSetting
         || change instanceof MetadataChange.ChangeRoles) {
@@ -266,26 +279,37 @@ final class SchemaRestoration implements Answer<ChangeOutcome, RequestFailure> {
     return access.has(permission, resource) ? null : access.lacks(permission, resource);
   }
 
-  @Override
-  public void succeeded(ChangeOutcome outcome) {
-    switch (outcome) {
-      case ChangeOutcome.Applied _ -> {
-        notes.addAll(left.removeFirst().notes());
-        next();
-      }
-      case ChangeOutcome.Invalid invalid -> reply.accept(Reply.error(409, invalid.message()));
-      // Somebody else has changed the schema. The next request makes a new plan.
-      case ChangeOutcome.Conflict _, ChangeOutcome.Unchanged _, ChangeOutcome.AlreadyExists _ ->
-          answer();
-    }
+  /** Returns the number of changes that were not made. */
+  public int left() {
+    return left.size();
   }
 
-  @Override
-  public void failed(RequestFailure failure) {
-    reply.accept(Reply.error(503, failure.response().message()));
+  public List<Step> made() {
+    return made;
   }
 
-  private void answer() {
-    reply.accept(Reply.json(new SchemaProgress(left.size(), notes, differences)));
+  /** Returns sentences about restored rows that more clients can read than before. */
+  public List<String> exposures() {
+    return exposures;
+  }
+
+  /** Returns sentences about the differences that remain after all changes. */
+  public List<String> differences() {
+    return differences;
+  }
+
+  /** Returns whether the role lacks a permission. */
+  public boolean isDenied() {
+    return isDenied;
+  }
+
+  /** Returns whether the outcome of the last change is unknown. */
+  public boolean isUnanswered() {
+    return isUnanswered;
+  }
+
+  /** Returns whether the plan was outdated at its first change. */
+  boolean isStalled() {
+    return made.isEmpty() && !isUnanswered;
   }
 }

@@ -1,4 +1,4 @@
-package io.quorate.node.restore;
+package io.quorate.metadata;
 
 import io.quorate.metadata.schema.KeyspaceMetadata;
 import io.quorate.metadata.schema.Renaming;
@@ -45,20 +45,20 @@ public record RestoreScope(
     return newKeyspace != null;
   }
 
-  boolean contains(TableMetadata other) {
+  public boolean contains(TableMetadata other) {
     return (keyspace == null || keyspace.equals(other.keyspace()))
         && (table == null || table.equals(other.name()));
   }
 
   /** Returns a keyspace with the selected tables only, under the new names. */
-  KeyspaceMetadata renamed(KeyspaceMetadata selected) {
+  public KeyspaceMetadata renamed(KeyspaceMetadata selected) {
     return newKeyspace == null
         ? selected
         : Renaming.keyspace(selected, newKeyspace, table, newTable);
   }
 
   /** Returns a selected table under its new name. */
-  TableMetadata renamed(TableMetadata selected) {
+  public TableMetadata renamed(TableMetadata selected) {
     return newKeyspace == null ? selected : Renaming.table(selected, newKeyspace, newTable);
   }
 }

@@ -1,0 +1,312 @@
+package io.quorate.metadata;
+
+import io.quorate.metadata.MetadataChange.RestoreChange;
+import io.quorate.metadata.Restore.Found;
+import io.quorate.metadata.Restore.Losses;
+import io.quorate.metadata.Restore.Plan;
+import io.quorate.metadata.Restore.Source;
+import io.quorate.metadata.Restore.Step;
+import io.quorate.metadata.schema.TableMetadata;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.UUID;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Applies one change to the {@link Restore}. Deterministic. */
+final class RestoreRules {
+  private static final int MAX_NOTES = 200;
+  private static final int MAX_FAILURES = 5;
+  private static final int MAX_SENTENCE_LENGTH = 2_000;
+  private static final String MORE_NOTES = "further notes are left out";
+
+  private final ClusterMetadata metadata;
+  private final long epoch;
+  private final Restore before;
+
+  // The components of the next state.
+  private Step step;
+  private long turn;
+  private UUID driver;
+  private final SortedSet<UUID> nodes;
+  private final SortedSet<UUID> awaited;
+  private final SortedSet<UUID> leftOut;
+  private Source source;
+  private Found found;
+  private Plan plan;
+  private Losses losses;
+  private final SortedSet<UUID> emptied;
+  private final List<String> notes;
+  private final List<String> failures;
+
+  private RestoreRules(ClusterMetadata metadata, Restore before) {
+    this.metadata = metadata;
+    this.epoch = metadata.epoch() + 1;
+    this.before = before;
+    this.step = before.step();
+    this.turn = before.turn();
+    this.driver = before.driver();
+    this.nodes = new TreeSet<>(before.nodes());
+    this.awaited = new TreeSet<>(before.awaited());
+    this.leftOut = new TreeSet<>(before.leftOut());
+    this.source = before.source();
+    this.found = before.found();
+    this.plan = before.plan();
+    this.losses = before.losses();
+    this.emptied = new TreeSet<>(before.emptied());
+    this.notes = new ArrayList<>(before.notes());
+    this.failures = new ArrayList<>(before.failures());
+  }
+
+  static ChangeOutcome apply(ClusterMetadata metadata, RestoreChange change) {
+    Restore last = metadata.restore();
+    return switch (change) {
+      case RestoreChange.Begin begin -> begin(metadata, begin);
+      case RestoreChange.Cancel cancel ->
+          last != null && last.isRunning() && last.number() == cancel.number()
+              ? new RestoreRules(metadata, last).cancel(cancel.why())
+              : new ChangeOutcome.Conflict();
+      case RestoreChange.OfTurn ofTurn ->
+          last != null && last.awaits(ofTurn.hostId(), ofTurn.turn())
+              ? new RestoreRules(metadata, last).advance(ofTurn)
+              : new ChangeOutcome.Conflict();
+    };
+  }
+
+  private static ChangeOutcome begin(ClusterMetadata metadata, RestoreChange.Begin begin) {
+    Restore last = metadata.restore();
+    RestoreOrder order = begin.order();
+    SortedSet<UUID> nodes = metadata.readingNodes();
+    nodes.removeIf(host -> order.isLocal() && !host.equals(begin.asked()));
+    SortedSet<UUID> down = new TreeSet<>(begin.down());
+    down.retainAll(nodes);
+    nodes.removeAll(down);
+    String refusal = refusal(metadata, order, nodes, down);
+    if (refusal != null) {
+      return new ChangeOutcome.Invalid(refusal);
+    }
+    if (begin.lastNumber() != (last == null ? 0 : last.number())) {
+      return new ChangeOutcome.Conflict();
+    }
+    long epoch = metadata.epoch() + 1;
+    Restore begun =
+        new Restore(
+            epoch,
+            order,
+            order.time().isEmpty() ? Step.SEARCHING : Step.ARCHIVING,
+            epoch,
+            nodes.contains(begin.asked()) ? begin.asked() : nodes.first(),
+            nodes,
+            nodes,
+            down,
+            new Source(order.backup(), "", false),
+            Found.NOTHING,
+            new Plan(new TreeSet<>(), false, false),
+            new Losses(0, 0),
+            new TreeSet<>(),
+            List.of(),
+            List.of());
+    return new ChangeOutcome.Applied(metadata.with(begun, epoch));
+  }
+
+  private static @Nullable String refusal(
+      ClusterMetadata metadata, RestoreOrder order, Set<UUID> nodes, Set<UUID> down) {
+    Restore last = metadata.restore();
+    if (!metadata.features().contains(Feature.RESTORES)) {
+      return "the nodes cannot drive a restore before 'nodetool upgrade finalize'";
+    }
+    if (last != null && last.isRunning()) {
+      return "a restore of %s is running: wait for it, or run 'nodetool restore --cancel'"
+          .formatted(last.order().name());
+    }
+    if (metadata.isChanging()) {
+      return "nothing was restored: the owners of rows are changing; wait until 'nodetool cluster"
+          + " status' shows no change";
+    }
+    if (!down.isEmpty() && !order.isPartial()) {
+      return "nothing was done: these nodes are down: "
+          + down.stream().map(metadata::addressOf).collect(Collectors.joining(", "))
+          + "; start them, or use --partial to go on without them";
+    }
+    return nodes.isEmpty() ? "nothing was done: no node that stores rows takes part" : null;
+  }
+
+  private ChangeOutcome cancel(String why) {
+    fail(why);
+    awaited.clear();
+    return outcome(metadata);
+  }
+
+  private ChangeOutcome advance(RestoreChange.OfTurn change) {
+    if (before.hasLostItsOwners(metadata)) {
+      return cancel(Restore.OWNERS_HAVE_CHANGED);
+    }
+    UUID host = change.hostId();
+    return switch (change) {
+      case RestoreChange.Apply apply -> applyForDriver(apply);
+      case RestoreChange.Report report -> {
+        notes.addAll(report.notes());
+        record(report.finding());
+        yield complete(host);
+      }
+      case RestoreChange.Fail fail -> {
+        fail(step.isOfDriver() ? fail.why() : metadata.addressOf(host) + ": " + fail.why());
+        yield complete(host);
+      }
+      case RestoreChange.LeaveOut _
+          when before.order().isPartial() && !step.isOfDriver() && nodes.size() > 1 -> {
+        nodes.remove(host);
+        leftOut.add(host);
+        yield complete(host);
+      }
+      case RestoreChange.HandOver over
+          when step.isOfDriver() && before.possibleDrivers().contains(over.successor()) -> {
+        driver = over.successor();
+        enter(step);
+        yield outcome(metadata);
+      }
+      case RestoreChange.LeaveOut _, RestoreChange.HandOver _ -> new ChangeOutcome.Conflict();
+    };
+  }
+
+  /** A table is truncated at most once, and only before the first import. */
+  private ChangeOutcome applyForDriver(RestoreChange.Apply apply) {
+    MetadataChange change = apply.change();
+    if (change instanceof MetadataChange.TruncateTable truncate
+        && (step != Step.ALTERING || isTruncated(truncate.table()))) {
+      return new ChangeOutcome.Conflict();
+    }
+    ChangeOutcome outcome = metadata.apply(change);
+    if (!(outcome instanceof ChangeOutcome.Applied applied)) {
+      return outcome;
+    }
+    switch (change instanceof MetadataChange.CreateAs as ? as.creation() : change) {
+      case MetadataChange.CreateTable create -> emptied.add(create.table().id());
+      case MetadataChange.TruncateTable truncate -> emptied.add(truncate.table());
+      default -> {}
+    }
+    notes.addAll(apply.notes());
+    return outcome(applied.metadata());
+  }
+
+  private boolean isTruncated(UUID id) {
+    TableMetadata table = metadata.table(id);
+    return table != null && metadata.truncatedAt(table) > before.number();
+  }
+
+  private void record(Restore.@Nullable Finding finding) {
+    switch (finding) {
+      case null -> {}
+      case Source resolved -> source = resolved;
+      case Plan decided -> plan = decided;
+      case Losses more ->
+          losses =
+              new Losses(
+                  losses.damagedFiles() + more.damagedFiles(),
+                  losses.missingFiles() + more.missingFiles());
+      case Found more -> {
+        Found manifest = found.hasManifest() ? found : more;
+        found =
+            new Found(
+                union(found.readers(), more.readers()),
+                union(found.exports(), more.exports()),
+                manifest.created(),
+                manifest.expected(),
+                manifest.isPartial());
+      }
+    }
+  }
+
+  private static SortedSet<UUID> union(SortedSet<UUID> some, SortedSet<UUID> others) {
+    SortedSet<UUID> all = new TreeSet<>(some);
+    all.addAll(others);
+    return all;
+  }
+
+  /** Stops waiting for a node. After the last one, the next step begins unless one has failed. */
+  private ChangeOutcome complete(UUID host) {
+    awaited.remove(host);
+    if (awaited.isEmpty() && failures.isEmpty() && step == Step.SEARCHING) {
+      checkFound();
+    }
+    if (awaited.isEmpty() && failures.isEmpty() && step != Step.FINISHING) {
+      boolean hasNoRows = step == Step.CREATING && plan.tables().isEmpty();
+      enter(hasNoRows ? Step.FINISHING : Step.values()[step.ordinal() + 1]);
+    }
+    return outcome(metadata);
+  }
+
+  private void checkFound() {
+    String name = source.backup();
+    if (found.readers().isEmpty()) {
+      fail(
+          found.hasManifest()
+              ? "no node finds an export of backup " + name
+              : "there is no backup " + name);
+    } else if (!found.hasManifest() && !before.order().isPartial()) {
+      fail("backup " + name + " was not completed: run 'nodetool backup " + name + "' again");
+    }
+  }
+
+  private void enter(Step next) {
+    step = next;
+    turn = epoch;
+    awaited.clear();
+    List<UUID> possible = state().possibleDrivers();
+    if (!step.isOfDriver()) {
+      awaited.addAll(nodes);
+    } else if (possible.isEmpty()) {
+      fail("the nodes that find the backup are down");
+    } else {
+      driver = possible.contains(driver) ? driver : possible.getFirst();
+      awaited.add(driver);
+    }
+  }
+
+  private void fail(String why) {
+    if (failures.size() < MAX_FAILURES) {
+      failures.add(shortened(why));
+    }
+  }
+
+  private Restore state() {
+    return new Restore(
+        before.number(),
+        before.order(),
+        step,
+        turn,
+        driver,
+        nodes,
+        awaited,
+        leftOut,
+        source,
+        found,
+        plan,
+        losses,
+        emptied,
+        bounded(notes),
+        failures);
+  }
+
+  private ChangeOutcome outcome(ClusterMetadata changed) {
+    return new ChangeOutcome.Applied(changed.with(state(), epoch));
+  }
+
+  /** Returns notes without repetitions, and within the limits of their number and length. */
+  static List<String> bounded(List<String> notes) {
+    List<String> all = notes.stream().map(RestoreRules::shortened).distinct().toList();
+    return all.size() <= MAX_NOTES
+        ? all
+        : Stream.concat(all.stream().limit(MAX_NOTES), Stream.of(MORE_NOTES)).toList();
+  }
+
+  static String shortened(String sentence) {
+    return sentence.length() <= MAX_SENTENCE_LENGTH
+        ? sentence
+        : sentence.substring(0, MAX_SENTENCE_LENGTH - 3) + "...";
+  }
+}

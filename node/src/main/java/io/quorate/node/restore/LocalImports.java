@@ -1,0 +1,145 @@
+package io.quorate.node.restore;
+
+import static io.quorate.node.core.Procedure.steps;
+
+import io.quorate.environment.Answer;
+import io.quorate.environment.FileFailure;
+import io.quorate.environment.ObjectStore;
+import io.quorate.metadata.ClusterMetadata;
+import io.quorate.node.backup.BackupFolder;
+import io.quorate.node.config.BackupConfig;
+import io.quorate.node.core.NodeCore;
+import io.quorate.node.core.Procedure;
+import io.quorate.sstable.row.TokenRange;
+import io.quorate.sstable.snapshot.Exports;
+import io.quorate.sstable.snapshot.SnapshotImport;
+import io.quorate.sstable.snapshot.SnapshotManifest;
+import io.quorate.sstable.table.StorageTask;
+import java.io.IOException;
+import java.nio.file.InvalidPathException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.Executor;
+import java.util.function.Function;
+
+/**
+ * Reads backups, and imports their rows into this node. Restores and {@code nodetool import} share
+ * these steps. Safe for concurrent use.
+ */
+public final class LocalImports {
+  private final NodeCore node;
+  private final ObjectStore store;
+  private final Runnable rowsImported;
+
+  /** Reads manifests and logs. A slow store must not hold up the shared pool. */
+  private final Executor reader;
+
+  /** Work that reads from the store. It may refuse by an {@link IllegalArgumentException}. */
+  interface Reading<T> {
+    T from(Exports folder) throws IOException;
+  }
+
+  LocalImports(NodeCore node, ObjectStore store, Runnable rowsImported) {
+    this.node = node;
+    this.store = store;
+    this.rowsImported = rowsImported;
+    this.reader = node.environment().background().serial("restore");
+  }
+
+  /** Returns the thread for requests to the store. */
+  public Executor reader() {
+    return reader;
+  }
+
+  /** Returns the name of a snapshot or of a folder, if it is valid. */
+  public static String checkedName(String name) {
+    if (!name.matches("[A-Za-z0-9_-][A-Za-z0-9_.-]{0,99}")) {
+      throw new IllegalArgumentException("a name has 1 to 100 letters, digits, '_', '-' and '.'");
+    }
+    return name;
+  }
+
+  /**
+   * Resolves a directory of exports. An operator must not be able to leave the configured one,
+   * neither by {@code ..} nor by a link. Blocks.
+   *
+   * @param given relative to the configured directory
+   * @throws IllegalArgumentException with a message for the operator
+   */
+  public Exports folder(String given) {
+    BackupConfig config = node.config().backups();
+    if (config.bucket() != null) {
+      return new BackupFolder(store, given.isEmpty() ? "" : checkedName(given)).exports();
+    }
+    Path root = config.directory();
+    try {
+      Path directory = node.environment().files().realPath(root.resolve(given));
+      Path realRoot = node.environment().files().realPath(root);
+      if (directory.startsWith(realRoot)) {
+        return new BackupFolder(store, realRoot.relativize(directory).toString()).exports();
+      }
+    } catch (IOException | InvalidPathException e) {
+      throw new IllegalArgumentException("'directory' cannot be used: " + e.getMessage(), e);
+    }
+    throw new IllegalArgumentException(
+        given + " is not below " + root + ", this node's backup_directory (see quorate.yaml)");
+  }
+
+  /** Reads from a directory in the background, and goes on with the result. */
+  <T> Procedure read(String directory, Reading<T> reading, Function<T, Procedure> next) {
+    return steps()
+        .<T, String>ask(
+            answer ->
+                reader.execute(() -> {
+                  try {
+                    answer.succeeded(reading.from(folder(directory)));
+                  } catch (IOException e) {
+                    answer.failed(FileFailure.describe(e));
+                  } catch (IllegalArgumentException refused) {
+                    answer.failed(String.valueOf(refused.getMessage()));
+                  }
+                }),
+            why -> why,
+            next);
+  }
+
+  /** Returns whether an export is that of this node, and has all tokens that it owns now. */
+  public boolean hasOwnedTokens(SnapshotManifest export) {
+    if (!export.origin().hostId().equals(node.hostId())) {
+      return false;
+    }
+    ClusterMetadata metadata = node.metadata();
+    Map<String, List<TokenRange>> saved = new TreeMap<>();
+    export.tables().forEach(table -> saved.put(table.name().split("\\.")[0], table.owned()));
+    return saved.entrySet().stream()
+        .allMatch(keyspace ->
+            metadata.readTokens(node.hostId(), keyspace.getKey()).stream()
+                .allMatch(
+                    now -> TokenRange.allContain(keyspace.getValue(), now.first(), now.last())));
+  }
+
+  /** Begins an import, after its {@link ImportAdmission}. */
+  public StorageTask begin(
+      SnapshotImport.Request request, Answer<SnapshotImport.Imported, IOException> answer) {
+    return node.engine()
+        .snapshots()
+        .importFrom(
+            request,
+            Answer.of(
+                imported -> {
+                  rowsImported();
+                  answer.succeeded(imported);
+                },
+                failure -> {
+                  rowsImported(); // some tables may have got their rows
+                  answer.failed(failure);
+                }));
+  }
+
+  /** Records that the other replicas may lack rows that were imported here. */
+  public void rowsImported() {
+    rowsImported.run();
+  }
+}

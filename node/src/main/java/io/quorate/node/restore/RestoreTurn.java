@@ -1,0 +1,368 @@
+package io.quorate.node.restore;
+
+import static io.quorate.node.core.Procedure.NOTHING;
+import static io.quorate.node.core.Procedure.fail;
+import static io.quorate.node.core.Procedure.steps;
+
+import io.quorate.environment.Backoff;
+import io.quorate.environment.FileFailure;
+import io.quorate.metadata.MetadataChange.RestoreChange;
+import io.quorate.metadata.Restore;
+import io.quorate.metadata.RestoreOrder;
+import io.quorate.metadata.RestoreOrder.PresentRows;
+import io.quorate.metadata.RestoreScope;
+import io.quorate.metadata.roles.Access;
+import io.quorate.metadata.roles.Permission;
+import io.quorate.metadata.roles.Resource;
+import io.quorate.metadata.roles.Role;
+import io.quorate.metadata.roles.Roles;
+import io.quorate.node.api.RestoreAnswers.RestorePlan;
+import io.quorate.node.api.SnapshotAnswers.BackupManifest;
+import io.quorate.node.api.SnapshotAnswers.BackupNode;
+import io.quorate.node.backup.BackupFolder;
+import io.quorate.node.backup.LogArchiver;
+import io.quorate.node.core.NodeCore;
+import io.quorate.node.core.Procedure;
+import io.quorate.node.repair.ImportAdmission;
+import io.quorate.node.restore.SchemaRestoration.Stage;
+import io.quorate.sstable.snapshot.Exports;
+import io.quorate.sstable.snapshot.SnapshotImport;
+import io.quorate.sstable.snapshot.SnapshotManifest;
+import io.quorate.sstable.table.StorageTask;
+import java.io.IOException;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.UUID;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * One {@linkplain Restore.Step step} of a restore at this node, up to its report in the metadata.
+ * Each step reads the backup anew, and keeps nothing in memory. So a node that starts again, or the
+ * successor of a driver, just takes the step again.
+ *
+ * <p>Owned by the first shard.
+ */
+final class RestoreTurn {
+  private static final Logger LOG = LoggerFactory.getLogger(RestoreTurn.class);
+
+  /** The number of plans without progress after which the driver gives up. */
+  private static final int MAX_STALLS = 10;
+
+  private final NodeCore node;
+  private final LocalImports imports;
+  private final LogArchiver archiver;
+  private final Restore restore;
+  private final RestoreOrder order;
+  private final Backoff backoff;
+
+  // The contents of the report.
+  private Restore.@Nullable Finding finding;
+  private final List<String> notes = new ArrayList<>();
+
+  private volatile @Nullable StorageTask work;
+
+  RestoreTurn(NodeCore node, LocalImports imports, LogArchiver archiver, Restore restore) {
+    this.node = node;
+    this.imports = imports;
+    this.archiver = archiver;
+    this.restore = restore;
+    this.order = restore.order();
+    this.backoff = Backoff.afterRefusal(node.environment().random());
+  }
+
+  /** Returns the step and its report. They are given up when the turn is over. */
+  Procedure take() {
+    long turn = restore.turn();
+    return catchUp()
+        .await(node.ring()::whenDurable)
+        .then(this::checkRole)
+        .then(this::step)
+        .then(() -> report(new RestoreChange.Report(turn, node.hostId(), finding, notes)))
+        .orElse(why -> {
+          LOG.warn("the restore of {} fails while {}: {}", order.name(), restore.step(), why);
+          return report(new RestoreChange.Fail(turn, node.hostId(), why));
+        })
+        .onlyWhile(this::isWanted);
+  }
+
+  private Procedure step() {
+    return switch (restore.step()) {
+      case ARCHIVING -> steps().await(archiver::uploadNow);
+      case RESOLVING -> imports.read(order.directory(), this::resolve, this::found);
+      case SEARCHING ->
+          archiveLaterWrites().then(imports.read(order.directory(), this::search, this::found));
+      case CREATING -> withSource(source -> plan(source).then(changeSchema(source, Stage.CREATE)));
+      case VERIFYING -> checkExports().then(withSource(this::verify));
+      case ALTERING -> withSource(source -> changeSchema(source, Stage.ALTER));
+      case IMPORTING -> withSource(this::importRows);
+      case FINISHING -> withSource(source -> changeSchema(source, Stage.FINISH));
+    };
+  }
+
+  private boolean isWanted() {
+    Restore now = node.metadata().restore();
+    return now != null && now.awaits(node.hostId(), restore.turn()) && !node.life().isDraining();
+  }
+
+  /** Ends an import that the restore no longer waits for. */
+  void cancelIfOver() {
+    StorageTask running = work;
+    if (running != null && !isWanted()) {
+      running.cancel();
+    }
+  }
+
+  /** Returns the import or the verification; null if none has begun. Any thread. */
+  @Nullable StorageTask work() {
+    return work;
+  }
+
+  /** A node that starts has old metadata, and must not repeat the step of an ended restore. */
+  private Procedure catchUp() {
+    return node.catchUp()
+        .retry(backoff::nextNanos, why -> LOG.info("the restore waits for the metadata: {}", why));
+  }
+
+  private Procedure report(RestoreChange result) {
+    return node.proposeWhile(this::isWanted, result);
+  }
+
+  private Procedure found(Restore.Finding result) {
+    finding = result;
+    return NOTHING;
+  }
+
+  /** The role must still have the permission with which it has begun the restore. */
+  private Procedure checkRole() {
+    if (order.role().isEmpty()) {
+      return NOTHING;
+    }
+    Roles roles = node.metadata().roles();
+    Role role = roles.named(order.role());
+    if (role == null) {
+      return fail("role " + order.role() + " was dropped");
+    }
+    Access access = roles.access(role);
+    return access.has(Permission.MODIFY, Resource.ALL_NODES)
+        ? NOTHING
+        : fail(access.lacks(Permission.MODIFY, Resource.ALL_NODES));
+  }
+
+  // ---- the source ----
+
+  /** Finds the backup that leads to the time. Blocks. */
+  private Restore.Source resolve(Exports folder) throws IOException {
+    RestoreSource.refuseFuture(order.time(), node.clock());
+    RestoreSource source = RestoreSource.named(folder, order.backup(), order.time(), order.scope());
+    return new Restore.Source(
+        source.backup(), String.valueOf(source.time()), source.hasTransactions());
+  }
+
+  /**
+   * Each node decides which transactions it restores, from the logs around the restored time. So
+   * these logs must be complete before the first node reads them, even that of a slow clock.
+   */
+  private Procedure archiveLaterWrites() {
+    if (!restore.source().hasTransactions()) {
+      return NOTHING;
+    }
+    long spanMicros = 2 * RestoreSource.SKEW_MICROS;
+    long micros = ChronoUnit.MICROS.between(Instant.EPOCH, Instant.parse(restore.source().time()));
+    long leftMicros = Math.clamp(micros + spanMicros - node.clock().wallMicros(), 0, spanMicros);
+    return steps().sleep(TimeUnit.MICROSECONDS.toNanos(leftMicros)).await(archiver::uploadNow);
+  }
+
+  /** Looks for the exports and the manifest of the backup. Blocks. */
+  private Restore.Found search(Exports place) throws IOException {
+    String name = restore.source().backup();
+    BackupFolder folder = new BackupFolder(place.store(), place.folder());
+    if (folder.isAboutToLose(name, node.metadata().backups())) {
+      throw new IOException(
+          "the backup was deleted, or is not complete; see 'nodetool backup list'");
+    }
+    SortedSet<UUID> exports = hostsOf(place.named(name));
+    SortedSet<UUID> readers = new TreeSet<>(exports.isEmpty() ? Set.of() : Set.of(node.hostId()));
+    SortedMap<UUID, String> expected = new TreeMap<>();
+    BackupManifest manifest = folder.manifest(name);
+    if (manifest == null) {
+      return new Restore.Found(readers, exports, "", expected, false);
+    }
+    for (BackupNode each : manifest.nodes()) {
+      if (each.backedUp()) {
+        expected.put(each.hostId(), each.address());
+      } else {
+        notes.add("the backup does not include " + each.address());
+      }
+    }
+    return new Restore.Found(readers, exports, manifest.created(), expected, manifest.partial());
+  }
+
+  private static SortedSet<UUID> hostsOf(List<SnapshotManifest> exports) {
+    return new TreeSet<>(exports.stream().map(export -> export.origin().hostId()).toList());
+  }
+
+  /** Reads the restored state, and goes on if it is complete and the role may restore it. */
+  private Procedure withSource(Function<RestoreSource, Procedure> next) {
+    Restore.Source named = restore.source();
+    return imports.read(
+        order.directory(),
+        folder -> RestoreSource.named(folder, named.backup(), named.time(), order.scope()),
+        source -> {
+          if (restore.step() == Restore.Step.FINISHING
+              || source.problems().isEmpty()
+              || order.isPartial()) {
+            String lack = source.lackingPermission(order.role(), node.metadata());
+            return lack == null ? next.apply(source) : fail(lack);
+          }
+          return fail(
+              String.join("; ", source.problems())
+                  + "; see 'nodetool restore --times', or accept missing writes with --partial");
+        });
+  }
+
+  // ---- the steps of the driver ----
+
+  private Procedure plan(RestoreSource source) {
+    RestoreScope scope = order.scope();
+    if (source.keyspaces().isEmpty() && scope.keyspace() != null) {
+      String wanted = scope.keyspace() + (scope.table() == null ? "" : "." + scope.table());
+      return fail(
+          source.time() == null
+              ? "backup " + source.backup() + " does not contain " + wanted
+              : wanted + " did not exist at " + source.time());
+    }
+    RestorePlan plan = source.plan(node.metadata());
+    notes.addAll(plan.notes());
+    plan.problems().forEach(problem -> notes.add("incomplete: " + problem));
+    if (source.hasTransactions() && order.presentRows() == PresentRows.MERGE) {
+      notes.add("--merge keeps later values, which may replace a part of a transaction");
+    }
+    if (source.hasTransactions() && (order.isPartial() || restore.found().isPartial())) {
+      notes.add("a partial backup or restore may have only a part of a transaction");
+    }
+    return found(
+        new Restore.Plan(
+            new TreeSet<>(
+                source.tables().stream().map(each -> each.keyspace() + "." + each.name()).toList()),
+            order.roles().holds(plan.restoresRoles()),
+            order.settings().holds(plan.restoresSettings())));
+  }
+
+  private Procedure changeSchema(RestoreSource source, Stage stage) {
+    Restore.Plan plan = finding instanceof Restore.Plan made ? made : restore.plan();
+    SchemaRestoration.Options options =
+        new SchemaRestoration.Options(
+            order.role(),
+            order.presentRows(),
+            restore.number(),
+            plan.restoresRoles(),
+            plan.restoresSettings());
+    return changeSchema(() -> new SchemaRestoration(node, source, stage, options), 0);
+  }
+
+  /** Makes the changes of a stage. Plans them again if somebody else has changed the schema. */
+  private Procedure changeSchema(Supplier<SchemaRestoration> planner, int stalls) {
+    if (stalls == MAX_STALLS) {
+      return fail("other statements keep changing the schema; run the command again later");
+    }
+    return imports.read(
+        order.directory(),
+        _ -> planner.get(), // in the background: a plan for many tables takes long
+        changes ->
+            changes
+                .make(
+                    (change, said) ->
+                        new RestoreChange.Apply(restore.turn(), node.hostId(), change, said),
+                    () -> true)
+                .orElse(why -> changes.isUnanswered() ? NOTHING : fail(why))
+                .then(() -> {
+                  if (changes.left() == 0) {
+                    notes.addAll(changes.exposures());
+                    notes.addAll(changes.differences());
+                    return NOTHING;
+                  }
+                  int next = changes.isStalled() ? stalls + 1 : stalls;
+                  return steps()
+                      .sleep(backoff.nextNanos())
+                      .then(catchUp())
+                      .then(() -> changeSchema(planner, next));
+                }));
+  }
+
+  // ---- the steps of each node ----
+
+  /**
+   * Checks that this node can read the exports that it needs. If it owns no more rows than at the
+   * time of the backup, it needs only its own export. Otherwise it needs all of them. An export
+   * that no node finds is always missed.
+   */
+  private Procedure checkExports() {
+    return imports.read(
+        order.directory(),
+        folder -> folder.named(restore.source().backup()),
+        exports -> {
+          boolean needsAll = exports.stream().noneMatch(imports::hasOwnedTokens);
+          Set<UUID> present = needsAll ? hostsOf(exports) : restore.found().exports();
+          List<String> lacking =
+              restore.found().expected().entrySet().stream()
+                  .filter(each -> !present.contains(each.getKey()))
+                  .map(each -> "cannot find the export of " + each.getValue())
+                  .toList();
+          if (!lacking.isEmpty() && !order.isPartial()) {
+            return fail(
+                String.join("; ", lacking)
+                    + "; copy it there, or use --partial to go on without it");
+          }
+          lacking.forEach(lack -> notes.add(node.self().internode() + " " + lack));
+          return NOTHING;
+        });
+  }
+
+  private Procedure verify(RestoreSource source) {
+    // Tables that are replaced are truncated afterwards, so their tombstones do not matter.
+    return runImport(source, order.presentRows() != PresentRows.KEEP, true, _ -> NOTHING)
+        .orElse(why ->
+            fail(
+                why.contains("--merge") || order.isPartial()
+                    ? why
+                    : why + "; use --partial to go on without damaged files"));
+  }
+
+  private Procedure importRows(RestoreSource source) {
+    return runImport(
+        source,
+        order.presentRows() == PresentRows.MERGE,
+        false,
+        imported -> {
+          notes.addAll(imported.omissions());
+          return found(new Restore.Losses(imported.damagedFiles(), imported.missingFiles()));
+        });
+  }
+
+  private Procedure runImport(
+      RestoreSource source,
+      boolean merges,
+      boolean onlyVerify,
+      Function<SnapshotImport.Imported, Procedure> next) {
+    return imports.read(
+        order.directory(),
+        _ ->
+            new ImportTargets(node, source, merges, restore.emptied())
+                .request(onlyVerify, order.isPartial()),
+        request ->
+            ImportAdmission.admit(node, request)
+                .ask(answer -> work = imports.begin(request, answer), FileFailure::describe, next));
+  }
+}
