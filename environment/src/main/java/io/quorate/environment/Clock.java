@@ -13,4 +13,9 @@ public interface Clock {
   default long wallSeconds() {
     return Math.floorDiv(wallMicros(), 1_000_000L);
   }
+
+  /** Returns {@link #wallMicros} in milliseconds. */
+  default long wallMillis() {
+    return wallMicros() / 1_000;
+  }
 }

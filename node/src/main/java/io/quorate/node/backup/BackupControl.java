@@ -19,6 +19,8 @@ import io.quorate.node.api.SnapshotAnswers.BackupStatus;
 import io.quorate.node.api.SnapshotAnswers.FailedBackup;
 import io.quorate.node.api.SnapshotAnswers.ListedBackup;
 import io.quorate.node.api.SnapshotAnswers.ScheduleStatus;
+import io.quorate.node.core.NodeCore;
+import io.quorate.node.core.Procedure;
 import io.quorate.node.state.Alert;
 import io.quorate.node.state.Problem;
 import io.quorate.sstable.snapshot.Exports;
@@ -40,6 +42,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -55,7 +58,8 @@ public final class BackupControl {
   /** A backup may be late by an interval of its schedule, and by this time. */
   private static final long GRACE_SECONDS = 600;
 
-  private final BackupServices node;
+  private final NodeCore node;
+  private final BackupFolder ownFolder;
   private final BackupMember member;
   private final BackupSweeper sweeper;
   private final Throttle throttle;
@@ -66,9 +70,14 @@ public final class BackupControl {
   /** The backup that this node is verifying; null if there is none. */
   private final AtomicReference<@Nullable String> verified = new AtomicReference<>();
 
-  public BackupControl(
-      BackupServices node, BackupMember member, BackupSweeper sweeper, Throttle throttle) {
+  BackupControl(
+      NodeCore node,
+      BackupFolder ownFolder,
+      BackupMember member,
+      BackupSweeper sweeper,
+      Throttle throttle) {
     this.node = node;
+    this.ownFolder = ownFolder;
     this.throttle = throttle;
     this.member = member;
     this.sweeper = sweeper;
@@ -76,11 +85,7 @@ public final class BackupControl {
     this.checks = node.environment().background().serial("backup-checks");
   }
 
-  private interface StoreWork {
-    void run() throws IOException;
-  }
-
-  private void inBackground(Consumer<String> failed, StoreWork work) {
+  private void inBackground(Consumer<String> failed, Procedure.Blocking work) {
     if (waiting.incrementAndGet() > MAX_WAITING) {
       waiting.decrementAndGet();
       failed.accept("too many requests wait for the store of backups; try again later");
@@ -99,29 +104,30 @@ public final class BackupControl {
 
   /** Runs a command with the latest state. */
   private void withState(Answer<?, String> answer, Consumer<BackupState> command) {
-    node.catchUp(
-        () -> command.accept(node.state()),
-        why -> answer.failed("the metadata ring does not answer: " + why));
+    start(
+        node.catchUp()
+            .run(() -> command.accept(node.metadata().backups()))
+            .ifFailed(why -> answer.failed("the metadata ring does not answer: " + why)));
   }
 
   private void propose(BackupChange change, Answer<Done, String> answer) {
-    node.shard()
-        .execute(() ->
-            node.ring()
-                .change(
-                    change,
-                    node.deadlineNanos(),
-                    Answer.of(
-                        outcome -> {
-                          if (outcome instanceof ChangeOutcome.Invalid invalid) {
-                            answer.failed(invalid.message());
-                          } else if (outcome instanceof ChangeOutcome.Conflict) {
-                            answer.failed("a backup has begun or ended meanwhile; try again");
-                          } else {
-                            answer.succeeded(Done.DONE);
-                          }
-                        },
-                        failure -> answer.failed(failure.message()))));
+    Function<ChangeOutcome, Procedure> check =
+        outcome ->
+            switch (outcome) {
+              case ChangeOutcome.Invalid invalid -> Procedure.fail(invalid.message());
+              case ChangeOutcome.Conflict _ ->
+                  Procedure.fail("a backup has begun or ended meanwhile; try again");
+              default -> Procedure.NOTHING;
+            };
+    start(
+        node.propose(change, check)
+            .run(() -> answer.succeeded(Done.DONE))
+            .ifFailed(answer::failed));
+  }
+
+  /** Starts a procedure from any thread. */
+  private void start(Procedure procedure) {
+    node.shard().execute(() -> procedure.start(node.shard()));
   }
 
   // ---- changes of the metadata ----
@@ -162,7 +168,9 @@ public final class BackupControl {
           if (backup == null) {
             answer.failed("this cluster has no backup " + name + "; see 'nodetool backup list'");
           } else {
-            propose(new BackupChange.Delete(backup.number(), isForced, node.wallMillis()), answer);
+            propose(
+                new BackupChange.Delete(backup.number(), isForced, node.clock().wallMillis()),
+                answer);
           }
         });
   }
@@ -177,10 +185,11 @@ public final class BackupControl {
         answer::failed,
         () -> {
           BackupId id = folder.find(name);
-          if (id == null || !folder.isOwnAndReadable(node.state())) {
+          if (id == null || !folder.isOwnAndReadable(node.metadata().backups())) {
             answer.succeeded(Done.DONE);
           } else {
-            propose(new BackupChange.TakeLease(reader, id.number(), node.wallMillis()), answer);
+            propose(
+                new BackupChange.TakeLease(reader, id.number(), node.clock().wallMillis()), answer);
           }
         });
   }
@@ -190,12 +199,12 @@ public final class BackupControl {
   }
 
   public void schedule(BackupSchedule schedule, Answer<Done, String> answer) {
-    propose(new BackupChange.Schedule(schedule, node.wallMillis() / 1_000), answer);
+    propose(new BackupChange.Schedule(schedule, node.clock().wallMillis() / 1_000), answer);
   }
 
   /** Records that a drill has restored a backup. */
   public void drilled(Answer<Done, String> answer) {
-    propose(new BackupChange.Drilled(node.wallMillis()), answer);
+    propose(new BackupChange.Drilled(node.clock().wallMillis()), answer);
   }
 
   /** Makes this cluster the owner of its folder, and of the backups in it. */
@@ -212,12 +221,12 @@ public final class BackupControl {
   }
 
   private BackupChange takeOver(BackupState state) throws IOException {
-    BackupFolder folder = node.folder();
+    BackupFolder folder = ownFolder;
     boolean isOwn = folder.isOwnAndReadable(state);
     UUID folderId =
         isOwn ? Objects.requireNonNull(state.folderId()) : node.environment().random().nextUuid();
     if (!isOwn) {
-      folder.seize(folderId, node.cluster());
+      folder.seize(folderId, node.config().clusterName());
     }
     Map<String, KeptBackup> found = new HashMap<>();
     for (BackupId id : folder.backups()) {
@@ -235,7 +244,7 @@ public final class BackupControl {
     return new BackupChange.TakeOver(
         state.lastNumber(),
         folderId,
-        node.wallMillis() / 1_000,
+        node.clock().wallMillis() / 1_000,
         found.values().stream().sorted(Comparator.comparingLong(KeptBackup::number)).toList());
   }
 
@@ -268,7 +277,7 @@ public final class BackupControl {
   }
 
   private List<ListedBackup> list(BackupFolder folder) throws IOException {
-    BackupState state = node.state();
+    BackupState state = node.metadata().backups();
     boolean isOwn = folder.isOwnAndReadable(state);
     Set<BackupId> sealed = new LinkedHashSet<>(folder.backups());
     List<ListedBackup> listed = new ArrayList<>();
@@ -311,7 +320,7 @@ public final class BackupControl {
 
   /** A backup that has failed or was deleted keeps its manifest until the next sweep. */
   private BackupId find(BackupFolder folder, String name) throws IOException {
-    BackupState state = node.state();
+    BackupState state = node.metadata().backups();
     boolean isOwn = folder.isOwnAndReadable(state);
     KeptBackup kept = state.named(name);
     if (isOwn && kept != null) {
@@ -330,7 +339,7 @@ public final class BackupControl {
    */
   public StorageTask verify(Exports place, String name) {
     StorageTask task = new StorageTask(StorageTask.Kind.VERIFY_SNAPSHOT, name);
-    node.tasks().accept(task);
+    node.tasks().add(task);
     String other = verified.compareAndExchange(null, name);
     if (other == null) {
       new Verification(new BackupFolder(place.store(), place.folder()), name, task).begin();
@@ -356,7 +365,7 @@ public final class BackupControl {
       onThread(() -> read(new BackupCheck(folder, find(folder, name), task)));
     }
 
-    private void onThread(StoreWork work) {
+    private void onThread(Procedure.Blocking work) {
       checks.execute(() -> {
         try {
           work.run();
@@ -371,10 +380,14 @@ public final class BackupControl {
 
     private void read(BackupCheck check) throws IOException {
       if (!check.isDone()) {
-        node.after(throttle.pauseNanos(check.step()), () -> onThread(() -> read(check)));
-      } else if (check.problems().isEmpty() || !folder.isOwnAndReadable(node.state())) {
+        start(
+            Procedure.steps()
+                .sleep(throttle.pauseNanos(check.step()))
+                .run(() -> onThread(() -> read(check))));
+      } else if (check.problems().isEmpty()
+          || !folder.isOwnAndReadable(node.metadata().backups())) {
         succeed(check);
-      } else if (node.state().isGone(check.number())) {
+      } else if (node.metadata().backups().isGone(check.number())) {
         fail("backup " + name + " was deleted meanwhile");
       } else {
         BackupMember.LOG.error("backup {} is damaged: {}", name, check.problems().getFirst());
@@ -382,11 +395,13 @@ public final class BackupControl {
         mark(
             check,
             List.of(check.number()),
-            () -> mark(check, check.affected(node.state().kept()), () -> succeed(check)));
+            () ->
+                mark(
+                    check, check.affected(node.metadata().backups().kept()), () -> succeed(check)));
       }
     }
 
-    private void mark(BackupCheck check, List<Long> numbers, StoreWork then) {
+    private void mark(BackupCheck check, List<Long> numbers, Procedure.Blocking then) {
       propose(
           new BackupChange.MarkDamaged(numbers),
           Answer.of(
@@ -409,13 +424,13 @@ public final class BackupControl {
 
   /** Describes the state by this node's metadata, without a request to the store. */
   public BackupStatus status() {
-    ClusterMetadata metadata = node.ring().metadata();
+    ClusterMetadata metadata = node.metadata();
     BackupState state = metadata.backups();
     BackupSchedule schedule = state.schedule();
     BackupState.Failure failure = state.failure();
     KeptBackup newest = state.newestWhole();
     return new BackupStatus(
-        node.folder().toString(),
+        ownFolder.toString(),
         schedule.isOn()
             ? new ScheduleStatus(
                 schedule.everySeconds(),
@@ -451,7 +466,7 @@ public final class BackupControl {
 
   /** Returns the problems that the metadata show. */
   public List<Problem> clusterProblems() {
-    BackupState state = node.state();
+    BackupState state = node.metadata().backups();
     List<Problem> problems = new ArrayList<>();
     BackupState.Failure failure = state.failure();
     if (failure != null) {
@@ -500,7 +515,7 @@ public final class BackupControl {
     long sinceSeconds =
         Math.max(state.scheduledSeconds(), newest == null ? 0 : newest.createdMillis() / 1_000);
     return state.schedule().isOn()
-        && node.wallMillis() / 1_000 - sinceSeconds
+        && node.clock().wallMillis() / 1_000 - sinceSeconds
             > 2 * state.schedule().everySeconds() + GRACE_SECONDS;
   }
 }

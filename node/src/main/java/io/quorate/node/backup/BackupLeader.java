@@ -6,6 +6,7 @@ import io.quorate.metadata.MetadataChange.BackupChange;
 import io.quorate.metadata.RunningBackup;
 import io.quorate.metadata.RunningBackup.Step;
 import io.quorate.node.core.Downtime;
+import io.quorate.node.core.NodeCore;
 import io.quorate.node.core.Worker;
 import io.quorate.node.state.NodeService;
 import java.time.Instant;
@@ -16,6 +17,7 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.UUID;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Begins the scheduled backups, and leaves out nodes that are down. Only the leader of the metadata
@@ -39,49 +41,50 @@ public final class BackupLeader implements NodeService {
   /** The time for which a backup that is due waits for enough nodes. Then it begins, and fails. */
   private static final int DUE_SECONDS = 60;
 
-  private final BackupServices node;
+  private final NodeCore node;
   private final Downtime downtime;
   private final Worker proposals;
 
   private long upSeconds;
   private long dueSeconds;
 
-  BackupLeader(BackupServices node, Downtime downtime) {
+  BackupLeader(NodeCore node, Downtime downtime) {
     this.node = node;
     this.downtime = downtime;
-    this.proposals = node.core().worker();
+    this.proposals = node.worker();
   }
 
   /** Returns the change that begins a backup without the nodes that are down. */
-  static BackupChange.Begin begin(BackupServices node, BackupOrder order) {
-    ClusterMetadata metadata = node.ring().metadata();
+  static BackupChange.Begin begin(NodeCore node, BackupOrder order) {
+    ClusterMetadata metadata = node.metadata();
     SortedSet<UUID> down = metadata.readingNodes();
-    down.removeIf(node.isAlive());
+    down.removeIf(node::isAlive);
     return new BackupChange.Begin(
         metadata.backups().lastNumber(),
         order,
-        node.wallMillis(),
+        node.clock().wallMillis(),
         node.environment().random().nextUuid(),
         down);
   }
 
   @Override
   public void start() {
-    node.eachSecond(this::look);
+    proposals.every(TimeUnit.SECONDS.toNanos(1), this::look);
   }
 
   private void look() {
     upSeconds++;
-    ClusterMetadata metadata = node.ring().metadata();
+    ClusterMetadata metadata = node.metadata();
     RunningBackup running = metadata.backups().running();
     boolean leads = node.ring().isLeader();
-    dueSeconds = leads && metadata.backups().isDue(node.wallMillis() / 1_000) ? dueSeconds + 1 : 0;
+    dueSeconds =
+        leads && metadata.backups().isDue(node.clock().wallMillis() / 1_000) ? dueSeconds + 1 : 0;
     if (leads && running != null) {
       watch(metadata, running);
       return;
     }
     if (dueSeconds > 0 && upSeconds > WARM_UP_SECONDS) {
-      String name = SCHEDULED + NAME.format(Instant.ofEpochMilli(node.wallMillis()));
+      String name = SCHEDULED + NAME.format(Instant.ofEpochMilli(node.clock().wallMillis()));
       BackupChange.Begin begin = begin(node, new BackupOrder(name, "", "", true, false));
       if (dueSeconds > DUE_SECONDS || metadata.backupGaps(begin.order(), begin.down()).isEmpty()) {
         propose(begin);
@@ -92,7 +95,7 @@ public final class BackupLeader implements NodeService {
   private void watch(ClusterMetadata metadata, RunningBackup running) {
     for (UUID host : running.workers()) {
       long millis = downtime.millis(host);
-      if (millis >= node.core().config().ownershipPolicy().leaveOutMillis()
+      if (millis >= node.config().ownershipPolicy().leaveOutMillis()
           && (millis >= NEEDED_NODE_MILLIS || !isNeeded(metadata, running, host))) {
         propose(new BackupChange.LeaveOut(running.number(), host, "it is down"));
       }
@@ -107,8 +110,8 @@ public final class BackupLeader implements NodeService {
   }
 
   private void propose(BackupChange change) {
-    if (proposals.isIdle()) {
-      proposals.start(node.core().offer(change));
+    if (proposals.isIdle() && !node.life().isDraining()) {
+      proposals.start(node.offer(change));
     }
   }
 }

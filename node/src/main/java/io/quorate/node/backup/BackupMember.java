@@ -7,7 +7,9 @@ import io.quorate.environment.Answer;
 import io.quorate.environment.Backoff;
 import io.quorate.environment.CorruptFileException;
 import io.quorate.environment.FileFailure;
+import io.quorate.environment.ObjectStore;
 import io.quorate.environment.Throttle;
+import io.quorate.environment.encrypted.MasterKeys;
 import io.quorate.metadata.BackupOrder;
 import io.quorate.metadata.BackupState;
 import io.quorate.metadata.ClusterMetadata;
@@ -15,7 +17,10 @@ import io.quorate.metadata.MetadataChange.BackupChange;
 import io.quorate.metadata.RunningBackup;
 import io.quorate.metadata.TransactionPause;
 import io.quorate.metadata.schema.TableMetadata;
+import io.quorate.node.core.NodeCore;
+import io.quorate.node.core.Procedure;
 import io.quorate.node.core.Worker;
+import io.quorate.node.metadata.PauseMember;
 import io.quorate.node.state.NodeService;
 import io.quorate.sstable.snapshot.SnapshotExport;
 import io.quorate.sstable.snapshot.SnapshotManifest;
@@ -29,9 +34,11 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -62,8 +69,11 @@ public final class BackupMember implements NodeService {
   /** A step is given up if a request to the store takes this long. */
   private static final int MAX_SILENT_SECONDS = 600;
 
-  private final BackupServices node;
+  private final NodeCore node;
   private final BackupFolder folder;
+  private final ObjectStore store;
+  private final PauseMember pauses;
+  private final @Nullable Supplier<MasterKeys> keys;
   private final Throttle throttle;
   private final Executor thread;
   private final Worker worker;
@@ -75,11 +85,22 @@ public final class BackupMember implements NodeService {
 
   private volatile @Nullable String problem;
 
-  public BackupMember(BackupServices node, Throttle throttle) {
+  /**
+   * @param keys gives the master keys; null if encryption is off
+   */
+  BackupMember(
+      NodeCore node,
+      BackupFolder folder,
+      PauseMember pauses,
+      @Nullable Supplier<MasterKeys> keys,
+      Throttle throttle) {
     this.node = node;
-    this.folder = node.folder();
+    this.folder = folder;
+    this.store = folder.exports().store();
+    this.pauses = pauses;
+    this.keys = keys;
     this.throttle = throttle;
-    this.worker = node.core().worker();
+    this.worker = node.worker();
     this.thread = node.environment().background().serial("backup-uploads");
   }
 
@@ -90,17 +111,19 @@ public final class BackupMember implements NodeService {
 
   @Override
   public void start() {
-    node.ring().onMetadata(newer -> node.shard().execute(this::look));
-    node.eachSecond(() -> {
-      look();
-      if (job != null) {
-        job.countSilence();
-      }
-    });
+    node.onMetadata(this::look);
+    worker.every(
+        TimeUnit.SECONDS.toNanos(1),
+        () -> {
+          look();
+          if (job != null) {
+            job.countSilence();
+          }
+        });
   }
 
   private void look() {
-    BackupState state = node.state();
+    BackupState state = node.metadata().backups();
     RunningBackup running = state.running();
     boolean hasWork = running != null && running.workers().contains(node.hostId());
     if (job != null && !(hasWork && job.isFor(running))) {
@@ -137,17 +160,14 @@ public final class BackupMember implements NodeService {
     Consumer<IOException> warn =
         failure ->
             LOG.warn("cannot delete the snapshot of a backup: {}", FileFailure.describe(failure));
-    node.snapshots()
+    node.engine()
+        .snapshots()
         .clearAll(
             name -> {
               BackupId id = BackupId.parse(name);
-              return id != null && !needsSnapshot(node.state(), id.number());
+              return id != null && !needsSnapshot(node.metadata().backups(), id.number());
             },
             Answer.of(done -> {}, warn));
-  }
-
-  private interface StoreWork {
-    void run() throws IOException;
   }
 
   /** One step of one backup. */
@@ -191,9 +211,11 @@ public final class BackupMember implements NodeService {
 
     /** Begins with the latest metadata, so that a node does not repeat old backups at its start. */
     void attempt() {
-      if (isWanted() && !isReported) {
-        node.catchUp(this::work, why -> node.shard().schedule(backoff.nextNanos(), this::attempt));
-      }
+      worker.start(
+          node.catchUp()
+              .retry(backoff::nextNanos, _ -> {})
+              .run(this::work)
+              .onlyWhile(() -> isWanted() && !isReported));
     }
 
     private void work() {
@@ -201,11 +223,11 @@ public final class BackupMember implements NodeService {
       if (!isWanted()) {
         return;
       }
-      ClusterMetadata metadata = node.ring().metadata();
+      ClusterMetadata metadata = node.metadata();
       switch (backup.step()) {
         case CLAIMING ->
             onThread(() -> {
-              folder.claim(metadata.backups(), node.cluster());
+              folder.claim(metadata.backups(), node.config().clusterName());
               succeed(new BackupChange.Claimed(id.number()));
             });
         case UPLOADING -> takeSnapshot(metadata);
@@ -221,7 +243,7 @@ public final class BackupMember implements NodeService {
       }
     }
 
-    private void onThread(StoreWork work) {
+    private void onThread(Procedure.Blocking work) {
       silentSeconds.set(0);
       thread.execute(() -> {
         try {
@@ -248,7 +270,8 @@ public final class BackupMember implements NodeService {
 
     private void takeSnapshot(ClusterMetadata metadata) {
       Consumer<IOException> failed = failure -> failed(failure, false);
-      node.snapshots()
+      node.engine()
+          .snapshots()
           .exists(
               id.toString(),
               Answer.<Boolean, IOException>of(
@@ -270,7 +293,7 @@ public final class BackupMember implements NodeService {
     }
 
     private @Nullable TransactionPause pause() {
-      return node.ring().metadata().transactions().pauseOf(backup);
+      return node.metadata().transactions().pauseOf(backup);
     }
 
     void followPause() {
@@ -278,8 +301,8 @@ public final class BackupMember implements NodeService {
       if (!awaitsPause || pause == null || !isWanted()) {
         return;
       }
-      boolean isAwaited = node.pauses().isAwaited(pause);
-      Runnable snapshot = () -> createSnapshot(node.ring().metadata());
+      boolean isAwaited = pauses.isAwaited(pause);
+      Runnable snapshot = () -> createSnapshot(node.metadata());
       switch (pause.step()) {
         case PREPARING -> {
           if (isAwaited && !isPrepared) {
@@ -296,7 +319,7 @@ public final class BackupMember implements NodeService {
             snapshot.run(); // the other replicas have all transactions
           } else {
             // The recovery of another node may have brought an intent here after the report.
-            node.pauses().whenEmpty(pause, snapshot);
+            pauses.whenEmpty(pause, snapshot);
           }
         }
         case WAIVED -> {
@@ -307,7 +330,7 @@ public final class BackupMember implements NodeService {
     }
 
     private void prepare(TransactionPause pause) {
-      ClusterMetadata metadata = node.ring().metadata();
+      ClusterMetadata metadata = node.metadata();
       Predicate<UUID> isPaused =
           tableId -> {
             TableMetadata table = metadata.table(tableId);
@@ -315,13 +338,12 @@ public final class BackupMember implements NodeService {
           };
       worker.start(
           steps()
-              .io(answer -> node.snapshots().prepare(isPaused, answer))
-              .then(() ->
-                  backup.order().acceptsGaps() ? NOTHING : node.pauses().checkUnblocked(pause))
+              .io(answer -> node.engine().snapshots().prepare(isPaused, answer))
+              .then(() -> backup.order().acceptsGaps() ? NOTHING : pauses.checkUnblocked(pause))
               .run(() -> {
                 isPrepared = true;
                 awaitsPause = true;
-                node.pauses().report(pause);
+                pauses.report(pause);
                 followPause();
               })
               .ifFailed(why -> failed(new IOException(why), false)));
@@ -339,7 +361,7 @@ public final class BackupMember implements NodeService {
     private void releasePause() {
       TransactionPause pause = pause();
       if (pause != null && pause.step() == TransactionPause.Step.DRAINED) {
-        node.pauses().report(pause);
+        pauses.report(pause);
       }
     }
 
@@ -355,7 +377,7 @@ public final class BackupMember implements NodeService {
             SnapshotContents.of(
                 metadata,
                 node.hostId(),
-                node.cluster(),
+                node.config().clusterName(),
                 order.keyspace().isEmpty() ? null : order.keyspace(),
                 order.table().isEmpty() ? null : order.table());
       } catch (IllegalArgumentException dropped) {
@@ -382,7 +404,8 @@ public final class BackupMember implements NodeService {
                   failed(new BackupFolder.Refusal(FileFailure.describe(failure)), false);
                 }
               });
-      node.snapshots()
+      node.engine()
+          .snapshots()
           .create(
               new Snapshots.Request(
                   id.toString(),
@@ -398,8 +421,7 @@ public final class BackupMember implements NodeService {
     // ---- the upload, on the thread ----
 
     private SortedSet<String> currentKey() {
-      return new TreeSet<>(
-          node.keys() == null ? List.of() : List.of(node.keys().get().currentId()));
+      return new TreeSet<>(keys == null ? List.of() : List.of(keys.get().currentId()));
     }
 
     private String manifestKey() {
@@ -409,20 +431,20 @@ public final class BackupMember implements NodeService {
     private void beginUpload(BackupState state) throws IOException {
       folder.checkOwner(state);
       SortedSet<String> keyIds = currentKey();
-      if (node.store().exists(manifestKey())) {
+      if (store.exists(manifestKey())) {
         // The node was killed before its report. That report may yet arrive: nothing may change.
-        if (node.keys() != null && node.store().hasOutdatedEncryption(manifestKey())) {
-          keyIds.addAll(node.keys().get().ids());
+        if (keys != null && store.hasOutdatedEncryption(manifestKey())) {
+          keyIds.addAll(keys.get().ids());
         }
         succeed(new BackupChange.Uploaded(id.number(), node.hostId(), keyIds));
         return;
       }
-      SnapshotExport source = node.snapshots().exportOf(id.toString(), folder.exports());
+      SnapshotExport source = node.engine().snapshots().exportOf(id.toString(), folder.exports());
       refuseMissingFiles(source.manifest());
-      node.store().abortUploads(folder.exports().backupsFolder(node.hostId()));
+      store.abortUploads(folder.exports().backupsFolder(node.hostId()));
       StorageTask begun = new StorageTask(StorageTask.Kind.EXPORT, id.toString());
       task = begun;
-      node.tasks().accept(begun);
+      node.tasks().add(begun);
       upload = new BackupUpload(folder, state, id.number(), source, begun);
       continueUpload(upload, begun, keyIds);
     }
@@ -444,14 +466,15 @@ public final class BackupMember implements NodeService {
       if (!running.hasAllFiles()) {
         long pauseNanos = throttle.pauseNanos(running.step());
         silentSeconds.set(-1);
-        node.after(pauseNanos, () -> onThread(() -> continueUpload(running, progress, keyIds)));
+        Runnable next = () -> onThread(() -> continueUpload(running, progress, keyIds));
+        node.shard().execute(() -> node.shard().schedule(pauseNanos, next));
         return;
       }
       if (currentKey().equals(keyIds)) {
         running.complete();
       }
       if (!currentKey().equals(keyIds)) {
-        node.store().delete(manifestKey());
+        store.delete(manifestKey());
         throw new IOException("the master key was rotated during the upload");
       }
       progress.end(StorageTask.State.DONE, "uploaded " + running.uploadedFiles() + " files");
@@ -464,7 +487,7 @@ public final class BackupMember implements NodeService {
       boolean hasProgress = upload != null && upload.uploadedFiles() > 0;
       if (upload != null) {
         if (failure instanceof CorruptFileException) {
-          node.snapshots().distrustFiles();
+          node.engine().snapshots().distrustFiles();
         }
         try {
           upload.close();
@@ -518,7 +541,7 @@ public final class BackupMember implements NodeService {
 
     private void report(BackupChange result) {
       isReported = true;
-      worker.start(node.core().proposeWhile(this::isWanted, result));
+      worker.start(node.proposeWhile(this::isWanted, result));
     }
   }
 }

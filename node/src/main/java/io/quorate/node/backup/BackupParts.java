@@ -33,33 +33,19 @@ public record BackupParts(
     BackupConfig config = node.config().backups();
     ObjectStore store = config.open(Encryption.forData(node.environment(), encryption));
     PauseMember pauses = new PauseMember(node, data.serial());
-    BackupServices services =
-        new BackupServices(
-            node,
-            node.environment(),
-            node.shard(),
-            node.hostId(),
-            node.config().clusterName(),
-            node.life(),
-            node.ring(),
-            pauses,
-            node.engine().snapshots(),
-            store,
-            encryption == null ? null : encryption::keys,
-            node::isAlive,
-            node.tasks()::add);
+    BackupFolder folder = new BackupFolder(store, "");
     Throttle throttle = new Throttle(node.clock(), config.bytesPerSecond());
     node.settings().follow(now -> now.backups().bytesPerSecond(), throttle::limitTo);
-    BackupMember member = new BackupMember(services, throttle);
-    LogArchiver archiver =
-        new LogArchiver(
-            services, node.engine().archive(), node.settings(), data.clock()::offsetMicros);
+    BackupMember member =
+        new BackupMember(
+            node, folder, pauses, encryption == null ? null : encryption::keys, throttle);
+    LogArchiver archiver = new LogArchiver(node, folder, data.clock()::offsetMicros);
     node.ring().onChange(node.engine().archive()::noteChange);
-    BackupSweeper sweeper = new BackupSweeper(services);
+    BackupSweeper sweeper = new BackupSweeper(node, folder);
     return new BackupParts(
         store,
-        new BackupControl(services, member, sweeper, throttle),
+        new BackupControl(node, folder, member, sweeper, throttle),
         archiver,
-        List.of(archiver, pauses, member, sweeper, new BackupLeader(services, downtime)));
+        List.of(archiver, pauses, member, sweeper, new BackupLeader(node, downtime)));
   }
 }

@@ -7,11 +7,13 @@ import io.quorate.metadata.BackupState;
 import io.quorate.metadata.MetadataChange.BackupChange;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.metadata.RunningBackup;
+import io.quorate.node.core.NodeCore;
 import io.quorate.node.core.Procedure;
 import io.quorate.node.core.Worker;
 import io.quorate.node.state.NodeService;
 import java.util.UUID;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,7 +26,8 @@ public final class BackupSweeper implements NodeService {
   /** A single failure may come from a backup that was deleted during the sweep. */
   private static final int FAILURES_FOR_PROBLEM = 3;
 
-  private final BackupServices node;
+  private final NodeCore node;
+  private final BackupFolder folder;
   private final Executor thread;
   private final Backoff backoff;
   private final Worker worker;
@@ -32,9 +35,10 @@ public final class BackupSweeper implements NodeService {
   private int failures;
   private volatile @Nullable String problem;
 
-  public BackupSweeper(BackupServices node) {
+  BackupSweeper(NodeCore node, BackupFolder folder) {
+    this.folder = folder;
     this.node = node;
-    this.worker = node.core().worker();
+    this.worker = node.worker();
     this.thread = node.environment().background().serial("backup-sweeps");
     this.backoff = new Backoff(node.environment().random(), 2_000, 60_000);
   }
@@ -46,21 +50,21 @@ public final class BackupSweeper implements NodeService {
 
   @Override
   public void start() {
-    node.eachSecond(this::look);
+    worker.every(TimeUnit.SECONDS.toNanos(1), this::look);
   }
 
   private void look() {
-    if (node.state().sweepEpoch() == 0 || !isChosen()) {
+    if (node.metadata().backups().sweepEpoch() == 0 || !isChosen()) {
       failures = 0;
       problem = null;
-    } else if (worker.isIdle()) {
-      worker.start(node.core().catchUp().then(this::sweep).orElse(_ -> pause()));
+    } else if (worker.isIdle() && !node.life().isDraining()) {
+      worker.start(node.catchUp().then(this::sweep).orElse(_ -> pause()));
     }
   }
 
   private boolean isChosen() {
-    for (NodeInfo each : node.ring().metadata().nodes()) {
-      if (node.isAlive().test(each.hostId())) {
+    for (NodeInfo each : node.metadata().nodes()) {
+      if (node.isAlive(each.hostId())) {
         return each.hostId().equals(node.hostId());
       }
     }
@@ -68,20 +72,20 @@ public final class BackupSweeper implements NodeService {
   }
 
   private boolean isUploading(UUID host) {
-    RunningBackup running = node.state().running();
+    RunningBackup running = node.metadata().backups().running();
     return running != null && running.awaited().contains(host);
   }
 
   private Procedure sweep() {
-    BackupState state = node.state();
+    BackupState state = node.metadata().backups();
     return steps()
-        .on(thread, () -> new BackupSweep(node.folder(), state).run(this::isUploading))
+        .on(thread, () -> new BackupSweep(folder, state).run(this::isUploading))
         .run(() -> {
           failures = 0;
           problem = null;
           backoff.reset();
         })
-        .then(node.core().offer(new BackupChange.Swept(state.sweepEpoch())))
+        .then(node.offer(new BackupChange.Swept(state.sweepEpoch())))
         .orElse(why -> {
           BackupMember.LOG.warn("cannot delete the objects of old backups: {}", why);
           problem = ++failures >= FAILURES_FOR_PROBLEM ? why : null;

@@ -12,6 +12,9 @@ import io.quorate.metadata.KeptBackup;
 import io.quorate.metadata.schema.InternalTable;
 import io.quorate.node.backup.ArchivedLogs.Part;
 import io.quorate.node.config.NodeSettings;
+import io.quorate.node.core.NodeCore;
+import io.quorate.node.core.Procedure;
+import io.quorate.node.core.Worker;
 import io.quorate.node.state.Alert;
 import io.quorate.node.state.NodeService;
 import io.quorate.node.state.Problem;
@@ -55,9 +58,11 @@ public final class LogArchiver implements NodeService {
   private final Clock clock;
   private final Shard shard;
   private final Executor thread;
-  private final BackupServices node;
+  private final NodeCore node;
 
   private final CommitLogArchive archive;
+  private final Worker worker;
+  private final BackupFolder folder;
   private final ArchivedLogs logs;
   private final NodeSettings settings;
 
@@ -91,20 +96,17 @@ public final class LogArchiver implements NodeService {
   /**
    * @param clockOffsetMicros tells how far this node's clock is ahead of those of the others
    */
-  public LogArchiver(
-      BackupServices node,
-      CommitLogArchive archive,
-      NodeSettings settings,
-      LongSupplier clockOffsetMicros) {
-    this.clockWatch =
-        new ClockWatch(node.environment().clock(), clockOffsetMicros, archive::noteDoubt);
+  LogArchiver(NodeCore node, BackupFolder folder, LongSupplier clockOffsetMicros) {
+    this.archive = node.engine().archive();
+    this.clockWatch = new ClockWatch(node.clock(), clockOffsetMicros, archive::noteDoubt);
     this.node = node;
-    this.clock = node.environment().clock();
+    this.clock = node.clock();
     this.shard = node.shard();
     this.thread = node.environment().background().serial("archive");
-    this.archive = archive;
-    this.logs = new ArchivedLogs(node.folder().exports());
-    this.settings = settings;
+    this.worker = node.worker();
+    this.folder = folder;
+    this.logs = new ArchivedLogs(folder.exports());
+    this.settings = node.settings();
   }
 
   @Override
@@ -162,18 +164,18 @@ public final class LogArchiver implements NodeService {
       clockWatch.look();
     } else {
       isClockWatched = true;
-      node.eachSecond(clockWatch::look);
+      worker.every(TimeUnit.SECONDS.toNanos(1), clockWatch::look);
     }
     isRunning = true;
     long beganNanos = clock.nanos();
-    Consumer<Work> run =
+    Consumer<Procedure.Blocking> run =
         work ->
             thread.execute(() -> {
               attempt(work);
               shard.execute(() -> ended(callers, beganNanos));
             });
     if (!isCaughtUp) {
-      node.catchUp(() -> isCaughtUp = true, why -> {});
+      worker.start(node.catchUp().run(() -> isCaughtUp = true).ifFailed(_ -> {}));
     }
     if (intervalNanos() == 0 && isCaughtUp) {
       run.accept(archive::stop);
@@ -199,11 +201,7 @@ public final class LogArchiver implements NodeService {
     }
   }
 
-  private interface Work {
-    void run() throws IOException;
-  }
-
-  private void attempt(Work work) {
+  private void attempt(Procedure.Blocking work) {
     try {
       work.run();
       if (failure != null) {
@@ -236,7 +234,7 @@ public final class LogArchiver implements NodeService {
       long nextMicros = read.next().wallMicros();
       if (read.gap() != null && nextMicros < read.part().untilMicros()) {
         // After a restart, either epoch may be an old one.
-        long epoch = Math.max(read.part().epoch(), node.ring().metadata().epoch());
+        long epoch = Math.max(read.part().epoch(), node.metadata().epoch());
         logs.stepBack(node.hostId(), epoch, nextMicros);
       } else {
         lastPart = logs.store(node.hostId(), read.part(), lastPart);
@@ -258,13 +256,13 @@ public final class LogArchiver implements NodeService {
    * @throws IOException when the folder does not belong to this cluster
    */
   private boolean isNeeded() throws IOException {
-    BackupState state = node.state();
+    BackupState state = node.metadata().backups();
     boolean hasWhole = state.kept().stream().anyMatch(KeptBackup::isWhole);
     // The first backup claims the folder before it takes snapshots.
-    if (!hasWhole && (state.running() == null || !node.folder().isOwnedBy(state))) {
+    if (!hasWhole && (state.running() == null || !folder.isOwnedBy(state))) {
       return false;
     }
-    node.folder().checkOwner(state);
+    folder.checkOwner(state);
     return true;
   }
 
@@ -275,7 +273,7 @@ public final class LogArchiver implements NodeService {
       return internal == null || internal == InternalTable.BATCH_LOG;
     }
     boolean knowsTables = isCaughtUp;
-    Set<UUID> tables = node.ring().metadata().transactions().tables();
+    Set<UUID> tables = node.metadata().transactions().tables();
     return !(knowsTables && tables.isEmpty()) && restoreNeeds(mutation, tables);
   }
 
