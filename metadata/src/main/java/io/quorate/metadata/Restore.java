@@ -116,7 +116,7 @@ public record Restore(
   /**
    * The files that imports have done without.
    *
-   * @param missingFiles those that were damaged before the backup
+   * @param missingFiles the files that were damaged before the backup
    */
   public record Losses(long damagedFiles, long missingFiles) implements Finding {}
 

@@ -59,6 +59,7 @@ record PlantedMistake(String name, Trial trial, List<Edit> edits) {
             TransactionMistakes.ALL,
             RepairMistakes.ALL,
             BackupMistakes.ALL,
+            RestoreCrashTest.mistakes(),
             RegionMistakes.ALL,
             RareCasesTest.mistakes(),
             OldProposalsTest.mistakes(),

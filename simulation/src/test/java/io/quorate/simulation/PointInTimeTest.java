@@ -144,7 +144,7 @@ class PointInTimeTest {
           i == 0 ? last : first + 1_000L * world.random().nextInt((int) ((last - first) / 1_000));
       RestoreSource source = source(micros, "copy" + i);
       assertThat(source.problems()).isEmpty();
-      restore(source, false);
+      restore(source, true); // without the node that is lost
       assertThat(mistakes("copy" + i, micros)).as("seed %d, %d µs", seed, micros - first).isEmpty();
     }
     assertThat(source(last, "any").notes())
@@ -608,8 +608,8 @@ class PointInTimeTest {
         folder(), instant(micros), new RestoreScope("ks", null, keyspace, null));
   }
 
-  private void restore(RestoreSource source, boolean skipsDamaged) {
-    SimulatedRestore.run(cluster, source, skipsDamaged);
+  private void restore(RestoreSource source, boolean isPartial) {
+    SimulatedRestore.run(cluster, source, isPartial);
   }
 
   /** Compares a restored keyspace with the operations that were surely before or after a time. */

@@ -84,8 +84,8 @@ final class RepairMistakes {
               3,
               List.of(Fault.IMPORTS),
               new Edit(
-                  "node.monitor.NodeParts",
-                  "data.lacking().add(core.hostId(), core.metadata().epoch());",
+                  "node.restore.RestoreParts",
+                  "data.lacking().add(node.hostId(), node.metadata().epoch());",
                   "")),
           mistake(
               "KEEPS_ROWS_THAT_IT_GAVE_UP",

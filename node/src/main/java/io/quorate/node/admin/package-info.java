@@ -38,8 +38,7 @@
  *       the entries of its log.
  *   <li>{@code BackupControlApi}: backups of the cluster.
  *   <li>{@code SnapshotApi}, {@code BackupApi}: snapshots of this node, and its part in a restore
- *       of the cluster. {@code RestoreApi} plans a restore, and {@code SchemaRestoration} changes
- *       the metadata for it.
+ *       of the cluster. {@code RestoreApi}: restores.
  * </ul>
  *
  * <p>Invariants:

@@ -3,6 +3,7 @@ package io.quorate.node.restore;
 import static io.quorate.node.core.Procedure.NOTHING;
 import static io.quorate.node.core.Procedure.fail;
 
+import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.environment.Answer;
 import io.quorate.metadata.ChangeOutcome;
 import io.quorate.metadata.ClusterMetadata;
@@ -20,8 +21,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.SortedSet;
 import java.util.UUID;
-import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -32,6 +31,8 @@ import org.jspecify.annotations.Nullable;
 public final class RestoreControl {
   static final String CANCELLED = "it was cancelled";
 
+  private static final String UNKNOWN =
+      "; 'nodetool restore --status' shows whether the command took effect";
   private static final int MAX_LISTED_NODES = 5;
 
   private final NodeCore node;
@@ -84,21 +85,17 @@ public final class RestoreControl {
   }
 
   private Procedure propose(RestoreChange change) {
-    Function<String, Procedure> unknown =
-        why -> fail(why + "; 'nodetool restore --status' shows whether the command took effect");
-    AtomicReference<Procedure> next = new AtomicReference<>(node.catchUp().orElse(unknown));
-    return node.propose(
-            change,
-            outcome -> {
-              if (outcome instanceof ChangeOutcome.Invalid invalid) {
-                next.set(fail(invalid.message()));
-              } else if (outcome instanceof ChangeOutcome.Conflict) {
-                next.set(fail("a restore has begun or ended meanwhile; try again"));
-              }
-              return NOTHING;
-            })
-        .orElse(unknown)
-        .then(next::get);
+    return Procedure.steps()
+        .<ChangeOutcome, RequestFailure>ask(
+            answer -> node.ring().change(change, node.ringDeadlineNanos(), answer),
+            failure -> failure.message() + UNKNOWN,
+            outcome ->
+                switch (outcome) {
+                  case ChangeOutcome.Invalid invalid -> fail(invalid.message());
+                  case ChangeOutcome.Conflict _ ->
+                      fail("a restore has begun or ended meanwhile; try again");
+                  default -> node.catchUp().orElse(why -> fail(why + UNKNOWN));
+                });
   }
 
   /** Describes the running or the last restore by this node's metadata; null if there was none. */
@@ -130,7 +127,7 @@ public final class RestoreControl {
           "restoring %s from backup %s and the archived logs"
               .formatted(source.time(), source.backup()));
     }
-    int count = restore.nodes().size() + restore.leftOut().size();
+    int count = restore.nodes().size();
     String nodes = count + (count == 1 ? " node" : " nodes");
     if (!restore.plan().tables().isEmpty()) {
       lines.add("verifying the files at " + nodes);

@@ -166,6 +166,7 @@ final class RestoreTurn {
   private Restore.Source resolve(Exports folder) throws IOException {
     RestoreSource.refuseFuture(order.time(), node.clock());
     RestoreSource source = RestoreSource.named(folder, order.backup(), order.time(), order.scope());
+    refuseGaps(source);
     return new Restore.Source(
         source.backup(), String.valueOf(source.time()), source.hasTransactions());
   }
@@ -218,18 +219,25 @@ final class RestoreTurn {
     Restore.Source named = restore.source();
     return imports.read(
         order.directory(),
-        folder -> RestoreSource.named(folder, named.backup(), named.time(), order.scope()),
+        folder -> {
+          RestoreSource source =
+              RestoreSource.named(folder, named.backup(), named.time(), order.scope());
+          refuseGaps(source);
+          return source;
+        },
         source -> {
-          if (restore.step() == Restore.Step.FINISHING
-              || source.problems().isEmpty()
-              || order.isPartial()) {
-            String lack = source.lackingPermission(order.role(), node.metadata());
-            return lack == null ? next.apply(source) : fail(lack);
-          }
-          return fail(
-              String.join("; ", source.problems())
-                  + "; see 'nodetool restore --times', or accept missing writes with --partial");
+          String lack = source.lackingPermission(order.role(), node.metadata());
+          return lack == null ? next.apply(source) : fail(lack);
         });
+  }
+
+  private void refuseGaps(RestoreSource source) throws IOException {
+    boolean needsRows = restore.step() != Restore.Step.FINISHING;
+    if (needsRows && !order.isPartial() && !source.problems().isEmpty()) {
+      throw new IOException(
+          String.join("; ", source.problems())
+              + "; see 'nodetool restore --times', or accept missing writes with --partial");
+    }
   }
 
   // ---- the steps of the driver ----

@@ -1,14 +1,31 @@
 /**
- * Restores of a backup, or of a point in time.
+ * Restores of a backup, or of a point in time. The metadata say what is to be done ({@link
+ * io.quorate.metadata.Restore}), and the classes here do it.
  *
  * <ul>
- *   <li>{@link io.quorate.node.restore.RestoreSource}: the state that a restore brings back.
- *   <li>{@code LogHistory}: the metadata at a time after a backup, and the reasons why its rows
- *       would be incomplete. {@code LogCoverage}: the times that the logs cover.
- *   <li>{@code ImportTargets}: the tables that get the rows. {@code ArchivedWrites}: the rows from
- *       the logs. {@code ArchivedTransactions}: the transactions that are in progress at the
- *       restored time.
+ *   <li>{@code RestoreParts}: builds the parts of this package.
+ *   <li>{@code RestoreControl}: the commands of an operator.
+ *   <li>{@code RestoreMember}: this node's part in the running restore. {@code RestoreTurn} has the
+ *       steps; begin to read there. {@code RestoreLeader}: ends the wait for nodes that are down.
+ *   <li>{@code RestoreSource}: the state that a restore brings back. {@code LogHistory}: the
+ *       metadata at a time after a backup, and the reasons why its rows would be incomplete. {@code
+ *       LogCoverage}: the times that the logs cover.
+ *   <li>{@code SchemaRestoration}: the changes of the schema, the roles and the settings.
+ *   <li>{@code LocalImports}: reads backups, and imports their rows. {@code ImportTargets}: the
+ *       tables that get the rows. {@code ArchivedWrites}: the rows from the logs. {@code
+ *       ArchivedTransactions}: the transactions that are in progress at the restored time.
  * </ul>
+ *
+ * <p>Invariants:
+ *
+ * <ul>
+ *   <li>No table is truncated before all nodes have verified their files, or after one has begun to
+ *       import.
+ *   <li>A node changes the metadata for a restore only in its turn.
+ * </ul>
+ *
+ * <p>Threads: decisions are made on the first shard. Manifests and logs are read on a thread of
+ * their own.
  */
 @NullMarked
 package io.quorate.node.restore;

@@ -16,7 +16,7 @@
  *   <li>{@code CassandraCommands}: answers to commands of Cassandra that Quorate does not have.
  *   <li>{@code BackupLease}: keeps a backup from being deleted while a command reads it.
  *   <li>{@code BackupCommand}, {@code RestoreCommand}, {@code ClusterRestore}: backup and restore
- *       of the whole cluster.
+ *       of the whole cluster. {@code RestoreByRequests}: a restore before an upgrade is finalized.
  *   <li>{@code TaskWatch}, {@code TransitionWatch}: wait for tasks and for changes of ownership.
  *   <li>{@code Reports}, {@code MetadataReports}, {@code OwnershipReports}, {@code ServiceReports},
  *       {@code SnapshotReports}, {@code TransactionReport}: format answers as text of at most 80
