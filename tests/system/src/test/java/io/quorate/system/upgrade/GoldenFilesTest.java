@@ -92,6 +92,12 @@ class GoldenFilesTest {
       }
       assertThat(cluster.shell("UPDATE shop.locks SET version = 3 WHERE k = 6 IF version = 2"))
           .contains("true");
+      // Before the upgrade is finalized, nodetool drives a restore, as that of 0.1.0 does.
+      cluster.tool(0, "backup", "unfinalized", "shop.locks");
+      assertThat(cluster.tool(0, "restore", "unfinalized", "--replace")).contains(": 1 table");
+      assertThat(cluster.tool(1, "restore", "--status")).contains("no restore was begun");
+      assertThat(cluster.shell("UPDATE shop.locks SET version = 4 WHERE k = 6 IF version = 3"))
+          .contains("true");
       cluster.tool(0, "upgrade", "finalize");
     } finally {
       subnet.release();
