@@ -150,7 +150,7 @@ class OldProposalsTest {
             trial(OldProposalsTest::anAcknowledgedUpdateIsAppliedHoweverLate)
                 .withLimits(List.of(new Edit(CLOSING, REPORT, "false ?"))),
             new Edit(
-                "coordinator.paxos.Acceptor", "isOwnOpen(register, partition, chosen)", "false")));
+                "coordinator.paxos.Acceptor", "|| isOwnOpen(register, partition, chosen)", "|| !ON && isOwnOpen(register, partition, chosen)")));
   }
 
   private static Trial trial(Consumer<OldProposalsTest> test) {
