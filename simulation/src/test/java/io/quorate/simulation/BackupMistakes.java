@@ -33,7 +33,8 @@ final class BackupMistakes {
                   "id -> false")),
           new PlantedMistake(
               "backups.TRUSTS_A_WRONG_CLOCK",
-              Trial.of(98, 10, 60, Scenario.TRANSACTIONS::recipe, "wrong time"),
+              Trial.ofTest(
+                  () -> new PointInTimeTest().aWrongClockGivesTheRightRowsOrAnError(3, 55, 4)),
               new Edit("node.backup.LogArchiver", "logs.store(node.hostId(), doubt);", "")));
 
   private BackupMistakes() {}

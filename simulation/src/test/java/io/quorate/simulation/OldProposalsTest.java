@@ -150,17 +150,12 @@ class OldProposalsTest {
             trial(OldProposalsTest::anAcknowledgedUpdateIsAppliedHoweverLate)
                 .withLimits(List.of(new Edit(CLOSING, REPORT, "false ?"))),
             new Edit(
-                "coordinator.paxos.Acceptor", "|| isOwnOpen(register, partition, chosen)", "|| !ON && isOwnOpen(register, partition, chosen)")));
+                "coordinator.paxos.Acceptor",
+                "|| isOwnOpen(register, partition, chosen)",
+                "|| !ON && isOwnOpen(register, partition, chosen)")));
   }
 
   private static Trial trial(Consumer<OldProposalsTest> test) {
-    return Trial.of(() -> {
-      try {
-        test.accept(new OldProposalsTest());
-        return List.of();
-      } catch (AssertionError e) {
-        return List.of(e.toString());
-      }
-    });
+    return Trial.ofTest(() -> test.accept(new OldProposalsTest()));
   }
 }

@@ -6,6 +6,7 @@ import java.util.function.LongFunction;
 import java.util.function.Supplier;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.function.Executable;
 
 /**
  * A mistake in the source of the server, and a trial that must detect it.
@@ -30,6 +31,20 @@ record PlantedMistake(String name, Trial trial, List<Edit> edits) {
     /** A fixed story, which returns its violations. */
     static Trial of(Supplier<List<String>> story) {
       return new Trial(List.of(0L), seed -> story.get(), "", List.of());
+    }
+
+    /** A test, which must fail. */
+    static Trial ofTest(Executable test) {
+      return of(() -> {
+        try {
+          test.execute();
+          return List.of();
+        } catch (AssertionError e) {
+          return List.of(e.toString());
+        } catch (Throwable e) {
+          throw new IllegalStateException("the test fails for another reason", e);
+        }
+      });
     }
 
     static Trial of(

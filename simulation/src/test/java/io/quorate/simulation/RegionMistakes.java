@@ -89,15 +89,6 @@ final class RegionMistakes {
   private RegionMistakes() {}
 
   private static PlantedMistake mistake(String name, Runnable test, Edit... edits) {
-    Trial trial =
-        Trial.of(() -> {
-          try {
-            test.run();
-            return List.of();
-          } catch (AssertionError e) {
-            return List.of(e.toString());
-          }
-        });
-    return new PlantedMistake("regions." + name, trial, edits);
+    return new PlantedMistake("regions." + name, Trial.ofTest(test::run), edits);
   }
 }
