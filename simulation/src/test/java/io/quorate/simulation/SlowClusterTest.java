@@ -58,7 +58,8 @@ class SlowClusterTest {
             2,
             1,
             cluster -> {
-              cluster.stretchTimeLimits(30);
+              // With syncs of 2 s, the first transaction of a table takes 12 to 38 s.
+              cluster.stretchTimeLimits(60);
               cluster.setBackups(SimulatedBackups.config(0));
               cluster.setRepairInterval(TimeUnit.MINUTES.toMillis(2));
               cluster.beforeStart(host -> {
