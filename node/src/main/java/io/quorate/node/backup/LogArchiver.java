@@ -164,7 +164,7 @@ public final class LogArchiver implements NodeService {
       clockWatch.look();
     } else {
       isClockWatched = true;
-      worker.every(TimeUnit.SECONDS.toNanos(1), clockWatch::look);
+      worker.every(TimeUnit.SECONDS.toNanos(1), this::watchClock);
     }
     isRunning = true;
     long beganNanos = clock.nanos();
@@ -187,6 +187,13 @@ public final class LogArchiver implements NodeService {
                   run.accept(() -> {
                     throw refusal;
                   })));
+    }
+  }
+
+  /** A drained node has closed its log, and hears no other clock. */
+  private void watchClock() {
+    if (!node.life().isDraining()) {
+      clockWatch.look();
     }
   }
 
