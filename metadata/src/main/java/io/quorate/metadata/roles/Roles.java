@@ -80,6 +80,23 @@ public final class Roles {
     return accesses.computeIfAbsent(role.name(), name -> new Access(role, held(role)));
   }
 
+  /**
+   * Returns why a role must not do something; null if it may.
+   *
+   * @param name empty if the node needs no login
+   */
+  public @Nullable String lack(String name, Permission permission, Resource resource) {
+    if (name.isEmpty()) {
+      return null;
+    }
+    Role role = named(name);
+    if (role == null) {
+      return "role " + name + " was dropped";
+    }
+    Access access = access(role);
+    return access.has(permission, resource) ? null : access.lacks(permission, resource);
+  }
+
   /** Returns a role, and all roles that it inherits from, by name. */
   public SortedMap<String, Role> held(Role role) {
     SortedMap<String, Role> held = new TreeMap<>();

@@ -69,7 +69,7 @@ final class RestoreApi {
     server.get(
         "/v1/restore/status",
         (request, reply) -> {
-          RestoreStatus status = restores.status();
+          RestoreStatus status = restores.status(request.role());
           reply.accept(
               status == null ? Reply.error(404, "no restore was begun") : Reply.json(status));
         });

@@ -1,7 +1,5 @@
 package io.quorate.node.restore;
 
-import static io.quorate.node.core.Procedure.steps;
-
 import io.quorate.environment.Answer;
 import io.quorate.environment.FileFailure;
 import io.quorate.environment.ObjectStore;
@@ -9,7 +7,6 @@ import io.quorate.metadata.ClusterMetadata;
 import io.quorate.node.backup.BackupFolder;
 import io.quorate.node.config.BackupConfig;
 import io.quorate.node.core.NodeCore;
-import io.quorate.node.core.Procedure;
 import io.quorate.sstable.row.TokenRange;
 import io.quorate.sstable.snapshot.Exports;
 import io.quorate.sstable.snapshot.SnapshotImport;
@@ -22,7 +19,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.Executor;
-import java.util.function.Function;
 
 /**
  * Reads backups, and imports their rows into this node. Restores and {@code nodetool import} share
@@ -87,22 +83,17 @@ public final class LocalImports {
         given + " is not below " + root + ", this node's backup_directory (see quorate.yaml)");
   }
 
-  /** Reads from a directory in the background, and goes on with the result. */
-  <T> Procedure read(String directory, Reading<T> reading, Function<T, Procedure> next) {
-    return steps()
-        .<T, String>ask(
-            answer ->
-                reader.execute(() -> {
-                  try {
-                    answer.succeeded(reading.from(folder(directory)));
-                  } catch (IOException e) {
-                    answer.failed(FileFailure.describe(e));
-                  } catch (IllegalArgumentException refused) {
-                    answer.failed(String.valueOf(refused.getMessage()));
-                  }
-                }),
-            why -> why,
-            next);
+  /** Reads from a directory in the background. */
+  <T> void read(String directory, Reading<T> reading, Answer<T, String> answer) {
+    reader.execute(() -> {
+      try {
+        answer.succeeded(reading.from(folder(directory)));
+      } catch (IOException e) {
+        answer.failed(FileFailure.describe(e));
+      } catch (IllegalArgumentException refused) {
+        answer.failed(String.valueOf(refused.getMessage()));
+      }
+    });
   }
 
   /** Returns whether an export is that of this node, and has all tokens that it owns now. */

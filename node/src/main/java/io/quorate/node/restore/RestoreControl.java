@@ -11,6 +11,8 @@ import io.quorate.metadata.MetadataChange.RestoreChange;
 import io.quorate.metadata.Restore;
 import io.quorate.metadata.Restore.Step;
 import io.quorate.metadata.RestoreOrder;
+import io.quorate.metadata.roles.Permission;
+import io.quorate.metadata.roles.Resource;
 import io.quorate.node.api.RestoreAnswers.RestoreStatus;
 import io.quorate.node.api.RestoreAnswers.Restored;
 import io.quorate.node.core.NodeCore;
@@ -79,7 +81,7 @@ public final class RestoreControl {
         node.catchUp()
             .orElse(why -> fail("the metadata ring does not answer: " + why))
             .then(command)
-            .run(() -> answer.succeeded(Objects.requireNonNull(status())))
+            .run(() -> answer.succeeded(Objects.requireNonNull(status(true))))
             .ifFailed(answer::failed);
     node.shard().execute(() -> steps.start(node.shard()));
   }
@@ -98,8 +100,18 @@ public final class RestoreControl {
                 });
   }
 
-  /** Describes the running or the last restore by this node's metadata; null if there was none. */
-  public @Nullable RestoreStatus status() {
+  /**
+   * Describes the running or the last restore by this node's metadata; null if there was none. The
+   * notes name roles and their permissions. So only a role that may restore gets them.
+   *
+   * @param role empty if the node needs no login
+   */
+  public @Nullable RestoreStatus status(String role) {
+    return status(
+        node.metadata().roles().lack(role, Permission.MODIFY, Resource.ALL_NODES) == null);
+  }
+
+  private @Nullable RestoreStatus status(boolean withNotes) {
     ClusterMetadata metadata = node.metadata();
     Restore restore = metadata.restore();
     if (restore == null) {
@@ -116,7 +128,7 @@ public final class RestoreControl {
         work == null ? 0 : work.doneBytes(),
         work == null ? 0 : work.totalBytes(),
         failure,
-        restore.isRunning() || failure != null ? null : result(metadata, restore));
+        restore.isRunning() || failure != null ? null : result(metadata, restore, withNotes));
   }
 
   private List<String> progress(ClusterMetadata metadata, Restore restore) {
@@ -164,7 +176,7 @@ public final class RestoreControl {
     };
   }
 
-  private static Restored result(ClusterMetadata metadata, Restore restore) {
+  private static Restored result(ClusterMetadata metadata, Restore restore, boolean withNotes) {
     Restore.Source source = restore.source();
     return new Restored(
         source.backup(),
@@ -174,7 +186,7 @@ public final class RestoreControl {
         List.copyOf(restore.plan().tables()),
         restore.losses().damagedFiles(),
         restore.losses().missingFiles(),
-        restore.notes(),
+        withNotes ? restore.notes() : List.of(),
         restore.leftOut().stream().map(metadata::addressOf).toList());
   }
 }

@@ -11,11 +11,8 @@ import io.quorate.metadata.Restore;
 import io.quorate.metadata.RestoreOrder;
 import io.quorate.metadata.RestoreOrder.PresentRows;
 import io.quorate.metadata.RestoreScope;
-import io.quorate.metadata.roles.Access;
 import io.quorate.metadata.roles.Permission;
 import io.quorate.metadata.roles.Resource;
-import io.quorate.metadata.roles.Role;
-import io.quorate.metadata.roles.Roles;
 import io.quorate.node.api.RestoreAnswers.RestorePlan;
 import io.quorate.node.api.SnapshotAnswers.BackupManifest;
 import io.quorate.node.api.SnapshotAnswers.BackupNode;
@@ -67,7 +64,7 @@ final class RestoreTurn {
   private final RestoreOrder order;
   private final Backoff backoff;
 
-  // The contents of the report.
+  // The contents of the report. The background work of the step adds to them too.
   private Restore.@Nullable Finding finding;
   private final List<String> notes = new ArrayList<>();
 
@@ -100,11 +97,11 @@ final class RestoreTurn {
   private Procedure step() {
     return switch (restore.step()) {
       case ARCHIVING -> steps().await(archiver::uploadNow);
-      case RESOLVING -> imports.read(order.directory(), this::resolve, this::found);
-      case SEARCHING ->
-          archiveLaterWrites().then(imports.read(order.directory(), this::search, this::found));
-      case CREATING -> withSource(source -> plan(source).then(changeSchema(source, Stage.CREATE)));
-      case VERIFYING -> checkExports().then(withSource(this::verify));
+      case RESOLVING -> read(this::resolve, this::found);
+      case SEARCHING -> archiveLaterWrites().then(read(this::search, this::found));
+      case CREATING -> withSource(this::create);
+      case VERIFYING ->
+          read(this::lackingExports, this::acceptIfPartial).then(withSource(this::verify));
       case ALTERING -> withSource(source -> changeSchema(source, Stage.ALTER));
       case IMPORTING -> withSource(this::importRows);
       case FINISHING -> withSource(source -> changeSchema(source, Stage.FINISH));
@@ -139,6 +136,16 @@ final class RestoreTurn {
     return node.proposeWhile(this::isWanted, result);
   }
 
+  /**
+   * Works with the directory of the backup in the background, and goes on with the result. All work
+   * on the contents of a backup belongs there: it may be long, and it may refuse them.
+   */
+  private <T> Procedure read(LocalImports.Reading<T> reading, Function<T, Procedure> next) {
+    return steps()
+        .<T, String>ask(
+            answer -> imports.read(order.directory(), reading, answer), why -> why, next);
+  }
+
   private Procedure found(Restore.Finding result) {
     finding = result;
     return NOTHING;
@@ -146,18 +153,8 @@ final class RestoreTurn {
 
   /** The role must still have the permission with which it has begun the restore. */
   private Procedure checkRole() {
-    if (order.role().isEmpty()) {
-      return NOTHING;
-    }
-    Roles roles = node.metadata().roles();
-    Role role = roles.named(order.role());
-    if (role == null) {
-      return fail("role " + order.role() + " was dropped");
-    }
-    Access access = roles.access(role);
-    return access.has(Permission.MODIFY, Resource.ALL_NODES)
-        ? NOTHING
-        : fail(access.lacks(Permission.MODIFY, Resource.ALL_NODES));
+    String lack = node.metadata().roles().lack(order.role(), Permission.MODIFY, Resource.ALL_NODES);
+    return lack == null ? NOTHING : fail(lack);
   }
 
   // ---- the source ----
@@ -217,18 +214,18 @@ final class RestoreTurn {
   /** Reads the restored state, and goes on if it is complete and the role may restore it. */
   private Procedure withSource(Function<RestoreSource, Procedure> next) {
     Restore.Source named = restore.source();
-    return imports.read(
-        order.directory(),
+    return read(
         folder -> {
           RestoreSource source =
               RestoreSource.named(folder, named.backup(), named.time(), order.scope());
           refuseGaps(source);
+          String lack = source.lackingPermission(order.role(), node.metadata());
+          if (lack != null) {
+            throw new IOException(lack);
+          }
           return source;
         },
-        source -> {
-          String lack = source.lackingPermission(order.role(), node.metadata());
-          return lack == null ? next.apply(source) : fail(lack);
-        });
+        next);
   }
 
   private void refuseGaps(RestoreSource source) throws IOException {
@@ -242,11 +239,15 @@ final class RestoreTurn {
 
   // ---- the steps of the driver ----
 
-  private Procedure plan(RestoreSource source) {
+  private Procedure create(RestoreSource source) {
+    return read(_ -> plan(source), this::found).then(() -> changeSchema(source, Stage.CREATE));
+  }
+
+  private Restore.Plan plan(RestoreSource source) throws IOException {
     RestoreScope scope = order.scope();
     if (source.keyspaces().isEmpty() && scope.keyspace() != null) {
       String wanted = scope.keyspace() + (scope.table() == null ? "" : "." + scope.table());
-      return fail(
+      throw new IOException(
           source.time() == null
               ? "backup " + source.backup() + " does not contain " + wanted
               : wanted + " did not exist at " + source.time());
@@ -260,12 +261,11 @@ final class RestoreTurn {
     if (source.hasTransactions() && (order.isPartial() || restore.found().isPartial())) {
       notes.add("a partial backup or restore may have only a part of a transaction");
     }
-    return found(
-        new Restore.Plan(
-            new TreeSet<>(
-                source.tables().stream().map(each -> each.keyspace() + "." + each.name()).toList()),
-            order.roles().holds(plan.restoresRoles()),
-            order.settings().holds(plan.restoresSettings())));
+    return new Restore.Plan(
+        new TreeSet<>(
+            source.tables().stream().map(each -> each.keyspace() + "." + each.name()).toList()),
+        order.roles().holds(plan.restoresRoles()),
+        order.settings().holds(plan.restoresSettings()));
   }
 
   private Procedure changeSchema(RestoreSource source, Stage stage) {
@@ -280,28 +280,31 @@ final class RestoreTurn {
     return changeSchema(() -> new SchemaRestoration(node, source, stage, options), 0);
   }
 
-  /** Makes the changes of a stage. Plans them again if somebody else has changed the schema. */
+  /**
+   * Makes the changes of a stage. Plans them again if somebody else has changed the schema, or if a
+   * proposal has failed. The ring may refuse a change for ever, for example for its size.
+   */
   private Procedure changeSchema(Supplier<SchemaRestoration> planner, int stalls) {
     if (stalls == MAX_STALLS) {
       return fail("other statements keep changing the schema; run the command again later");
     }
-    return imports.read(
-        order.directory(),
-        _ -> planner.get(), // in the background: a plan for many tables takes long
+    return read(
+        _ -> planner.get(),
         changes ->
             changes
                 .make(
                     (change, said) ->
                         new RestoreChange.Apply(restore.turn(), node.hostId(), change, said),
                     () -> true)
-                .orElse(why -> changes.isUnanswered() ? NOTHING : fail(why))
+                .orElse(
+                    why -> changes.isUnanswered() && stalls + 1 < MAX_STALLS ? NOTHING : fail(why))
                 .then(() -> {
                   if (changes.left() == 0) {
                     notes.addAll(changes.exposures());
                     notes.addAll(changes.differences());
                     return NOTHING;
                   }
-                  int next = changes.isStalled() ? stalls + 1 : stalls;
+                  int next = changes.made().isEmpty() ? stalls + 1 : stalls;
                   return steps()
                       .sleep(backoff.nextNanos())
                       .then(catchUp())
@@ -312,30 +315,27 @@ final class RestoreTurn {
   // ---- the steps of each node ----
 
   /**
-   * Checks that this node can read the exports that it needs. If it owns no more rows than at the
-   * time of the backup, it needs only its own export. Otherwise it needs all of them. An export
-   * that no node finds is always missed.
+   * Describes the exports that this node needs, and cannot read. Blocks. If it owns no more rows
+   * than at the time of the backup, it needs only its own export. Otherwise it needs all of them.
+   * An export that no node finds is always missed.
    */
-  private Procedure checkExports() {
-    return imports.read(
-        order.directory(),
-        folder -> folder.named(restore.source().backup()),
-        exports -> {
-          boolean needsAll = exports.stream().noneMatch(imports::hasOwnedTokens);
-          Set<UUID> present = needsAll ? hostsOf(exports) : restore.found().exports();
-          List<String> lacking =
-              restore.found().expected().entrySet().stream()
-                  .filter(each -> !present.contains(each.getKey()))
-                  .map(each -> "cannot find the export of " + each.getValue())
-                  .toList();
-          if (!lacking.isEmpty() && !order.isPartial()) {
-            return fail(
-                String.join("; ", lacking)
-                    + "; copy it there, or use --partial to go on without it");
-          }
-          lacking.forEach(lack -> notes.add(node.self().internode() + " " + lack));
-          return NOTHING;
-        });
+  private List<String> lackingExports(Exports folder) throws IOException {
+    List<SnapshotManifest> exports = folder.named(restore.source().backup());
+    boolean needsAll = exports.stream().noneMatch(imports::hasOwnedTokens);
+    Set<UUID> present = needsAll ? hostsOf(exports) : restore.found().exports();
+    return restore.found().expected().entrySet().stream()
+        .filter(each -> !present.contains(each.getKey()))
+        .map(each -> "cannot find the export of " + each.getValue())
+        .toList();
+  }
+
+  private Procedure acceptIfPartial(List<String> lacking) {
+    if (!lacking.isEmpty() && !order.isPartial()) {
+      return fail(
+          String.join("; ", lacking) + "; copy it there, or use --partial to go on without it");
+    }
+    lacking.forEach(lack -> notes.add(node.self().internode() + " " + lack));
+    return NOTHING;
   }
 
   private Procedure verify(RestoreSource source) {
@@ -364,8 +364,7 @@ final class RestoreTurn {
       boolean merges,
       boolean onlyVerify,
       Function<SnapshotImport.Imported, Procedure> next) {
-    return imports.read(
-        order.directory(),
+    return read(
         _ ->
             new ImportTargets(node, source, merges, restore.emptied())
                 .request(onlyVerify, order.isPartial()),

@@ -10,7 +10,6 @@ import io.quorate.metadata.RestoreScope;
 import io.quorate.metadata.restore.RoleRestore;
 import io.quorate.metadata.restore.SchemaRestore;
 import io.quorate.metadata.restore.SchemaRestore.Step;
-import io.quorate.metadata.roles.Access;
 import io.quorate.metadata.roles.Permission;
 import io.quorate.metadata.roles.Resource;
 import io.quorate.metadata.roles.Role;
@@ -249,16 +248,10 @@ public final class SchemaRestoration {
   private @Nullable String lackingPermission(MetadataChange change, ClusterMetadata metadata) {
     // Settings need the permission to order a restore. Roles end in a conflict if the roles have
     // changed since the plan.
-    if (role.isEmpty()
-        || change instanceof MetadataChange.ChangeSetting
+    if (change instanceof MetadataChange.ChangeSetting
         || change instanceof MetadataChange.ChangeRoles) {
       return null;
     }
-    Role known = metadata.roles().named(role);
-    if (known == null) {
-      return "role " + role + " was dropped";
-    }
-    Access access = metadata.roles().access(known);
     Permission permission =
         switch (change) {
           case MetadataChange.AlterTable _, MetadataChange.AlterType _ -> Permission.ALTER;
@@ -276,7 +269,7 @@ public final class SchemaRestoration {
           }
           default -> Resource.allTables(change.keyspaceName());
         };
-    return access.has(permission, resource) ? null : access.lacks(permission, resource);
+    return metadata.roles().lack(role, permission, resource);
   }
 
   /** Returns the number of changes that were not made. */
@@ -306,10 +299,5 @@ public final class SchemaRestoration {
   /** Returns whether the outcome of the last change is unknown. */
   public boolean isUnanswered() {
     return isUnanswered;
-  }
-
-  /** Returns whether the plan was outdated at its first change. */
-  boolean isStalled() {
-    return made.isEmpty() && !isUnanswered;
   }
 }

@@ -197,6 +197,7 @@ final class RestoreCommand implements Callable<Integer> {
             + " is running: "
             + ClusterRestore.line(status)
             + "\n"
+            + Reports.lines("not done: ", status.awaited())
             + Reports.lines("", status.progress());
   }
 

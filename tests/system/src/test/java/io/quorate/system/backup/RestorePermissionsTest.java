@@ -78,6 +78,14 @@ class RestorePermissionsTest {
       assertThat(node.tool(0, with(asAdmin, "--roles"))).contains("role admin stays as it is");
       assertThat(admin.execute("LIST SELECT ON ks.u OF anna").rows()).hasSize(1);
       node.tool(0, "-u", "admin", "-pw", "the new secret", "status");
+
+      // A role that only watches the nodes learns nothing about other roles.
+      admin.execute("GRANT SELECT ON ALL NODES TO anna");
+      String[] asAnna = {"-u", "anna", "-pw", "the secret of anna", "restore"};
+      assertThat(node.tool(0, with(asAnna, "--status"))).contains("one").doesNotContain("role ");
+      assertThat(node.tool(1, with(asAnna, "--cancel"))).contains("no MODIFY permission");
+      assertThat(node.tool(0, with(Arrays.copyOf(restore, 5), "--status")))
+          .contains("role admin stays as it is");
     }
   }
 
