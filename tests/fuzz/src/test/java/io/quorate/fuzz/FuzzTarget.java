@@ -14,7 +14,7 @@ import io.quorate.protocol.types.ValueFormat;
 import io.quorate.raft.MalformedRaftMessage;
 import io.quorate.raft.RaftFuzzing;
 import io.quorate.tools.cli.CommandFailed;
-import io.quorate.tools.shell.CsvFuzzing;
+import io.quorate.tools.copy.CsvFuzzing;
 import java.io.IOException;
 import java.util.List;
 import java.util.Locale;

@@ -16,6 +16,7 @@ import io.quorate.node.config.ConfigFile;
 import io.quorate.node.config.Machine;
 import io.quorate.node.config.NodeConfig;
 import io.quorate.node.core.NodeCore;
+import io.quorate.node.monitor.NodeParts;
 import io.quorate.node.state.Lifecycle;
 import io.quorate.node.state.NodeState;
 import io.quorate.protocol.ConsistencyLevel;
@@ -141,6 +142,10 @@ final class FuzzedNodes {
     // Even a few rows are streamed as files.
     node.running().engine().transfers().configure(new TransferSizes(0, 64 << 10, 100, 2 << 10));
     await(() -> node.state() == NodeState.NORMAL && !first().metadata().isChanging());
+  }
+
+  NodeParts firstParts() {
+    return nodes.get(0).running().parts();
   }
 
   NodeCore first() {

@@ -62,7 +62,7 @@ final class Specimens {
     nodes.start(1);
     PeerFuzzing.OPERATIONS.forEach(operation -> operation.accept(nodes)); // the replicas differ now
     nodes.world.runFor(TimeUnit.SECONDS.toNanos(15));
-    ObjectStore store = nodes.first().backupStore();
+    ObjectStore store = nodes.firstParts().backup().store();
     for (ObjectStore.Entry object : store.list("")) {
       files.put(object.key(), store.get(object.key()));
     }
@@ -76,7 +76,7 @@ final class Specimens {
 
   private void backUp() {
     BackupOrder order = new BackupOrder(FileFuzzing.BACKUP, "", "", false, false);
-    nodes.onFirst(() -> nodes.first().backups().begin(order, new RecordedAnswer<>()));
+    nodes.onFirst(() -> nodes.firstParts().backup().control().begin(order, new RecordedAnswer<>()));
     nodes.await(() -> nodes.first().metadata().backups().newestWhole() != null);
   }
 

@@ -1,4 +1,4 @@
-package io.quorate.tools.shell;
+package io.quorate.tools.copy;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -6,11 +6,6 @@ import io.quorate.fuzz.Inputs;
 import io.quorate.fuzz.Refused;
 import io.quorate.fuzz.ValueFuzzing;
 import io.quorate.protocol.types.CqlType;
-import io.quorate.tools.copy.CopyCommand;
-import io.quorate.tools.copy.CsvFormat;
-import io.quorate.tools.copy.CsvReader;
-import io.quorate.tools.copy.CsvRecord;
-import io.quorate.tools.copy.CsvValues;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
