@@ -13,7 +13,6 @@ public interface RestoreAnswers {
    * @param problems the reasons why it would be incomplete
    * @param restoresRoles true for a new cluster, which gets the roles without being told
    * @param restoresSettings the same for the settings
-   * @param hasTransactions true if the tables are known to have been in transactions
    */
   record RestorePlan(
       String backup,
@@ -23,8 +22,7 @@ public interface RestoreAnswers {
       List<String> problems,
       List<String> notes,
       boolean restoresRoles,
-      boolean restoresSettings,
-      @Nullable Boolean hasTransactions) {}
+      boolean restoresSettings) {}
 
   /**
    * {@code GET /v1/restore/status}: the running restore, or the last one.

@@ -379,8 +379,7 @@ public final class RestoreSource {
         notes(),
         // A new cluster has at most its first superuser.
         isOtherCluster && cluster.roles().all().size() <= 1,
-        isOtherCluster && cluster.settings().values().isEmpty(),
-        hasTransactions());
+        isOtherCluster && cluster.settings().values().isEmpty());
   }
 
   /** Returns the reasons why the restored state would be incomplete. */

@@ -15,14 +15,10 @@ import io.quorate.node.api.SnapshotAnswers.FoundBackup;
 import io.quorate.node.api.SnapshotAnswers.SchemaProgress;
 import io.quorate.node.api.TaskAnswers.StartedTasks;
 import io.quorate.node.api.TaskAnswers.Task;
-import io.quorate.node.restore.RestoreSource;
 import io.quorate.sstable.snapshot.SnapshotImport.Imported;
 import io.quorate.tools.cli.AdminClient;
 import io.quorate.tools.cli.CommandFailed;
 import java.io.PrintWriter;
-import java.time.Duration;
-import java.time.Instant;
-import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -38,11 +34,13 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Drives a restore by requests to each node, as release 0.1.0 does. It is for clusters that lack
- * the feature {@code restores}; all others use {@link ClusterRestore}. It also lists the times that
- * can be restored. The admin port must be the same on all nodes.
+ * the feature {@code restores}, and so have no transactions either. All others use {@link
+ * ClusterRestore}. It also lists the times that can be restored. The admin port must be the same on
+ * all nodes.
  */
 final class RestoreByRequests {
   private static final int ATTEMPTS = 10;
+  private static final String IMPORT = "/v1/snapshots/import";
 
   private final AdminClient asked;
   private final boolean partial;
@@ -114,23 +112,23 @@ final class RestoreByRequests {
 
   // ---- requests to all nodes ----
 
-  /** The results of the nodes at which a task is done, and the failures of the others. */
-  private record Outcome<T>(List<T> results, List<String> failures) {
-    long sum(ToLongFunction<T> amount) {
+  /** The results of the nodes at which an import is done, and the failures of the others. */
+  private record Outcome(List<Imported> results, List<String> failures) {
+    long sum(ToLongFunction<Imported> amount) {
       return results.stream().mapToLong(amount).sum();
     }
   }
 
-  /** Starts a task at all nodes, and waits until all have ended. */
-  private <T> Outcome<T> everywhere(String path, Map<String, String> parameters, Class<T> type) {
+  /** Starts an import at all nodes, and waits until all have ended. */
+  private Outcome importEverywhere(Map<String, String> parameters) {
     Map<String, String> asTask = new LinkedHashMap<>(parameters);
     asTask.put("wait", "false");
-    Outcome<T> outcome = new Outcome<>(new ArrayList<>(), new ArrayList<>());
+    Outcome outcome = new Outcome(new ArrayList<>(), new ArrayList<>());
     List<Member> begun = new ArrayList<>();
     List<Supplier<Task>> tasks = new ArrayList<>();
     for (Member member : members) {
       try {
-        long id = member.admin().post(path, asTask, StartedTasks.class).tasks().getFirst();
+        long id = member.admin().post(IMPORT, asTask, StartedTasks.class).tasks().getFirst();
         begun.add(member);
         tasks.add(TaskWatch.task(member.admin(), id));
       } catch (CommandFailed refused) {
@@ -141,7 +139,7 @@ final class RestoreByRequests {
     for (int i = 0; i < ended.size(); i++) {
       Task task = ended.get(i);
       if (task.isDone()) {
-        outcome.results().add(TaskWatch.result(task, type));
+        outcome.results().add(TaskWatch.result(task, Imported.class));
       } else {
         outcome.failures().add(begun.get(i).address() + ": " + task.outcome());
       }
@@ -149,13 +147,9 @@ final class RestoreByRequests {
     return outcome;
   }
 
-  private String count() {
-    return members.size() + (members.size() == 1 ? " node" : " nodes");
-  }
-
-  /** Returns the latest epoch of the metadata, even if the contacted node has an older one. */
-  private long epoch() {
-    return asked.get("/v1/epoch", Epochs.class).epoch();
+  /** Returns the latest epochs of the metadata, even if the contacted node has older ones. */
+  private Epochs epochs() {
+    return asked.get("/v1/epoch", Epochs.class);
   }
 
   // ---- restore ----
@@ -200,28 +194,7 @@ final class RestoreByRequests {
     report("restoring " + plan.time() + " from backup " + plan.backup() + " and the archived logs");
     parameters.put("name", plan.backup());
     parameters.put("to", String.valueOf(plan.time()));
-    return Boolean.TRUE.equals(plan.hasTransactions()) ? planWithLaterLogs(plan, parameters) : plan;
-  }
-
-  /**
-   * Each node decides which transactions it restores, from the logs around the restored time. So
-   * these logs must be complete before the first node reads them, even that of a slow clock.
-   */
-  private RestorePlan planWithLaterLogs(RestorePlan plan, Map<String, String> parameters) {
-    Instant time = Instant.parse(String.valueOf(plan.time()));
-    Duration span = Duration.of(2 * RestoreSource.SKEW_MICROS, ChronoUnit.MICROS);
-    Duration left = Duration.between(Instant.now(), time.plus(span));
-    if (!left.isPositive()) {
-      return plan;
-    }
-    try {
-      Thread.sleep(Math.min(left.toMillis(), span.toMillis()));
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new CommandFailed("interrupted; nothing was restored");
-    }
-    uploadLogs();
-    return asked.get("/v1/restore", parameters, RestorePlan.class);
+    return plan;
   }
 
   /** Restores. Each node imports the rows that it owns now, which may be others than back then. */
@@ -251,7 +224,7 @@ final class RestoreByRequests {
               ? "backup " + name + " does not contain " + wanted
               : wanted + " did not exist at " + plan.time());
     }
-    Epochs before = asked.get("/v1/epoch", Epochs.class);
+    Epochs before = epochs();
     if (before.ownershipIsChanging()) {
       throw new CommandFailed(
           "nothing was restored: the owners of rows are changing; wait until 'nodetool cluster"
@@ -260,14 +233,6 @@ final class RestoreByRequests {
 
     Set<String> notes = new LinkedHashSet<>(plan.notes());
     plan.problems().forEach(problem -> notes.add("incomplete: " + problem));
-    if (Boolean.TRUE.equals(plan.hasTransactions())) {
-      if (options.merges()) {
-        notes.add("--merge keeps later values, which may replace a part of a transaction");
-      }
-      if (partial || (backup.manifest() != null && backup.manifest().partial())) {
-        notes.add("a partial backup or restore may have only a part of a transaction");
-      }
-    }
     boolean hasTables = plan.tables() > 0;
     parameters.put("merge", Boolean.toString(options.merges()));
     parameters.put("roles", Boolean.toString(options.roles().holds(plan.restoresRoles())));
@@ -276,9 +241,9 @@ final class RestoreByRequests {
       parameters.put("replace", Long.toString(before.epoch()));
     }
     restoreSchema(backup.member(), parameters, "create", notes);
-    Outcome<Imported> imported = new Outcome<>(List.of(), List.of());
+    Outcome imported = new Outcome(List.of(), List.of());
     if (hasTables) {
-      parameters.put("epoch", Long.toString(epoch()));
+      parameters.put("epoch", Long.toString(epochs().epoch()));
       parameters.put("skip_damaged", Boolean.toString(partial));
 
       checkExports(backup.manifest(), parameters);
@@ -363,7 +328,7 @@ final class RestoreByRequests {
       fewest = Math.min(fewest, left);
     }
     throw new CommandFailed(
-        failed + "other statements keep changing the schema; run the command again" + " later");
+        failed + "other statements keep changing the schema; run the command again later");
   }
 
   /**
@@ -405,14 +370,13 @@ final class RestoreByRequests {
   }
 
   private void verify(Map<String, String> parameters) {
-    report("verifying the files at " + count());
+    report("verifying the files at " + SnapshotReports.count(members.size(), "node"));
     Map<String, String> onlyVerify = new LinkedHashMap<>(parameters);
     onlyVerify.put("only_verify", "true");
     if (parameters.containsKey("replace")) {
       onlyVerify.put("merge", "true"); // the tables are truncated afterwards
     }
-    List<String> failures =
-        everywhere("/v1/snapshots/import", onlyVerify, Imported.class).failures();
+    List<String> failures = importEverywhere(onlyVerify).failures();
     if (!failures.isEmpty()) {
       String why = String.join("; ", failures);
       String advice =
@@ -421,12 +385,12 @@ final class RestoreByRequests {
     }
   }
 
-  private Outcome<Imported> importRows(Map<String, String> parameters, long ownershipEpoch) {
-    report("importing the rows at " + count());
-    Outcome<Imported> imported = everywhere("/v1/snapshots/import", parameters, Imported.class);
+  private Outcome importRows(Map<String, String> parameters, long ownershipEpoch) {
+    report("importing the rows at " + SnapshotReports.count(members.size(), "node"));
+    Outcome imported = importEverywhere(parameters);
     List<String> failures = imported.failures();
     // A new owner may have fetched its rows from the old ones before these had imported theirs.
-    if (asked.get("/v1/epoch", Epochs.class).ownershipEpoch() != ownershipEpoch) {
+    if (epochs().ownershipEpoch() != ownershipEpoch) {
       failures.add("the owners of rows have changed meanwhile");
     }
     if (!failures.isEmpty()) {
