@@ -65,12 +65,11 @@ public final class AdminPort {
     EncryptionApi.addTo(server, node, parts.encryption());
     new OwnershipApi(node, ownership.rebuild(), ownership.transitions()).addTo(server);
     new MetadataRingApi(node, parts.metadataRing().recovery()).addTo(server);
-    SnapshotApi snapshots = new SnapshotApi(environment, node, parts.restore().imports());
+    SnapshotApi snapshots = new SnapshotApi(node, parts.restore().imports());
     snapshots.addTo(server);
     new BackupControlApi(node, backup.control(), parts.clients().backdatedWrites(), snapshots)
         .addTo(server);
-    new BackupApi(environment, node, parts.restore().imports(), snapshots).addTo(server);
-    new RestoreApi(node, parts.restore().control(), backup.archiver(), snapshots).addTo(server);
+    new RestoreApi(node, parts.restore(), backup.archiver(), snapshots).addTo(server);
   }
 
   public void listen(Endpoint endpoint, TlsMode tls) throws IOException {

@@ -11,13 +11,10 @@ import io.quorate.node.admin.AdminServer.Reply;
 import io.quorate.node.admin.AdminServer.Request;
 import io.quorate.node.api.RestoreAnswers.Backdated;
 import io.quorate.node.api.SnapshotAnswers.Backups;
-import io.quorate.node.api.TaskAnswers.StartedTasks;
 import io.quorate.node.backup.BackupControl;
 import io.quorate.node.backup.BackupLeader;
 import io.quorate.node.backup.SnapshotContents;
 import io.quorate.node.core.NodeCore;
-import io.quorate.node.state.Tasks;
-import java.util.List;
 import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
@@ -94,7 +91,7 @@ final class BackupControlApi {
                     : backdatedWrites.leastSince(table.id(), sinceMicros))));
   }
 
-  private static <T> Answer<T, String> answering(Consumer<Reply> reply, Function<T, Object> body) {
+  static <T> Answer<T, String> answering(Consumer<Reply> reply, Function<T, Object> body) {
     return Answer.of(
         value -> reply.accept(Reply.json(body.apply(value))),
         why -> reply.accept(Reply.error(409, why)));
@@ -173,12 +170,6 @@ final class BackupControlApi {
   private void verify(Request request, Consumer<Reply> reply) {
     String name = SnapshotApi.name(request);
     snapshots.inDirectory(
-        request,
-        reply,
-        place -> {
-          Tasks.Task task = node.tasks().of(backups.verify(place, name));
-          reply.accept(
-              Reply.json(new StartedTasks(null, task == null ? List.of() : List.of(task.id()))));
-        });
+        request, reply, place -> reply.accept(snapshots.started(backups.verify(place, name))));
   }
 }

@@ -62,7 +62,7 @@ final class CheckupApi {
           });
         },
         NodeCheckup.class,
-        heard -> Checklist.ofCluster(node.metadata(), heard, node.clock().wallMicros() / 1_000));
+        heard -> Checklist.ofCluster(node.metadata(), heard, node.clock().wallMillis()));
   }
 
   private NodeCheckup checkNode() {

@@ -1,25 +1,35 @@
 package io.quorate.node.admin;
 
 import io.quorate.environment.Answer;
+import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.RestoreOrder;
 import io.quorate.metadata.RestoreOrder.PresentRows;
 import io.quorate.metadata.RestoreScope;
+import io.quorate.metadata.schema.KeyspaceMetadata;
 import io.quorate.node.admin.AdminServer.Reply;
 import io.quorate.node.admin.AdminServer.Request;
+import io.quorate.node.api.ClusterAnswers.Epochs;
 import io.quorate.node.api.RestoreAnswers.RestorableSpan;
 import io.quorate.node.api.RestoreAnswers.RestorableTimes;
 import io.quorate.node.api.RestoreAnswers.RestorePlan;
 import io.quorate.node.api.RestoreAnswers.RestoreStatus;
+import io.quorate.node.api.SnapshotAnswers.FoundBackup;
 import io.quorate.node.api.SnapshotAnswers.SchemaProgress;
+import io.quorate.node.backup.BackupFolder;
 import io.quorate.node.backup.LogArchiver;
+import io.quorate.node.backup.SavedSchema;
 import io.quorate.node.core.NodeCore;
 import io.quorate.node.core.Procedure;
+import io.quorate.node.restore.LocalImports;
 import io.quorate.node.restore.RestoreControl;
+import io.quorate.node.restore.RestoreParts;
 import io.quorate.node.restore.RestoreSource;
 import io.quorate.node.restore.SchemaRestoration;
 import io.quorate.sstable.snapshot.Exports;
+import io.quorate.sstable.snapshot.SnapshotManifest;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -27,7 +37,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * The requests of {@code nodetool restore}.
+ * The requests of {@code nodetool restore}, and of the restore drill.
  *
  * <pre>
  *   POST /v1/restore           begins a restore, unless the same one is running. Further
@@ -37,6 +47,8 @@ import java.util.function.Consumer;
  *   POST /v1/archive           uploads the commit log of this node now
  *   GET  /v1/restore/times     the times that can be restored
  *   GET  /v1/restore           the state that a restore would bring back
+ *   GET  /v1/backup            the exports that this node finds
+ *   GET  /v1/epoch             the current epoch, by a linearizable read
  *   POST /v1/restore/schema    makes the changes of one {@link SchemaRestoration.Stage}, for a
  *                              nodetool that drives the restore, as that of 0.1.0 does
  * </pre>
@@ -53,12 +65,14 @@ final class RestoreApi {
 
   private final NodeCore node;
   private final RestoreControl restores;
+  private final LocalImports imports;
   private final LogArchiver archiver;
   private final SnapshotApi snapshots;
 
-  RestoreApi(NodeCore node, RestoreControl restores, LogArchiver archiver, SnapshotApi snapshots) {
+  RestoreApi(NodeCore node, RestoreParts parts, LogArchiver archiver, SnapshotApi snapshots) {
     this.node = node;
-    this.restores = restores;
+    this.restores = parts.control();
+    this.imports = parts.imports();
     this.archiver = archiver;
     this.snapshots = snapshots;
   }
@@ -76,19 +90,24 @@ final class RestoreApi {
     server.post(
         "/v1/archive",
         (request, reply) -> archiver.uploadNow(() -> reply.accept(Reply.json(Map.of()))));
-    server.get(
-        "/v1/restore/times",
-        (request, reply) ->
-            snapshots.reading(
-                request, reply, folder -> reply.accept(Reply.json(times(folder, request)))));
-    server.get(
-        "/v1/restore",
-        (request, reply) ->
-            snapshots.reading(
-                request, reply, folder -> reply.accept(Reply.json(plan(folder, request)))));
+    server.get("/v1/restore/times", reading(RestoreApi::times));
+    server.get("/v1/restore", reading(this::plan));
+    server.get("/v1/backup", reading(this::describe));
+    server.get("/v1/epoch", (request, reply) -> snapshots.caughtUp(reply, () -> epochs(reply)));
     server.post(
         "/v1/restore/schema",
         (request, reply) -> snapshots.caughtUp(reply, () -> restoreSchema(request, reply)));
+  }
+
+  /** Finds the answer to a request in the directory that it names. Blocks. */
+  private interface Question {
+    Record answer(Exports folder, Request request) throws IOException;
+  }
+
+  private AdminServer.Route reading(Question question) {
+    return (request, reply) ->
+        snapshots.reading(
+            request, reply, folder -> Reply.json(question.answer(folder, request)), reply);
   }
 
   private static RestoreScope scope(Request request) {
@@ -100,8 +119,7 @@ final class RestoreApi {
   }
 
   private static Answer<RestoreStatus, String> answer(Consumer<Reply> reply) {
-    return Answer.of(
-        status -> reply.accept(Reply.json(status)), why -> reply.accept(Reply.error(409, why)));
+    return BackupControlApi.answering(reply, status -> status);
   }
 
   private static RestoreOrder order(Request request) {
@@ -161,6 +179,33 @@ final class RestoreApi {
     return source(folder, request).plan(node.metadata());
   }
 
+  private void epochs(Consumer<Reply> reply) {
+    ClusterMetadata metadata = node.metadata();
+    reply.accept(
+        Reply.json(new Epochs(metadata.epoch(), metadata.ownershipEpoch(), metadata.isChanging())));
+  }
+
+  /** Returns the exports with a name, and the manifest if there is one. */
+  private FoundBackup describe(Exports directory, Request request) throws IOException {
+    List<SnapshotManifest> exports = directory.named(SnapshotApi.name(request));
+    Collection<KeyspaceMetadata> keyspaces =
+        exports.isEmpty()
+            ? List.of()
+            : SavedSchema.read(
+                    exports.getFirst().origin(),
+                    request.parameter("keyspace"),
+                    request.parameter("table"))
+                .keyspaces()
+                .values();
+    return new FoundBackup(
+        directory.toString(),
+        new BackupFolder(directory.store(), directory.folder()).manifest(SnapshotApi.name(request)),
+        exports.stream().map(export -> export.origin().hostId()).toList(),
+        keyspaces.stream().map(KeyspaceMetadata::name).toList(),
+        keyspaces.stream().mapToInt(keyspace -> keyspace.tables().size()).sum(),
+        exports.stream().anyMatch(imports::hasOwnedTokens));
+  }
+
   /** With {@code replace=EPOCH}, it truncates the tables that were not truncated since then. */
   private void restoreSchema(Request request, Consumer<Reply> reply) {
     SchemaRestoration.Stage stage =
@@ -175,11 +220,8 @@ final class RestoreApi {
     snapshots.reading(
         request,
         reply,
-        folder -> {
-          SchemaRestoration changes =
-              new SchemaRestoration(node, source(folder, request), stage, options);
-          node.shard().execute(() -> makeSome(changes, reply).start(node.shard()));
-        });
+        folder -> new SchemaRestoration(node, source(folder, request), stage, options),
+        changes -> node.shard().execute(() -> makeSome(changes, reply).start(node.shard())));
   }
 
   private Procedure makeSome(SchemaRestoration changes, Consumer<Reply> reply) {

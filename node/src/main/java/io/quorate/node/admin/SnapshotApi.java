@@ -1,7 +1,6 @@
 package io.quorate.node.admin;
 
 import io.quorate.environment.Answer;
-import io.quorate.environment.Environment;
 import io.quorate.environment.FileFailure;
 import io.quorate.environment.Shard;
 import io.quorate.node.admin.AdminServer.Reply;
@@ -20,6 +19,7 @@ import io.quorate.node.core.Procedure;
 import io.quorate.node.repair.ImportAdmission;
 import io.quorate.node.restore.ImportTargets;
 import io.quorate.node.restore.LocalImports;
+import io.quorate.node.restore.LocalImports.Reading;
 import io.quorate.node.restore.RestoreSource;
 import io.quorate.node.state.Tasks;
 import io.quorate.sstable.snapshot.Exports;
@@ -31,7 +31,6 @@ import io.quorate.sstable.snapshot.Snapshots;
 import io.quorate.sstable.table.StorageTask;
 import java.io.IOException;
 import java.util.List;
-import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -56,12 +55,10 @@ import java.util.function.Function;
  */
 final class SnapshotApi {
 
-  private final Environment environment;
   private final NodeCore node;
   private final LocalImports imports;
 
-  SnapshotApi(Environment environment, NodeCore node, LocalImports imports) {
-    this.environment = environment;
+  SnapshotApi(NodeCore node, LocalImports imports) {
     this.node = node;
     this.imports = imports;
   }
@@ -100,38 +97,26 @@ final class SnapshotApi {
    */
   void inDirectory(Request request, Consumer<Reply> reply, Consumer<Exports> then) {
     String given = request.parameterOr("directory", "");
-    Shard shard = environment.shards().currentOrFirst();
+    Shard shard = node.environment().shards().currentOrFirst();
     Runnable resolve =
         () -> {
           Exports folder = imports.folder(given);
           shard.execute(() -> attempt(reply, () -> then.accept(folder)));
         };
-    environment.background().pool().execute(() -> attempt(reply, resolve));
-  }
-
-  /** Work that reads from the store, and may refuse its request by an exception. */
-  interface Reading {
-    void run(Exports folder) throws IOException;
+    node.environment().background().pool().execute(() -> attempt(reply, resolve));
   }
 
   /** Reads from the directory that a request names, on a background thread. */
-  void reading(Request request, Consumer<Reply> reply, Reading work) {
-    inDirectory(
-        request,
-        reply,
-        folder ->
-            imports
-                .reader()
-                .execute(() ->
-                    attempt(
-                        reply,
-                        () -> {
-                          try {
-                            work.run(folder);
-                          } catch (IOException e) {
-                            reply.accept(Reply.error(500, FileFailure.describe(e)));
-                          }
-                        })));
+  <T> void reading(Request request, Consumer<Reply> reply, Reading<T> work, Consumer<T> then) {
+    Runnable read =
+        () -> {
+          try {
+            then.accept(work.from(imports.folder(request.parameterOr("directory", ""))));
+          } catch (IOException e) {
+            reply.accept(Reply.error(500, FileFailure.describe(e)));
+          }
+        };
+    imports.reader().execute(() -> attempt(reply, read));
   }
 
   static long number(Request request, String parameter) {
@@ -155,7 +140,7 @@ final class SnapshotApi {
             node.config().clusterName(),
             request.parameter("keyspace"),
             request.parameter("table"));
-    String series = Objects.requireNonNullElse(request.parameter("series"), "");
+    String series = request.parameterOr("series", "");
     long keep = number(request, "keep");
     if (keep > 0 && series.isEmpty()) {
       throw new IllegalArgumentException("'keep' requires 'series'");
@@ -178,7 +163,7 @@ final class SnapshotApi {
    * @param then may refuse the request by an {@link IllegalArgumentException}
    */
   void caughtUp(Consumer<Reply> reply, Runnable then) {
-    Shard shard = environment.shards().currentOrFirst();
+    Shard shard = node.environment().shards().currentOrFirst();
     node.catchUp()
         .run(() -> attempt(reply, then))
         .ifFailed(
@@ -228,8 +213,13 @@ final class SnapshotApi {
       return;
     }
     // The result is available from the task.
-    Tasks.Task task = node.tasks().of(work.begin(Answer.ended(() -> {})));
-    reply.accept(Reply.json(new StartedTasks(null, task == null ? List.of() : List.of(task.id()))));
+    reply.accept(started(work.begin(Answer.ended(() -> {}))));
+  }
+
+  /** Returns the reply with the ID of a task that has begun. */
+  Reply started(StorageTask work) {
+    Tasks.Task task = node.tasks().of(work);
+    return Reply.json(new StartedTasks(null, task == null ? List.of() : List.of(task.id())));
   }
 
   private void verify(Request request, Consumer<Reply> reply) {
@@ -249,19 +239,16 @@ final class SnapshotApi {
                 request, reply, answer -> snapshots().export(name, directory, since, answer)));
   }
 
-  private void beginImport(SnapshotImport.Request wanted, Request request, Consumer<Reply> reply) {
-    this.<SnapshotImport.Imported>begin(request, reply, answer -> imports.begin(wanted, answer));
-  }
-
   private void importFrom(Request request, Consumer<Reply> reply) {
     name(request);
-    Shard shard = environment.shards().currentOrFirst();
+    Shard shard = node.environment().shards().currentOrFirst();
     Runnable begin =
         () ->
             reading(
                 request,
                 reply,
-                folder -> admit(RestoreApi.source(folder, request), request, shard, reply));
+                folder -> importSteps(RestoreApi.source(folder, request), request, reply),
+                steps -> shard.execute(() -> steps.start(shard)));
     if (request.parameter("epoch") == null) {
       begin.run();
     } else {
@@ -269,12 +256,11 @@ final class SnapshotApi {
     }
   }
 
-  private void admit(RestoreSource source, Request request, Shard shard, Consumer<Reply> reply)
+  private Procedure importSteps(RestoreSource source, Request request, Consumer<Reply> reply)
       throws IOException {
     String lack = source.lackingPermission(request.role(), node.metadata());
     if (lack != null) {
-      reply.accept(Reply.error(403, lack));
-      return;
+      return Procedure.steps().run(() -> reply.accept(Reply.error(403, lack)));
     }
     boolean skipsDamaged = request.isTrue("skip_damaged");
     if (!skipsDamaged && !source.problems().isEmpty()) {
@@ -283,11 +269,10 @@ final class SnapshotApi {
     SnapshotImport.Request wanted =
         new ImportTargets(node, source, request.isTrue("merge"), Set.of())
             .request(request.isTrue("only_verify"), skipsDamaged);
-    Procedure steps =
-        ImportAdmission.admit(node, wanted)
-            .run(() -> attempt(reply, () -> beginImport(wanted, request, reply)))
-            .ifFailed(why -> reply.accept(Reply.error(500, why)));
-    shard.execute(() -> steps.start(shard));
+    LongWork<SnapshotImport.Imported> work = answer -> imports.begin(wanted, answer);
+    return ImportAdmission.admit(node, wanted)
+        .run(() -> attempt(reply, () -> begin(request, reply, work)))
+        .ifFailed(why -> reply.accept(Reply.error(500, why)));
   }
 
   /** Describes the result of a task on snapshots. */

@@ -37,8 +37,7 @@
  *   <li>{@code MetadataRingApi}: the metadata ring and its recovery. {@code EntryText} describes
  *       the entries of its log.
  *   <li>{@code BackupControlApi}: backups of the cluster.
- *   <li>{@code SnapshotApi}, {@code BackupApi}: snapshots of this node, and its part in a restore
- *       of the cluster. {@code RestoreApi}: restores.
+ *   <li>{@code SnapshotApi}: snapshots of this node. {@code RestoreApi}: restores.
  * </ul>
  *
  * <p>Invariants:

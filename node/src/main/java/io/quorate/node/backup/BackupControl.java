@@ -221,22 +221,21 @@ public final class BackupControl {
   }
 
   private BackupChange takeOver(BackupState state) throws IOException {
-    BackupFolder folder = ownFolder;
-    boolean isOwn = folder.isOwnAndReadable(state);
+    boolean isOwn = ownFolder.isOwnAndReadable(state);
     UUID folderId =
         isOwn ? Objects.requireNonNull(state.folderId()) : node.environment().random().nextUuid();
     if (!isOwn) {
-      folder.seize(folderId, node.config().clusterName());
+      ownFolder.seize(folderId, node.config().clusterName());
     }
     Map<String, KeptBackup> found = new HashMap<>();
-    for (BackupId id : folder.backups()) {
+    for (BackupId id : ownFolder.backups()) {
       KeptBackup known = state.named(id.name());
       if (known != null && known.number() == id.number()) {
         found.put(id.name(), known);
       } else if (!isOwn || !state.isGone(id.number())) { // else a sweep may be deleting it
         // A manifest that cannot be read fails the command: a sweep would delete its backup.
-        BackupManifest manifest = folder.manifest(id);
-        if (folder.hasExports(manifest)) {
+        BackupManifest manifest = ownFolder.manifest(id);
+        if (ownFolder.hasExports(manifest)) {
           found.put(id.name(), kept(manifest));
         }
       }
@@ -458,10 +457,7 @@ public final class BackupControl {
         backup.exported().size(),
         backup.exported().size() + backup.awaited().size(),
         backup.leftOut().size(),
-        backup.workers().stream()
-            .limit(5)
-            .map(host -> BackupSeal.address(metadata, host))
-            .toList());
+        backup.workers().stream().limit(5).map(host -> metadata.addressOf(host)).toList());
   }
 
   /** Returns the problems that the metadata show. */

@@ -96,7 +96,7 @@ public final class BackupMember implements NodeService {
       Throttle throttle) {
     this.node = node;
     this.folder = folder;
-    this.store = folder.exports().store();
+    this.store = folder.store();
     this.pauses = pauses;
     this.keys = keys;
     this.throttle = throttle;

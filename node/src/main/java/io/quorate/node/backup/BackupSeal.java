@@ -4,7 +4,6 @@ import io.quorate.environment.Randomness;
 import io.quorate.metadata.BackupOrder;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.MetadataChange.BackupChange;
-import io.quorate.metadata.NodeInfo;
 import io.quorate.metadata.RunningBackup;
 import io.quorate.metadata.restore.SchemaRestore;
 import io.quorate.metadata.schema.KeyspaceMetadata;
@@ -45,13 +44,13 @@ final class BackupSeal {
       SnapshotManifest export = folder.export(host, id);
       files += export.fileCount();
       bytes += export.bytes();
-      nodes.add(new BackupNode(host, address(metadata, host), true, null));
+      nodes.add(new BackupNode(host, metadata.addressOf(host), true, null));
       progress.run();
     }
     backup
         .leftOut()
         .forEach(
-            (host, why) -> nodes.add(new BackupNode(host, address(metadata, host), false, why)));
+            (host, why) -> nodes.add(new BackupNode(host, metadata.addressOf(host), false, why)));
 
     BackupOrder order = backup.order();
     folder.checkOwner(metadata.backups());
@@ -75,11 +74,6 @@ final class BackupSeal {
             nodes,
             BackupFolder.checksum(backup.createdMillis(), nodes)));
     return new BackupChange.Sealed(id.number(), files, bytes);
-  }
-
-  static String address(ClusterMetadata metadata, UUID host) {
-    NodeInfo node = metadata.member(host);
-    return node == null ? host.toString() : node.internode().toString();
   }
 
   /** Plans the restore of an export into an empty cluster, from the bytes that were written. */

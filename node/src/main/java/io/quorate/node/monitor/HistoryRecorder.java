@@ -83,7 +83,7 @@ public final class HistoryRecorder {
    * samples of a node with a wrong clock fit those of the others. Safe for any thread.
    */
   public static long nowMillis(Clock clock, ClusterClock cluster) {
-    return clock.wallMicros() / 1_000 - Math.round(cluster.offsetSeconds() * 1_000);
+    return clock.wallMillis() - Math.round(cluster.offsetSeconds() * 1_000);
   }
 
   private long nowMillis() {

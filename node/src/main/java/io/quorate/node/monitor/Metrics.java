@@ -389,7 +389,7 @@ public final class Metrics {
   }
 
   private double ageSeconds(long createdMillis) {
-    return (node.clock().wallMicros() / 1_000 - createdMillis) / 1_000.0;
+    return (node.clock().wallMillis() - createdMillis) / 1_000.0;
   }
 
   private void gauge(String name, String description, ToDoubleFunction<NodeCore> value) {

@@ -126,7 +126,7 @@ public final class OwnMetrics {
 
   /** Returns the hints on this node, beginning with the target that has most. */
   private List<WaitingHints> hints() {
-    long nowMillis = node.clock().wallMicros() / 1_000;
+    long nowMillis = node.clock().wallMillis();
     List<WaitingHints> all = new ArrayList<>();
     for (HintStats.Target each : parts.data().hints().stats().targets()) {
       NodeInfo target = node.metadata().member(each.target());

@@ -332,7 +332,7 @@ public final class ProblemWatch {
 
   private void addOldHints(List<Problem> problems) {
     ClusterMetadata metadata = node.metadata();
-    long nowMillis = node.clock().wallMicros() / 1_000;
+    long nowMillis = node.clock().wallMillis();
     for (Target target : parts.data().hints().stats().targets()) {
       if (target.hints() > 0 && nowMillis - target.oldestMillis() > OLD_HINT_MILLIS) {
         NodeInfo info = metadata.member(target.target());

@@ -33,7 +33,7 @@ public final class LocalImports {
   private final Executor reader;
 
   /** Work that reads from the store. It may refuse by an {@link IllegalArgumentException}. */
-  interface Reading<T> {
+  public interface Reading<T> {
     T from(Exports folder) throws IOException;
   }
 
