@@ -3,6 +3,7 @@ package io.quorate.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.environment.simulated.SimulatedHost;
+import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.Restore;
 import io.quorate.metadata.Restore.Step;
 import io.quorate.metadata.RestoreOrder;
@@ -13,6 +14,7 @@ import io.quorate.node.state.Tasks;
 import io.quorate.simulation.Mutant.Edit;
 import io.quorate.simulation.cluster.SimulatedCluster;
 import io.quorate.simulation.cluster.SimulatedRestore;
+import io.quorate.simulation.cluster.SmallRows;
 import io.quorate.sstable.table.StorageTask;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -69,6 +71,11 @@ class RestoreCrashTest {
 
   static List<PlantedMistake> mistakes() {
     return List.of(
+        new PlantedMistake(
+            "backups.PURGES_DURING_A_RESTORE",
+            PlantedMistake.Trial.ofTest(
+                () -> new RestoreCrashTest().noTombstoneIsPurgedBeforeTheLastImport()),
+            new Edit("node.repair.RoundClosing", "restore.isRunning()", "false")),
         mistake(
             "ENDS_A_STEP_AT_THE_FIRST_REPORT",
             "wrong rows",
@@ -164,6 +171,37 @@ class RestoreCrashTest {
     if (!wrong.isEmpty()) {
       violations.add(story + ": wrong rows " + wrong);
     }
+  }
+
+  /** Otherwise an import could bring back a row that a client has deleted meanwhile. */
+  @Test
+  void noTombstoneIsPurgedBeforeTheLastImport() {
+    begin(false);
+    long begunSeconds = cluster.wallSeconds(asked);
+    awaitStep(Step.IMPORTING);
+    other.crash();
+    long rounds = cluster.metadata().repairRounds().compared();
+    backups.await(() -> cluster.metadata().repairRounds().compared() > rounds + 4);
+    assertThat(restore().isRunning()).isTrue();
+    assertThat(horizonSeconds()).isLessThanOrEqualTo(begunSeconds);
+
+    restartAndCheck(other, "a long restore");
+    backups.await(() -> horizonSeconds() > begunSeconds);
+    assertThat(violations).isEmpty();
+  }
+
+  /** Returns the latest time before which the tombstones of a row may be purged. */
+  private long horizonSeconds() {
+    ClusterMetadata metadata = cluster.metadata();
+    String keyspace = backups.table.table().keyspace();
+    return IntStream.range(0, ALL_ROWS)
+        .mapToLong(SmallRows::token)
+        .map(token ->
+            metadata
+                .repairRounds()
+                .purgeableBeforeSeconds(keyspace, token, metadata.holders(keyspace, token)))
+        .max()
+        .orElseThrow();
   }
 
   @Test

@@ -19,6 +19,7 @@ import java.util.Objects;
 import java.util.UUID;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
@@ -227,7 +228,12 @@ public final class BackupFolder {
       throw damaged(manifestKey(id), "its checksum is wrong");
     }
     String names = manifest.keyspace() + manifest.table() + manifest.keyIds();
-    if (hosts(manifest).isEmpty() || names.length() > MAX_NAMES_LENGTH) {
+    boolean hasLongText =
+        Stream.concat(
+                Stream.of(names, manifest.created()),
+                manifest.nodes().stream().map(BackupNode::address))
+            .anyMatch(text -> text.length() > MAX_NAMES_LENGTH);
+    if (hosts(manifest).isEmpty() || hasLongText) {
       throw damaged(manifestKey(id), "it has no nodes, or names that are too long");
     }
     return manifest;

@@ -11,6 +11,7 @@ import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.MetadataChange.CloseRound;
 import io.quorate.metadata.RepairRound;
 import io.quorate.metadata.RepairRounds;
+import io.quorate.metadata.Restore;
 import io.quorate.node.core.NodeCore;
 import io.quorate.node.core.Procedure;
 import io.quorate.node.data.DataParts;
@@ -36,7 +37,8 @@ import org.slf4j.LoggerFactory;
  *       Hints for absent and joining nodes are kept.
  *   <li>It waits until the rows of damaged SSTables have been restored.
  *   <li>It keeps the horizon of its ranges if it has an open Paxos proposal from before the last
- *       round. The update may still be applied with its old timestamp.
+ *       round. The update may still be applied with its old timestamp. It does the same while a
+ *       restore runs.
  *   <li>It notes its oldest intent. The transaction may still be applied with that timestamp, so
  *       the round counts as begun no later, and no newer tombstone is purged.
  *   <li>It flushes all memtables, so that no crash can lose a tombstone that other nodes purge.
@@ -91,6 +93,7 @@ final class RoundClosing {
         steps()
             .then(this::awaitHintsAndRefills)
             .then(this::awaitBatches)
+            .run(this::noteRestore)
             .then(this::noteOpenProposals)
             .then(this::noteIntents)
             .then(this::flushAndReport);
@@ -154,6 +157,14 @@ final class RoundClosing {
         .<Boolean>receive(
             answer -> data.batches().hasBefore(round, answer),
             hasSome -> hasSome ? fail("logged batches") : NOTHING);
+  }
+
+  /** An import may still bring a row that a client has deleted since the restore began. */
+  private void noteRestore() {
+    Restore restore = node.metadata().restore();
+    if (restore != null && restore.isRunning()) {
+      keepHorizon("a restore is running");
+    }
   }
 
   /** Neither this step nor the next waits for unreadable registers: their refill needs a round. */
