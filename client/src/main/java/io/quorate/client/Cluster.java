@@ -287,17 +287,17 @@ final class Cluster {
    * Lets a statement try all nodes again after a pause.
    *
    * @param pauses the number of its pauses before this one
-   * @param cancelled runs instead if the session is closed before
-   * @return false if its time limit or the {@link RepeatBudget} do not allow it; then neither runs
+   * @param giveUp runs instead if its time limit or the {@link RepeatBudget} do not allow it, or if
+   *     the session is closed before
    */
-  boolean tryLater(int pauses, long deadlineNanos, Runnable task, Runnable cancelled) {
+  void tryLater(int pauses, long deadlineNanos, Runnable task, Runnable giveUp) {
     long pauseNanos = RetryPauses.pauseNanos(pauses);
-    if (!RetryPauses.isAllowed(pauses, pauseNanos, deadlineNanos - System.nanoTime())
-        || !repeatBudget.take()) {
-      return false;
+    if (RetryPauses.isAllowed(pauses, pauseNanos, deadlineNanos - System.nanoTime())
+        && repeatBudget.take()) {
+      later(pauseNanos, task, giveUp);
+    } else {
+      giveUp.run();
     }
-    later(pauseNanos, task, cancelled);
-    return true;
   }
 
   /** The budget that all statements share. */

@@ -64,6 +64,9 @@ final class Connection {
   /** The number of unanswered requests at which a connection is considered broken. */
   private static final int MAX_ORPHANS = 1_024;
 
+  /** Replaces the callback of a request whose failure has been reported already. */
+  private static final Callback ORPHAN = new IgnoringCallback();
+
   /** Receives the result of a request. Called once, on the event loop. */
   interface Callback {
     /**
@@ -142,7 +145,15 @@ final class Connection {
 
   private final EventLoop loop;
   private final InetSocketAddress address;
+  private final SessionConfig config;
   private final Listener listener;
+
+  /** Is told why the connection could not be opened. */
+  private final Consumer<RuntimeException> notOpened;
+
+  /** Gets the connection when it is open. */
+  private final Consumer<Connection> ready;
+
   private final FrameDecoder decoder = new FrameDecoder(FrameDecoder.Receives.RESPONSES);
   private final FrameEncoder encoder = new FrameEncoder();
   private final long requestTimeoutNanos;
@@ -197,14 +208,19 @@ final class Connection {
   private Connection(
       EventLoop loop,
       InetSocketAddress address,
-      long requestTimeoutNanos,
+      SessionConfig config,
       LatencyRecorder latencies,
-      Listener listener) {
+      Listener listener,
+      Consumer<RuntimeException> notOpened,
+      Consumer<Connection> ready) {
     this.loop = loop;
     this.address = address;
-    this.requestTimeoutNanos = requestTimeoutNanos;
+    this.config = config;
+    this.requestTimeoutNanos = config.requestTimeout().toNanos();
     this.latencies = latencies;
     this.listener = listener;
+    this.notOpened = notOpened;
+    this.ready = ready;
   }
 
   InetSocketAddress address() {
@@ -234,7 +250,7 @@ final class Connection {
    * any.
    *
    * @param latencies belongs to the event loop
-   * @param opened called on the event loop if this fails
+   * @param notOpened called on the event loop if this fails
    * @param ready called on the event loop with the connection
    */
   static void open(
@@ -243,14 +259,12 @@ final class Connection {
       SessionConfig config,
       LatencyRecorder latencies,
       Listener listener,
-      Callback opened,
+      Consumer<RuntimeException> notOpened,
       Consumer<Connection> ready) {
-    Connection connection =
-        new Connection(loop, address, config.requestTimeout().toNanos(), latencies, listener);
-    connection.connect(config, opened, ready);
+    new Connection(loop, address, config, latencies, listener, notOpened, ready).connect();
   }
 
-  private void connect(SessionConfig config, Callback opened, Consumer<Connection> ready) {
+  private void connect() {
     Bootstrap bootstrap =
         new Bootstrap()
             .group(loop)
@@ -265,7 +279,7 @@ final class Connection {
         .addListener((ChannelFuture future) -> {
           if (!future.isSuccess()) {
             Throwable cause = future.cause();
-            opened.failed(
+            notOpened.accept(
                 new ConnectionError(
                     "cannot connect to "
                         + text(address)
@@ -275,7 +289,7 @@ final class Connection {
           channel = future.channel();
           SessionTls encryption = config.encryption();
           if (encryption == null) {
-            startup(config, opened, ready);
+            startup();
             return;
           }
           SslHandler tls = encryption.handler(address, config.connectTimeout());
@@ -283,11 +297,9 @@ final class Connection {
           tls.handshakeFuture()
               .addListener(handshake -> {
                 if (handshake.isSuccess()) {
-                  startup(config, opened, ready);
+                  startup();
                 } else {
-                  fail(
-                      opened,
-                      "cannot be reached with TLS: " + SessionTls.reason(handshake.cause()));
+                  fail("cannot be reached with TLS: " + SessionTls.reason(handshake.cause()));
                 }
               });
         });
@@ -304,7 +316,7 @@ final class Connection {
     return address.getHostString() + ":" + address.getPort();
   }
 
-  private void startup(SessionConfig config, Callback opened, Consumer<Connection> ready) {
+  private void startup() {
     Map<String, String> options = new LinkedHashMap<>();
     options.put(Request.Startup.CQL_VERSION, "3.0.0");
     options.put(Request.Startup.DRIVER_NAME, "Quorate Java client");
@@ -321,18 +333,18 @@ final class Connection {
           @Override
           public void responded(Response response, List<String> warnings) {
             if (response instanceof Response.Ready) {
-              switchFraming(config);
-              started(config, opened, ready);
+              switchFraming();
+              started();
             } else if (response instanceof Response.Authenticate) {
-              switchFraming(config);
-              logIn(config, opened, ready);
+              switchFraming();
+              logIn();
             } else if (response instanceof Response.Failure failure
                 && failure.code() == ErrorCode.PROTOCOL_ERROR
                 && version == ProtocolVersion.V5
                 && !downgraded) {
-              downgrade(config, opened, ready);
+              downgrade();
             } else {
-              fail(opened, "did not open the connection: " + describe(response));
+              fail("did not open the connection: " + describe(response));
             }
           }
 
@@ -340,13 +352,13 @@ final class Connection {
           public void failed(ConnectionError error) {
             if (!closed) { // there was no answer in time
               close();
-              opened.failed(error);
+              notOpened.accept(error);
             } else if (version == ProtocolVersion.V5 && !downgraded) {
-              downgrade(config, opened, ready);
+              downgrade();
             } else if (config.encryption() != null) {
-              opened.failed(error); // TLS 1.3 refuses the certificate of a client only now
+              notOpened.accept(error); // TLS 1.3 refuses the certificate of a client only now
             } else {
-              opened.failed(
+              notOpened.accept(
                   new ConnectionError(
                       error.getMessage() + "; is " + address.getPort() + " its port for CQL?"));
             }
@@ -358,54 +370,66 @@ final class Connection {
     return response instanceof Response.Failure failure ? failure.message() : response.toString();
   }
 
-  private void logIn(SessionConfig config, Callback opened, Consumer<Connection> ready) {
+  private void logIn() {
     PasswordLogin login = config.login();
     if (login == null) {
-      close();
       String message = text(address) + " requires a login: give the name and password of a role";
-      opened.responded(new Response.Failure(ErrorCode.BAD_CREDENTIALS, message), List.of());
+      refuse(new Response.Failure(ErrorCode.BAD_CREDENTIALS, message));
       return;
     }
-    sendOnLoop(
+    handshake(
         login.request(),
+        response -> {
+          if (response instanceof Response.AuthSuccess) {
+            started();
+          } else if (response instanceof Response.Failure failure) {
+            refuse(failure);
+          } else {
+            fail("requires another kind of login than by a password");
+          }
+        });
+  }
+
+  /** Sends a request of the opening. Without an answer, the opening fails. */
+  private void handshake(Request request, Consumer<Response> next) {
+    send(
+        request,
         new Callback() {
           @Override
           public void responded(Response response, List<String> warnings) {
-            if (response instanceof Response.AuthSuccess) {
-              started(config, opened, ready);
-            } else if (response instanceof Response.Failure) {
-              close();
-              opened.responded(response, warnings);
-            } else {
-              fail(opened, "requires another kind of login than by a password");
-            }
+            next.accept(response);
           }
 
           @Override
           public void failed(ConnectionError error) {
             close();
-            opened.failed(error);
+            notOpened.accept(error);
           }
         });
   }
 
-  private void fail(Callback opened, String why) {
+  private void refuse(Response.Failure failure) {
     close();
-    opened.failed(new ConnectionError(text(address) + " " + why));
+    notOpened.accept(new RequestError(failure));
+  }
+
+  private void fail(String why) {
+    close();
+    notOpened.accept(new ConnectionError(text(address) + " " + why));
   }
 
   /** Opens a new connection with version 4 for a server that does not support version 5. */
-  private void downgrade(SessionConfig config, Callback opened, Consumer<Connection> ready) {
+  private void downgrade() {
     downgraded = true;
     close();
-    Connection older = new Connection(loop, address, requestTimeoutNanos, latencies, listener);
+    Connection older = new Connection(loop, address, config, latencies, listener, notOpened, ready);
     older.version = ProtocolVersion.V4;
     older.downgraded = true;
-    older.connect(config, opened, ready);
+    older.connect();
   }
 
   /** Framing and compression apply right after the answer to STARTUP, so also to the login. */
-  private void switchFraming(SessionConfig config) {
+  private void switchFraming() {
     if (version == ProtocolVersion.V5) {
       decoder.expectSegments();
       encoder.useSegments();
@@ -417,10 +441,10 @@ final class Connection {
     }
   }
 
-  private void started(SessionConfig config, Callback opened, Consumer<Connection> ready) {
+  private void started() {
     isNegotiated = true;
     scheduleHeartbeat();
-    learnShard(config, opened, ready);
+    learnShard();
   }
 
   /** Checks the deadlines of all requests together, which is cheaper than a timer per request. */
@@ -436,10 +460,10 @@ final class Connection {
     int orphans = 0;
     for (int stream = 0; stream < nextStream; stream++) {
       Callback callback = waiting[stream];
-      if (callback == Orphan.INSTANCE) {
+      if (callback == ORPHAN) {
         orphans++;
       } else if (callback != null && deadlineNanos[stream] - now < 0) {
-        waiting[stream] = Orphan.INSTANCE; // the id is free again when the late response arrives
+        waiting[stream] = ORPHAN; // the id is free again when the late response arrives
         silence.forget(stream);
         callback.failed(ConnectionError.timeout("no answer from " + text(address) + " in time"));
       } else if (callback != null && now - sentNanos[stream] >= LATE_NANOS) {
@@ -468,7 +492,7 @@ final class Connection {
     }
     scheduleSilenceCheck();
     if (finding == SilenceWatch.Finding.ASK) {
-      sendOnLoop(new Request.Options(), new IgnoringCallback());
+      send(new Request.Options(), new IgnoringCallback());
     } else if (finding == SilenceWatch.Finding.SILENT) {
       listener.silent(silence);
       tellOfSilence();
@@ -493,46 +517,22 @@ final class Connection {
     for (int stream = 0; stream < nextStream; stream++) {
       Callback callback = waiting[stream];
       if (callback != null && callback.mayRepeatElsewhere()) {
-        waiting[stream] = Orphan.INSTANCE;
+        waiting[stream] = ORPHAN;
         silence.forget(stream);
         callback.failed(new ConnectionError(text(address) + " is reported as down"));
       }
     }
   }
 
-  /** Replaces the callback of a request that has timed out. */
-  private enum Orphan implements Callback {
-    INSTANCE;
-
-    @Override
-    public void responded(Response response, List<String> warnings) {
-      // The response is too late.
-    }
-
-    @Override
-    public void failed(ConnectionError error) {
-      // The failure has been reported already.
-    }
-  }
-
-  private void learnShard(SessionConfig config, Callback opened, Consumer<Connection> ready) {
-    sendOnLoop(
+  private void learnShard() {
+    handshake(
         new Request.Options(),
-        new Callback() {
-          @Override
-          public void responded(Response response, List<String> warnings) {
-            if (response instanceof Response.Supported supported) {
-              shard = ServerShard.of(supported.options());
-              knowsRequestIds = supported.options().containsKey(ConditionalMark.OPTION);
-            }
-            useKeyspace(config, opened, ready);
+        response -> {
+          if (response instanceof Response.Supported supported) {
+            shard = ServerShard.of(supported.options());
+            knowsRequestIds = supported.options().containsKey(ConditionalMark.OPTION);
           }
-
-          @Override
-          public void failed(ConnectionError error) {
-            close();
-            opened.failed(error);
-          }
+          useKeyspace();
         });
   }
 
@@ -550,29 +550,19 @@ final class Connection {
     return "USE \"" + keyspace.replace("\"", "\"\"") + "\"";
   }
 
-  private void useKeyspace(SessionConfig config, Callback opened, Consumer<Connection> ready) {
+  private void useKeyspace() {
     String keyspace = config.keyspace();
     if (keyspace == null || namesKeyspaces()) {
       ready.accept(this);
       return;
     }
-    sendOnLoop(
+    handshake(
         new Request.Query(use(keyspace), QueryParameters.of(config.consistency())),
-        new Callback() {
-          @Override
-          public void responded(Response response, List<String> warnings) {
-            if (response instanceof Response.Failure failure) {
-              close();
-              opened.responded(failure, warnings);
-            } else {
-              ready.accept(Connection.this);
-            }
-          }
-
-          @Override
-          public void failed(ConnectionError error) {
-            close();
-            opened.failed(error);
+        response -> {
+          if (response instanceof Response.Failure failure) {
+            refuse(failure);
+          } else {
+            ready.accept(this);
           }
         });
   }
@@ -595,7 +585,7 @@ final class Connection {
     } else if (!heartbeatSent) {
       heartbeatSent = true;
       heartbeatSentNanos = now;
-      sendOnLoop(new Request.Options(), new IgnoringCallback());
+      send(new Request.Options(), new IgnoringCallback());
     } else if (now - heartbeatSentNanos > TimeUnit.SECONDS.toNanos(SILENCE_SECONDS)) {
       close();
       return;
@@ -625,10 +615,6 @@ final class Connection {
     } catch (RejectedExecutionException e) {
       callback.notSent(new ConnectionError("the session is closed", e));
     }
-  }
-
-  private void sendOnLoop(Request request, Callback callback) {
-    sendOnLoop(request, false, System.nanoTime() + requestTimeoutNanos, callback);
   }
 
   private void sendOnLoop(Request request, boolean traced, long deadline, Callback callback) {

@@ -203,18 +203,14 @@ final class Execution implements Connection.Callback {
   /** Tries all nodes again after a pause, or gives up. */
   private void tryLater(RuntimeException last) {
     Cluster cluster = session.cluster();
-    boolean isRetried =
-        cluster.tryLater(
-            pauses++,
-            deadlineNanos,
-            () -> {
-              nodes = cluster.route(statement);
-              tryNext(last, false);
-            },
-            () -> fail(last));
-    if (!isRetried) {
-      fail(last);
-    }
+    cluster.tryLater(
+        pauses++,
+        deadlineNanos,
+        () -> {
+          nodes = cluster.route(statement);
+          tryNext(last, false);
+        },
+        () -> fail(last));
   }
 
   private void send(Connection to) {

@@ -1,6 +1,7 @@
 package io.quorate.client;
 
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.Locale;
 
 /**
@@ -23,11 +24,7 @@ public final class Latencies {
 
   Latencies(long[] counts) {
     this.counts = counts;
-    long sum = 0;
-    for (long bucket : counts) {
-      sum += bucket;
-    }
-    this.count = sum;
+    this.count = Arrays.stream(counts).sum();
   }
 
   /** The bucket of a time. The first ones are one nanosecond wide. */

@@ -151,9 +151,7 @@ final class NodePool {
    */
   void down() {
     isDown = true;
-    for (Connection connection : connections.all()) {
-      connection.abandon();
-    }
+    connections.all().forEach(Connection::abandon);
   }
 
   /** Marks the node as up and connects immediately. */
@@ -195,32 +193,17 @@ final class NodePool {
             observer.event(address, event);
           }
         },
-        new Connection.Callback() {
-          @Override
-          public void responded(Response response, List<String> warnings) {
-            failed(
-                response instanceof Response.Failure failure
-                    ? new RequestError(failure)
-                    : new ConnectionError("unexpected " + response));
+        error -> {
+          connectFailure = error.getMessage();
+          if (error instanceof RequestError refusal
+              && refusal.code() == ErrorCode.BAD_CREDENTIALS) {
+            pauseMillis = LAST_PAUSE_MILLIS; // the node slows down a client whose logins fail
           }
-
-          @Override
-          public void failed(ConnectionError error) {
-            failed((RuntimeException) error);
+          opening.decrementAndGet();
+          if (done != null) {
+            done.accept(error);
           }
-
-          private void failed(RuntimeException error) {
-            connectFailure = error.getMessage();
-            if (error instanceof RequestError refusal
-                && refusal.code() == ErrorCode.BAD_CREDENTIALS) {
-              pauseMillis = LAST_PAUSE_MILLIS; // the node slows down a client whose logins fail
-            }
-            opening.decrementAndGet();
-            if (done != null) {
-              done.accept(error);
-            }
-            later();
-          }
+          later();
         },
         connection -> {
           opening.decrementAndGet();
@@ -311,15 +294,11 @@ final class NodePool {
   /** Closes the connections to a node that has left, when its requests have been answered. */
   void retire() {
     closed = true;
-    for (Connection connection : connections.all()) {
-      connection.retire();
-    }
+    connections.all().forEach(Connection::retire);
   }
 
   void close() {
     closed = true;
-    for (Connection connection : connections.all()) {
-      connection.close();
-    }
+    connections.all().forEach(Connection::close);
   }
 }

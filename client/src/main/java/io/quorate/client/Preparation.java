@@ -65,18 +65,14 @@ final class Preparation {
   }
 
   private void tryLater(RuntimeException last) {
-    boolean isRetried =
-        cluster.tryLater(
-            pauses++,
-            deadlineNanos,
-            () -> {
-              nodes = cluster.route(Statement.of(cql));
-              tryNext(last);
-            },
-            () -> future.completeExceptionally(last));
-    if (!isRetried) {
-      future.completeExceptionally(last);
-    }
+    cluster.tryLater(
+        pauses++,
+        deadlineNanos,
+        () -> {
+          nodes = cluster.route(Statement.of(cql));
+          tryNext(last);
+        },
+        () -> future.completeExceptionally(last));
   }
 
   /** Receives the response of one node. */

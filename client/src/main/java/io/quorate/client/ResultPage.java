@@ -3,6 +3,7 @@ package io.quorate.client;
 import io.quorate.protocol.ColumnSpec;
 import io.quorate.protocol.ProtocolException;
 import io.quorate.protocol.Response;
+import io.quorate.protocol.types.BigEndian;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -98,7 +99,7 @@ public final class ResultPage implements Iterable<Row> {
       for (int column = 0; column < offsets.length; column++) {
         offsets[column] = at;
         long end = at + 4L;
-        end += end <= length ? Math.max(0, readInt(result.rows(), at)) : 0;
+        end += end <= length ? Math.max(0, BigEndian.readInt(result.rows(), at)) : 0;
         if (end > length) {
           throw damaged(result);
         }
@@ -125,13 +126,6 @@ public final class ResultPage implements Iterable<Row> {
             + " rows do not fit into "
             + result.rowsLength()
             + " bytes");
-  }
-
-  static int readInt(byte[] bytes, int at) {
-    return (bytes[at] & 0xFF) << 24
-        | (bytes[at + 1] & 0xFF) << 16
-        | (bytes[at + 2] & 0xFF) << 8
-        | (bytes[at + 3] & 0xFF);
   }
 
   /** The names and types of the columns, in order. */

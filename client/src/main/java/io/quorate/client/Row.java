@@ -1,6 +1,7 @@
 package io.quorate.client;
 
 import io.quorate.protocol.ColumnSpec;
+import io.quorate.protocol.types.BigEndian;
 import io.quorate.protocol.types.CqlDuration;
 import io.quorate.protocol.types.CqlType;
 import io.quorate.protocol.types.CqlType.TupleType;
@@ -87,7 +88,7 @@ public final class Row {
 
   /** The length of the encoded value; negative for null. */
   private int length(int index) {
-    return offsets[index] == MISSING ? -1 : ResultPage.readInt(bytes, offsets[index]);
+    return offsets[index] == MISSING ? -1 : BigEndian.readInt(bytes, offsets[index]);
   }
 
   public boolean isNull(int index) {

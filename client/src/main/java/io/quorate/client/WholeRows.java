@@ -3,11 +3,13 @@ package io.quorate.client;
 import io.quorate.client.KeyspaceSchema.ColumnKind;
 import io.quorate.protocol.ColumnSpec;
 import io.quorate.protocol.ErrorCode;
+import io.quorate.protocol.types.BigEndian;
 import io.quorate.protocol.types.ByteSink;
 import io.quorate.protocol.types.CqlType;
 import io.quorate.protocol.types.Parts;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
@@ -177,8 +179,7 @@ public final class WholeRows {
     }
 
     private byte[] earlier(byte[] ttl) {
-      int seconds = ByteBuffer.wrap(ttl).getInt() + delaySeconds;
-      return ByteBuffer.allocate(Integer.BYTES).putInt(seconds).array();
+      return BigEndian.ofInt(BigEndian.readInt(ttl, 0) + delaySeconds);
     }
   }
 
@@ -204,7 +205,8 @@ public final class WholeRows {
     }
     CqlType type = columns.get(selector).type();
     if (type == CqlType.Scalar.BIGINT) { // maxwritetime
-      return values.stream().reduce((a, b) -> number(a) >= number(b) ? a : b).orElseThrow();
+      return Collections.max(
+          values, Comparator.comparingLong(value -> BigEndian.readLong(value, 0)));
     }
     boolean hasFields = columns.get(0).type().kind() == CqlType.Kind.USER;
     List<byte @Nullable []> all = new ArrayList<>();
@@ -219,9 +221,5 @@ public final class WholeRows {
       }
     }
     return Parts.join(type, all);
-  }
-
-  private static long number(byte[] value) {
-    return ByteBuffer.wrap(value).getLong();
   }
 }
