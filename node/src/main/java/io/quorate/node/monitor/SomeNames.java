@@ -11,8 +11,13 @@ public final class SomeNames {
 
   /** Returns a text such as "a, b, c, d, e and 995 more". */
   public static String of(Collection<String> names) {
-    String first = names.stream().limit(MAX_NAMES).collect(Collectors.joining(", "));
-    int others = names.size() - MAX_NAMES;
+    return of(names, MAX_NAMES);
+  }
+
+  /** Returns the first {@code max} names, and the number of the others. */
+  public static String of(Collection<String> names, int max) {
+    String first = names.stream().limit(max).collect(Collectors.joining(", "));
+    int others = names.size() - max;
     return others > 0 ? first + " and " + others + " more" : first;
   }
 }

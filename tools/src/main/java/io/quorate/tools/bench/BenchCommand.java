@@ -6,12 +6,12 @@ import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.tools.cli.Amounts;
 import io.quorate.tools.cli.ClientCredentials;
 import io.quorate.tools.cli.CommandFailed;
+import io.quorate.tools.cli.Usage;
 import io.quorate.tools.cli.UserTerminal;
 import io.quorate.tools.cluster.Contact;
 import io.quorate.tools.cluster.CredentialOptions;
 import io.quorate.tools.cluster.ProfileOption;
 import io.quorate.tools.cluster.Suspension;
-import java.io.PrintWriter;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -279,10 +279,10 @@ public final class BenchCommand implements Callable<Integer> {
   }
 
   static void checkKeyspace(String keyspace, CommandSpec spec) {
-    if (!keyspace.matches("[a-z][a-z0-9_]{0,47}")) {
-      throw new ParameterException(
-          spec.commandLine(), "--keyspace takes lower-case letters, digits and '_'");
-    }
+    Usage.require(
+        spec,
+        keyspace.matches("[a-z][a-z0-9_]{0,47}"),
+        "--keyspace takes lower-case letters, digits and '_'");
   }
 
   private BenchWorkload workload(Session session) {
@@ -357,8 +357,7 @@ public final class BenchCommand implements Callable<Integer> {
   private void load(Session session, BenchWorkload workload) {
     LoadGenerator loader = new LoadGenerator();
     long count = BenchWorkload.loadCount(kind, keys, sliceRows);
-    try (Progress progress = new Progress(loader)) {
-      progress.begin("writing " + Amounts.count(count) + " rows");
+    try (Progress _ = new Progress(loader, "writing " + Amounts.count(count) + " rows")) {
       loader.closedLoop(
           LOAD_CONCURRENCY,
           count,
@@ -378,8 +377,7 @@ public final class BenchCommand implements Callable<Integer> {
       long limit,
       long drawnFrom,
       LoadGenerator.Source source) {
-    try (Progress progress = new Progress(generator)) {
-      progress.begin(what);
+    try (Progress progress = new Progress(generator, what)) {
       progress.stopAfter(forSeconds);
       if (series != null && everySeconds != null) {
         progress.divide(series, everySeconds);
@@ -400,30 +398,27 @@ public final class BenchCommand implements Callable<Integer> {
     private final ScheduledExecutorService timer =
         Executors.newSingleThreadScheduledExecutor(Thread.ofPlatform().daemon().factory());
     private final LoadGenerator generator;
-    private final boolean shown = UserTerminal.isPresent();
+
     private long last;
 
-    Progress(LoadGenerator generator) {
+    Progress(LoadGenerator generator, String what) {
       this.generator = generator;
-    }
-
-    void begin(String what) {
-      if (shown) {
+      if (UserTerminal.isPresent()) {
         timer.scheduleAtFixedRate(() -> show(what), 1, 1, TimeUnit.SECONDS);
       }
     }
 
     private void show(String what) {
       long now = generator.completed();
-      PrintWriter err = spec.commandLine().getErr();
-      err.printf(
-          Locale.ROOT,
-          "\r\u001b[K%s: %,d ops/s, %,d done, %,d failed",
-          what,
-          now - last,
-          now,
-          generator.failed());
-      err.flush();
+      UserTerminal.showProgress(
+          spec.commandLine().getErr(),
+          String.format(
+              Locale.ROOT,
+              "%s: %,d ops/s, %,d done, %,d failed",
+              what,
+              now - last,
+              now,
+              generator.failed()));
       last = now;
     }
 
@@ -461,10 +456,7 @@ public final class BenchCommand implements Callable<Integer> {
     }
 
     private void clear() {
-      if (shown) {
-        spec.commandLine().getErr().print("\r\u001b[K");
-        spec.commandLine().getErr().flush();
-      }
+      UserTerminal.showProgress(spec.commandLine().getErr(), "");
     }
   }
 

@@ -116,13 +116,7 @@ final class BenchWorkload {
 
   /** Creates the keyspace and the tables if they do not exist. */
   static void createSchema(Session session, String keyspace, int replication) {
-    session.execute(
-        String.format(
-            Locale.ROOT,
-            "CREATE KEYSPACE IF NOT EXISTS %s WITH replication ="
-                + " {'class': 'SimpleStrategy', 'replication_factor': %d}",
-            keyspace,
-            replication));
+    createKeyspace(session, keyspace, replication);
     session.execute(
         "CREATE TABLE IF NOT EXISTS " + keyspace + ".rows (key blob PRIMARY KEY, value blob)");
     session.execute(
@@ -131,6 +125,12 @@ final class BenchWorkload {
             + ".slices (key blob, seq int, value blob, PRIMARY KEY (key, seq))");
     session.execute(
         "CREATE TABLE IF NOT EXISTS " + keyspace + ".counters (key blob PRIMARY KEY, n counter)");
+  }
+
+  static void createKeyspace(Session session, String keyspace, int replication) {
+    session.execute(
+        "CREATE KEYSPACE IF NOT EXISTS %s WITH replication = {'class': 'SimpleStrategy', 'replication_factor': %s}"
+            .formatted(keyspace, replication));
   }
 
   /** Creates the table with tags and its index if they do not exist. */

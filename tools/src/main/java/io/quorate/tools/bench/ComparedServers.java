@@ -4,6 +4,7 @@ import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.tools.cli.ClientCredentials;
 import io.quorate.tools.cli.CommandFailed;
 import io.quorate.tools.cli.HostPort;
+import io.quorate.tools.cli.Usage;
 import io.quorate.tools.cli.UserTerminal;
 import io.quorate.tools.cluster.Contact;
 import java.net.InetSocketAddress;
@@ -11,7 +12,6 @@ import java.util.ArrayList;
 import java.util.List;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 /** The options that name one or two servers, and the connections to these servers. */
@@ -93,8 +93,7 @@ final class ComparedServers implements AutoCloseable {
     String name = hosts.isEmpty() ? usual : hosts.getFirst();
     connect(name, first, bench.credentials(first), serverPids, plan);
     if (!against.isEmpty()) {
-      List<InetSocketAddress> second =
-          against.stream().map(host -> HostPort.parse(host, Contact.NATIVE_PORT)).toList();
+      List<InetSocketAddress> second = HostPort.parse(against, Contact.NATIVE_PORT);
       connect(
           against.getFirst(), second, bench.credentialsWithoutProfile(second), againstPids, plan);
     }
@@ -113,10 +112,8 @@ final class ComparedServers implements AutoCloseable {
     servers.add(new SuiteServer(name, client, pids, plan));
   }
 
-  void require(boolean isTrue, String message) {
-    if (!isTrue) {
-      throw new ParameterException(spec.commandLine(), message);
-    }
+  void require(boolean isValid, String message) {
+    Usage.require(spec, isValid, message);
   }
 
   void print(String text) {
@@ -127,10 +124,7 @@ final class ComparedServers implements AutoCloseable {
 
   /** Replaces the line of progress, if there is a terminal. */
   void show(String progress) {
-    if (UserTerminal.isPresent()) {
-      spec.commandLine().getErr().print("\r\u001b[K" + progress);
-      spec.commandLine().getErr().flush();
-    }
+    UserTerminal.showProgress(spec.commandLine().getErr(), progress);
   }
 
   @Override

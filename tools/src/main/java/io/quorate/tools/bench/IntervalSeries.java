@@ -60,6 +60,5 @@ final class IntervalSeries {
 
   private void print(String line) {
     out.println(line);
-    out.flush();
   }
 }

@@ -2,6 +2,7 @@ package io.quorate.tools.bench;
 
 import io.quorate.client.ConnectionError;
 import io.quorate.client.RequestError;
+import io.quorate.tools.cli.Pause;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
@@ -13,7 +14,6 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
-import java.util.concurrent.locks.LockSupport;
 import org.HdrHistogram.Histogram;
 import org.HdrHistogram.Recorder;
 import org.jspecify.annotations.Nullable;
@@ -145,10 +145,7 @@ final class LoadGenerator {
     long begin = System.nanoTime();
     for (long number = 0; number < limit && !stopped; number++) {
       long due = begin + (long) (number * 1e9 / perSecond);
-      long early;
-      while ((early = due - System.nanoTime()) > 0) {
-        LockSupport.parkNanos(early);
-      }
+      Pause.untilNanos(due);
       free.acquireUninterruptibly();
       source
           .send(number, random)

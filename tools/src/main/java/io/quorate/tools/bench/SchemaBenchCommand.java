@@ -1,10 +1,9 @@
 package io.quorate.tools.bench;
 
-import io.quorate.client.Row;
 import io.quorate.client.Session;
-import io.quorate.client.Statement;
 import io.quorate.tools.cli.ClientCredentials;
 import io.quorate.tools.cli.CommandFailed;
+import io.quorate.tools.cli.Usage;
 import io.quorate.tools.cluster.Contact;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -22,7 +21,6 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ParentCommand;
 import picocli.CommandLine.Spec;
 
@@ -76,9 +74,8 @@ final class SchemaBenchCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    if (tables < 0 || changes < 1 || replication < 1) {
-      throw new ParameterException(spec.commandLine(), "counts must be positive numbers");
-    }
+    Usage.require(
+        spec, tables >= 0 && changes > 0 && replication > 0, "counts must be positive numbers");
     BenchCommand.checkKeyspace(keyspace, spec);
     List<Session> nodes = new ArrayList<>();
     try {
@@ -102,13 +99,7 @@ final class SchemaBenchCommand implements Callable<Integer> {
 
   private void run(List<Session> nodes) {
     Session creator = nodes.getFirst();
-    creator.execute(
-        String.format(
-            Locale.ROOT,
-            "CREATE KEYSPACE IF NOT EXISTS %s WITH replication ="
-                + " {'class': 'SimpleStrategy', 'replication_factor': %d}",
-            keyspace,
-            replication));
+    BenchWorkload.createKeyspace(creator, keyspace, replication);
     int there = countTables(creator);
     while (there < tables) {
       creator.execute(create(there++));
@@ -129,14 +120,9 @@ final class SchemaBenchCommand implements Callable<Integer> {
   }
 
   private int countTables(Session session) {
-    int count = 0;
-    Statement tables =
-        Statement.of(
-            "SELECT table_name FROM system_schema.tables WHERE keyspace_name = '" + keyspace + "'");
-    for (Row ignored : session.execute(tables)) {
-      count++;
-    }
-    return count;
+    String query =
+        "SELECT table_name FROM system_schema.tables WHERE keyspace_name = '" + keyspace + "'";
+    return (int) session.execute(query).stream().count();
   }
 
   private String create(int number) {

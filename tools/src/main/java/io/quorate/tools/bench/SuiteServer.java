@@ -3,6 +3,7 @@ package io.quorate.tools.bench;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.tools.cli.Amounts;
 import io.quorate.tools.cli.CommandFailed;
+import io.quorate.tools.cli.Pause;
 import java.io.PrintWriter;
 import java.util.List;
 import java.util.Map;
@@ -231,7 +232,7 @@ final class SuiteServer implements AutoCloseable {
     long begin = System.nanoTime();
     CompletableFuture<?> running = start(requests(shape), inFlight(shape), generator);
     for (int i = 1; i <= intervals; i++) {
-      sleepUntil(begin + i * nanos);
+      Pause.untilNanos(begin + i * nanos);
       if (i == intervals) {
         generator.stop();
         writer.stop();
@@ -282,7 +283,7 @@ final class SuiteServer implements AutoCloseable {
     LoadGenerator generator = new LoadGenerator();
     long end = System.nanoTime() + nanos;
     CompletableFuture<?> running = start(requests, inFlight, generator);
-    sleepUntil(end);
+    Pause.untilNanos(end);
     while (generator.completed() + generator.failed() == 0 && !running.isDone()) {
       LockSupport.parkNanos(POLL_NANOS);
     }
@@ -317,7 +318,7 @@ final class SuiteServer implements AutoCloseable {
     long deadline = System.nanoTime() + limitNanos;
     while (!pids.isEmpty() && deadline - System.nanoTime() >= QUIET_NANOS) {
       ProcessUsage before = ProcessUsage.of(pids);
-      sleepUntil(System.nanoTime() + QUIET_NANOS);
+      Pause.untilNanos(System.nanoTime() + QUIET_NANOS);
       if (ProcessUsage.of(pids).since(before).cpuMicros() <= QUIET_CPU_MICROS * pids.size()) {
         return;
       }
@@ -331,12 +332,6 @@ final class SuiteServer implements AutoCloseable {
 
   private static CompletableFuture<?> inThread(Runnable work) {
     return CompletableFuture.runAsync(work, Thread.ofPlatform().daemon()::start);
-  }
-
-  private static void sleepUntil(long deadlineNanos) {
-    for (long left; (left = deadlineNanos - System.nanoTime()) > 0; ) {
-      LockSupport.parkNanos(left);
-    }
   }
 
   @Override

@@ -202,91 +202,65 @@ enum SuiteShape {
           VIEW_WRITE,
           NO_VIEW_WRITE,
           LARGE_WRITE ->
-          writes(client, rows);
+          (number, random) -> write(client, rows, number, random).applied();
     };
   }
 
-  private LoadGenerator.Source writes(ApacheClient client, long rows) {
-    long loaded = table.loads(rows);
+  private ApacheClient.Answer write(
+      ApacheClient client, long rows, long number, RandomGenerator random) {
     return switch (this) {
       case WRITE ->
-          (_, random) ->
-              client
-                  .send(
-                      "INSERT INTO new_pairs (key, value) VALUES (?, ?)",
-                      newKey(random),
-                      value(random))
-                  .applied();
+          client.send(
+              "INSERT INTO new_pairs (key, value) VALUES (?, ?)", newKey(random), value(random));
       case ROW_INSERT ->
-          (_, random) ->
-              client
-                  .send(
-                      "INSERT INTO new_users ("
-                          + USER_COLUMNS
-                          + ") VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)",
-                      user(random.nextLong(), random))
-                  .applied();
-      case LITERAL_INSERT -> (_, random) -> client.sendUnprepared(literalInsert(random)).applied();
-      case JSON_INSERT ->
-          (_, random) -> client.send("INSERT INTO new_users JSON ?", jsonUser(random)).applied();
+          client.send(
+              "INSERT INTO new_users ("
+                  + USER_COLUMNS
+                  + ") VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)",
+              user(random.nextLong(), random));
+      case LITERAL_INSERT -> client.sendUnprepared(literalInsert(random));
+      case JSON_INSERT -> client.send("INSERT INTO new_users JSON ?", jsonUser(random));
       case COLLECTION ->
-          (_, random) ->
-              client
-                  .send(
-                      "UPDATE new_users SET tags = tags + ?, settings = settings + ? WHERE key = ?",
-                      Set.of(text(1, random)),
-                      Map.of(text(1, random), text(12, random)),
-                      anyKey(rows, random))
-                  .applied();
-      case DELETE ->
-          (_, random) ->
-              client.send("DELETE FROM new_pairs WHERE key = ?", newKey(random)).applied();
+          client.send(
+              "UPDATE new_users SET tags = tags + ?, settings = settings + ? WHERE key = ?",
+              Set.of(text(1, random)),
+              Map.of(text(1, random), text(12, random)),
+              anyKey(rows, random));
+      case DELETE -> client.send("DELETE FROM new_pairs WHERE key = ?", newKey(random));
       case COUNTER ->
-          (_, random) ->
-              client
-                  .send("UPDATE counters SET n = n + 1 WHERE key = ?", anyKey(rows, random))
-                  .applied();
+          client.send("UPDATE counters SET n = n + 1 WHERE key = ?", anyKey(rows, random));
       case CONDITIONAL, HOT_IF ->
           // Consecutive keys, so that the requests in flight do not contend.
-          (number, random) ->
-              client
-                  .send(
-                      "UPDATE locks SET value = ? WHERE key = ? IF EXISTS",
-                      value(random),
-                      key(this == HOT_IF ? 0 : number % loaded))
-                  .applied();
+          client.send(
+              "UPDATE locks SET value = ? WHERE key = ? IF EXISTS",
+              value(random),
+              key(this == HOT_IF ? 0 : number % table.loads(rows)));
       case BATCH ->
-          (_, random) ->
-              client
-                  .sendBatch(
-                      false,
-                      "INSERT INTO new_events (key, seq, value) VALUES (?, ?, ?) USING TTL 86400",
-                      events(random.nextLong(1L << 48), random))
-                  .applied();
+          client.sendBatch(
+              false,
+              "INSERT INTO new_events (key, seq, value) VALUES (?, ?, ?) USING TTL 86400",
+              events(random.nextLong(1L << 48), random));
       case LOGGED_BATCH ->
-          (_, random) ->
-              client
-                  .sendBatch(
-                      true,
-                      "INSERT INTO new_pairs (key, value) VALUES (?, ?)",
-                      Stream.generate(() -> new Object[] {newKey(random), value(random)})
-                          .limit(3)
-                          .toList())
-                  .applied();
-      case VIEW_WRITE, NO_VIEW_WRITE -> {
-        String insert = "INSERT INTO " + table + " (key, tag, value) VALUES (?, ?, ?)";
-        yield (_, random) ->
-            client.send(insert, newKey(random), random.nextLong(rows), value(random)).applied();
-      }
+          client.sendBatch(
+              true,
+              "INSERT INTO new_pairs (key, value) VALUES (?, ?)",
+              Stream.generate(() -> new Object[] {newKey(random), value(random)})
+                  .limit(3)
+                  .toList());
+      case VIEW_WRITE, NO_VIEW_WRITE ->
+          client.send(
+              this == VIEW_WRITE
+                  ? "INSERT INTO new_viewed (key, tag, value) VALUES (?, ?, ?)"
+                  : "INSERT INTO new_tagged (key, tag, value) VALUES (?, ?, ?)",
+              newKey(random),
+              random.nextLong(rows),
+              value(random));
       case LARGE_WRITE ->
           // Overwrites, so that repeated runs do not fill the disk.
-          (_, random) ->
-              client
-                  .send(
-                      "INSERT INTO new_files (key, value) VALUES (?, ?)",
-                      anyKey(rows / 10, random),
-                      bytes(FILE_BYTES, random))
-                  .applied();
+          client.send(
+              "INSERT INTO new_files (key, value) VALUES (?, ?)",
+              anyKey(rows / 10, random),
+              bytes(FILE_BYTES, random));
       default -> throw new IllegalStateException(this + " is not a write");
     };
   }

@@ -55,6 +55,11 @@ public final class Amounts {
     return String.format(Locale.ROOT, "%,d", count);
   }
 
+  /** Returns "1 row" or "1,200 rows". */
+  public static String rows(long count) {
+    return count == 1 ? "1 row" : count(count) + " rows";
+  }
+
   /** {@code 12 of 48 pieces, 3.20 MiB}. */
   public static String pieces(Progress fetching) {
     return fetching.donePieces()

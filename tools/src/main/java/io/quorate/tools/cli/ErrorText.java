@@ -78,10 +78,11 @@ public final class ErrorText {
               + ": "
               + answered(d.consistency(), d.received(), d.required())
               + "; whether the condition was applied is unknown";
-      case ErrorDetails.None d -> kind + ": " + error.getMessage();
-      case ErrorDetails.FunctionFailure d -> kind + ": " + error.getMessage();
-      case ErrorDetails.AlreadyExists d -> kind + ": " + error.getMessage();
-      case ErrorDetails.Unprepared d -> kind + ": " + error.getMessage();
+      case ErrorDetails.None _,
+          ErrorDetails.FunctionFailure _,
+          ErrorDetails.AlreadyExists _,
+          ErrorDetails.Unprepared _ ->
+          kind + ": " + error.getMessage();
     };
   }
 

@@ -2,6 +2,7 @@ package io.quorate.tools.cli;
 
 import io.quorate.environment.Endpoint;
 import java.net.InetSocketAddress;
+import java.util.List;
 
 /** Parses addresses in arguments and options. */
 public final class HostPort {
@@ -20,5 +21,9 @@ public final class HostPort {
       throw new CommandFailed("unknown host " + endpoint.host());
     }
     return address;
+  }
+
+  public static List<InetSocketAddress> parse(List<String> texts, int defaultPort) {
+    return texts.stream().map(text -> parse(text, defaultPort)).toList();
   }
 }

@@ -1,5 +1,6 @@
 package io.quorate.tools.cli;
 
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 
 /** Lets a command sleep. An interrupt ends the command with a message. */
@@ -18,6 +19,22 @@ public final class Pause {
       millis(POLL_MILLIS);
     }
     return false;
+  }
+
+  /** Waits until {@link System#nanoTime} has reached a time. An interrupt does not end the wait. */
+  public static void untilNanos(long dueNanos) {
+    for (long left; (left = dueNanos - System.nanoTime()) > 0; ) {
+      LockSupport.parkNanos(left);
+    }
+  }
+
+  /** Waits until a thread has ended. An interrupt ends the wait, and stays set. */
+  public static void untilEnded(Thread thread) {
+    try {
+      thread.join();
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
   }
 
   public static void millis(long millis) {

@@ -1,6 +1,7 @@
 package io.quorate.tools.cli;
 
 import java.io.Console;
+import java.io.PrintWriter;
 import java.util.Optional;
 
 /** The terminal of the person who runs a command. A script has none. */
@@ -9,6 +10,17 @@ public final class UserTerminal {
 
   public static boolean isPresent() {
     return console().isPresent();
+  }
+
+  /**
+   * Replaces the line of progress, or clears it with an empty text. Does nothing without a
+   * terminal.
+   */
+  public static void showProgress(PrintWriter out, String text) {
+    if (isPresent()) {
+      out.print("\r\033[K" + text);
+      out.flush();
+    }
   }
 
   /** Asks for a password, and does not show it. Returns none without a terminal. */

@@ -5,6 +5,7 @@ import io.quorate.environment.real.CertificateAuthority;
 import io.quorate.environment.real.CertifiedKey;
 import io.quorate.tools.cli.CommandFailed;
 import io.quorate.tools.cli.TextTable;
+import io.quorate.tools.cli.Usage;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
@@ -19,7 +20,6 @@ import java.util.regex.Pattern;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 /** {@code quorate certificates}. */
@@ -63,13 +63,16 @@ public final class CertificatesCommand implements Callable<Integer> {
     if (nodes.isEmpty() && clients.isEmpty()) {
       nodes = List.of("127.0.0.1,localhost", "127.0.0.2", "127.0.0.3");
     }
-    require(days >= 1 && days <= MAX_DAYS, "--days takes 1 to " + MAX_DAYS);
+    Usage.require(spec, days >= 1 && days <= MAX_DAYS, "--days takes 1 to " + MAX_DAYS);
     for (String node : nodes) {
-      require(
-          HOSTS.matcher(node).matches(), "--node takes addresses and names, not '" + node + "'");
+      Usage.require(
+          spec,
+          HOSTS.matcher(node).matches(),
+          "--node takes addresses and names, not '" + node + "'");
     }
     for (String client : clients) {
-      require(IDENTITY.matcher(client).matches(), "--client takes a name, not '" + client + "'");
+      Usage.require(
+          spec, IDENTITY.matcher(client).matches(), "--client takes a name, not '" + client + "'");
     }
     try {
       issue(spec.commandLine().getOut());
@@ -77,12 +80,6 @@ public final class CertificatesCommand implements Callable<Integer> {
       throw new CommandFailed(FileFailure.describe(e), e);
     }
     return 0;
-  }
-
-  private void require(boolean isValid, String message) {
-    if (!isValid) {
-      throw new ParameterException(spec.commandLine(), message);
-    }
   }
 
   private void issue(PrintWriter out) throws IOException {

@@ -35,8 +35,8 @@ record ClusterSecrets(Path directory) {
           "admin_tls", "required",
           "internode_tls", "required");
 
-  private static final Duration VALIDITY = Duration.ofDays(365);
-  private static final int PASSWORD_BYTES = 16;
+  static final Duration VALIDITY = Duration.ofDays(365);
+  static final int PASSWORD_BYTES = 16;
 
   boolean exist() {
     return Files.exists(password()) && Files.exists(directory.resolve("certificates/ca.key"));
@@ -46,15 +46,20 @@ record ClusterSecrets(Path directory) {
     return directory.resolve("password");
   }
 
+  /** Returns a line with random bytes, in hexadecimal. */
+  static String random(int bytes) {
+    byte[] random = new byte[bytes];
+    new SecureRandom().nextBytes(random);
+    return HexFormat.of().formatHex(random) + "\n";
+  }
+
   /** Creates the files that are missing, and gives each of the nodes a new certificate. */
   void provide(List<NodeDirectory> nodes) {
     try {
       CertificateAuthority authority = CertificateAuthority.in(directory.resolve("certificates"));
       if (!Files.exists(password())) {
-        byte[] random = new byte[PASSWORD_BYTES];
-        new SecureRandom().nextBytes(random);
         Path part = Files.createTempFile(directory, ".", ".part"); // only its owner may read it
-        Files.move(Files.writeString(part, HexFormat.of().formatHex(random) + "\n"), password());
+        Files.move(Files.writeString(part, random(PASSWORD_BYTES)), password());
       }
       for (NodeDirectory node : nodes) {
         PrivateFiles.close(directory.resolve(node.name())); // an older version has left it open

@@ -7,6 +7,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -37,8 +38,7 @@ public record Contact(String host, int nativePort, int adminPort) {
    * @param directory of the cluster; null for the default one
    */
   public static LocalLogin loginAt(@Nullable Path directory, String host, int port) {
-    Path wanted = directory == null ? DEFAULT_DIRECTORY : directory;
-    return LocalCluster.nodes(wanted.toAbsolutePath().normalize()).stream()
+    return nodes(directory).stream()
         .filter(NodeDirectory::isMember)
         .map(node -> node.loginAt(host, port))
         .filter(login -> !login.equals(LocalLogin.NONE))
@@ -57,7 +57,12 @@ public record Contact(String host, int nativePort, int adminPort) {
 
   /** Returns whether a directory has a cluster of {@code quorate up}. */
   static boolean hasCluster(Path directory) {
-    return !LocalCluster.nodes(directory.toAbsolutePath().normalize()).isEmpty();
+    return !nodes(directory).isEmpty();
+  }
+
+  private static List<NodeDirectory> nodes(@Nullable Path directory) {
+    Path wanted = directory == null ? DEFAULT_DIRECTORY : directory;
+    return LocalCluster.nodes(wanted.toAbsolutePath().normalize());
   }
 
   /** Compares hosts without asking DNS. An IPv6 address has several spellings. */
@@ -76,8 +81,7 @@ public record Contact(String host, int nativePort, int adminPort) {
    * @param directory of the cluster; null for the default one
    */
   public static Optional<Contact> named(@Nullable Path directory, String name) {
-    Path wanted = directory == null ? DEFAULT_DIRECTORY : directory;
-    List<NodeDirectory> nodes = LocalCluster.nodes(wanted.toAbsolutePath().normalize());
+    List<NodeDirectory> nodes = nodes(directory);
     return nodes.stream()
         .filter(_ -> nodes.stream().anyMatch(NodeDirectory::isMember))
         .map(NodeDirectory::config)
@@ -97,8 +101,7 @@ public record Contact(String host, int nativePort, int adminPort) {
    * @param directory of the cluster; null for the default one, which need not exist
    */
   public static Contact of(@Nullable Path directory) {
-    Path wanted = directory == null ? DEFAULT_DIRECTORY : directory;
-    List<NodeDirectory> nodes = LocalCluster.nodes(wanted.toAbsolutePath().normalize());
+    List<NodeDirectory> nodes = nodes(directory);
     if (nodes.isEmpty()) {
       if (directory != null) {
         throw new CommandFailed("there is no cluster in " + directory);
@@ -113,7 +116,7 @@ public record Contact(String host, int nativePort, int adminPort) {
             .orElseThrow(() ->
                 new CommandFailed(
                     "the cluster in "
-                        + wanted
+                        + Objects.requireNonNullElse(directory, DEFAULT_DIRECTORY)
                         + " is not running: start it (quorate up"
                         + (directory == null ? "" : " --dir " + directory)
                         + "), or name a node"));

@@ -42,7 +42,6 @@ public final class DownCommand implements Callable<Integer> {
         running.isEmpty()
             ? "no node was running"
             : "stopped " + String.join(", ", running.stream().map(NodeDirectory::name).toList()));
-    out.flush();
     return 0;
   }
 }

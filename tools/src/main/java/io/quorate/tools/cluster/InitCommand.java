@@ -8,16 +8,14 @@ import io.quorate.node.api.Json;
 import io.quorate.tools.cli.CommandFailed;
 import io.quorate.tools.cli.OutputOption;
 import io.quorate.tools.cli.TextTable;
+import io.quorate.tools.cli.Usage;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
-import java.security.SecureRandom;
-import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -31,7 +29,6 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
@@ -64,10 +61,8 @@ public final class InitCommand implements Callable<Integer> {
   private static final Pattern NAME = Pattern.compile("\\w[\\w.-]{0,62}");
   private static final Pattern SERVER =
       Pattern.compile("([^,=]+)((?:,\\w[\\w.:-]{0,252}){0,20})(?:=(" + NAME + "))?");
-  private static final Duration VALIDITY = Duration.ofDays(365);
   private static final int RACKS = 3;
   private static final int SECRET_BYTES = 32;
-  private static final int PASSWORD_BYTES = 16;
   private static final int MAX_CREDENTIALS_BYTES = 64 << 10;
   private static final String CREDENTIALS = "s3-credentials";
 
@@ -132,15 +127,20 @@ public final class InitCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    require(NAME.matcher(name).matches(), "NAME takes letters, digits, '.', '_' and '-'");
-    require(
+    Usage.require(
+        spec, NAME.matcher(name).matches(), "NAME takes letters, digits, '.', '_' and '-'");
+    Usage.require(
+        spec,
         !NetUtil.isValidIpV4Address(name),
         "the first word is the name of the cluster, not a server");
-    require(heap.matches("[1-9]\\d{0,5}[mMgG]"), "--heap takes a size such as 4g or 512m");
-    require(
+    Usage.require(
+        spec, heap.matches("[1-9]\\d{0,5}[mMgG]"), "--heap takes a size such as 4g or 512m");
+    Usage.require(
+        spec,
         backups.startsWith("s3://") || backups.startsWith("/"),
         "--backups takes s3://BUCKET/FOLDER, or the absolute path of a shared directory");
-    require(
+    Usage.require(
+        spec,
         credentialsFile == null || backups.startsWith("s3://"),
         "--s3-credentials-file needs --backups s3://BUCKET/FOLDER");
     Path directory = dir == null ? Path.of(name) : dir;
@@ -166,12 +166,6 @@ public final class InitCommand implements Callable<Integer> {
     return 0;
   }
 
-  private void require(boolean isValid, String message) {
-    if (!isValid) {
-      throw new ParameterException(spec.commandLine(), message);
-    }
-  }
-
   private List<Server> servers() {
     Map<String, Server> servers = new LinkedHashMap<>();
     for (String text : given) {
@@ -179,7 +173,8 @@ public final class InitCommand implements Callable<Integer> {
       InetAddress parsed =
           parts.matches() ? NetUtil.createInetAddressFromIpAddressString(parts.group(1)) : null;
       // Drivers connect to the IP addresses of the nodes, so the certificates must have them.
-      require(
+      Usage.require(
+          spec,
           parsed != null && !parsed.isAnyLocalAddress(),
           "'" + text + "' is not a server: begin with its IP address, as in 10.0.0.1,db1=rack1");
       String address = NetUtil.toAddressString(Objects.requireNonNull(parsed));
@@ -189,7 +184,8 @@ public final class InitCommand implements Callable<Integer> {
               : List.of(parts.group(2).substring(1).split(",", -1));
       String rack =
           Objects.requireNonNullElse(parts.group(3), "rack" + (servers.size() % RACKS + 1));
-      require(
+      Usage.require(
+          spec,
           servers.put(address, new Server(address, names, rack)) == null,
           address + " is named twice");
     }
@@ -237,7 +233,8 @@ public final class InitCommand implements Callable<Integer> {
     keys.put("admin_tls", "required");
     keys.put("internode_tls", "required");
     for (String key : List.of("cluster_name", "rack", "listen_address")) {
-      require(
+      Usage.require(
+          spec,
           !overrides.containsKey(key),
           "--set cannot change " + key + ": it comes from the arguments");
     }
@@ -261,8 +258,8 @@ public final class InitCommand implements Callable<Integer> {
     Path certificates = directory.resolve("certificates");
     PrivateFiles.createDirectories(certificates);
     CertificateAuthority authority = CertificateAuthority.in(certificates);
-    String secret = random(SECRET_BYTES);
-    String password = random(PASSWORD_BYTES);
+    String secret = ClusterSecrets.random(SECRET_BYTES);
+    String password = ClusterSecrets.random(ClusterSecrets.PASSWORD_BYTES);
     create(directory.resolve("password"), password);
     create(
         directory.resolve("profile.yaml"),
@@ -289,7 +286,7 @@ public final class InitCommand implements Callable<Integer> {
       Files.copy(certificates.resolve("ca.crt"), own.resolve("ca.crt"));
       List<String> hosts =
           Stream.concat(Stream.of(server.address()), server.names().stream()).toList();
-      authority.node(hosts, VALIDITY).write(own, "node-" + server.fileName());
+      authority.node(hosts, ClusterSecrets.VALIDITY).write(own, "node-" + server.fileName());
     }
   }
 
@@ -315,12 +312,6 @@ public final class InitCommand implements Callable<Integer> {
   private static void create(Path file, String text) throws IOException {
     PrivateFiles.createFile(file);
     Files.writeString(file, text);
-  }
-
-  private static String random(int bytes) {
-    byte[] random = new byte[bytes];
-    new SecureRandom().nextBytes(random);
-    return HexFormat.of().formatHex(random) + "\n";
   }
 
   private void report(Path directory, List<Server> servers, List<Server> seeds) {

@@ -399,28 +399,15 @@ public final class LocalCluster {
       String answer = readiness(node);
       if (answer.contains("DRAINED")) {
         throw new CommandFailed(
-            node.name()
-                + " was drained and serves no requests; restart it: "
-                + Launcher.command()
-                + " down"
-                + dir
-                + " --node "
-                + node.number()
-                + " && "
-                + Launcher.command()
-                + " up"
-                + dir);
+            "%s was drained and serves no requests; restart it: %s down%s --node %s && %2$s up%3$s"
+                .formatted(node.name(), Launcher.command(), dir, node.number()));
       }
       if (answer.contains("the port for clients is closed")) {
+        NodeConfig config = node.config();
         throw new CommandFailed(
-            node.name()
-                + " serves no clients; open its port: "
-                + Launcher.command()
-                + " nodetool -h "
-                + node.config().listenAddress()
-                + " -p "
-                + node.config().adminPort()
-                + " enablebinary");
+            "%s serves no clients; open its port: %s nodetool -h %s -p %s enablebinary"
+                .formatted(
+                    node.name(), Launcher.command(), config.listenAddress(), config.adminPort()));
       }
     }
   }
@@ -442,16 +429,10 @@ public final class LocalCluster {
     }
   }
 
-  /** Stops nodes in parallel, and kills those that are still running after 20 s. */
+  /** Stops nodes in parallel, and kills those that are still running after 40 s. */
   public void stop(List<NodeDirectory> wanted) {
-    Map<NodeDirectory, ProcessHandle> stopping = new LinkedHashMap<>();
-    for (NodeDirectory node : wanted) {
-      node.process()
-          .ifPresent(process -> {
-            process.destroy();
-            stopping.put(node, process);
-          });
-    }
+    Map<NodeDirectory, ProcessHandle> stopping = processes(wanted);
+    stopping.values().forEach(ProcessHandle::destroy);
     awaitEnd(stopping, STOP_LIMIT);
     stopping.forEach((node, process) -> {
       out.println("  " + node.name() + " did not stop in time; killing it");
@@ -470,26 +451,25 @@ public final class LocalCluster {
 
   /** Kills nodes at once with SIGKILL. */
   public void kill(List<NodeDirectory> nodes) {
-    Map<NodeDirectory, ProcessHandle> killed = new LinkedHashMap<>();
-    for (NodeDirectory node : nodes) {
-      node.process()
-          .ifPresent(process -> {
-            process.destroyForcibly();
-            killed.put(node, process);
-          });
-    }
+    Map<NodeDirectory, ProcessHandle> killed = processes(nodes);
+    killed.values().forEach(ProcessHandle::destroyForcibly);
     awaitEnd(killed, KILL_LIMIT);
+  }
+
+  private static Map<NodeDirectory, ProcessHandle> processes(List<NodeDirectory> nodes) {
+    Map<NodeDirectory, ProcessHandle> running = new LinkedHashMap<>();
+    nodes.forEach(node -> node.process().ifPresent(process -> running.put(node, process)));
+    return running;
   }
 
   /** Waits for processes to end. Those that still run after the limit stay in the map. */
   private static void awaitEnd(Map<NodeDirectory, ProcessHandle> processes, Duration limit) {
-    long deadline = System.nanoTime() + limit.toNanos();
-    while (!processes.isEmpty() && System.nanoTime() - deadline < 0) {
-      processes.values().removeIf(process -> !NodeDirectory.isRunning(process));
-      if (!processes.isEmpty()) {
-        Pause.millis(POLL_MILLIS);
-      }
-    }
+    Pause.until(
+        limit.toNanos(),
+        () -> {
+          processes.values().removeIf(process -> !NodeDirectory.isRunning(process));
+          return processes.isEmpty();
+        });
   }
 
   /** Deletes the directory of the cluster. */

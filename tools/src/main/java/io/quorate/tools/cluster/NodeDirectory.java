@@ -14,6 +14,7 @@ import io.quorate.tools.cli.AdminClient;
 import io.quorate.tools.cli.CommandFailed;
 import io.quorate.tools.cli.LocalLogin;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -128,6 +129,12 @@ public final class NodeDirectory {
 
   public NodeConfig config() {
     return parse(read(yaml()));
+  }
+
+  /** Returns the address of the node's port for clients. */
+  public InetSocketAddress cqlAddress() {
+    NodeConfig config = config();
+    return new InetSocketAddress(config.listenAddress(), config.nativeTransportPort());
   }
 
   /** Parses the text of a configuration for this node. */

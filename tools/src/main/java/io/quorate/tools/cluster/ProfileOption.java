@@ -70,7 +70,7 @@ public final class ProfileOption {
       Contact contact = contact(null);
       return contactPoints(List.of(new Endpoint(contact.host(), contact.nativePort()).toString()));
     }
-    return hosts.stream().map(host -> HostPort.parse(host, usualNativePort(null))).toList();
+    return HostPort.parse(hosts, usualNativePort(null));
   }
 
   /** Returns the CQL port of a host that the user names without a port. */

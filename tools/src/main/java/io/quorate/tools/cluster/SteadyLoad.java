@@ -10,6 +10,7 @@ import io.quorate.node.api.Json.Named;
 import io.quorate.node.api.Json.Omitted;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.tools.cli.ErrorText;
+import io.quorate.tools.cli.Pause;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,7 +21,6 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Phaser;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import org.HdrHistogram.ConcurrentHistogram;
 import org.HdrHistogram.Histogram;
@@ -124,10 +124,7 @@ public final class SteadyLoad implements AutoCloseable {
     SplittableRandom random = new SplittableRandom(firstKey);
     long due = System.nanoTime();
     for (long number = 0; !stopped; number++) {
-      long early;
-      while ((early = due - System.nanoTime()) > 0) {
-        LockSupport.parkNanos(early);
-      }
+      Pause.untilNanos(due);
       Target target = targets.get((int) (number % targets.size()));
       Long known = number / targets.size() % 2 == 0 ? null : anyAcknowledged(random);
       if (known == null) {
@@ -266,11 +263,7 @@ public final class SteadyLoad implements AutoCloseable {
   @Override
   public void close() {
     stop();
-    try {
-      thread.join();
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
+    Pause.untilEnded(thread);
     underWay.arriveAndAwaitAdvance();
   }
 

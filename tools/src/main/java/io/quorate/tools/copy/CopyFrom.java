@@ -240,8 +240,6 @@ public final class CopyFrom {
       CopyCommand rest = command.with(CopyOption.SKIPROWS, rows);
       rest = maxRows < 0 ? rest : rest.with(CopyOption.MAXROWS, maxRows - done);
       progress.println("To continue, type:\n" + rest.text() + ";");
-    }
-    if (isStopped) {
       throw new CommandFailed(
           "stopped after row " + Amounts.count(rows) + (missing.isEmpty() ? "" : "; " + missing));
     }

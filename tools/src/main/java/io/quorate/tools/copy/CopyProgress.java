@@ -30,7 +30,7 @@ public final class CopyProgress {
   synchronized void show(long rows) {
     long elapsedNanos = System.nanoTime() - shownNanos;
     if (isTerminal && elapsedNanos >= INTERVAL_NANOS) {
-      overwrite(count(rows) + ", " + rate(rows - shownRows, elapsedNanos));
+      overwrite(Amounts.rows(rows) + ", " + rate(rows - shownRows, elapsedNanos));
       shownNanos += elapsedNanos;
       shownRows = rows;
     }
@@ -47,12 +47,7 @@ public final class CopyProgress {
   void end(long rows, String done) {
     long elapsedNanos = System.nanoTime() - beginNanos;
     String time = Amounts.latency(elapsedNanos);
-    println(count(rows) + " " + done + " in " + time + ", " + rate(rows, elapsedNanos));
-  }
-
-  /** {@code 1 row} or {@code 1,234 rows}. */
-  static String count(long rows) {
-    return rows == 1 ? "1 row" : Amounts.count(rows) + " rows";
+    println(Amounts.rows(rows) + " " + done + " in " + time + ", " + rate(rows, elapsedNanos));
   }
 
   /** Prints a note, unless it was printed before. */

@@ -3,6 +3,7 @@ package io.quorate.tools.copy;
 import io.quorate.client.Row;
 import io.quorate.client.Session;
 import io.quorate.client.Statement;
+import io.quorate.environment.TimeUuid;
 import io.quorate.protocol.ConsistencyLevel;
 import java.util.Objects;
 import java.util.UUID;
@@ -17,10 +18,6 @@ import java.util.concurrent.TimeUnit;
  * one thread.
  */
 final class ImportTimestamps {
-  /** The time from the start of the Gregorian calendar to 1970, in steps of 100 ns. */
-  private static final long EPOCH_STEPS = 0x01B21DD213814000L;
-
-  private static final long STEPS_PER_MICRO = 10;
 
   private final long beginMicros;
   private final long beginNanos = System.nanoTime();
@@ -35,7 +32,8 @@ final class ImportTimestamps {
         Statement.of("SELECT now() AS now FROM system.local").withConsistency(ConsistencyLevel.ONE);
     Row local = Objects.requireNonNull(session.execute(now).first());
     UUID time = (UUID) Objects.requireNonNull(local.value("now"));
-    return new ImportTimestamps((time.timestamp() - EPOCH_STEPS) / STEPS_PER_MICRO);
+    return new ImportTimestamps(
+        (time.timestamp() - TimeUuid.EPOCH_STEPS) / TimeUuid.STEPS_PER_MICRO);
   }
 
   long nextMicros() {

@@ -1,5 +1,6 @@
 package io.quorate.tools.copy;
 
+import io.quorate.tools.cli.Amounts;
 import io.quorate.tools.cli.CommandFailed;
 import io.quorate.tools.cli.ResultPrinter;
 import java.io.BufferedOutputStream;
@@ -106,7 +107,7 @@ final class RefusedRows implements AutoCloseable {
 
   /** Returns a sentence with the number of rows and the file, or an empty text. */
   synchronized String summary(String outcome) {
-    return count == 0 ? "" : outcome + ": " + CopyProgress.count(count) + ", kept in " + file;
+    return count == 0 ? "" : outcome + ": " + Amounts.rows(count) + ", kept in " + file;
   }
 
   @Override

@@ -4,11 +4,12 @@ import io.quorate.client.Row;
 import io.quorate.client.Session;
 import io.quorate.client.Statement;
 import io.quorate.protocol.ConsistencyLevel;
+import io.quorate.tools.cli.AtOnce;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.IntFunction;
+import java.util.stream.IntStream;
 
 /** The chapter about clients that want the same lock, the same name, or the same goods. */
 final class ContentionChapter {
@@ -121,13 +122,6 @@ final class ContentionChapter {
 
   /** Runs the work of all clients at the same time. */
   private static <T> List<T> together(IntFunction<T> work) {
-    List<CompletableFuture<T>> results = new ArrayList<>();
-    for (int i = 0; i < CLIENTS; i++) {
-      int client = i;
-      results.add(
-          CompletableFuture.supplyAsync(
-              () -> work.apply(client), task -> Thread.ofVirtual().start(task)));
-    }
-    return results.stream().map(CompletableFuture::join).toList();
+    return AtOnce.map(IntStream.range(0, CLIENTS).boxed().toList(), work::apply);
   }
 }

@@ -1,6 +1,7 @@
 package io.quorate.tools.demo;
 
 import io.quorate.tools.cli.CommandFailed;
+import io.quorate.tools.cli.Usage;
 import io.quorate.tools.cluster.LocalCluster;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -14,7 +15,6 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 /** {@code quorate demo}. */
@@ -53,16 +53,10 @@ public final class DemoCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
-    if (live && keep) {
-      throw new ParameterException(spec.commandLine(), "--keep does not work with --live");
-    }
-    if (!live && (port != 0 || noBrowser)) {
-      throw new ParameterException(
-          spec.commandLine(), (noBrowser ? "--no-browser" : "--port") + " needs --live");
-    }
-    if (port < 0 || port > 65_535) {
-      throw new ParameterException(spec.commandLine(), "--port must be from 0 to 65535");
-    }
+    Usage.require(spec, !(live && keep), "--keep does not work with --live");
+    Usage.require(spec, live || !noBrowser, "--no-browser needs --live");
+    Usage.require(spec, live || port == 0, "--port needs --live");
+    Usage.require(spec, port >= 0 && port <= 65_535, "--port must be from 0 to 65535");
     if (live && ModuleLayer.boot().findModule("jdk.httpserver").isEmpty()) {
       throw new CommandFailed(
           "--live needs a full JDK; the container image has only a part of one");
@@ -102,7 +96,6 @@ public final class DemoCommand implements Callable<Integer> {
           "these claims did not hold: " + String.join(" | ", output.failures()));
     }
     out.printf(Locale.ROOT, "%nAll claims held, in %.0f s.%n", (System.nanoTime() - begin) / 1e9);
-    out.flush();
     return 0;
   }
 
@@ -115,11 +108,9 @@ public final class DemoCommand implements Callable<Integer> {
       out.println("Starting five nodes, files in " + cluster.directory());
       boolean isOpening = !noBrowser && DefaultBrowser.open(server.url());
       out.println((isOpening ? "Opening " : "Open ") + server.url() + " in a browser.");
-      out.flush();
       playground.start(Playground.Layout.ONE_DATACENTER);
       hasStarted.set(true);
       out.println("The nodes are ready. Ctrl-C stops them.");
-      out.flush();
       Thread.currentThread().join();
     }
   }

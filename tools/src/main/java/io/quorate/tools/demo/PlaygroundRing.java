@@ -5,6 +5,7 @@ import io.quorate.node.api.NodeAnswers.DeletedHints;
 import io.quorate.node.api.RingAnswers.DescribedEntry;
 import io.quorate.node.api.RingAnswers.RecentLog;
 import io.quorate.node.api.TableAnswers.Endpoints;
+import io.quorate.tools.cli.AtOnce;
 import io.quorate.tools.cli.CommandFailed;
 import io.quorate.tools.demo.Playground.Layout;
 import io.quorate.tools.demo.PlaygroundNode.Phase;
@@ -13,8 +14,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -159,10 +158,12 @@ final class PlaygroundRing {
   }
 
   synchronized void poll() {
-    askAll(node -> {
-      node.poll();
-      return node;
-    });
+    AtOnce.map(
+        nodes,
+        node -> {
+          node.poll();
+          return node;
+        });
   }
 
   /** Asks all nodes for their state, and the replicas of a row for their copies. */
@@ -170,13 +171,13 @@ final class PlaygroundRing {
     boolean isReady = !tokens.isEmpty();
     if (isReady) { // until then, the thread that starts the nodes polls them
       poll();
-      StableSample.of(() -> askAll(PlaygroundNode::log)).ifPresent(this::adopt);
+      StableSample.of(() -> AtOnce.map(nodes, PlaygroundNode::log)).ifPresent(this::adopt);
       if (placement == null || !placement.row().equals(row)) {
         placement = nodes.stream().anyMatch(PlaygroundNode::isRunning) ? place(row) : null;
       }
     }
     Placement placed = placement;
-    return new View(layout, isReady, askAll(node -> view(node, placed)), cuts, placed);
+    return new View(layout, isReady, AtOnce.map(nodes, node -> view(node, placed)), cuts, placed);
   }
 
   private void adopt(List<Optional<RecentLog>> answers) {
@@ -206,16 +207,5 @@ final class PlaygroundRing {
             ? node.copy(placed.row().select())
             : null,
         logs.get(node.address()));
-  }
-
-  /** Asks all nodes at once, and returns their answers in the order of the nodes. */
-  private <T> List<T> askAll(Function<PlaygroundNode, T> question) {
-    List<CompletableFuture<T>> answers =
-        nodes.stream()
-            .map(node ->
-                CompletableFuture.supplyAsync(
-                    () -> question.apply(node), Thread::startVirtualThread))
-            .toList();
-    return answers.stream().map(CompletableFuture::join).toList();
   }
 }

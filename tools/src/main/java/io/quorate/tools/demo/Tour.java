@@ -11,7 +11,6 @@ import io.quorate.node.api.ClusterAnswers.NodeStatus;
 import io.quorate.node.api.ClusterAnswers.Status;
 import io.quorate.node.api.NodeAnswers.HintCounts;
 import io.quorate.node.api.NodeAnswers.InfoAnswer;
-import io.quorate.node.config.NodeConfig;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.ErrorDetails;
 import io.quorate.tools.cli.CommandFailed;
@@ -20,7 +19,6 @@ import io.quorate.tools.cli.Pause;
 import io.quorate.tools.cluster.LocalCluster;
 import io.quorate.tools.cluster.NodeDirectory;
 import io.quorate.tools.cluster.SteadyLoad;
-import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
@@ -58,7 +56,7 @@ final class Tour implements AutoCloseable {
     this.second = nodes.get(1);
     this.third = nodes.get(2);
     SessionBuilder builder = Session.builder();
-    nodes.forEach(node -> builder.contactPoint(cqlAddress(node)));
+    nodes.forEach(node -> builder.contactPoint(node.cqlAddress()));
     this.everywhere = builder.build();
   }
 
@@ -71,14 +69,9 @@ final class Tour implements AutoCloseable {
     metadataRing();
   }
 
-  private static InetSocketAddress cqlAddress(NodeDirectory node) {
-    NodeConfig config = node.config();
-    return new InetSocketAddress(config.listenAddress(), config.nativeTransportPort());
-  }
-
   /** Opens a session that connects to this node only. */
   private static Session only(NodeDirectory node) {
-    return Session.builder().contactPoint(cqlAddress(node)).onlyContactPoints().build();
+    return Session.builder().contactPoint(node.cqlAddress()).onlyContactPoints().build();
   }
 
   private static ResultPage run(Session session, ConsistencyLevel level, String cql) {

@@ -17,18 +17,15 @@ final class TourOutput {
   void chapter(String title) {
     out.println();
     out.println(++chapters + ". " + title);
-    out.flush();
   }
 
   void print(String line) {
     out.println("   " + line);
-    out.flush();
   }
 
   /** Prints a claim of the tour, and records it as a failure if it does not hold. */
   void claim(boolean holds, String claim) {
     out.println((holds ? " ✓ " : " ✗ ") + claim);
-    out.flush();
     if (!holds) {
       failures.add(claim);
     }

@@ -14,19 +14,13 @@ import java.util.List;
  * Kills all nodes at once with SIGKILL. Checks that all acknowledged writes survive, and the schema
  * and the token ring with them (C3a, S4).
  */
-final class AllKilled implements Drill {
-  @Override
-  public String name() {
-    return "all-killed";
+final class AllKilled extends Drill {
+  AllKilled() {
+    super("all-killed", "kill -9 of all nodes at once");
   }
 
   @Override
-  public String title() {
-    return "kill -9 of all nodes at once";
-  }
-
-  @Override
-  public void run(Stage stage) {
+  void run(Stage stage) {
     Report report = stage.report();
     SteadyLoad load = stage.load();
     stage.warmUp();
@@ -47,10 +41,7 @@ final class AllKilled implements Drill {
             .await(started, event -> event.type() == EventType.LEADS, Stage.TIMEOUT_SECONDS),
         "the metadata ring has a leader");
     boolean serves = Stage.await(() -> load.lastSuccessNanos() - started > 0);
-    report.step(
-        "route",
-        serves ? Double.valueOf((System.nanoTime() - started) / 1e9) : null,
-        "the existing driver session gets answers again");
+    report.stepUntilNow("route", started, serves, "the existing driver session gets answers again");
     stage.hold();
     stage.stepHints(started, "the start");
     List<String> changed = new ArrayList<>();

@@ -15,9 +15,7 @@ import io.quorate.tools.nodetool.ClusterRestore;
 import java.io.PrintWriter;
 import java.io.Writer;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.SplittableRandom;
 
@@ -26,29 +24,22 @@ import java.util.SplittableRandom;
  * joins after a third of the time, and a backup is made after two thirds. At the end, the backup is
  * restored into a new cluster. No read-only transaction may find a wrong total in either cluster.
  */
-final class Bank implements Drill {
+final class Bank extends Drill {
   private static final String BACKUP = "bank";
   private static final int FAULT_KINDS = 3;
   private static final int LONGEST_FAULT_MILLIS = 6_000;
   private static final Duration START_LIMIT = Duration.ofSeconds(Stage.TIMEOUT_SECONDS);
 
   private final SplittableRandom random = new SplittableRandom();
-  private final List<FaultProxy> proxies = new ArrayList<>();
   private volatile String cutNode = "";
   private int faults;
 
-  @Override
-  public String name() {
-    return "bank";
+  Bank() {
+    super("bank", "transactions move money during kills, pauses, cuts, a join and a backup");
   }
 
   @Override
-  public String title() {
-    return "transactions move money during kills, pauses, cuts, a join and a backup";
-  }
-
-  @Override
-  public void prepare(List<NodeDirectory> nodes) {
+  void prepare(List<NodeDirectory> nodes) {
     nodes.forEach(this::addProxy);
   }
 
@@ -59,7 +50,7 @@ final class Bank implements Drill {
   }
 
   @Override
-  public void run(Stage stage) {
+  void run(Stage stage) {
     Report report = stage.report();
     BankWorkload bank = new BankWorkload(stage.driver(), stage.perSecond());
     long transfersBeforeBackup;
@@ -158,19 +149,12 @@ final class Bank implements Drill {
             .report()
             .promise(
                 audit.isRight() && audit.transfers() >= transfersBeforeBackup,
-                String.format(
-                    Locale.ROOT,
-                    "the restored cluster has %s; %,d were acknowledged before the backup",
-                    audit,
-                    transfersBeforeBackup));
+                "the restored cluster has %s; %,d were acknowledged before the backup",
+                audit,
+                transfersBeforeBackup);
       }
     } finally {
       copy.kill(copy.nodes());
     }
-  }
-
-  @Override
-  public void close() {
-    proxies.forEach(FaultProxy::close);
   }
 }

@@ -188,13 +188,7 @@ final class BankWorkload implements AutoCloseable {
   @Override
   public void close() {
     stopped = true;
-    try {
-      for (Thread thread : threads) {
-        thread.join();
-      }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
+    threads.forEach(Pause::untilEnded);
   }
 
   /** Audits the bank a last time, and adds the results. The clients must have stopped. */
@@ -214,22 +208,18 @@ final class BankWorkload implements AutoCloseable {
             Map.copyOf(errors)));
     report.promise(
         wrongAudits == 0 && audits > 0,
-        String.format(
-            Locale.ROOT,
-            "%,d of %,d read-only transactions had a wrong total or missed a transfer",
-            wrongAudits,
-            audits));
+        "%,d of %,d read-only transactions had a wrong total or missed a transfer",
+        wrongAudits,
+        audits);
     Audit last = audit(session);
     report.fact("lost_writes", Math.max(0, acknowledged - last.transfers()));
     report.promise(
         last.isRight()
             && last.transfers() >= acknowledged
             && last.transfers() <= acknowledged + unknown,
-        String.format(
-            Locale.ROOT,
-            "the bank has %s; %,d were acknowledged, %,d are unknown",
-            last,
-            acknowledged,
-            unknown));
+        "the bank has %s; %,d were acknowledged, %,d are unknown",
+        last,
+        acknowledged,
+        unknown);
   }
 }

@@ -14,10 +14,8 @@ import io.quorate.tools.cluster.Latency;
 import io.quorate.tools.cluster.NodeDirectory;
 import io.quorate.tools.cluster.SteadyLoad;
 import io.quorate.tools.cluster.SteadyLoad.Write;
-import io.quorate.tools.drill.EventLog.EventType;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
@@ -28,7 +26,7 @@ import java.util.stream.Stream;
  * The clients in each of two data centres write more than the link between them carries. Both data
  * centres must go on by themselves, and must get each other's writes afterwards (K6).
  */
-final class CongestedLink implements Drill {
+final class CongestedLink extends Drill {
   private static final int NODES_EACH = 3;
   private static final int ROUND_TRIP_MILLIS = 200;
   private static final int LINK_BYTES_PER_SECOND = 200_000;
@@ -45,20 +43,12 @@ final class CongestedLink implements Drill {
   /** The direction of the link that leads to each side. */
   private final List<Bottleneck> towards = List.of(new Bottleneck(), new Bottleneck());
 
-  private final List<FaultProxy> proxies = new ArrayList<>();
-
-  @Override
-  public String name() {
-    return "congested-link";
+  CongestedLink() {
+    super("congested-link", "clients write more than the link between two data centres carries");
   }
 
   @Override
-  public String title() {
-    return "clients write more than the link between two data centres carries";
-  }
-
-  @Override
-  public List<Map<String, String>> nodes() {
+  List<Map<String, String>> nodes() {
     return IntStream.range(0, 2 * NODES_EACH)
         .mapToObj(i -> Map.of("datacenter", "datacenter" + (1 + i / NODES_EACH)))
         .toList();
@@ -69,7 +59,7 @@ final class CongestedLink implements Drill {
   }
 
   @Override
-  public void prepare(List<NodeDirectory> nodes) {
+  void prepare(List<NodeDirectory> nodes) {
     nodes.forEach(FaultProxy::configure);
     new Latency(ROUND_TRIP_MILLIS).applyTo(nodes);
     for (int side = 0; side < 2; side++) {
@@ -84,7 +74,7 @@ final class CongestedLink implements Drill {
   }
 
   @Override
-  public void run(Stage stage) {
+  void run(Stage stage) {
     Report report = stage.report();
     List<SteadyLoad> loads = new ArrayList<>();
     List<Session> readers = new ArrayList<>();
@@ -114,9 +104,7 @@ final class CongestedLink implements Drill {
     List<Long> keys = loads.stream().flatMap(load -> load.acknowledged().stream()).toList();
     int lacking =
         readers.stream().mapToInt(by -> Stage.awaitRows(by, LOCAL_QUORUM, keys).size()).sum();
-    report.promise(
-        lacking == 0,
-        String.format(Locale.ROOT, "afterwards %,d writes were missing on one side", lacking));
+    report.promise(lacking == 0, "afterwards %,d writes were missing on one side", lacking);
     stage.verifyWrites(relieved);
   }
 
@@ -145,7 +133,7 @@ final class CongestedLink implements Drill {
         "congested", (end - begin) / 1e9, "the link carried " + rate / 1_000 + " kB/s each way");
     report.timeLimit(
         rate >= LINK_BYTES_PER_SECOND * 3 / 4, "the clients fill at least 75 % of the link");
-    int downs = stage.eventLog().all(begin, end, event -> event.type() == EventType.DOWN).size();
+    int downs = stage.eventLog().downs(begin, end);
     report.promise(downs == 0, "a node was reported DOWN " + downs + " times");
     report.promise(wrongClocks.isEmpty(), wrongClocks.size() + " nodes reported a wrong clock");
     long elections = stage.term() - term;
@@ -155,10 +143,5 @@ final class CongestedLink implements Drill {
   private static boolean doubtsItsClock(NodeDirectory node) {
     return Stream.of(Stage.admin(node).get("/v1/problems", SeenProblem[].class))
         .anyMatch(seen -> seen.problem().equals(Alert.CLOCK_WRONG.alert()));
-  }
-
-  @Override
-  public void close() {
-    proxies.forEach(FaultProxy::close);
   }
 }

@@ -12,7 +12,6 @@ import io.quorate.tools.cluster.NodeDirectory;
 import io.quorate.tools.cluster.SteadyLoad;
 import io.quorate.tools.drill.EventLog.EventType;
 import java.util.List;
-import java.util.Locale;
 
 /**
  * Cuts the leader of the metadata ring off from the other two nodes (C4b, F2). The majority must
@@ -20,28 +19,22 @@ import java.util.Locale;
  * blocks traffic in one direction between two nodes: since the third node reaches both, no node may
  * be reported as down.
  */
-final class Cut implements Drill {
+final class Cut extends Drill {
   private static final int PROBES = 20;
   private static final long REFUSAL_LIMIT_MILLIS = 250;
   private static final double BACK_LIMIT_SECONDS = 5;
 
-  @Override
-  public String name() {
-    return "cut";
+  Cut() {
+    super("cut", "the metadata leader is cut off from the other two nodes; then a one-way cut");
   }
 
   @Override
-  public String title() {
-    return "the metadata leader is cut off from the other two nodes; then a one-way cut";
-  }
-
-  @Override
-  public boolean needsNetwork() {
+  boolean needsNetwork() {
     return true;
   }
 
   @Override
-  public void run(Stage stage) {
+  void run(Stage stage) {
     Report report = stage.report();
     NodeDirectory cut = stage.leader();
     List<NodeDirectory> majority = stage.others(cut);
@@ -51,11 +44,7 @@ final class Cut implements Drill {
     stage.warmUp();
     stage.makeLeader(cut);
     report.progress(
-        String.format(
-            Locale.ROOT,
-            "%s, the metadata leader, is cut off from %s",
-            cut.name(),
-            Stage.text(majority)));
+        "%s, the metadata leader, is cut off from %s", cut.name(), Stage.text(majority));
     long begin = System.nanoTime();
     stage.network().cutBothWays(cut, majority);
     stage.stepElect(cut, begin);
@@ -71,21 +60,12 @@ final class Cut implements Drill {
     stage.stepHints(healed, "the heal");
 
     NodeDirectory receiver = majority.getFirst();
-    report.progress(
-        String.format(
-            Locale.ROOT,
-            "one-way cut: traffic from %s to %s is lost",
-            cut.name(),
-            receiver.name()));
+    report.progress("one-way cut: traffic from %s to %s is lost", cut.name(), receiver.name());
     long oneWay = System.nanoTime();
     stage.network().cut(cut, receiver);
     stage.hold();
     stage.hold();
-    long downs =
-        stage
-            .eventLog()
-            .all(oneWay, System.nanoTime(), event -> event.type() == EventType.DOWN)
-            .size();
+    long downs = stage.eventLog().downs(oneWay, System.nanoTime());
     stage.network().heal();
     long healedAgain = System.nanoTime();
     report.progress("healed");
@@ -95,22 +75,16 @@ final class Cut implements Drill {
     SteadyLoad.Totals totals = inMajority.totals();
     report.promise(
         totals.failed() + totals.unknown() == 0,
-        String.format(
-            Locale.ROOT,
-            "%,d of %,d requests to the majority failed",
-            totals.failed() + totals.unknown(),
-            totals.requests()));
+        "%,d of %,d requests to the majority failed",
+        totals.failed() + totals.unknown(),
+        totals.requests());
     if (back == null) {
       report.promise(false, "the other nodes did not report it UP after the heal");
     } else {
       report.timeLimit(
-          back < BACK_LIMIT_SECONDS,
-          String.format(Locale.ROOT, "the other nodes reported it UP %.1f s after the heal", back));
+          back < BACK_LIMIT_SECONDS, "the other nodes reported it UP %.1f s after the heal", back);
     }
-    report.promise(
-        downs == 0,
-        String.format(
-            Locale.ROOT, "during the one-way cut, a node was reported DOWN %d times", downs));
+    report.promise(downs == 0, "during the one-way cut, a node was reported DOWN %d times", downs);
   }
 
   /** Waits until the isolated node reports both other nodes as DOWN. */
@@ -149,14 +123,12 @@ final class Cut implements Drill {
       }
       longestMillis = Math.max(longestMillis, (System.nanoTime() - begin) / 1e6);
     }
-    report.progress(String.format(Locale.ROOT, "%s at QUORUM: %s", cut.name(), said));
+    report.progress("%s at QUORUM: %s", cut.name(), said);
     report.fact("minority_refused", refused);
     report.fact("minority_longest_refusal_ms", longestMillis);
     report.promise(
-        isIsolated && refused == PROBES,
-        String.format(Locale.ROOT, "the minority refused %d of %d requests", refused, PROBES));
+        isIsolated && refused == PROBES, "the minority refused %d of %d requests", refused, PROBES);
     report.timeLimit(
-        longestMillis < REFUSAL_LIMIT_MILLIS,
-        String.format(Locale.ROOT, "each refusal took at most %.0f ms", longestMillis));
+        longestMillis < REFUSAL_LIMIT_MILLIS, "each refusal took at most %.0f ms", longestMillis);
   }
 }

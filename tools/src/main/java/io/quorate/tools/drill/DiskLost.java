@@ -9,32 +9,23 @@ import java.util.stream.IntStream;
  * A node loses its disk again and again, and each time comes back at another address, as a pod
  * does. It takes its place by its {@code node_name}, without any command (F8).
  */
-final class DiskLost implements Drill {
+final class DiskLost extends Drill {
   private static final int NODES = 3;
 
   private final int times;
 
   DiskLost(int times) {
+    super("disk-lost", "a node returns with an empty disk and a new address, " + times + " times");
     this.times = times;
   }
 
   @Override
-  public String name() {
-    return "disk-lost";
-  }
-
-  @Override
-  public String title() {
-    return "a node returns with an empty disk and a new address, " + times + " times";
-  }
-
-  @Override
-  public List<Map<String, String>> nodes() {
+  List<Map<String, String>> nodes() {
     return IntStream.range(0, NODES).mapToObj(pod -> Map.of("node_name", "pod-" + pod)).toList();
   }
 
   @Override
-  public void run(Stage stage) {
+  void run(Stage stage) {
     Report report = stage.report();
     stage.load();
     stage.warmUp();

@@ -1,33 +1,45 @@
 package io.quorate.tools.drill;
 
+import io.quorate.tools.cluster.FaultProxy;
 import io.quorate.tools.cluster.NodeDirectory;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
 /** A fault or an operation on a cluster under load, and the checks of what must hold meanwhile. */
-interface Drill {
+abstract class Drill {
   /** The name on the command line. */
-  String name();
+  final String name;
 
   /** A description in one line. */
-  String title();
+  final String title;
+
+  /** The proxies that the drill has put in front of its nodes. */
+  final List<FaultProxy> proxies = new ArrayList<>();
+
+  Drill(String name, String title) {
+    this.name = name;
+    this.title = title;
+  }
 
   /** Returns whether the drill cuts nodes off, which needs a {@link NodeNetwork}. */
-  default boolean needsNetwork() {
+  boolean needsNetwork() {
     return false;
   }
 
   /** Returns the settings of each node of the cluster. */
-  default List<Map<String, String>> nodes() {
+  List<Map<String, String>> nodes() {
     return Stage.THREE_NODES;
   }
 
   /** Prepares the configured nodes before they start. */
-  default void prepare(List<NodeDirectory> nodes) {}
+  void prepare(List<NodeDirectory> nodes) {}
 
   /** Runs the drill on the running nodes. The results go to the report of the stage. */
-  void run(Stage stage);
+  abstract void run(Stage stage);
 
-  /** Frees the resources of {@link #prepare}. */
-  default void close() {}
+  /** Closes the proxies. */
+  void close() {
+    proxies.forEach(FaultProxy::close);
+  }
 }

@@ -7,6 +7,7 @@ import io.quorate.tools.cli.CommandFailed;
 import io.quorate.tools.cli.ErrorText;
 import io.quorate.tools.cli.OutputOption;
 import io.quorate.tools.cli.TextTable;
+import io.quorate.tools.cli.Usage;
 import io.quorate.tools.cluster.LocalCluster;
 import io.quorate.tools.cluster.SteadyLoad;
 import java.io.IOException;
@@ -17,14 +18,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
@@ -118,9 +117,10 @@ public final class DrillCommand implements Callable<Integer> {
   }
 
   private List<Drill> chosen() {
-    if (durationSeconds < 1 || rate < 1 || times < 1) {
-      throw misuse("--duration, --rate and --times take positive numbers");
-    }
+    Usage.require(
+        spec,
+        durationSeconds > 0 && rate > 0 && times > 0,
+        "--duration, --rate and --times take positive numbers");
     List<Drill> drills =
         List.of(
             new LeaderKilled(),
@@ -136,27 +136,18 @@ public final class DrillCommand implements Callable<Integer> {
     if (wanted.equals("all")) {
       return drills;
     }
-    List<Drill> named = drills.stream().filter(drill -> drill.name().equals(wanted)).toList();
-    if (named.isEmpty()) {
-      throw misuse(
-          "there is no drill '"
-              + wanted
-              + "': all, "
-              + String.join(", ", drills.stream().map(Drill::name).toList()));
-    }
+    List<Drill> named = drills.stream().filter(drill -> drill.name.equals(wanted)).toList();
+    String names = String.join(", ", drills.stream().map(drill -> drill.name).toList());
+    Usage.require(spec, !named.isEmpty(), "there is no drill '" + wanted + "': all, " + names);
     return named;
-  }
-
-  private ParameterException misuse(String message) {
-    return new ParameterException(spec.commandLine(), message);
   }
 
   private Report run(Drill drill) throws IOException {
     PrintWriter out =
         output.isJson() ? new PrintWriter(Writer.nullWriter()) : spec.commandLine().getOut();
-    Report report = new Report(drill.name(), out);
+    Report report = new Report(drill.name, out);
     out.println();
-    out.println(drill.name() + ": " + drill.title());
+    out.println(drill.name + ": " + drill.title);
     String unsupported = drill.needsNetwork() ? NodeNetwork.unsupported() : null;
     if (unsupported != null) {
       report.skip(unsupported);
@@ -170,7 +161,7 @@ public final class DrillCommand implements Callable<Integer> {
 
   private void run(Drill drill, Report report, PrintWriter out) throws IOException {
     Path directory =
-        dir == null ? Files.createTempDirectory("quorate-drill") : dir.resolve(drill.name());
+        dir == null ? Files.createTempDirectory("quorate-drill") : dir.resolve(drill.name);
     if (Files.exists(directory.resolve("node1"))) {
       throw new CommandFailed(
           "--dir already has nodes in " + directory + "; a drill needs an empty directory");
@@ -201,8 +192,7 @@ public final class DrillCommand implements Callable<Integer> {
         drill.run(stage);
       }
     } catch (CommandFailed | RequestError | ConnectionError e) {
-      report.promise(
-          false, String.format(Locale.ROOT, "the drill was aborted: %s", ErrorText.describe(e)));
+      report.promise(false, "the drill was aborted: %s", ErrorText.describe(e));
     } finally {
       clear.run();
       drill.close();

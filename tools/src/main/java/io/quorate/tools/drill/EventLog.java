@@ -60,6 +60,11 @@ final class EventLog {
         .toList();
   }
 
+  /** Returns how often a node was reported DOWN in a period. */
+  int downs(long fromNanos, long toNanos) {
+    return all(fromNanos, toNanos, event -> event.type() == EventType.DOWN).size();
+  }
+
   /** Waits for the first matching event; empty on timeout. */
   synchronized Optional<Event> await(long sinceNanos, Predicate<Event> kind, long limitSeconds) {
     long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(limitSeconds);
@@ -84,16 +89,22 @@ final class EventLog {
    */
   Optional<Event> awaitAll(
       long sinceNanos, List<String> observers, String subject, EventType type, long limitSeconds) {
+    return awaitAll(
+        sinceNanos,
+        observers,
+        seen -> seen.subject().equals(subject) && seen.type() == type,
+        limitSeconds);
+  }
+
+  /**
+   * Waits until each observer has seen an event of a kind, and returns the latest of these events.
+   */
+  Optional<Event> awaitAll(
+      long sinceNanos, List<String> observers, Predicate<Event> kind, long limitSeconds) {
     Optional<Event> last = Optional.empty();
     for (String observer : observers) {
       Optional<Event> event =
-          await(
-              sinceNanos,
-              seen ->
-                  seen.by().equals(observer)
-                      && seen.subject().equals(subject)
-                      && seen.type() == type,
-              limitSeconds);
+          await(sinceNanos, kind.and(seen -> seen.by().equals(observer)), limitSeconds);
       if (event.isEmpty()) {
         return Optional.empty();
       }

@@ -3,41 +3,32 @@ package io.quorate.tools.drill;
 import io.quorate.tools.cluster.NodeDirectory;
 import io.quorate.tools.cluster.SteadyLoad;
 import java.util.List;
-import java.util.Locale;
 
 /**
  * Kills the leader of the metadata ring. A new leader must be elected within two seconds, and no
  * request may fail (F4, F5, F6).
  */
-final class LeaderKilled implements Drill {
+final class LeaderKilled extends Drill {
   private static final double ELECTION_LIMIT_SECONDS = 2;
 
-  @Override
-  public String name() {
-    return "leader-killed";
+  LeaderKilled() {
+    super("leader-killed", "kill -9 of the leader of the metadata ring");
   }
 
   @Override
-  public String title() {
-    return "kill -9 of the leader of the metadata ring";
-  }
-
-  @Override
-  public void run(Stage stage) {
+  void run(Stage stage) {
     Report report = stage.report();
     SteadyLoad load = stage.load();
     stage.warmUp();
     NodeDirectory leader = stage.leader();
-    report.progress(
-        String.format(
-            Locale.ROOT, "kill -9 of %s, the leader of the metadata ring", leader.name()));
+    report.progress("kill -9 of %s, the leader of the metadata ring", leader.name());
     long killed = System.nanoTime();
     stage.cluster().kill(leader);
     Double elected = stage.stepElect(leader, killed);
     stage.stepDetect(leader, killed);
     stage.hold();
     stage.stepRoute(load, killed);
-    report.progress(String.format(Locale.ROOT, "starting %s again", leader.name()));
+    report.progress("starting %s again", leader.name());
     long restarted = System.nanoTime();
     stage.start(List.of(leader));
     stage.stepBack(leader, restarted, "its start");

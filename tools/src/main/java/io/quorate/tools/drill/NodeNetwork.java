@@ -130,11 +130,12 @@ final class NodeNetwork implements AutoCloseable {
   /** Deletes the namespaces and interfaces that exist. The nodes must have ended. */
   @Override
   public void close() {
-    tryIp("link del " + prefix);
+    // Errors are ignored, such as those about what does not exist.
+    run("link del " + prefix);
     for (int node = 1; node <= NODES; node++) {
-      tryIp("netns del " + namespace(node));
+      run("netns del " + namespace(node));
     }
-    tryIp("netns del " + prefix + "b");
+    run("netns del " + prefix + "b");
   }
 
   private static void ip(String arguments) {
@@ -142,11 +143,6 @@ final class NodeNetwork implements AutoCloseable {
     if (error != null) {
       throw new CommandFailed("ip " + arguments + ": " + error);
     }
-  }
-
-  /** Runs {@code ip} and ignores errors, such as those about what does not exist. */
-  private static void tryIp(String arguments) {
-    run(arguments);
   }
 
   /** Runs {@code ip}. Returns its output if it fails, else null. */

@@ -5,6 +5,7 @@ import io.quorate.node.api.RingAnswers.RaftState;
 import io.quorate.node.config.NodeConfig;
 import io.quorate.tools.cli.AdminClient;
 import io.quorate.tools.cli.CommandFailed;
+import io.quorate.tools.cli.Pause;
 import io.quorate.tools.cluster.NodeDirectory;
 import io.quorate.tools.drill.EventLog.EventType;
 import java.util.HashMap;
@@ -84,10 +85,6 @@ final class NodeObserver implements AutoCloseable {
   @Override
   public void close() {
     stopped = true;
-    try {
-      thread.join();
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
+    Pause.untilEnded(thread);
   }
 }

@@ -9,26 +9,20 @@ import java.util.Map;
  * Kills both nodes of one rack, of five nodes in three racks. Two new nodes replace them at the
  * same time. No request may fail, and no write may be lost (F8).
  */
-final class RackReplaced implements Drill {
+final class RackReplaced extends Drill {
   private static final List<String> RACKS = List.of("rack1", "rack2", "rack3", "rack1", "rack2");
 
-  @Override
-  public String name() {
-    return "rack-replaced";
+  RackReplaced() {
+    super("rack-replaced", "two dead nodes of one rack are replaced together");
   }
 
   @Override
-  public String title() {
-    return "two dead nodes of one rack are replaced together";
-  }
-
-  @Override
-  public List<Map<String, String>> nodes() {
+  List<Map<String, String>> nodes() {
     return RACKS.stream().map(rack -> Map.of("rack", rack)).toList();
   }
 
   @Override
-  public void run(Stage stage) {
+  void run(Stage stage) {
     Report report = stage.report();
     SteadyLoad load = stage.load();
     stage.warmUp();

@@ -1,6 +1,7 @@
 package io.quorate.tools.drill;
 
 import io.quorate.node.api.Json.Named;
+import io.quorate.tools.cli.Amounts;
 import io.quorate.tools.cli.TextTable;
 import io.quorate.tools.cluster.SteadyLoad;
 import io.quorate.tools.drill.EventLog.Event;
@@ -62,7 +63,11 @@ final class Report {
   void progress(String line) {
     double seconds = (System.nanoTime() - beginNanos) / 1e9;
     out.printf(Locale.ROOT, "%6.1f s  %s%n", seconds, line);
-    out.flush();
+  }
+
+  @SuppressWarnings("AnnotateFormatMethod") // The annotation is not on the class path.
+  void progress(String format, Object... values) {
+    progress(String.format(Locale.ROOT, format, values));
   }
 
   /**
@@ -70,13 +75,17 @@ final class Report {
    *
    * @return whether the event happened
    */
-  boolean step(String name, long sinceNanos, Optional<Event> seen, String text) {
+  void step(String name, long sinceNanos, Optional<Event> seen, String text) {
     step(name, seen.map(event -> (event.nanos() - sinceNanos) / 1e9).orElse(null), text);
-    return seen.isPresent();
   }
 
   void step(String name, @Nullable Double seconds, String text) {
     steps.add(new Step(name, seconds, text));
+  }
+
+  /** Adds a step that ends now, or that has not happened. */
+  void stepUntilNow(String name, long sinceNanos, boolean hasHappened, String text) {
+    step(name, hasHappened ? Double.valueOf((System.nanoTime() - sinceNanos) / 1e9) : null, text);
   }
 
   /** Adds a guarantee that the drill has checked. */
@@ -84,9 +93,19 @@ final class Report {
     promises.add(new Promise(isKept, false, text));
   }
 
+  @SuppressWarnings("AnnotateFormatMethod")
+  void promise(boolean isKept, String format, Object... values) {
+    promise(isKept, String.format(Locale.ROOT, format, values));
+  }
+
   /** Adds a speed goal. A busy machine can miss it, and that breaks no guarantee. */
   void timeLimit(boolean isKept, String text) {
     promises.add(new Promise(isKept, true, text));
+  }
+
+  @SuppressWarnings("AnnotateFormatMethod")
+  void timeLimit(boolean isKept, String format, Object... values) {
+    timeLimit(isKept, String.format(Locale.ROOT, format, values));
   }
 
   void load(SteadyLoad.Totals totals) {
@@ -168,7 +187,7 @@ final class Report {
     for (SteadyLoad.Totals load : loads) {
       table.row(
           load.name(),
-          String.format(Locale.ROOT, "%,d", load.requests()),
+          Amounts.count(load.requests()),
           load.failed(),
           load.unknown(),
           String.format(Locale.ROOT, "%.1f", load.p50Millis()),

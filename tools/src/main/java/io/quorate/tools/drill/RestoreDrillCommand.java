@@ -27,6 +27,7 @@ import io.quorate.tools.cli.HostPort;
 import io.quorate.tools.cli.OutputOption;
 import io.quorate.tools.cli.TextTable;
 import io.quorate.tools.cli.TimeSpan;
+import io.quorate.tools.cli.Usage;
 import io.quorate.tools.cluster.Contact;
 import io.quorate.tools.cluster.CredentialOptions;
 import io.quorate.tools.cluster.LocalCluster;
@@ -57,7 +58,6 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
@@ -154,9 +154,7 @@ final class RestoreDrillCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
-    if (host != null && hostOption != null) {
-      throw new ParameterException(spec.commandLine(), "name the host only once");
-    }
+    Usage.require(spec, host == null || hostOption == null, "name the host only once");
     host = host == null ? hostOption : host;
     Runtime.getRuntime().addShutdownHook(new Thread(this::deleteScratch, "end the drill"));
     if (everySeconds == null) {
@@ -178,7 +176,6 @@ final class RestoreDrillCommand implements Callable<Integer> {
       }
       progress.println(
           "next drill at " + Instant.now().plus(pause).truncatedTo(ChronoUnit.SECONDS));
-      progress.flush();
       Thread.sleep(pause);
     }
   }
@@ -208,7 +205,6 @@ final class RestoreDrillCommand implements Callable<Integer> {
     progress.printf(
         "restoring %s of %s into a new node%n",
         backup.name(), Instant.ofEpochMilli(backup.createdMillis()));
-    progress.flush();
     LocalCluster cluster = newScratch();
     try (BackupLease _ = BackupLease.ifPossible(live, backup.name(), "", progress)) {
       long begun = System.nanoTime();
@@ -223,7 +219,6 @@ final class RestoreDrillCommand implements Callable<Integer> {
         live.post("/v1/backup/drilled", Map.of());
       } catch (CommandFailed refused) {
         progress.println("the time of this drill is not in the metrics: " + refused.getMessage());
-        progress.flush();
       }
       return code;
     } finally {
@@ -255,7 +250,6 @@ final class RestoreDrillCommand implements Callable<Integer> {
       }
       if (second == 0) {
         spec.commandLine().getErr().println("waiting for the first backup");
-        spec.commandLine().getErr().flush();
       }
       Thread.sleep(Duration.ofSeconds(1));
     }
@@ -278,12 +272,13 @@ final class RestoreDrillCommand implements Callable<Integer> {
   }
 
   private Map<String, String> settings(Backup backup) {
+    // The values are YAML, where the strings of JSON are valid.
     Map<String, String> settings = new LinkedHashMap<>(backup.place());
     if (keyFile != null) {
-      settings.put("encryption_key_file", yaml(keyFile.toAbsolutePath().toString()));
+      settings.put("encryption_key_file", Json.write(keyFile.toAbsolutePath().toString()));
     }
     if (keyCommand != null) {
-      settings.put("encryption_key_command", yaml(keyCommand));
+      settings.put("encryption_key_command", Json.write(keyCommand));
     }
     return settings;
   }
@@ -306,14 +301,9 @@ final class RestoreDrillCommand implements Callable<Integer> {
     return node.loginAt(config.listenAddress(), config.nativeTransportPort())
         .credentials()
         .session()
-        .contactPoint(config.listenAddress(), config.nativeTransportPort())
+        .contactPoint(node.cqlAddress())
         .requestTimeout(START_LIMIT)
         .build();
-  }
-
-  /** Returns a text as a value in YAML, where the strings of JSON are valid. */
-  private static String yaml(String text) {
-    return Json.write(text);
   }
 
   private Backup choose(AdminClient live) {
@@ -340,13 +330,14 @@ final class RestoreDrillCommand implements Callable<Integer> {
   private Map<String, String> place(Backups found) {
     if (from == null && found.directory().startsWith("s3://")) {
       Map<String, String> settings = new LinkedHashMap<>();
-      settings.put("backup_s3_url", yaml(found.directory()));
+      settings.put("backup_s3_url", Json.write(found.directory()));
       settings.put(
-          "backup_s3_endpoint", yaml(Objects.requireNonNullElse(found.s3Endpoint(), "none")));
-      settings.put("backup_s3_region", yaml(Objects.requireNonNullElse(found.s3Region(), "none")));
+          "backup_s3_endpoint", Json.write(Objects.requireNonNullElse(found.s3Endpoint(), "none")));
+      settings.put(
+          "backup_s3_region", Json.write(Objects.requireNonNullElse(found.s3Region(), "none")));
       if (credentialsFile != null) {
         settings.put(
-            "backup_s3_credentials_file", yaml(credentialsFile.toAbsolutePath().toString()));
+            "backup_s3_credentials_file", Json.write(credentialsFile.toAbsolutePath().toString()));
       }
       return settings;
     }
@@ -357,7 +348,7 @@ final class RestoreDrillCommand implements Callable<Integer> {
               + directory
               + ": name the place of the backups with --from");
     }
-    return Map.of("backup_directory", yaml(directory.toString()));
+    return Map.of("backup_directory", Json.write(directory.toString()));
   }
 
   private Map<String, RowComparison.Counts> compare(
@@ -387,7 +378,6 @@ final class RestoreDrillCommand implements Callable<Integer> {
               (keyspace, table) -> leastBackdatedMicros(live, status, backup, keyspace, table));
       for (String table : backup.tables()) {
         progress.println("comparing " + table);
-        progress.flush();
         int dot = table.indexOf('.');
         RowComparison.Counts compared =
             comparison.compare(table.substring(0, dot), table.substring(dot + 1));
@@ -455,12 +445,12 @@ final class RestoreDrillCommand implements Callable<Integer> {
           "backup %s was restored in %.1f s. Since then, %s changed.%n",
           backup.name(),
           seconds,
-          rows(newer));
+          Amounts.rows(newer));
       long backdated = counts.values().stream().mapToLong(RowComparison.Counts::backdated).sum();
       if (backdated > 0) {
         out.println(
             "not checked: "
-                + rows(backdated)
+                + Amounts.rows(backdated)
                 + " with older timestamps, which may have been written after the backup");
       }
     }
@@ -470,7 +460,7 @@ final class RestoreDrillCommand implements Callable<Integer> {
           "backup "
               + backup.name()
               + " lacks "
-              + rows(lost)
+              + Amounts.rows(lost)
               + " from before it: make a new backup, and try that one");
     }
     if (isUndecided) {
@@ -479,9 +469,5 @@ final class RestoreDrillCommand implements Callable<Integer> {
               .formatted(backup.name()));
     }
     return 0;
-  }
-
-  private static String rows(long count) {
-    return count == 1 ? "1 row" : Amounts.count(count) + " rows";
   }
 }

@@ -8,19 +8,13 @@ import java.util.Locale;
 import java.util.Map;
 
 /** Drains, stops and starts each node in turn. No request may fail (F9). */
-final class RollingRestart implements Drill {
-  @Override
-  public String name() {
-    return "rolling-restart";
+final class RollingRestart extends Drill {
+  RollingRestart() {
+    super("rolling-restart", "drain, stop and start of each node in turn");
   }
 
   @Override
-  public String title() {
-    return "drain, stop and start of each node in turn";
-  }
-
-  @Override
-  public void run(Stage stage) {
+  void run(Stage stage) {
     Report report = stage.report();
     SteadyLoad load = stage.load();
     stage.warmUp();
@@ -28,11 +22,9 @@ final class RollingRestart implements Drill {
     long begin = System.nanoTime();
     for (NodeDirectory node : stage.nodes()) {
       report.progress(
-          String.format(
-              Locale.ROOT,
-              "%s%s: drain, stop, start",
-              node.name(),
-              node.number() == leader.number() ? ", the metadata leader at the beginning" : ""));
+          "%s%s: drain, stop, start",
+          node.name(),
+          node.number() == leader.number() ? ", the metadata leader at the beginning" : "");
       long drained = System.nanoTime();
       Stage.admin(node).post("/v1/drain", Map.of());
       long stopped = System.nanoTime();

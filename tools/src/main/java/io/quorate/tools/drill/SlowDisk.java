@@ -21,7 +21,7 @@ import java.util.Set;
  * transactions must succeed, and no row may stay blocked. Then only one node has a slow disk:
  * requests through the other nodes must stay fast.
  */
-final class SlowDisk implements Drill {
+final class SlowDisk extends Drill {
   private static final int SLOW_MILLIS = 600;
   private static final int VERY_SLOW_MILLIS = 2_000;
   private static final Duration TIME_LIMIT = Duration.ofSeconds(60);
@@ -33,25 +33,19 @@ final class SlowDisk implements Drill {
   /** The loads have a lower rate than in other drills, because each request takes seconds. */
   private static final int RATE_DIVISOR = 10;
 
-  @Override
-  public String name() {
-    return "slow-disk";
+  SlowDisk() {
+    super("slow-disk", "each sync takes 0.6 s, then 2 s; then only one node has a slow disk");
   }
 
   @Override
-  public String title() {
-    return "each sync takes 0.6 s, then 2 s; then only one node has a slow disk";
-  }
-
-  @Override
-  public List<Map<String, String>> nodes() {
+  List<Map<String, String>> nodes() {
     String millis = Long.toString(TIME_LIMIT.toMillis());
     return Collections.nCopies(
         3, Map.of("write_request_timeout_ms", millis, "read_request_timeout_ms", millis));
   }
 
   @Override
-  public void prepare(List<NodeDirectory> nodes) {
+  void prepare(List<NodeDirectory> nodes) {
     delaySyncs(nodes, 0); // a node follows the file only if it exists at its start
   }
 
@@ -60,7 +54,7 @@ final class SlowDisk implements Drill {
   }
 
   @Override
-  public void run(Stage stage) {
+  void run(Stage stage) {
     List<Session> sessions =
         stage.nodes().stream().map(node -> stage.only(node, TIME_LIMIT.plusSeconds(5))).toList();
     warmUp(stage, sessions);
@@ -99,10 +93,8 @@ final class SlowDisk implements Drill {
     stage.endLoads();
     long ended = System.nanoTime();
     boolean isFree = Stage.await(() -> stage.nodes().stream().noneMatch(SlowDisk::blocksARow));
-    report.step(
-        "free at " + time,
-        isFree ? Double.valueOf((System.nanoTime() - ended) / 1e9) : null,
-        "after the last answer: no node has an intent");
+    report.stepUntilNow(
+        "free at " + time, ended, isFree, "after the last answer: no node has an intent");
     report.promise(
         isFree, "with syncs of " + time + (isFree ? ", no row" : ", rows") + " stayed blocked");
   }
@@ -130,10 +122,8 @@ final class SlowDisk implements Drill {
     report.fact("others_p99_ms", p99);
     report.timeLimit(
         p99 < P99_LIMIT_MILLIS,
-        String.format(
-            Locale.ROOT,
-            "p99 through the other nodes was %.0f ms; the limit is %d ms",
-            p99,
-            P99_LIMIT_MILLIS));
+        "p99 through the other nodes was %.0f ms; the limit is %d ms",
+        p99,
+        P99_LIMIT_MILLIS);
   }
 }

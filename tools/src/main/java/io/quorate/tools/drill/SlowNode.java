@@ -6,7 +6,6 @@ import io.quorate.tools.cluster.SteadyLoad;
 import io.quorate.tools.drill.EventLog.Event;
 import io.quorate.tools.drill.EventLog.EventType;
 import java.util.List;
-import java.util.Locale;
 
 /**
  * Suspends the leader of the metadata ring for 100 ms each second, as short garbage collections
@@ -15,25 +14,19 @@ import java.util.Locale;
  * suspends it for seconds, as a long garbage collection would: the other nodes must report it as
  * down and answer its requests, and after it resumes it must not report them as down (F1, F2).
  */
-final class SlowNode implements Drill {
+final class SlowNode extends Drill {
   private static final long SHORT_PAUSE_MILLIS = 100;
   private static final long SHORT_PAUSE_EVERY_MILLIS = 1_000;
   private static final long STOPPED_MILLIS = 200;
   private static final long RUNNING_MILLIS = 200;
   private static final long P99_LIMIT_MILLIS = 2 * STOPPED_MILLIS;
 
-  @Override
-  public String name() {
-    return "slow-node";
+  SlowNode() {
+    super("slow-node", "the metadata leader is suspended half of the time, then for seconds");
   }
 
   @Override
-  public String title() {
-    return "the metadata leader is suspended half of the time, then for seconds";
-  }
-
-  @Override
-  public void run(Stage stage) {
+  void run(Stage stage) {
     NodeDirectory slow = stage.leader();
     SteadyLoad others = stage.load("others", stage.others(slow).stream().map(stage::only).toList());
     SteadyLoad driver = stage.load();
@@ -51,9 +44,7 @@ final class SlowNode implements Drill {
     others.measure();
     stage.hold();
     double before = others.totals().p99Millis();
-    report.progress(
-        String.format(
-            Locale.ROOT, "%s is suspended for %d ms each second", slow.name(), SHORT_PAUSE_MILLIS));
+    report.progress("%s is suspended for %d ms each second", slow.name(), SHORT_PAUSE_MILLIS);
     others.measure();
     suspendRepeatedly(
         stage, slow, SHORT_PAUSE_MILLIS, SHORT_PAUSE_EVERY_MILLIS - SHORT_PAUSE_MILLIS);
@@ -63,11 +54,9 @@ final class SlowNode implements Drill {
     report.fact("others_p99_ms_with_short_pauses", during);
     report.timeLimit(
         during < SHORT_PAUSE_MILLIS / 2.0,
-        String.format(
-            Locale.ROOT,
-            "p99 through the other nodes was %.1f ms without pauses, %.1f ms with short ones",
-            before,
-            during));
+        "p99 through the other nodes was %.1f ms without pauses, %.1f ms with short ones",
+        before,
+        during);
   }
 
   private static void suspendRepeatedly(
@@ -89,12 +78,8 @@ final class SlowNode implements Drill {
       Stage stage, NodeDirectory slow, SteadyLoad others, SteadyLoad driver) {
     Report report = stage.report();
     report.progress(
-        String.format(
-            Locale.ROOT,
-            "%s alternately runs for %d ms and is suspended for %d ms",
-            slow.name(),
-            RUNNING_MILLIS,
-            STOPPED_MILLIS));
+        "%s alternately runs for %d ms and is suspended for %d ms",
+        slow.name(), RUNNING_MILLIS, STOPPED_MILLIS);
     long begin = System.nanoTime();
     suspendRepeatedly(stage, slow, STOPPED_MILLIS, RUNNING_MILLIS);
     double p99 = others.totals().p99Millis();
@@ -110,18 +95,11 @@ final class SlowNode implements Drill {
     report.fact("others_p99_ms", p99);
     report.timeLimit(
         p99 < P99_LIMIT_MILLIS,
-        String.format(
-            Locale.ROOT,
-            "p99 through the other nodes was %.0f ms; the limit is %d ms",
-            p99,
-            P99_LIMIT_MILLIS));
+        "p99 through the other nodes was %.0f ms; the limit is %d ms",
+        p99,
+        P99_LIMIT_MILLIS);
     report.promise(
-        downs == 0,
-        String.format(
-            Locale.ROOT,
-            "meanwhile a node was reported DOWN %d times; %d new leaders",
-            downs,
-            terms));
+        downs == 0, "meanwhile a node was reported DOWN %d times; %d new leaders", downs, terms);
   }
 
   private static void standStill(Stage stage, NodeDirectory slow, SteadyLoad driver) {
@@ -142,14 +120,8 @@ final class SlowNode implements Drill {
     stage.stepRoute(driver, stopped);
     stage.stepBack(slow, woken, "its pause");
     stage.stepHints(woken, "its pause");
-    long downs =
-        stage
-            .eventLog()
-            .all(woken, System.nanoTime(), event -> event.type() == EventType.DOWN)
-            .size();
+    long downs = stage.eventLog().downs(woken, System.nanoTime());
     stage.verifyWrites(woken);
-    report.promise(
-        downs == 0,
-        String.format(Locale.ROOT, "after its pause a node was reported DOWN %d times", downs));
+    report.promise(downs == 0, "after its pause a node was reported DOWN %d times", downs);
   }
 }

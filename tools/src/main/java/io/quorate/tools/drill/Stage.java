@@ -10,7 +10,6 @@ import io.quorate.node.api.ClusterAnswers.NodeStatus;
 import io.quorate.node.api.ClusterAnswers.Status;
 import io.quorate.node.api.NodeAnswers.InfoAnswer;
 import io.quorate.node.api.RingAnswers.RaftState;
-import io.quorate.node.config.NodeConfig;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.tools.cli.AdminClient;
 import io.quorate.tools.cli.CommandFailed;
@@ -27,7 +26,6 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -94,13 +92,9 @@ final class Stage implements AutoCloseable {
     drill.prepare(nodes());
     start(nodes());
     report.progress(
-        String.format(
-            Locale.ROOT,
-            "%d nodes are up, in %.1f s",
-            settings.size(),
-            (System.nanoTime() - begin) / 1e9));
+        "%d nodes are up, in %.1f s", settings.size(), (System.nanoTime() - begin) / 1e9);
     SessionBuilder builder = Session.builder();
-    nodes().forEach(node -> builder.contactPoint(cqlAddress(node)));
+    nodes().forEach(node -> builder.contactPoint(node.cqlAddress()));
     this.driver = open(builder);
     driver.execute(
         nodes().stream()
@@ -129,15 +123,10 @@ final class Stage implements AutoCloseable {
 
   private void addDriverEvent(InetSocketAddress address, EventType type) {
     for (NodeDirectory node : nodes()) {
-      if (cqlAddress(node).equals(address)) {
+      if (node.cqlAddress().equals(address)) {
         eventLog.add(EventLog.DRIVER, node.name(), type, "");
       }
     }
-  }
-
-  private static InetSocketAddress cqlAddress(NodeDirectory node) {
-    NodeConfig config = node.config();
-    return new InetSocketAddress(config.listenAddress(), config.nativeTransportPort());
   }
 
   private Session open(SessionBuilder builder) {
@@ -148,14 +137,14 @@ final class Stage implements AutoCloseable {
 
   /** Opens a session that connects to this node only. */
   Session only(NodeDirectory node) {
-    return open(Session.builder().contactPoint(cqlAddress(node)).onlyContactPoints());
+    return open(Session.builder().contactPoint(node.cqlAddress()).onlyContactPoints());
   }
 
   /** Opens a session that connects to this node only, and waits longer for its answers. */
   Session only(NodeDirectory node, Duration timeout) {
     return open(
         Session.builder()
-            .contactPoint(cqlAddress(node))
+            .contactPoint(node.cqlAddress())
             .onlyContactPoints()
             .requestTimeout(timeout));
   }
@@ -318,11 +307,7 @@ final class Stage implements AutoCloseable {
 
   /** Warms the load up, then starts measuring. */
   void warmUp() {
-    report.progress(
-        String.format(
-            Locale.ROOT,
-            "load at QUORUM, RF 3: %d requests a second, half of them writes",
-            perSecond));
+    report.progress("load at QUORUM, RF 3: %d requests a second, half of them writes", perSecond);
     Pause.millis(Math.min(3_000, holdMillis));
     loads.forEach(SteadyLoad::measure);
   }
@@ -377,32 +362,17 @@ final class Stage implements AutoCloseable {
     report.step(
         "driver told",
         sinceNanos,
-        eventLog.await(
-            sinceNanos,
-            event ->
-                event.by().equals(EventLog.DRIVER)
-                    && event.subject().equals(failedNode.name())
-                    && event.type() == EventType.DOWN,
-            5),
+        eventLog.awaitAll(
+            sinceNanos, List.of(EventLog.DRIVER), failedNode.name(), EventType.DOWN, 5),
         "the driver marks it DOWN");
   }
 
   /** Records the step "elect": all other nodes know a leader that is not the failed node. */
   @Nullable Double stepElect(NodeDirectory failedNode, long sinceNanos) {
-    Optional<Event> last = Optional.empty();
-    for (NodeDirectory node : others(failedNode)) {
-      Predicate<Event> newLeader =
-          event ->
-              event.by().equals(node.name())
-                  && event.type() == EventType.LEADS
-                  && !event.subject().equals(failedNode.name());
-      Optional<Event> first = eventLog.await(sinceNanos, newLeader, TIMEOUT_SECONDS);
-      if (first.isEmpty()) {
-        last = first;
-        break;
-      }
-      last = last.filter(known -> known.nanos() - first.get().nanos() > 0).or(() -> first);
-    }
+    Predicate<Event> newLeader =
+        event -> event.type() == EventType.LEADS && !event.subject().equals(failedNode.name());
+    Optional<Event> last =
+        eventLog.awaitAll(sinceNanos, names(others(failedNode)), newLeader, TIMEOUT_SECONDS);
     report.step(
         "elect",
         sinceNanos,
@@ -421,9 +391,7 @@ final class Stage implements AutoCloseable {
             event -> event.type() == EventType.TROUBLE && event.by().equals(load.name()));
     report.step(
         "route",
-        trouble.isEmpty()
-            ? Double.valueOf(0)
-            : Double.valueOf((trouble.getLast().nanos() - sinceNanos) / 1e9),
+        trouble.isEmpty() ? 0.0 : (trouble.getLast().nanos() - sinceNanos) / 1e9,
         trouble.isEmpty()
             ? "no request failed or took over 500 ms"
             : "the last of " + trouble.size() + " requests that failed or took over 500 ms");
@@ -442,10 +410,8 @@ final class Stage implements AutoCloseable {
   /** Records the step "hints": all hints are delivered. */
   void stepHints(long sinceNanos, String since) {
     boolean delivered = await(() -> pendingHints() == 0);
-    report.step(
-        "hints",
-        delivered ? Double.valueOf((System.nanoTime() - sinceNanos) / 1e9) : null,
-        "after " + since + ": all hints are delivered");
+    report.stepUntilNow(
+        "hints", sinceNanos, delivered, "after " + since + ": all hints are delivered");
   }
 
   private long pendingHints() {
@@ -475,9 +441,7 @@ final class Stage implements AutoCloseable {
       report.load(load.totals());
       keys.addAll(load.acknowledged());
     }
-    report.progress(
-        String.format(
-            Locale.ROOT, "reading %,d acknowledged writes, from each replica", keys.size()));
+    report.progress("reading %,d acknowledged writes, from each replica", keys.size());
     Set<Long> lostKeys = Set.copyOf(missing(driver, ConsistencyLevel.QUORUM, keys));
     long lost = lostKeys.size();
     List<Long> found = keys.stream().filter(key -> !lostKeys.contains(key)).toList();
@@ -488,9 +452,10 @@ final class Stage implements AutoCloseable {
         behind.add(lacking.size() + " at " + node.name());
       }
     }
-    report.step(
+    report.stepUntilNow(
         "caught up",
-        behind.isEmpty() ? Double.valueOf((System.nanoTime() - sinceNanos) / 1e9) : null,
+        sinceNanos,
+        behind.isEmpty(),
         behind.isEmpty()
             ? "each node returns all of them at ONE"
             : "rows missing on replicas: "
@@ -500,12 +465,9 @@ final class Stage implements AutoCloseable {
     report.fact("acknowledged_writes", keys.size());
     report.fact("lost_writes", lost);
     report.promise(
-        lost == 0 && !keys.isEmpty(),
-        String.format(Locale.ROOT, "%,d acknowledged writes, %,d lost", keys.size(), lost));
+        lost == 0 && !keys.isEmpty(), "%,d acknowledged writes, %,d lost", keys.size(), lost);
     long staleReads = report.total(SteadyLoad.Totals::staleReads);
-    report.promise(
-        staleReads == 0,
-        String.format(Locale.ROOT, "%,d reads did not return an acknowledged write", staleReads));
+    report.promise(staleReads == 0, "%,d reads did not return an acknowledged write", staleReads);
   }
 
   /** Reads rows until all are found, for some seconds. Returns the keys of the missing rows. */
@@ -548,11 +510,9 @@ final class Stage implements AutoCloseable {
         report.total(SteadyLoad.Totals::failed) + report.total(SteadyLoad.Totals::unknown);
     report.promise(
         failed == 0,
-        String.format(
-            Locale.ROOT,
-            "%,d of %,d requests at QUORUM failed",
-            failed,
-            report.total(SteadyLoad.Totals::requests)));
+        "%,d of %,d requests at QUORUM failed",
+        failed,
+        report.total(SteadyLoad.Totals::requests));
   }
 
   @Override

@@ -108,15 +108,13 @@ final class ClusterCommands extends CommandGroup {
         place.addTo(parameters);
         return nodetool().begin("/v1/move", parameters, noWait, "moved");
       case "join":
-        throw new CommandLine.ParameterException(
-            commandLine(),
+        throw misuse(
             "a node joins when it is started, with a node of this cluster among its 'seeds'"
                 + " (here: '"
                 + Launcher.command()
                 + " up --nodes N'); 'cluster status' shows the progress");
       case "replace":
-        throw new CommandLine.ParameterException(
-            commandLine(),
+        throw misuse(
             "a node takes the place of a dead one when it is started, with an empty data"
                 + " directory and 'replace_node: ADDRESS' in its configuration; 'cluster status'"
                 + " shows the progress");

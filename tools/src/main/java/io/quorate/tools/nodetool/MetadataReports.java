@@ -8,6 +8,7 @@ import io.quorate.node.api.RingAnswers.Survey;
 import io.quorate.raft.PeerId;
 import io.quorate.tools.cli.TextTable;
 import io.quorate.tools.nodetool.Reports.Lines;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
@@ -50,24 +51,19 @@ final class MetadataReports {
             : new TextTable("Member", "Kind", "Datacenter", "Rack", "Status");
     for (RaftMember member : raft.members()) {
       String kind = member.kind() + (member.witness() ? " (witness)" : "");
+      List<Object> cells =
+          new ArrayList<>(
+              List.of(
+                  member.peer(),
+                  kind,
+                  Objects.toString(member.datacenter(), ""),
+                  Objects.toString(member.rack(), ""),
+                  member.status()));
       if (leads) {
-
-        members.row(
-            member.peer(),
-            kind,
-            Objects.toString(member.datacenter(), ""),
-            Objects.toString(member.rack(), ""),
-            member.status(),
-            Objects.toString(member.matchIndex(), "-"),
-            Objects.toString(member.lag(), "-"));
-      } else {
-        members.row(
-            member.peer(),
-            kind,
-            Objects.toString(member.datacenter(), ""),
-            Objects.toString(member.rack(), ""),
-            member.status());
+        cells.add(Objects.toString(member.matchIndex(), "-"));
+        cells.add(Objects.toString(member.lag(), "-"));
       }
+      members.row(cells.toArray());
     }
     String hint =
         leads || leader == null

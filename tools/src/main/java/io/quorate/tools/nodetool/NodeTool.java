@@ -228,10 +228,6 @@ public final class NodeTool implements Callable<Integer> {
   }
 
   /** Starts tasks on tables and waits until they are over. Fails if one of them failed. */
-  private int work(String path, String done, @Nullable String keyspace, @Nullable String table) {
-    return work(path, done, tables(keyspace, table));
-  }
-
   int work(String path, String done, Map<String, String> parameters) {
     parameters.put("wait", "false");
     StartedTasks begun = node().post(path, parameters, StartedTasks.class);
@@ -454,49 +450,37 @@ public final class NodeTool implements Callable<Integer> {
   }
 
   @Command(description = "Writes memtables to disk: of all tables, a keyspace or a table.")
-  int flush(
-      @Parameters(arity = "0..1", index = "0", paramLabel = TABLES) @Nullable String keyspace,
-      @Parameters(arity = "0..1", index = "1", paramLabel = "TABLE") @Nullable String table) {
+  int flush(@Mixin TableArguments chosen) {
     return act(
         "/v1/flush",
-        tables(keyspace, table),
+        chosen.parameters(),
         Flushed.class,
         answer -> tableCount("flushed", answer.tables()));
   }
 
   @Command(description = "Compacts all tables, a keyspace or a table.")
-  int compact(
-      @Parameters(arity = "0..1", index = "0", paramLabel = TABLES) @Nullable String keyspace,
-      @Parameters(arity = "0..1", index = "1", paramLabel = "TABLE") @Nullable String table) {
-    return work("/v1/compact", "compacted", keyspace, table);
+  int compact(@Mixin TableArguments chosen) {
+    return work("/v1/compact", "compacted", chosen.parameters());
   }
 
   @Command(description = "Removes rows that the node no longer owns, before it does so by itself.")
-  int cleanup(
-      @Parameters(arity = "0..1", index = "0", paramLabel = TABLES) @Nullable String keyspace,
-      @Parameters(arity = "0..1", index = "1", paramLabel = "TABLE") @Nullable String table) {
-    return work("/v1/cleanup", "cleaned", keyspace, table);
+  int cleanup(@Mixin TableArguments chosen) {
+    return work("/v1/cleanup", "cleaned", chosen.parameters());
   }
 
   @Command(description = "Checks every block on disk, and quarantines damaged files.")
-  int verify(
-      @Parameters(arity = "0..1", index = "0", paramLabel = TABLES) @Nullable String keyspace,
-      @Parameters(arity = "0..1", index = "1", paramLabel = "TABLE") @Nullable String table) {
-    return work("/v1/verify", "verified", keyspace, table);
+  int verify(@Mixin TableArguments chosen) {
+    return work("/v1/verify", "verified", chosen.parameters());
   }
 
   @Command(description = "Recovers the readable rows of damaged files.")
-  int scrub(
-      @Parameters(arity = "0..1", index = "0", paramLabel = TABLES) @Nullable String keyspace,
-      @Parameters(arity = "0..1", index = "1", paramLabel = "TABLE") @Nullable String table) {
-    return work("/v1/scrub", "scrubbed", keyspace, table);
+  int scrub(@Mixin TableArguments chosen) {
+    return work("/v1/scrub", "scrubbed", chosen.parameters());
   }
 
   @Command(description = "Rewrites files that were written with other settings.")
-  int upgradesstables(
-      @Parameters(arity = "0..1", index = "0", paramLabel = TABLES) @Nullable String keyspace,
-      @Parameters(arity = "0..1", index = "1", paramLabel = "TABLE") @Nullable String table) {
-    return work("/v1/upgradesstables", "upgraded", keyspace, table);
+  int upgradesstables(@Mixin TableArguments chosen) {
+    return work("/v1/upgradesstables", "upgraded", chosen.parameters());
   }
 
   @Command(description = "Shows running and pending compactions, and totals.")
@@ -519,14 +503,12 @@ public final class NodeTool implements Callable<Integer> {
   }
 
   private static String tableCount(String done, int tables) {
-    return done + " " + tables + (tables == 1 ? " table\n" : " tables\n");
+    return done + " " + SnapshotReports.count(tables, "table") + "\n";
   }
 
   @Command(description = "Shows size and state of all tables, a keyspace or a table.")
-  int tablestats(
-      @Parameters(arity = "0..1", index = "0", paramLabel = TABLES) @Nullable String keyspace,
-      @Parameters(arity = "0..1", index = "1", paramLabel = "TABLE") @Nullable String table) {
-    return show("/v1/tables", tables(keyspace, table), TableInfo[].class, Reports::tableStats);
+  int tablestats(@Mixin TableArguments chosen) {
+    return show("/v1/tables", chosen.parameters(), TableInfo[].class, Reports::tableStats);
   }
 
   @Command(description = "Shows the partitions that get most of the requests to a node.")
@@ -536,9 +518,8 @@ public final class NodeTool implements Callable<Integer> {
               description = "their number (default: ${DEFAULT-VALUE})",
               defaultValue = "10")
           int count,
-      @Parameters(arity = "0..1", index = "0", paramLabel = TABLES) @Nullable String keyspace,
-      @Parameters(arity = "0..1", index = "1", paramLabel = "TABLE") @Nullable String table) {
-    Map<String, String> parameters = tables(keyspace, table);
+      @Mixin TableArguments chosen) {
+    Map<String, String> parameters = chosen.parameters();
     parameters.put("count", Integer.toString(count));
     return show("/v1/toppartitions", parameters, TopPartitions.class, TopReport::partitions);
   }
@@ -551,9 +532,8 @@ public final class NodeTool implements Callable<Integer> {
                   "their number by size, by items and by tombstones (default: ${DEFAULT-VALUE})",
               defaultValue = "5")
           int count,
-      @Parameters(arity = "0..1", index = "0", paramLabel = TABLES) @Nullable String keyspace,
-      @Parameters(arity = "0..1", index = "1", paramLabel = "TABLE") @Nullable String table) {
-    Map<String, String> parameters = tables(keyspace, table);
+      @Mixin TableArguments chosen) {
+    Map<String, String> parameters = chosen.parameters();
     parameters.put("count", Integer.toString(count));
     return show("/v1/largest", parameters, Largest[].class, LargestReport::of);
   }
@@ -563,12 +543,10 @@ public final class NodeTool implements Callable<Integer> {
         "Shows the latencies of tables on a node, and the sizes of their partitions.",
         "The latencies are those since the start of the node."
       })
-  int tablehistograms(
-      @Parameters(arity = "0..1", index = "0", paramLabel = TABLES) @Nullable String keyspace,
-      @Parameters(arity = "0..1", index = "1", paramLabel = "TABLE") @Nullable String table) {
+  int tablehistograms(@Mixin TableArguments chosen) {
     return show(
         "/v1/tablehistograms",
-        tables(keyspace, table),
+        chosen.parameters(),
         TableDistributions[].class,
         HistogramReports::tables);
   }
@@ -723,9 +701,8 @@ public final class NodeTool implements Callable<Integer> {
               description = "number of snapshots of the series to keep; older ones are cleared")
           int keep,
       @Option(names = "--ttl", description = "seconds after which the node clears it") long ttl,
-      @Parameters(arity = "0..1", index = "0", paramLabel = TABLES) @Nullable String keyspace,
-      @Parameters(arity = "0..1", index = "1", paramLabel = "TABLE") @Nullable String table) {
-    Map<String, String> parameters = tables(keyspace, table);
+      @Mixin TableArguments chosen) {
+    Map<String, String> parameters = chosen.parameters();
     parameters.put(
         "name",
         tag != null
@@ -819,19 +796,7 @@ public final class NodeTool implements Callable<Integer> {
 
   /** {@code nodetool raft}: the metadata ring. */
   @Command(name = "raft", description = "The metadata ring: status, transfer.")
-  static final class Raft implements Callable<Integer> {
-    @CommandLine.ParentCommand private @Nullable NodeTool parent;
-    @Spec private CommandSpec spec = CommandSpec.create();
-
-    private NodeTool nodetool() {
-      return Objects.requireNonNull(parent);
-    }
-
-    @Override
-    public Integer call() {
-      spec.commandLine().usage(spec.commandLine().getErr());
-      return CommandLine.ExitCode.USAGE;
-    }
+  static final class Raft extends CommandGroup {
 
     @Command(description = "Shows leader, term, log, and the members with their progress.")
     int status() {

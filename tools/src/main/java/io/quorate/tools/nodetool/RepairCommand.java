@@ -1,13 +1,9 @@
 package io.quorate.tools.nodetool;
 
 import java.util.Map;
-import java.util.Objects;
-import java.util.concurrent.Callable;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
-import picocli.CommandLine.ParentCommand;
 
 /** {@code nodetool repair}. */
 @Command(
@@ -16,8 +12,7 @@ import picocli.CommandLine.ParentCommand;
       "Anti-entropy repair: compares the node's rows with the other replicas now, and copies missing rows to each.",
       "The nodes also do this by themselves every hour; see 'repair status'."
     })
-final class RepairCommand implements Callable<Integer> {
-  @ParentCommand private @Nullable NodeTool parent;
+final class RepairCommand extends CommandGroup {
 
   @Option(
       names = {"-pr", "--partitioner-range"},
@@ -46,21 +41,13 @@ final class RepairCommand implements Callable<Integer> {
       hidden = true)
   private int unusedThreads;
 
-  @Parameters(arity = "0..1", index = "0", paramLabel = NodeTool.TABLES)
-  private @Nullable String keyspace;
-
-  @Parameters(arity = "0..1", index = "1", paramLabel = "TABLE")
-  private @Nullable String table;
+  @Mixin private TableArguments chosen = new TableArguments();
 
   @Override
   public Integer call() {
-    Map<String, String> parameters = NodeTool.tables(keyspace, table);
+    Map<String, String> parameters = chosen.parameters();
     parameters.put("primary", Boolean.toString(onlyFirstReplica));
     return nodetool().work("/v1/repair", "repaired", parameters);
-  }
-
-  private NodeTool nodetool() {
-    return Objects.requireNonNull(parent);
   }
 
   @Command(description = "Shows which writes all replicas have, and which nodes may lack some.")

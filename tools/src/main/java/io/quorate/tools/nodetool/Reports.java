@@ -55,21 +55,13 @@ final class Reports {
             ? new TextTable("Token", "Address", "Status", "State", "Replicas")
             : new TextTable("Token", "Address", "Status", "State", "Datacenter", "Rack");
     for (RingToken token : ring) {
+      String host = token.address().brief();
+      String state = ringState(token);
       if (token.replicas() != null) {
-        table.row(
-            token.token(),
-            token.address().brief(),
-            token.status(),
-            ringState(token),
-            String.join(" ", hosts(token.replicas())));
+        String replicas = String.join(" ", hosts(token.replicas()));
+        table.row(token.token(), host, token.status(), state, replicas);
       } else {
-        table.row(
-            token.token(),
-            token.address().brief(),
-            token.status(),
-            ringState(token),
-            token.datacenter(),
-            token.rack());
+        table.row(token.token(), host, token.status(), state, token.datacenter(), token.rack());
       }
     }
     return table.toString();

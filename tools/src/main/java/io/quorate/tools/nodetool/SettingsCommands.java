@@ -5,16 +5,14 @@ import io.quorate.node.api.ClusterAnswers.NodeStatus;
 import io.quorate.node.api.ClusterAnswers.Status;
 import io.quorate.node.api.NodeAnswers.ChangedSetting;
 import io.quorate.tools.cli.AdminClient;
+import io.quorate.tools.cli.AtOnce;
 import io.quorate.tools.cli.CommandFailed;
 import io.quorate.tools.cli.TextTable;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
@@ -112,23 +110,13 @@ final class SettingsCommands extends CommandGroup {
     // An invalid value ends the command here, with one message.
     Setting own = post(contacted, key, value, true).setting();
     Status status = contacted.get("/v1/status", Status.class);
-    List<CompletableFuture<AtNode>> asked = new ArrayList<>();
-    try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
-      for (NodeStatus node : status.nodes()) {
-        String host = node.address().brief();
-        asked.add(
+    Function<NodeStatus, AtNode> change =
+        node ->
             node.hostId().equals(status.hostId())
-                ? CompletableFuture.completedFuture(new AtNode(host, own, null))
-                : CompletableFuture.supplyAsync(
-                    () ->
-                        changeAt(
-                            contacted.at(node.address(), status, OTHERS_MILLIS), node, key, value),
-                    threads));
-      }
-    }
+                ? new AtNode(node.address().brief(), own, null)
+                : changeAt(contacted.at(node.address(), status, OTHERS_MILLIS), node, key, value);
     List<AtNode> results =
-        asked.stream()
-            .map(CompletableFuture::join)
+        AtOnce.map(status.nodes(), change).stream()
             .sorted(Comparator.comparing(AtNode::address))
             .toList();
     nodetool().print(results, SettingsCommands::atNodes);

@@ -43,15 +43,8 @@ final class SnapshotReports {
       String state = one.state().toLowerCase(Locale.ROOT);
       Intact intact = one.intact();
       if (intact == null) {
-        table.row(
-            one.snapshot(),
-            "",
-            0,
-            Amounts.bytes(0),
-            Amounts.bytes(0),
-            Amounts.bytes(0),
-            "never",
-            state);
+        String none = Amounts.bytes(0);
+        table.row(one.snapshot(), "", 0, none, none, none, "never", state);
         continue;
       }
       Contents contents = intact.contents();

@@ -2,6 +2,7 @@ package io.quorate.tools.nodetool;
 
 import io.quorate.node.api.ClusterAnswers.NodeStatus;
 import io.quorate.node.api.ClusterAnswers.Status;
+import io.quorate.node.monitor.SomeNames;
 import io.quorate.raft.PeerId;
 import io.quorate.tools.cli.Amounts;
 import io.quorate.tools.cli.TextTable;
@@ -16,7 +17,6 @@ import java.util.UUID;
 
 /** Formats the state of the cluster. */
 final class StatusReport {
-  private static final int MAX_NAMES = 5;
 
   private StatusReport() {}
 
@@ -103,9 +103,9 @@ final class StatusReport {
         : "the nodes disagree about "
             + node.address().brief()
             + ":\n  up for    "
-            + names(up)
+            + Reports.wrapped(12, SomeNames.of(up))
             + "\n  down for  "
-            + names(down)
+            + Reports.wrapped(12, SomeNames.of(down))
             + "\n";
   }
 
@@ -116,12 +116,6 @@ final class StatusReport {
         .filter(answer -> status.equals(answer.sees().get(node.hostId())))
         .map(answer -> Reports.host(answer.address()))
         .toList();
-  }
-
-  private static String names(List<String> hosts) {
-    int more = hosts.size() - MAX_NAMES;
-    String names = String.join(", ", hosts.subList(0, Math.min(hosts.size(), MAX_NAMES)));
-    return Reports.wrapped(12, names + (more > 0 ? " and " + more + " more" : ""));
   }
 
   /** Formats the state of a node that does not serve requests, and its problems. */

@@ -132,7 +132,6 @@ final class TransitionWatch {
       if (!line.equals(lastLine)) {
         lastLine = line;
         progress.println(line);
-        progress.flush();
       }
       Pause.millis(PAUSE_MILLIS, INTERRUPTED);
     }

@@ -2,34 +2,26 @@ package io.quorate.tools.nodetool;
 
 import io.quorate.environment.Endpoint;
 import io.quorate.node.api.ClusterAnswers.Upgrade;
+import io.quorate.node.monitor.SomeNames;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
-import java.util.concurrent.Callable;
-import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.ParentCommand;
 
 /** {@code nodetool upgrade}. */
 @Command(name = "upgrade", description = "Shows the versions of the nodes, and the next step.")
-final class UpgradeCommands implements Callable<Integer> {
+final class UpgradeCommands extends CommandGroup {
   private static final int LISTED_NODES = 3;
-
-  @ParentCommand private @Nullable NodeTool parent;
 
   @Override
   public Integer call() {
-    return Objects.requireNonNull(parent)
-        .show("/v1/upgrade", Upgrade.class, UpgradeCommands::report);
+    return nodetool().show("/v1/upgrade", Upgrade.class, UpgradeCommands::report);
   }
 
   @Command(
       name = "finalize",
       description = "Switches on the features of the new version. Then no node can go back.")
   int finalizeUpgrade() {
-    return Objects.requireNonNull(parent)
-        .act("/v1/upgrade/finalize", Map.of(), Upgrade.class, UpgradeCommands::report);
+    return nodetool().act("/v1/upgrade/finalize", Map.of(), Upgrade.class, UpgradeCommands::report);
   }
 
   static String report(Upgrade upgrade) {
@@ -50,9 +42,6 @@ final class UpgradeCommands implements Callable<Integer> {
   }
 
   private static String some(List<Endpoint> nodes) {
-    String listed =
-        nodes.stream().limit(LISTED_NODES).map(Endpoint::host).collect(Collectors.joining(", "));
-    int others = nodes.size() - LISTED_NODES;
-    return others > 0 ? listed + " and " + others + " more" : listed;
+    return SomeNames.of(nodes.stream().map(Endpoint::host).toList(), LISTED_NODES);
   }
 }

@@ -39,7 +39,7 @@ record CursorContext(
       char first = typed.charAt(at);
       int end =
           isNameCharacter(first) ? endOfName(typed, at) : StatementSplitter.afterToken(typed, at);
-      boolean isComment = isComment(typed, at);
+      boolean isComment = StatementSplitter.isComment(typed, at);
       if (isComment && (end < 0 || end == cursor)) {
         return null;
       }
@@ -60,10 +60,6 @@ record CursorContext(
     }
     return new CursorContext(
         typed.substring(beginOfStatement), before, "", names(text, cursor), false);
-  }
-
-  private static boolean isComment(String text, int at) {
-    return text.startsWith("--", at) || text.startsWith("//", at) || text.startsWith("/*", at);
   }
 
   /** A backslash begins a command of psql. */

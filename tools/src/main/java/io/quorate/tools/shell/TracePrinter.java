@@ -52,9 +52,8 @@ final class TracePrinter {
 
   private List<Row> rows(String table, UUID id) {
     String query = "SELECT * FROM system_traces." + table + " WHERE session_id = " + id;
-    List<Row> rows = new ArrayList<>();
-    session.execute(Statement.of(query).withConsistency(ConsistencyLevel.ONE)).forEach(rows::add);
-    return rows;
+    return session.execute(Statement.of(query).withConsistency(ConsistencyLevel.ONE)).stream()
+        .toList();
   }
 
   private static TextTable table(List<Row> events) {

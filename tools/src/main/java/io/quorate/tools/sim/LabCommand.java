@@ -1,7 +1,5 @@
 package io.quorate.tools.sim;
 
-import ch.qos.logback.classic.Level;
-import ch.qos.logback.classic.Logger;
 import io.quorate.environment.FileFailure;
 import io.quorate.node.api.Json;
 import io.quorate.simulation.lab.AbsenceLab;
@@ -13,6 +11,7 @@ import io.quorate.simulation.lab.DatacenterReport;
 import io.quorate.simulation.lab.Lab;
 import io.quorate.simulation.lab.LabReport;
 import io.quorate.tools.cli.CommandFailed;
+import io.quorate.tools.cli.Usage;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
@@ -20,8 +19,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.LoggerFactory;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -89,9 +86,7 @@ public final class LabCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    if (LoggerFactory.getLogger("io.quorate") instanceof Logger log) {
-      log.setLevel(Level.OFF); // the simulated nodes complain about the faults of the scenario
-    }
+    SimCommand.silenceNodes(); // they complain about the faults of the scenario
     return switch (scenario) {
       case NODES -> {
         LabReport report = Lab.run(seed, breakQuorum, this::progress);
@@ -130,24 +125,19 @@ public final class LabCommand implements Callable<Integer> {
   }
 
   private void refuseOptionsOfCuts() {
-    if (breakQuorum) {
-      throw new CommandLine.ParameterException(
-          spec.commandLine(),
-          "--break-quorum cannot be used with "
-              + scenario
-              + ", which has its own negative control");
-    }
-    if (html != null) {
-      throw new CommandLine.ParameterException(
-          spec.commandLine(),
-          "--html cannot be used with " + scenario + ", which has no requests to draw");
-    }
+    Usage.require(
+        spec,
+        !breakQuorum,
+        "--break-quorum cannot be used with " + scenario + ", which has its own negative control");
+    Usage.require(
+        spec,
+        html == null,
+        "--html cannot be used with " + scenario + ", which has no requests to draw");
   }
 
   private void progress(String phase) {
     PrintWriter err = spec.commandLine().getErr();
     err.println("  " + phase);
-    err.flush();
   }
 
   private void write(LabPage page) {

@@ -161,7 +161,7 @@ public final class SimCommand implements Callable<Integer> {
     return 0;
   }
 
-  private static void silenceNodes() {
+  static void silenceNodes() {
     if (LoggerFactory.getLogger("io.quorate") instanceof Logger log) {
       log.setLevel(Level.OFF);
     }
@@ -298,7 +298,6 @@ public final class SimCommand implements Callable<Integer> {
   private void print(String text) {
     PrintWriter out = spec.commandLine().getOut();
     out.println(text);
-    out.flush();
   }
 
   private void measure(int count) {
@@ -328,7 +327,6 @@ public final class SimCommand implements Callable<Integer> {
             step -> {
               long elapsed = TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - begunNanos);
               err.printf(Locale.ROOT, "%3d:%02d  %s%n", elapsed / 60, elapsed % 60, step);
-              err.flush();
             });
     Map<String, Object> results = new LinkedHashMap<>(Map.of("nodes", count));
     if (output == Output.JSON) {
