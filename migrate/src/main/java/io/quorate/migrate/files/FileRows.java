@@ -10,6 +10,7 @@ import io.quorate.migrate.rows.StoredItem.StoredRow;
 import io.quorate.migrate.rows.StoredRows;
 import io.quorate.migrate.rows.TableLayout;
 import io.quorate.migrate.rows.TableLayout.Column;
+import io.quorate.migrate.schema.CqlWords;
 import io.quorate.protocol.types.CqlType;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
@@ -82,7 +83,7 @@ public final class FileRows implements StoredRows {
         List.of(table.partitionKey(), table.clustering(), table.statics(), table.regular())) {
       out.writeInt(columns.size());
       for (Column column : columns) {
-        out.writeUTF(unquoted(column.name()));
+        out.writeUTF(CqlWords.unquoted(column.name()));
         out.writeUTF(shape(column.type()));
         out.writeBoolean(column.type().isMultiCell());
         out.writeBoolean(column.isDescending());
@@ -93,12 +94,6 @@ public final class FileRows implements StoredRows {
       out.writeUTF(drop.getKey());
       out.writeLong(drop.getValue());
     }
-  }
-
-  static String unquoted(String name) {
-    return name.startsWith("\"")
-        ? name.substring(1, name.length() - 1).replace("\"\"", "\"")
-        : name;
   }
 
   private static String shape(CqlType type) {

@@ -1,5 +1,6 @@
 package io.quorate.migrate.files;
 
+import io.quorate.migrate.schema.CqlWords;
 import io.quorate.migrate.schema.TargetStatement;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -87,7 +88,7 @@ public final class SnapshotSchema {
     for (String statement : statements) {
       Matcher drop = DROP.matcher(statement);
       if (drop.matches()) {
-        times.put(FileRows.unquoted(drop.group(1)), Long.parseLong(drop.group(2)));
+        times.put(CqlWords.unquoted(drop.group(1)), Long.parseLong(drop.group(2)));
       }
     }
     return times;

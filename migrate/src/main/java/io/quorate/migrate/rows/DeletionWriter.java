@@ -5,8 +5,8 @@ import io.quorate.migrate.rows.StoredItem.Bound;
 import io.quorate.migrate.rows.StoredItem.PartitionDeletion;
 import io.quorate.migrate.rows.StoredItem.RangeDeletion;
 import io.quorate.migrate.rows.TableLayout.Column;
+import io.quorate.protocol.types.BigEndian;
 import io.quorate.protocol.types.ByteComparable;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -105,7 +105,7 @@ final class DeletionWriter {
             text ->
                 target.prepare("DELETE FROM " + table.name() + " USING TIMESTAMP ? WHERE " + text));
     List<byte @Nullable []> values = new ArrayList<>(where.values());
-    values.addFirst(ByteBuffer.allocate(Long.BYTES).putLong(micros).array());
+    values.addFirst(BigEndian.ofLong(micros));
     target.execute(() -> delete.bindEncoded(values));
   }
 }

@@ -9,6 +9,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.DoublePredicate;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -30,14 +31,14 @@ public final class Pass {
    * @param weight its size in any unit, from which the remaining time is estimated
    * @param copy prepares the statements. It is called when the table's turn comes
    */
-  public record Table(String name, long weight, Supplier<TableWork> copy) {}
+  public record Table(String name, long weight, Function<Findings, TableWork> copy) {}
 
   /** Continues the pass of a checkpoint. */
-  public Pass(List<Table> tables, Checkpoint checkpoint) {
+  public Pass(List<Table> tables, Findings findings, Checkpoint checkpoint) {
     this.checkpoint = checkpoint;
 
     for (Table table : tables) {
-      SharedCopy copy = new SharedCopy(table.copy());
+      SharedCopy copy = new SharedCopy(() -> table.copy().apply(findings));
       for (int number = 0; number < RANGES; number++) {
         ranges.add(new Range(table, copy, number));
       }

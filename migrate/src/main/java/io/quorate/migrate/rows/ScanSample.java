@@ -7,20 +7,18 @@ import java.time.Duration;
  *
  * @param share the part of the table that was read, up to 1; 0 if too few partitions tell it
  */
-public record ScanSample(long rows, long bytes, double share, double seconds) {
+public record ScanSample(long bytes, double share, double seconds) {
   /** Tokens are random, so this many partitions give the share to about a fifth. */
   private static final int ENOUGH_PARTITIONS = 25;
 
   public static ScanSample take(TableRows table, Duration limit) {
     long beginNanos = System.nanoTime();
-    long rows = 0;
     long bytes = 0;
     long partitions = 0;
     long token = Long.MIN_VALUE;
     try (TableRows.Scan scan = table.scan(Long.MIN_VALUE, Long.MAX_VALUE)) {
       MovedRow row;
       while ((row = scan.next()) != null) {
-        rows++;
         bytes += row.sizeBytes();
         partitions += row.address().token() == token ? 0 : 1;
         token = row.address().token();
@@ -29,7 +27,7 @@ public record ScanSample(long rows, long bytes, double share, double seconds) {
         }
       }
       double share = row == null ? 1 : partitions < ENOUGH_PARTITIONS ? 0 : token / 0x1p64 + 0.5;
-      return new ScanSample(rows, bytes, share, (System.nanoTime() - beginNanos) / 1e9);
+      return new ScanSample(bytes, share, (System.nanoTime() - beginNanos) / 1e9);
     }
   }
 }

@@ -5,6 +5,7 @@ import io.quorate.client.KeyspaceSchema.ColumnSchema;
 import io.quorate.client.KeyspaceSchema.TableSchema;
 import io.quorate.client.Session;
 import io.quorate.client.Statement;
+import io.quorate.migrate.schema.CqlWords;
 import io.quorate.protocol.types.CqlType;
 import io.quorate.protocol.types.Identifiers;
 import java.util.ArrayList;
@@ -44,8 +45,7 @@ public record TableLayout(
 
   /** Reads the layout of a table from a cluster. */
   public static TableLayout read(Session session, String keyspace, TableSchema table) {
-    String name =
-        Identifiers.quoteIfNeeded(keyspace) + "." + Identifiers.quoteIfNeeded(table.name());
+    String name = CqlWords.name(keyspace, table.name());
     // The schema has types as text. An answer has them with the fields of their user types, but
     // does not say which are frozen.
     Statement none =

@@ -8,6 +8,7 @@ import io.quorate.migrate.rows.RowDifference.Pair;
 import io.quorate.migrate.rows.StoredItem.StoredRow;
 import io.quorate.migrate.rows.TableLayout.Column;
 import io.quorate.protocol.BoundValues;
+import io.quorate.protocol.types.BigEndian;
 import io.quorate.protocol.types.CqlType;
 import io.quorate.protocol.types.Identifiers;
 import io.quorate.protocol.types.Parts;
@@ -431,7 +432,7 @@ final class TargetWriter {
      * The TTL is counted at each attempt. It is always given, so the table's default is not used.
      */
     private static List<byte[]> using(Times times) {
-      byte[] timestamp = ByteBuffer.allocate(Long.BYTES).putLong(times.writeMicros()).array();
+      byte[] timestamp = BigEndian.ofLong(times.writeMicros());
       if (!times.verb().hasTtl()) {
         return List.of(timestamp);
       }
@@ -441,14 +442,14 @@ final class TargetWriter {
           expiry == MovedCell.NEVER || expiry == MovedCell.UNKNOWN
               ? 0
               : Math.toIntExact(Math.max(1, expiry - System.currentTimeMillis() / 1000));
-      return List.of(timestamp, ByteBuffer.allocate(Integer.BYTES).putInt(ttl).array());
+      return List.of(timestamp, BigEndian.ofInt(ttl));
     }
 
     private static byte[] increment(MovedCell wanted, @Nullable MovedCell present) {
       long missing =
           ByteBuffer.wrap(wanted.value()).getLong()
               - (present == null ? 0 : ByteBuffer.wrap(present.value()).getLong());
-      return ByteBuffer.allocate(Long.BYTES).putLong(missing).array();
+      return BigEndian.ofLong(missing);
     }
 
     /** Returns the collection that is added or subtracted. A map subtracts a set of keys. */

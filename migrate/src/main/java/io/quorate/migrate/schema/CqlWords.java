@@ -8,12 +8,12 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /** Writes and reads small parts of statements. */
-final class CqlWords {
+public final class CqlWords {
   private static final Pattern WORD = Pattern.compile("\"(?:[^\"]|\"\")*\"|'[^']*'|\\w+");
 
   private CqlWords() {}
 
-  static String name(String keyspace, String name) {
+  public static String name(String keyspace, String name) {
     return Identifiers.quoteIfNeeded(keyspace) + "." + Identifiers.quoteIfNeeded(name);
   }
 
@@ -40,14 +40,14 @@ final class CqlWords {
 
   /** Returns the names in a type or an index target. Only a custom type keeps its quotes. */
   static List<String> words(String text) {
-    return WORD.matcher(text)
-        .results()
-        .map(match -> match.group())
-        .map(word ->
-            word.startsWith("\"")
-                ? word.substring(1, word.length() - 1).replace("\"\"", "\"")
-                : word)
-        .toList();
+    return WORD.matcher(text).results().map(match -> unquoted(match.group())).toList();
+  }
+
+  /** Returns a name without its double quotes, if it has them. */
+  public static String unquoted(String name) {
+    return name.startsWith("\"")
+        ? name.substring(1, name.length() - 1).replace("\"\"", "\"")
+        : name;
   }
 
   /** Compares two types. Servers differ in showing {@code frozen} where it is implied. */

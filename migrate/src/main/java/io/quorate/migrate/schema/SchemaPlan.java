@@ -226,12 +226,10 @@ public final class SchemaPlan {
 
   private void create(TableDefinition table) {
     String name = table.toString();
-    Consumer<String> conversions = text -> remarks.add(Remark.converted(name, text));
     if (table.isCompact()) {
-      conversions.accept("COMPACT STORAGE becomes an ordinary table");
+      remarks.add(Remark.converted(name, "COMPACT STORAGE becomes an ordinary table"));
     }
-    Map<String, Object> options =
-        new MovedOptions(table.row(), source.facts(), target.facts(), conversions).convert();
+    Map<String, Object> options = movedOptions(table);
     String head =
         "CREATE TABLE %s (%s, PRIMARY KEY %s) WITH %s"
             .formatted(
@@ -249,6 +247,11 @@ public final class SchemaPlan {
             name, head + ttl + " = " + table.row().number(ttl), "TABLE " + table.quoted(), options);
     String whole = head + CqlWords.options(PurgeHold.held(options, target.facts()));
     statements.add(new TargetStatement(name, whole, false, parts));
+  }
+
+  private Map<String, Object> movedOptions(TableDefinition table) {
+    Consumer<String> conversions = text -> remarks.add(Remark.converted(table.toString(), text));
+    return new MovedOptions(table.row(), source.facts(), target.facts(), conversions).convert();
   }
 
   /** Returns a statement that creates a table or view, and one that sets each of its options. */
@@ -521,9 +524,7 @@ public final class SchemaPlan {
                 view.row().text("where_clause"),
                 view.keyText(),
                 clusteringOrder(view));
-    Consumer<String> conversions = text -> remarks.add(Remark.converted(name, text));
-    Map<String, Object> options =
-        new MovedOptions(view.row(), source.facts(), target.facts(), conversions).convert();
+    Map<String, Object> options = movedOptions(view);
     options.remove("default_time_to_live");
     List<TargetStatement> parts =
         inParts(name, head + "comment = ''", "MATERIALIZED VIEW " + view.quoted(), options);

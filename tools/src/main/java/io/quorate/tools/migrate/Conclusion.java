@@ -1,6 +1,7 @@
 package io.quorate.tools.migrate;
 
 import io.quorate.migrate.schema.Remark;
+import io.quorate.node.monitor.SomeNames;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -33,7 +34,7 @@ final class Conclusion {
     }
     say(
         "not accepted: %s. If you can do without, add --accept with these names"
-            .formatted(RemarkText.names(open, NAMES_SHOWN)));
+            .formatted(SomeNames.of(open, NAMES_SHOWN)));
     return NOT_ACCEPTED;
   }
 
@@ -50,7 +51,7 @@ final class Conclusion {
             + checked
             + ". Not compared: "
             + unchecked
-            + (accepted.isEmpty() ? "" : ". Accepted: " + RemarkText.names(accepted, NAMES_SHOWN)));
+            + (accepted.isEmpty() ? "" : ". Accepted: " + SomeNames.of(accepted, NAMES_SHOWN)));
     return code;
   }
 

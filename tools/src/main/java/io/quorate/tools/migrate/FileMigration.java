@@ -31,8 +31,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BiFunction;
-import java.util.function.Function;
 import java.util.function.LongConsumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -65,6 +63,10 @@ final class FileMigration implements AutoCloseable {
     String identity() {
       return of.table().identity() + "." + SourceFiles.identity(List.copyOf(newFiles));
     }
+  }
+
+  private interface JobWork {
+    TableWork of(Job job, FileRows rows, Findings findings);
   }
 
   /**
@@ -185,16 +187,11 @@ final class FileMigration implements AutoCloseable {
   private PassResult compare(String title, List<FileTable> tables)
       throws IOException, InterruptedException {
     Checkpoint checkpoint = Checkpoint.inMemory();
+    JobWork work =
+        (job, rows, findings) ->
+            new TableCopy(job.layout(), rows, migration.target(), Mode.COMPARE, findings);
     return migration.pass(
-        title,
-        open(
-            jobs(tables, false),
-            checkpoint,
-            (job, rows) ->
-                findings ->
-                    new TableCopy(job.layout(), rows, migration.target(), Mode.COMPARE, findings)),
-        checkpoint,
-        _ -> false);
+        title, open(jobs(tables, false), checkpoint, work), checkpoint, _ -> false);
   }
 
   private List<Job> jobs(List<FileTable> tables, boolean onlyNew) {
@@ -248,12 +245,12 @@ final class FileMigration implements AutoCloseable {
     if (Files.exists(migration.report()) && Files.size(migration.report()) > 0) {
       checkpoint.endPass(); // rows before the checkpoint may have failed
     }
-    Function<Findings, List<Pass.Table>> work =
+    List<Pass.Table> work =
         open(
             jobs,
             checkpoint,
-            (job, rows) ->
-                findings -> new TableMerge(job.layout(), rows, migration.target(), findings));
+            (job, rows, findings) ->
+                new TableMerge(job.layout(), rows, migration.target(), findings));
     checkpoint.begin(
         jobs.stream()
             .flatMap(job -> Stream.of(job.identity(), job.of().table().identity()))
@@ -271,13 +268,10 @@ final class FileMigration implements AutoCloseable {
   }
 
   /** Checks the files of all tables before a pass writes its first row. */
-  private Function<Findings, List<Pass.Table>> open(
-      List<Job> jobs,
-      Checkpoint checkpoint,
-      BiFunction<Job, FileRows, Function<Findings, TableWork>> work)
+  private List<Pass.Table> open(List<Job> jobs, Checkpoint checkpoint, JobWork work)
       throws IOException {
     verify(jobs, checkpoint);
-    List<Function<Findings, Pass.Table>> tables = new ArrayList<>();
+    List<Pass.Table> tables = new ArrayList<>();
     for (Job job : jobs) {
       FileRows rows =
           new FileRows(
@@ -296,11 +290,11 @@ final class FileMigration implements AutoCloseable {
                   "the files have this column, and the target does not. Its values are skipped"));
         }
       }
-      Function<Findings, TableWork> maker = work.apply(job, rows);
-      tables.add(findings ->
-          new Pass.Table(job.identity(), sizeBytes(job.newFiles()), () -> maker.apply(findings)));
+      tables.add(
+          new Pass.Table(
+              job.identity(), sizeBytes(job.newFiles()), findings -> work.of(job, rows, findings)));
     }
-    return findings -> tables.stream().map(table -> table.apply(findings)).toList();
+    return tables;
   }
 
   /**

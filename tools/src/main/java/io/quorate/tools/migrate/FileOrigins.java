@@ -3,6 +3,7 @@ package io.quorate.tools.migrate;
 import io.quorate.migrate.files.ReaderProcess;
 import io.quorate.migrate.schema.ClusterFacts;
 import io.quorate.migrate.schema.Hidden;
+import io.quorate.node.monitor.SomeNames;
 import io.quorate.tools.migrate.FileTables.FileTable;
 import io.quorate.tools.migrate.Migration.MovedTable;
 import java.util.ArrayList;
@@ -42,7 +43,7 @@ record FileOrigins(Migration migration, MigrateOptions options, ReaderProcess re
             .ifPresentOrElse(
                 absent -> {
                   if (!absent.isEmpty()) {
-                    missing(table + " has no file of " + RemarkText.names(absent, 8));
+                    missing(table + " has no file of " + SomeNames.of(absent, 8));
                   }
                 },
                 () -> missing(table + " has no file of a present node")));

@@ -1,15 +1,12 @@
 package io.quorate.tools.migrate;
 
-import io.quorate.environment.FileFailure;
 import io.quorate.migrate.rows.Checkpoint;
 import io.quorate.migrate.rows.Findings.Count;
 import io.quorate.migrate.rows.TableCopy.Mode;
-import io.quorate.migrate.schema.Hidden;
 import io.quorate.tools.cli.CommandFailed;
 import io.quorate.tools.migrate.Migration.MovedTable;
 import io.quorate.tools.migrate.Migration.PassResult;
 import java.io.IOException;
-import java.nio.channels.FileChannel;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -75,16 +72,8 @@ public final class MigrateCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws InterruptedException {
-    try (Migration migration = new Migration(options, spec.commandLine());
-        FileChannel _ = Migration.lock(options)) {
-      try {
-        return options.files.areGiven() ? copyFiles(migration) : copyByCql(migration);
-      } catch (Hidden.NotAccepted stop) {
-        return migration.stopped(stop);
-      }
-    } catch (IOException e) {
-      throw new CommandFailed(FileFailure.describe(e), e);
-    }
+    return Migration.run(
+        options, spec.commandLine(), options.files.areGiven() ? this::copyFiles : this::copyByCql);
   }
 
   private int copyByCql(Migration migration) throws IOException, InterruptedException {

@@ -164,17 +164,16 @@ final class MigrateOptions {
       throw new CommandFailed("name the source: --from HOST, or --files DIRECTORY");
     }
     return connect(
-        "the source", sourceLogin.resolve(), sourceLogin.hasCertificate(), addresses(from));
+        "the source",
+        sourceLogin.resolve(),
+        sourceLogin.hasCertificate(),
+        HostPort.parse(from, Contact.NATIVE_PORT));
   }
 
   ClusterLink connectToTarget() {
     List<InetSocketAddress> nodes = targetProfile.contactPoints(to);
     ClientCredentials login = targetProfile.credentials(targetLogin, nodes);
     return connect("the target", login, targetProfile.hasCertificate(targetLogin), nodes);
-  }
-
-  private static List<InetSocketAddress> addresses(List<String> hosts) {
-    return hosts.stream().map(host -> HostPort.parse(host, Contact.NATIVE_PORT)).toList();
   }
 
   private static ClusterLink connect(

@@ -1,13 +1,10 @@
 package io.quorate.tools.migrate;
 
-import io.quorate.environment.FileFailure;
 import io.quorate.migrate.rows.Checkpoint;
 import io.quorate.migrate.rows.TableCopy.Mode;
-import io.quorate.migrate.schema.Hidden;
 import io.quorate.tools.cli.CommandFailed;
 import io.quorate.tools.migrate.Migration.PassResult;
 import java.io.IOException;
-import java.nio.channels.FileChannel;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -35,16 +32,7 @@ final class MigrateVerifyCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws InterruptedException {
-    try (Migration migration = new Migration(parent.options, spec.commandLine());
-        FileChannel _ = Migration.lock(parent.options)) {
-      try {
-        return verify(migration);
-      } catch (Hidden.NotAccepted stop) {
-        return migration.stopped(stop);
-      }
-    } catch (IOException e) {
-      throw new CommandFailed(FileFailure.describe(e), e);
-    }
+    return Migration.run(parent.options, spec.commandLine(), this::verify);
   }
 
   private int verify(Migration migration) throws IOException, InterruptedException {

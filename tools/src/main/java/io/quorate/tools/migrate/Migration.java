@@ -3,6 +3,7 @@ package io.quorate.tools.migrate;
 import io.quorate.client.KeyspaceSchema.TableSchema;
 import io.quorate.client.Session;
 import io.quorate.client.Statement;
+import io.quorate.environment.FileFailure;
 import io.quorate.environment.real.PrivateFiles;
 import io.quorate.migrate.rows.Checkpoint;
 import io.quorate.migrate.rows.CqlCluster;
@@ -14,6 +15,7 @@ import io.quorate.migrate.rows.ReadRate;
 import io.quorate.migrate.rows.TableCopy;
 import io.quorate.migrate.rows.TableCopy.Mode;
 import io.quorate.migrate.rows.TableLayout;
+import io.quorate.migrate.schema.CqlWords;
 import io.quorate.migrate.schema.Hidden;
 import io.quorate.migrate.schema.Remark;
 import io.quorate.node.api.Json;
@@ -35,7 +37,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.StringJoiner;
-import java.util.function.Function;
 import java.util.function.ObjLongConsumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -79,7 +80,7 @@ final class Migration implements AutoCloseable {
     }
 
     String quoted() {
-      return Identifiers.quoteIfNeeded(keyspace) + "." + Identifiers.quoteIfNeeded(name());
+      return CqlWords.name(keyspace, name());
     }
   }
 
@@ -124,6 +125,25 @@ final class Migration implements AutoCloseable {
                 from,
                 from.cluster(options.sourceLevel, SOURCE_REQUESTS + options.parallelism),
                 new SchemaMove(options, from, targetLink, out, this::say));
+  }
+
+  /** The work of a command, which returns its exit code. */
+  interface Work {
+    int run(Migration migration) throws IOException, InterruptedException;
+  }
+
+  /** Connects, locks the state, and runs the work. */
+  static int run(MigrateOptions options, CommandLine line, Work work) throws InterruptedException {
+    try (Migration migration = new Migration(options, line);
+        FileChannel _ = lock(options)) {
+      try {
+        return work.run(migration);
+      } catch (Hidden.NotAccepted stop) {
+        return migration.stopped(stop);
+      }
+    } catch (IOException e) {
+      throw new CommandFailed(FileFailure.describe(e), e);
+    }
   }
 
   /** Returns null if only files are given. */
@@ -177,7 +197,7 @@ final class Migration implements AutoCloseable {
   }
 
   /** Explains why the work has stopped, and returns the exit code. */
-  int stopped(Hidden.NotAccepted stop) {
+  private int stopped(Hidden.NotAccepted stop) {
     remark(List.of(stop.remark()));
     say("the copy has stopped before these rows. The same command continues it");
     return conclusion().exitCode();
@@ -225,7 +245,6 @@ final class Migration implements AutoCloseable {
   void say(String text) {
     PrintWriter to = options.isJson ? err : out;
     to.println(text);
-    to.flush();
   }
 
   /**
@@ -240,33 +259,25 @@ final class Migration implements AutoCloseable {
       Checkpoint checkpoint,
       Predicate<Findings> stops)
       throws IOException, InterruptedException {
-    return pass(
-        title,
-        findings ->
-            tables.stream()
-                .map(table ->
-                    new Pass.Table(
-                        table.identity(),
-                        table.estimatedBytes(),
-                        () -> copy(table, mode, findings)))
-                .toList(),
-        checkpoint,
-        stops);
+    List<Pass.Table> work = new ArrayList<>();
+    for (MovedTable table : tables) {
+      work.add(
+          new Pass.Table(
+              table.identity(), table.estimatedBytes(), findings -> copy(table, mode, findings)));
+    }
+    return pass(title, work, checkpoint, stops);
   }
 
   /** Runs a pass with any work in its tables. */
   PassResult pass(
-      String title,
-      Function<Findings, List<Pass.Table>> tables,
-      Checkpoint checkpoint,
-      Predicate<Findings> stops)
+      String title, List<Pass.Table> tables, Checkpoint checkpoint, Predicate<Findings> stops)
       throws IOException, InterruptedException {
     PrivateFiles.createDirectories(options.state);
     try (PrintStream report =
         new PrintStream(new FileOutputStream(report().toFile()), true, StandardCharsets.UTF_8)) {
       Findings findings =
           new Findings(report::println, hidden -> options.accepts(hidden.toString()));
-      Pass pass = new Pass(tables.apply(findings), checkpoint);
+      Pass pass = new Pass(tables, findings, checkpoint);
       PassProgress progress = new PassProgress(err, title, findings, pass.share());
       try {
         pass.run(
@@ -285,7 +296,6 @@ final class Migration implements AutoCloseable {
       }
       PassResult result = result(title, progress.seconds(), findings);
       out.println(options.isJson ? Json.write(result) : describe(result));
-      out.flush();
       if (!options.files.areGiven()) { // files have brought what CQL hides
         remark(findings.hidden());
       }

@@ -34,7 +34,6 @@ final class PassProgress {
 
     if (share > 0 && share < 1) {
       out.println(title + " continues at " + Amounts.percent(share));
-      out.flush();
     }
   }
 
@@ -61,14 +60,14 @@ final class PassProgress {
               + Amounts.duration((long) Math.ceil(seconds() * (1 - share) / (share - firstShare)))
               + " left";
     }
-    out.print(isTerminal ? "\r\033[K" + text : text + System.lineSeparator());
-    out.flush();
+    if (isTerminal) {
+      UserTerminal.showProgress(out, text);
+    } else {
+      out.println(text);
+    }
   }
 
   void clear() {
-    if (isTerminal) {
-      out.print("\r\033[K");
-      out.flush();
-    }
+    UserTerminal.showProgress(out, "");
   }
 }

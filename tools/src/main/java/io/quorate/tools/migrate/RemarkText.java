@@ -2,6 +2,7 @@ package io.quorate.tools.migrate;
 
 import io.quorate.migrate.schema.Remark;
 import io.quorate.migrate.schema.Remark.Kind;
+import io.quorate.node.monitor.SomeNames;
 import io.quorate.tools.cli.Amounts;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -12,7 +13,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.StringJoiner;
-import java.util.stream.Collectors;
 
 /** Formats remarks for 80 columns. Remarks with the same text are printed once. */
 final class RemarkText {
@@ -35,7 +35,7 @@ final class RemarkText {
     groups.forEach((kind, texts) -> {
       lines.add(heading(kind));
       texts.forEach((text, subjects) ->
-          lines.addAll(wrap("  ", "    ", names(subjects, maxSubjects) + ": " + text)));
+          lines.addAll(wrap("  ", "    ", SomeNames.of(subjects, maxSubjects) + ": " + text)));
     });
     return lines;
   }
@@ -55,11 +55,6 @@ final class RemarkText {
       case CONVERTED -> "converted:";
       case NOTE -> "note:";
     };
-  }
-
-  static String names(Collection<String> names, int max) {
-    String first = names.stream().limit(max).collect(Collectors.joining(", "));
-    return names.size() <= max ? first : first + " and " + (names.size() - max) + " more";
   }
 
   static List<String> wrap(String firstIndent, String indent, String text) {

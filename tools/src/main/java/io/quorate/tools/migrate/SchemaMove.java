@@ -94,7 +94,6 @@ final class SchemaMove {
       RemarkText.lines(found, NAMES_SHOWN).forEach(say);
     } else if (!hasMoved || !found.isEmpty()) {
       out.println(Json.write(new SchemaResult(plan.counts(), statements.size(), found)));
-      out.flush();
     }
     hasMoved = true;
     return inBoth(plan.tables(), statements.isEmpty() ? to.schema() : targetSchema());
