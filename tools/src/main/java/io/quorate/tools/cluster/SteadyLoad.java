@@ -231,7 +231,7 @@ public final class SteadyLoad implements AutoCloseable {
   private static boolean isUnknown(Throwable failure) {
     return !(failure instanceof RequestError refused)
         || switch (refused.code()) {
-          case WRITE_TIMEOUT, WRITE_FAILURE, SERVER_ERROR -> true;
+          case WRITE_TIMEOUT, WRITE_FAILURE, CAS_WRITE_UNKNOWN, SERVER_ERROR -> true;
           default -> false;
         };
   }
