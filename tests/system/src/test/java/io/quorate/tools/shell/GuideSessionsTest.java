@@ -197,7 +197,12 @@ class GuideSessionsTest {
         isCommand
             ? "/\\S+|[\\da-f]{8}-[-\\da-f]{27}|\\d[\\d.,:]*( (B|KiB|MiB|GiB)\\b)?"
             : "[\\d.]+ m?s\\b|[\\d,]+ rows/s|127(\\.\\d+){3}|-{3,}";
-    return output.replaceAll(varying, "#").replaceAll("\\s+", " ").strip();
+    // A backup reports its progress only if it takes some seconds.
+    return output
+        .replaceAll("(?m)^backup \\S+: (checking|\\d+ of \\d+ nodes have).*", "")
+        .replaceAll(varying, "#")
+        .replaceAll("\\s+", " ")
+        .strip();
   }
 
   /** A page may leave out the line with the number of rows. */
