@@ -60,7 +60,7 @@ public record CustomPayload(@Nullable UUID requestId, @Nullable CausalContext ca
     }
     if (causalContext != null) {
       MessageWriter.string(CausalContext.KEY, out);
-      MessageWriter.value(causalContext.toBytes(), out);
+      out.writeValue(causalContext.toBytes());
     }
   }
 }

@@ -104,8 +104,7 @@ final class ErrorCodec {
       case READ_TIMEOUT ->
           new ErrorDetails.ReadTimeout(
               in.consistency(), in.readInt(), in.readInt(), in.unsignedByte() != 0);
-      case READ_FAILURE -> readFailure(in, version);
-      case WRITE_FAILURE -> writeFailure(in, version);
+      case READ_FAILURE, WRITE_FAILURE -> failure(code, in, version);
       case CAS_WRITE_UNKNOWN ->
           new ErrorDetails.CasWriteUnknown(in.consistency(), in.readInt(), in.readInt());
       case FUNCTION_FAILURE ->
@@ -127,32 +126,17 @@ final class ErrorCodec {
     };
   }
 
-  private static ErrorDetails readFailure(MessageReader in, ProtocolVersion version) {
+  private static ErrorDetails failure(ErrorCode code, MessageReader in, ProtocolVersion version) {
     ConsistencyLevel consistency = in.consistency();
     int received = in.readInt();
     int required = in.readInt();
     int failures = in.readInt();
-    return new ErrorDetails.ReadFailure(
-        consistency,
-        received,
-        required,
-        failures,
-        reasons(failures, in, version),
-        in.unsignedByte() != 0);
-  }
-
-  private static ErrorDetails writeFailure(MessageReader in, ProtocolVersion version) {
-    ConsistencyLevel consistency = in.consistency();
-    int received = in.readInt();
-    int required = in.readInt();
-    int failures = in.readInt();
-    return new ErrorDetails.WriteFailure(
-        consistency,
-        received,
-        required,
-        failures,
-        reasons(failures, in, version),
-        in.name(WriteType.class));
+    Map<InetAddress, Integer> reasons = reasons(failures, in, version);
+    return code == ErrorCode.READ_FAILURE
+        ? new ErrorDetails.ReadFailure(
+            consistency, received, required, failures, reasons, in.unsignedByte() != 0)
+        : new ErrorDetails.WriteFailure(
+            consistency, received, required, failures, reasons, in.name(WriteType.class));
   }
 
   private static Map<InetAddress, Integer> reasons(

@@ -6,7 +6,6 @@ import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 
 /** Writes the data types of the native protocol (v5, section 3). */
 final class MessageWriter {
@@ -26,14 +25,6 @@ final class MessageWriter {
     byte[] utf8 = text.getBytes(StandardCharsets.UTF_8);
     out.writeInt(utf8.length);
     out.write(utf8);
-  }
-
-  static void value(byte @Nullable [] bytes, ByteSink out) {
-    if (bytes == null) {
-      out.writeInt(-1);
-    } else {
-      out.writeValue(bytes, 0, bytes.length);
-    }
   }
 
   static void md5(Md5 id, ByteSink out) {

@@ -205,7 +205,7 @@ public record QueryParameters(
       out.writeInt(pageSize);
     }
     if (pagingState != null) {
-      MessageWriter.value(pagingState, out);
+      out.writeValue(pagingState);
     }
     MessageWriter.consistency(serialConsistency, out);
     writeTail(isV5, out);

@@ -121,7 +121,7 @@ public final class RequestCodec {
     } else if (request instanceof Request.Register register) {
       MessageWriter.stringList(register.types().stream().map(Enum::name).toList(), out);
     } else if (request instanceof Request.AuthResponse auth) {
-      MessageWriter.value(auth.token(), out);
+      out.writeValue(auth.token());
     } else if (request instanceof Request.Query query) {
       MessageWriter.longString(query.query(), out);
       query.parameters().write(version, out);

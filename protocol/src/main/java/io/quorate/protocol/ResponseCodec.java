@@ -175,9 +175,9 @@ public final class ResponseCodec {
     } else if (response instanceof Response.Authenticate authenticate) {
       MessageWriter.string(authenticate.authenticator(), out);
     } else if (response instanceof Response.AuthChallenge challenge) {
-      MessageWriter.value(challenge.token(), out);
+      out.writeValue(challenge.token());
     } else if (response instanceof Response.AuthSuccess success) {
-      MessageWriter.value(success.token(), out);
+      out.writeValue(success.token());
     }
   }
 
@@ -193,7 +193,7 @@ public final class ResponseCodec {
             | (changed ? ResultMetadata.METADATA_CHANGED : 0));
     out.writeInt(metadata.columns().size());
     if (pagingState != null) {
-      MessageWriter.value(pagingState, out);
+      out.writeValue(pagingState);
     }
     if (changed) {
       MessageWriter.md5(metadata.id(), out);

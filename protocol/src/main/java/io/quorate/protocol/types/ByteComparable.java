@@ -1,9 +1,6 @@
 package io.quorate.protocol.types;
 
-import io.quorate.protocol.types.CqlType.ListType;
-import io.quorate.protocol.types.CqlType.MapType;
 import io.quorate.protocol.types.CqlType.Scalar;
-import io.quorate.protocol.types.CqlType.SetType;
 import io.quorate.protocol.types.CqlType.VectorType;
 import java.math.BigDecimal;
 import java.math.BigInteger;
@@ -83,9 +80,7 @@ public final class ByteComparable {
   public static void encode(CqlType type, byte[] bytes, int offset, int length, ByteSink out) {
     switch (type.kind()) {
       case SCALAR -> scalar((Scalar) type, bytes, offset, length, out);
-      case LIST -> elements(((ListType) type).element(), bytes, offset, length, out);
-      case SET -> elements(((SetType) type).element(), bytes, offset, length, out);
-      case MAP -> entries((MapType) type, bytes, offset, length, out);
+      case LIST, SET, MAP -> entries(type.parts(), bytes, offset, length, out);
       case TUPLE, USER -> fields(type.parts(), bytes, offset, length, out);
       case VECTOR -> vector((VectorType) type, bytes, offset, length, out);
     }
@@ -258,15 +253,6 @@ public final class ByteComparable {
     }
   }
 
-  private static void elements(
-      CqlType element, byte[] bytes, int offset, int length, ByteSink out) {
-    ElementCursor cursor = ElementCursor.ofCollection(bytes, offset, length, 1);
-    while (cursor.next()) {
-      marked(element, cursor, out);
-    }
-    out.writeByte(END);
-  }
-
   private static void vector(VectorType type, byte[] bytes, int offset, int length, ByteSink out) {
     boolean isFixed = type.fixedLengthBytes() != CqlType.VARIABLE_LENGTH;
     if (isFixed) {
@@ -282,12 +268,11 @@ public final class ByteComparable {
     }
   }
 
-  private static void entries(MapType type, byte[] bytes, int offset, int length, ByteSink out) {
-    ElementCursor cursor = ElementCursor.ofCollection(bytes, offset, length, 2);
-    while (cursor.next()) {
-      marked(type.key(), cursor, out);
-      cursor.next();
-      marked(type.value(), cursor, out);
+  private static void entries(
+      List<CqlType> parts, byte[] bytes, int offset, int length, ByteSink out) {
+    ElementCursor cursor = ElementCursor.ofCollection(bytes, offset, length, parts.size());
+    for (int i = 0; cursor.next(); i++) {
+      marked(parts.get(i % parts.size()), cursor, out);
     }
     out.writeByte(END);
   }
@@ -334,9 +319,7 @@ public final class ByteComparable {
     int decode(CqlType type, int at) {
       return switch (type.kind()) {
         case SCALAR -> scalar((Scalar) type, at);
-        case LIST -> elements(((ListType) type).element(), at);
-        case SET -> elements(((SetType) type).element(), at);
-        case MAP -> entries((MapType) type, at);
+        case LIST, SET, MAP -> entries(type.parts(), at);
         case TUPLE, USER -> fields(type, at);
         case VECTOR -> vector((VectorType) type, at);
       };
@@ -493,19 +476,6 @@ public final class ByteComparable {
       return (int) (scale + missing);
     }
 
-    private int elements(CqlType element, int start) {
-      int countAt = out.length();
-      out.writeInt(0);
-      int count = 0;
-      int at = start;
-      while (bytes[at] != END) {
-        at = marked(element, at);
-        count++;
-      }
-      out.overwriteInt(countAt, count);
-      return at + 1;
-    }
-
     private int vector(VectorType type, int start) {
       int at = start;
       if (type.fixedLengthBytes() != CqlType.VARIABLE_LENGTH) {
@@ -525,13 +495,15 @@ public final class ByteComparable {
       return at;
     }
 
-    private int entries(MapType type, int start) {
+    private int entries(List<CqlType> parts, int start) {
       int countAt = out.length();
       out.writeInt(0);
       int count = 0;
       int at = start;
       while (bytes[at] != END) {
-        at = marked(type.value(), marked(type.key(), at));
+        for (CqlType part : parts) {
+          at = marked(part, at);
+        }
         count++;
       }
       out.overwriteInt(countAt, count);

@@ -3,6 +3,7 @@ package io.quorate.protocol.types;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.UUID;
+import org.jspecify.annotations.Nullable;
 
 /** A growing array of bytes, which can be reused. Not thread-safe. */
 public final class ByteSink {
@@ -87,6 +88,15 @@ public final class ByteSink {
   public void writeValue(byte[] source, int offset, int count) {
     writeInt(count);
     write(source, offset, count);
+  }
+
+  /** Writes a value with its length, which is -1 for null. */
+  public void writeValue(byte @Nullable [] value) {
+    if (value == null) {
+      writeInt(-1);
+    } else {
+      writeValue(value, 0, value.length);
+    }
   }
 
   public void writeUtf8(String text) {

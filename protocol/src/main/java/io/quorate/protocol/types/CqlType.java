@@ -58,7 +58,7 @@ public sealed interface CqlType {
 
   /** Returns whether this type is {@code other} or contains it at any depth. */
   default boolean mentions(CqlType other) {
-    return equals(other);
+    return equals(other) || parts().stream().anyMatch(part -> part.mentions(other));
   }
 
   /** The scalar types. */
@@ -163,11 +163,6 @@ public sealed interface CqlType {
     }
 
     @Override
-    public boolean mentions(CqlType other) {
-      return equals(other) || element.mentions(other);
-    }
-
-    @Override
     public String toString() {
       return frozenText(isFrozen, "list<" + element + ">");
     }
@@ -191,11 +186,6 @@ public sealed interface CqlType {
     }
 
     @Override
-    public boolean mentions(CqlType other) {
-      return equals(other) || element.mentions(other);
-    }
-
-    @Override
     public String toString() {
       return frozenText(isFrozen, "set<" + element + ">");
     }
@@ -216,11 +206,6 @@ public sealed interface CqlType {
     @Override
     public List<CqlType> parts() {
       return List.of(key, value);
-    }
-
-    @Override
-    public boolean mentions(CqlType other) {
-      return equals(other) || key.mentions(other) || value.mentions(other);
     }
 
     @Override
@@ -253,11 +238,6 @@ public sealed interface CqlType {
     @Override
     public List<CqlType> parts() {
       return fieldTypes;
-    }
-
-    @Override
-    public boolean mentions(CqlType other) {
-      return equals(other) || fieldTypes.stream().anyMatch(field -> field.mentions(other));
     }
 
     @Override
@@ -389,11 +369,6 @@ public sealed interface CqlType {
     @Override
     public List<CqlType> parts() {
       return List.of(element);
-    }
-
-    @Override
-    public boolean mentions(CqlType other) {
-      return equals(other) || element.mentions(other);
     }
 
     @Override

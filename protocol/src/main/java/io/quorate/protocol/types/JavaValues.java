@@ -18,6 +18,7 @@ import java.time.Instant;
 import java.time.LocalDate;
 import java.time.LocalTime;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -116,11 +117,7 @@ public final class JavaValues {
       case ASCII -> new String(bytes, offset, length, StandardCharsets.US_ASCII);
       case TEXT -> new String(bytes, offset, length, StandardCharsets.UTF_8);
       case BIGINT, COUNTER -> BigEndian.readLong(bytes, offset);
-      case BLOB -> {
-        byte[] copy = new byte[length];
-        System.arraycopy(bytes, offset, copy, 0, length);
-        yield ByteBuffer.wrap(copy);
-      }
+      case BLOB -> ByteBuffer.wrap(Arrays.copyOfRange(bytes, offset, offset + length));
       case BOOLEAN -> bytes[offset] != 0;
       case DATE ->
           LocalDate.ofEpochDay(
@@ -144,10 +141,8 @@ public final class JavaValues {
   }
 
   private static InetAddress inet(byte[] bytes, int offset, int length) {
-    byte[] address = new byte[length];
-    System.arraycopy(bytes, offset, address, 0, length);
     try {
-      return InetAddress.getByAddress(address);
+      return InetAddress.getByAddress(Arrays.copyOfRange(bytes, offset, offset + length));
     } catch (UnknownHostException e) {
       throw new InvalidValueException("An address of " + length + " bytes", e);
     }
@@ -155,7 +150,10 @@ public final class JavaValues {
 
   private static List<@Nullable Object> list(
       CqlType element, byte[] bytes, int offset, int length) {
-    ElementCursor cursor = ElementCursor.ofCollection(bytes, offset, length, 1);
+    return elements(element, ElementCursor.ofCollection(bytes, offset, length, 1));
+  }
+
+  private static List<@Nullable Object> elements(CqlType element, ElementCursor cursor) {
     List<@Nullable Object> elements = new ArrayList<>(cursor.count());
     while (cursor.next()) {
       elements.add(element(element, cursor));
@@ -198,12 +196,7 @@ public final class JavaValues {
   private static List<@Nullable Object> vector(
       VectorType type, byte[] bytes, int offset, int length) {
     ValueCheck.check(type, bytes, offset, length);
-    ElementCursor cursor = ElementCursor.of(type, bytes, offset, length);
-    List<@Nullable Object> elements = new ArrayList<>(type.dimension());
-    while (cursor.next()) {
-      elements.add(element(type.element(), cursor));
-    }
-    return Collections.unmodifiableList(elements);
+    return elements(type.element(), ElementCursor.of(type, bytes, offset, length));
   }
 
   private static @Nullable Object element(CqlType type, ElementCursor cursor) {

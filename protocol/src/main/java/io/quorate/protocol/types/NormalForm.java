@@ -3,8 +3,6 @@ package io.quorate.protocol.types;
 import io.quorate.protocol.types.CqlType.ListType;
 import io.quorate.protocol.types.CqlType.MapType;
 import io.quorate.protocol.types.CqlType.SetType;
-import io.quorate.protocol.types.CqlType.TupleType;
-import io.quorate.protocol.types.CqlType.UserType;
 import io.quorate.protocol.types.CqlType.VectorType;
 import java.util.Arrays;
 import java.util.List;
@@ -62,8 +60,7 @@ public final class NormalForm {
         MapType map = (MapType) type;
         yield areNormal(map.key(), map.value(), bytes, offset, length, 2, type.isFrozen());
       }
-      case TUPLE -> areNormal(((TupleType) type).fieldTypes(), bytes, offset, length);
-      case USER -> areNormal(((UserType) type).fieldTypes(), bytes, offset, length);
+      case TUPLE, USER -> areNormal(type.parts(), bytes, offset, length);
     };
   }
 
@@ -155,8 +152,7 @@ public final class NormalForm {
         MapType map = (MapType) type;
         writeSorted(map.key(), map.value(), bytes, offset, length, 2, out);
       }
-      case TUPLE -> writeFields(((TupleType) type).fieldTypes(), bytes, offset, length, out);
-      case USER -> writeFields(((UserType) type).fieldTypes(), bytes, offset, length, out);
+      case TUPLE, USER -> writeFields(type.parts(), bytes, offset, length, out);
     }
   }
 

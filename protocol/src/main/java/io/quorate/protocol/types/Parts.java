@@ -35,10 +35,8 @@ public final class Parts {
     for (byte[] part : parts) {
       if (type instanceof VectorType vector) {
         writeElement(vector, part, out);
-      } else if (part == null) {
-        out.writeInt(-1);
       } else {
-        out.writeValue(part, 0, part.length);
+        out.writeValue(part);
       }
     }
     byte[] value = out.toByteArray();

@@ -144,43 +144,34 @@ public final class TypeCode {
             "A type is nested deeper than " + TypeSize.MAX_DEPTH + " levels");
       }
       int id = unsignedShort();
-      switch (id) {
-        case CUSTOM -> {
-          return ClassNames.parse(string());
-        }
-        case LIST -> {
-          return new ListType(read(depth + 1), false);
-        }
-        case SET -> {
-          return new SetType(read(depth + 1), false);
-        }
-        case MAP -> {
-          CqlType key = read(depth + 1);
-          return new MapType(key, read(depth + 1), false);
-        }
-        case USER -> {
-          return user(depth);
-        }
-        case TUPLE -> {
-          int count = unsignedShort();
-          List<CqlType> fields = new ArrayList<>();
-          for (int i = 0; i < count; i++) {
-            fields.add(read(depth + 1));
-          }
-          return new TupleType(fields);
-        }
-        case LEGACY_VARCHAR -> {
-          return Scalar.TEXT;
-        }
-        default -> {
-          for (Scalar scalar : Scalar.values()) {
-            if (code(scalar) == id) {
-              return scalar;
-            }
-          }
-          throw new InvalidTypeException("Unknown type id " + id);
+      return switch (id) {
+        case CUSTOM -> ClassNames.parse(string());
+        case LIST -> new ListType(read(depth + 1), false);
+        case SET -> new SetType(read(depth + 1), false);
+        case MAP -> new MapType(read(depth + 1), read(depth + 1), false);
+        case USER -> user(depth);
+        case TUPLE -> tuple(depth);
+        case LEGACY_VARCHAR -> Scalar.TEXT;
+        default -> scalar(id);
+      };
+    }
+
+    private static Scalar scalar(int id) {
+      for (Scalar scalar : Scalar.values()) {
+        if (code(scalar) == id) {
+          return scalar;
         }
       }
+      throw new InvalidTypeException("Unknown type id " + id);
+    }
+
+    private TupleType tuple(int depth) {
+      int count = unsignedShort();
+      List<CqlType> fields = new ArrayList<>();
+      for (int i = 0; i < count; i++) {
+        fields.add(read(depth + 1));
+      }
+      return new TupleType(fields);
     }
 
     private UserType user(int depth) {

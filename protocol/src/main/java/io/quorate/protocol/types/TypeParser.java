@@ -87,7 +87,7 @@ public final class TypeParser {
       return user(null, name, insideFrozen);
     }
     return switch (name) {
-      case "frozen" -> frozen();
+      case "frozen" -> only(true).freeze();
       case "list" -> {
         CqlType element = only(insideFrozen);
         yield withNested(new ListType(element, insideFrozen), element);
@@ -125,13 +125,6 @@ public final class TypeParser {
     }
     position = end + 1;
     return scalar;
-  }
-
-  private CqlType frozen() {
-    expect('<');
-    CqlType type = type(true);
-    expect('>');
-    return type.freeze();
   }
 
   private CqlType only(boolean insideFrozen) {

@@ -1,12 +1,9 @@
 package io.quorate.protocol.types;
 
-import io.quorate.protocol.types.CqlType.ListType;
 import io.quorate.protocol.types.CqlType.MapType;
 import io.quorate.protocol.types.CqlType.Scalar;
-import io.quorate.protocol.types.CqlType.SetType;
 import io.quorate.protocol.types.CqlType.TupleType;
 import io.quorate.protocol.types.CqlType.UserType;
-import io.quorate.protocol.types.CqlType.VectorType;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.net.InetAddress;
@@ -15,9 +12,9 @@ import java.time.Instant;
 import java.time.LocalTime;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HexFormat;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -42,9 +39,7 @@ public final class ValueFormat {
 
   /** Returns a CQL literal, or {@code null} for no bytes. */
   public static String toCql(CqlType type, byte @Nullable [] value) {
-    StringBuilder out = new StringBuilder();
-    cql(type, JavaValues.decode(type, value), out);
-    return out.toString();
+    return cql(type, JavaValues.decode(type, value));
   }
 
   /** Returns JSON as in {@code SELECT JSON} and {@code toJson}, or {@code null} for no bytes. */
@@ -86,73 +81,45 @@ public final class ValueFormat {
     return "0x" + HexFormat.of().formatHex(bytes);
   }
 
-  private static void cql(CqlType type, @Nullable Object value, StringBuilder out) {
+  private static String cql(CqlType type, @Nullable Object value) {
     if (value == null) {
-      out.append("null");
-      return;
+      return "null";
     }
-    switch (type.kind()) {
-      case SCALAR -> {
-        Scalar scalar = (Scalar) type;
-        String text = plain(scalar, value);
-        switch (scalar) {
-          case ASCII, TEXT, TIMESTAMP, DATE, TIME, INET ->
-              out.append('\'').append(text.replace("'", "''")).append('\'');
-          default -> out.append(text);
-        }
-      }
-      case LIST -> cqlAll(((ListType) type).element(), (Collection<?>) value, "[]", out);
-      case SET -> cqlAll(((SetType) type).element(), (Collection<?>) value, "{}", out);
-      case VECTOR -> cqlAll(((VectorType) type).element(), (Collection<?>) value, "[]", out);
-      case MAP -> {
-        MapType map = (MapType) type;
-        out.append('{');
-        String separator = "";
-        for (Map.Entry<?, ?> entry : ((Map<?, ?>) value).entrySet()) {
-          out.append(separator);
-          cql(map.key(), entry.getKey(), out);
-          out.append(": ");
-          cql(map.value(), entry.getValue(), out);
-          separator = ", ";
-        }
-        out.append('}');
-      }
-      case TUPLE -> {
-        Iterator<CqlType> types = ((TupleType) type).fieldTypes().iterator();
-        out.append('(');
-        String separator = "";
-        for (Object field : (List<?>) value) {
-          out.append(separator);
-          cql(types.next(), field, out);
-          separator = ", ";
-        }
-        out.append(')');
-      }
-      case USER -> {
-        Iterator<CqlType> types = ((UserType) type).fieldTypes().iterator();
-        out.append('{');
-        String separator = "";
-        for (Map.Entry<?, ?> field : ((Map<?, ?>) value).entrySet()) {
-          out.append(separator).append(Identifiers.quoteIfNeeded((String) field.getKey()));
-          out.append(": ");
-          cql(types.next(), field.getValue(), out);
-          separator = ", ";
-        }
-        out.append('}');
-      }
-    }
+    return switch (type.kind()) {
+      case SCALAR -> literal((Scalar) type, plain((Scalar) type, value));
+      case LIST, VECTOR -> "[" + elements(type.parts(), (Collection<?>) value) + "]";
+      case SET -> "{" + elements(type.parts(), (Collection<?>) value) + "}";
+      case TUPLE -> "(" + elements(type.parts(), (Collection<?>) value) + ")";
+      case MAP, USER -> "{" + entries(type, (Map<?, ?>) value) + "}";
+    };
   }
 
-  private static void cqlAll(
-      CqlType element, Collection<?> values, String brackets, StringBuilder out) {
-    out.append(brackets.charAt(0));
-    String separator = "";
+  private static String literal(Scalar type, String text) {
+    return switch (type) {
+      case ASCII, TEXT, TIMESTAMP, DATE, TIME, INET -> "'" + text.replace("'", "''") + "'";
+      default -> text;
+    };
+  }
+
+  /** A tuple has a type for each value; the others have one for all. */
+  private static String elements(List<CqlType> types, Collection<?> values) {
+    List<String> texts = new ArrayList<>();
     for (Object value : values) {
-      out.append(separator);
-      cql(element, value, out);
-      separator = ", ";
+      texts.add(cql(types.get(texts.size() % types.size()), value));
     }
-    out.append(brackets.charAt(1));
+    return String.join(", ", texts);
+  }
+
+  private static String entries(CqlType type, Map<?, ?> entries) {
+    List<String> texts = new ArrayList<>();
+    entries.forEach((key, value) ->
+        texts.add(
+            type instanceof MapType map
+                ? cql(map.key(), key) + ": " + cql(map.value(), value)
+                : Identifiers.quoteIfNeeded((String) key)
+                    + ": "
+                    + cql(type.parts().get(texts.size()), value)));
+    return String.join(", ", texts);
   }
 
   /** Reads the encoded value directly. As Java objects, a collection takes many times its size. */
