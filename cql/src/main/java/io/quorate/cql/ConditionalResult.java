@@ -10,6 +10,7 @@ import io.quorate.cql.expression.RowSource;
 import io.quorate.cql.expression.WantedCells;
 import io.quorate.cql.request.ExecutionContext;
 import io.quorate.cql.request.RequestException;
+import io.quorate.cql.request.Schema;
 import io.quorate.cql.write.ModificationPlan;
 import io.quorate.metadata.schema.ColumnMetadata;
 import io.quorate.metadata.schema.TableMetadata;
@@ -88,7 +89,7 @@ final class ConditionalResult {
    */
   private boolean isRead(ColumnMetadata column) {
     Predicate<ModificationPlan> changesKind =
-        isStatic(column)
+        column.isStatic()
             ? plan -> plan.isConditional() && !plan.staticOperations().isEmpty()
             : plan -> table.clustering().isEmpty() || !plan.restrictions().clustering().isEmpty();
     return column.isPrimaryKey()
@@ -96,14 +97,10 @@ final class ConditionalResult {
             .anyMatch(changesKind.or(plan -> plan.conditions().shown().contains(column)));
   }
 
-  private static boolean isStatic(ColumnMetadata column) {
-    return column.kind() == ColumnMetadata.Kind.STATIC;
-  }
-
   /** Returns whether a static column that is read has a value. */
   private boolean hasStaticValue(byte[] fragment) {
     List<ColumnMetadata> columns =
-        table.columns().stream().filter(each -> isStatic(each) && isRead(each)).toList();
+        table.columns().stream().filter(each -> each.isStatic() && isRead(each)).toList();
     RowBuffer buffer = new RowBuffer(columns.size(), context);
     return source(fragment, columns, buffer).hasStatic()
         && IntStream.range(0, columns.size()).anyMatch(slot -> buffer.copy(slot) != null);
@@ -124,7 +121,7 @@ final class ConditionalResult {
   @Nullable PartitionRead firstRow() {
     if (found == null
         || plans.stream().anyMatch(plan -> plan.conditions().areOnRow())
-        || (shown.stream().allMatch(ConditionalResult::isStatic) && hasStaticValue(found))) {
+        || (shown.stream().allMatch(ColumnMetadata::isStatic) && hasStaticValue(found))) {
       return null;
     }
     ReadLimits limits =
@@ -145,7 +142,7 @@ final class ConditionalResult {
    */
   Response response(@Nullable ReadResult firstRow) {
     List<ColumnSpec> specs = new ArrayList<>();
-    specs.add(new ColumnSpec(table.keyspace(), table.name(), "[applied]", Scalar.BOOLEAN));
+    specs.add(Schema.spec(table, "[applied]", Scalar.BOOLEAN));
     if (found != null && FragmentReader.hasPartialRows(found)) {
       context.warn(
           "The row is large, so the result may lack values that the conditions do not compare. Read them with SELECT");
@@ -154,8 +151,7 @@ final class ConditionalResult {
     if (rows.count() == 0) {
       rows.add(List.of(new byte[] {(byte) (found == null ? 1 : 0)}));
     } else {
-      shown.forEach(column ->
-          specs.add(new ColumnSpec(table.keyspace(), table.name(), column.name(), column.type())));
+      shown.forEach(column -> specs.add(Schema.spec(table, column)));
     }
     return rows.toResponse(new ResultMetadata(specs), true, false, null);
   }
@@ -185,7 +181,7 @@ final class ConditionalResult {
         && !FragmentReader.hasTooLargeRow(firstRow.fragment())
         && source(firstRow.fragment(), shown, first).next()) {
       IntStream.range(0, shown.size())
-          .filter(slot -> isStatic(shown.get(slot)))
+          .filter(slot -> shown.get(slot).isStatic())
           .forEach(slot -> first.set(slot, buffer.copy(slot)));
       rows.add(columns, first);
     }

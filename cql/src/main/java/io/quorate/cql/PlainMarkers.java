@@ -52,10 +52,7 @@ final class PlainMarkers {
   private static int in(@Nullable Term term) {
     return switch (term) {
       case Term.Marker _ -> 1;
-      case Term.ListOf list -> in(list.elements());
-      case Term.SetOf set -> in(set.elements());
-      case Term.MapOf map -> in(map.parts());
-      case Term.TupleOf tuple -> in(tuple.elements());
+      case Term.ListOf _, Term.SetOf _, Term.MapOf _, Term.TupleOf _ -> in(term.parts());
       case Term.Fields fields -> in(fields.fields().stream().map(Term.Field::value).toList());
       case Term.InList list -> in(list.elements());
       case null, default -> 0;

@@ -230,6 +230,6 @@ final class Planner {
     return expressions(table, schema, markers, size)
         .build(
             Objects.requireNonNull(batch.attributes().timestamp()),
-            new ColumnSpec(table.keyspace(), table.name(), "[timestamp]", Scalar.BIGINT));
+            Schema.spec(table, "[timestamp]", Scalar.BIGINT));
   }
 }

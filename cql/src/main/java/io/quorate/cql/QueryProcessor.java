@@ -156,16 +156,11 @@ public final class QueryProcessor {
       case Request.Prepare prepare -> prepare(prepare, client, answer);
       case Request.Execute execute -> execute(execute, client, answer);
       case Request.Batch batch -> batch(batch, client, answer);
-      case Request.Startup startup -> notAStatement(request, answer);
-      case Request.Options options -> notAStatement(request, answer);
-      case Request.Register register -> notAStatement(request, answer);
-      case Request.AuthResponse response -> notAStatement(request, answer);
+      case Request.Startup _, Request.Options _, Request.Register _, Request.AuthResponse _ ->
+          answer.accept(
+              new Response.Failure(
+                  ErrorCode.PROTOCOL_ERROR, "Unexpected message " + request.opcode()));
     }
-  }
-
-  private static void notAStatement(Request request, Consumer<Response> answer) {
-    answer.accept(
-        new Response.Failure(ErrorCode.PROTOCOL_ERROR, "Unexpected message " + request.opcode()));
   }
 
   /** Answers a QUERY request exactly once. */
@@ -210,16 +205,20 @@ public final class QueryProcessor {
 
   /** Answers a BATCH request exactly once. */
   public void batch(Request.Batch request, ClientState client, ResponseReceiver answer) {
-    long length = 0;
-    for (Request.Batch.Statement part : request.statements()) {
-      length += part instanceof Request.Batch.Text text ? text.query().length() : 0;
-    }
     String keyspace = keyspace(request.parameters().keyspace(), client);
     plan(
-        length,
+        textLength(request),
         answer,
         size -> statements(request, keyspace, size),
         statements -> batch(request, statements, client, answer));
+  }
+
+  private static long textLength(Request.Batch batch) {
+    long length = 0;
+    for (Request.Batch.Statement part : batch.statements()) {
+      length += part instanceof Request.Batch.Text text ? text.query().length() : 0;
+    }
+    return length;
   }
 
   private List<PlannedStatement> statements(
@@ -434,12 +433,8 @@ public final class QueryProcessor {
       return;
     }
     QueryParameters parameters = received.batch().parameters();
-    long length = 0;
-    for (Request.Batch.Statement part : received.batch().statements()) {
-      length += part instanceof Request.Batch.Text text ? text.query().length() : 0;
-    }
     plan(
-        length,
+        textLength(received.batch()),
         refusal ->
             answer.failed(
                 RequestFailure.invalid(
@@ -520,16 +515,13 @@ public final class QueryProcessor {
               change, schema, client, context.deadlineNanos(timeouts.get().schemaMillis()), answer);
       case ParsedStatement.RoleListing listing ->
           answer.accept(new RoleListings(schema, context.access()).list(listing));
-      case ParsedStatement.Select select -> throw planned();
-      case ParsedStatement.Explain explain -> throw planned();
-      case ParsedStatement.Modification modification -> throw planned();
-      case ParsedStatement.Batch batch -> throw planned();
-      case ParsedStatement.TransactionBlock block -> throw planned();
-      case ParsedStatement.Unsupported unsupported -> throw planned();
+      case ParsedStatement.Select _,
+          ParsedStatement.Explain _,
+          ParsedStatement.Modification _,
+          ParsedStatement.Batch _,
+          ParsedStatement.TransactionBlock _,
+          ParsedStatement.Unsupported _ ->
+          throw new IllegalStateException("this statement is executed by its plan");
     }
-  }
-
-  private static IllegalStateException planned() {
-    return new IllegalStateException("this statement is executed by its plan");
   }
 }

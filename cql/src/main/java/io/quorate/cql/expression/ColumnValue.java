@@ -22,12 +22,7 @@ public interface ColumnValue {
 
   /** Appends the value in the format of a result. */
   default void write(RowBuffer row, ByteSink out) {
-    byte[] value = bytes(row);
-    if (value == null) {
-      out.writeInt(-1);
-    } else {
-      out.writeValue(value, 0, value.length);
-    }
+    out.writeValue(bytes(row));
   }
 
   /** A column without a function. It is copied directly from the fragment to the result. */

@@ -109,7 +109,9 @@ public final class ColumnValueBuilder {
         yield ofRow(Masks.visible(table, column, stored(column)));
       }
       case Term.Literal _, Term.Marker _ ->
-          given(expressions.build(term, spec("[selection]", type(term, expected).freeze())));
+          given(
+              expressions.build(
+                  term, Schema.spec(table, "[selection]", type(term, expected).freeze())));
       case Term.Hint hint -> hint(hint);
       case Term.Cast cast -> cast(cast);
       case Term.Call call -> call(call);
@@ -124,10 +126,6 @@ public final class ColumnValueBuilder {
       case Term.Fields _, Term.InList _, Term.Reference _ ->
           throw new IllegalStateException(term + " is selected");
     };
-  }
-
-  private ColumnSpec spec(String name, CqlType type) {
-    return new ColumnSpec(table.keyspace(), table.name(), name, type);
   }
 
   private ColumnMetadata column(Term.Column name) {
@@ -320,8 +318,8 @@ public final class ColumnValueBuilder {
 
   private ColumnSpec keySpec(ColumnValue of, String name, String kind) {
     return switch (of.type()) {
-      case MapType map -> spec("key(" + name + ")", map.key());
-      case SetType set -> spec("value(" + name + ")", set.element());
+      case MapType map -> Schema.spec(table, "key(" + name + ")", map.key());
+      case SetType set -> Schema.spec(table, "value(" + name + ")", set.element());
       case ListType list ->
           throw RequestException.invalid(
               kind + " selection is only allowed on sets and maps, but " + name + " is a list");

@@ -1,9 +1,12 @@
 package io.quorate.cql.expression;
 
+import io.quorate.protocol.ColumnSpec;
 import io.quorate.protocol.Response;
 import io.quorate.protocol.ResultMetadata;
 import io.quorate.protocol.types.ByteSink;
+import io.quorate.protocol.types.JavaValues;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Collects the rows of a result in their encoded form. Owned by its execution. */
@@ -13,6 +16,25 @@ public class ResultRows {
 
   private final ByteSink rows = new ByteSink(0);
   private int count;
+
+  /** The answer with the given rows. They have a Java value for each column; more are ignored. */
+  public static Response.Rows of(
+      ResultMetadata metadata, Stream<? extends List<?>> values, byte @Nullable [] pagingState) {
+    List<ColumnSpec> columns = metadata.columns();
+    ResultRows rows = new ResultRows();
+    values.forEach(row -> {
+      for (int i = 0; i < columns.size(); i++) {
+        rows.rows.writeValue(JavaValues.encode(columns.get(i).type(), row.get(i)));
+      }
+      rows.count++;
+    });
+    return rows.toResponse(metadata, true, false, pagingState);
+  }
+
+  /** The answer with one row of Java values. */
+  public static Response.Rows ofOne(List<ColumnSpec> columns, List<?> values) {
+    return of(new ResultMetadata(columns), Stream.of(values), null);
+  }
 
   /** Allocates space for expected rows, to avoid growing the array row by row. */
   public final void expect(int bytes) {
@@ -43,11 +65,7 @@ public class ResultRows {
 
   public final void add(List<byte @Nullable []> values) {
     for (byte[] value : values) {
-      if (value == null) {
-        rows.writeInt(-1);
-      } else {
-        rows.writeValue(value, 0, value.length);
-      }
+      rows.writeValue(value);
     }
     count++;
   }

@@ -7,7 +7,6 @@ import io.quorate.cql.system.OutlierText;
 import io.quorate.metadata.schema.ColumnMetadata;
 import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.protocol.ErrorCode;
-import io.quorate.protocol.ErrorDetails;
 import io.quorate.protocol.types.BigEndian;
 import io.quorate.protocol.types.ByteSink;
 import io.quorate.protocol.types.CqlType;
@@ -123,8 +122,7 @@ public final class RowSource {
         table.columns().stream()
             .filter(column ->
                 WantedCells.hasKeys(column)
-                    && (column.kind() == ColumnMetadata.Kind.STATIC)
-                        == RowKeys.isStatic(rowKey, 0, rowKey.length))
+                    && column.isStatic() == RowKeys.isStatic(rowKey, 0, rowKey.length))
             .map(column -> Identifiers.quoteIfNeeded(column.name()))
             .findFirst()
             .orElse(null);
@@ -359,8 +357,7 @@ public final class RowSource {
             + column.name()
             + " is damaged: it is not of type "
             + column.type()
-            + ". Write the value again, or delete the row",
-        new ErrorDetails.None());
+            + ". Write the value again, or delete the row");
   }
 
   /** Assembles the cells of a collection or user type into one value. */

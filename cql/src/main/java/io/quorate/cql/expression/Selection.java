@@ -4,6 +4,7 @@ import io.quorate.cql.parser.ParsedStatement;
 import io.quorate.cql.parser.Selector;
 import io.quorate.cql.parser.Term;
 import io.quorate.cql.request.ExecutionContext;
+import io.quorate.cql.request.Schema;
 import io.quorate.cql.request.ValueSlot;
 import io.quorate.metadata.schema.ColumnMetadata;
 import io.quorate.metadata.schema.TableMetadata;
@@ -78,8 +79,7 @@ public record Selection(
     }
     List<ColumnSpec> specs = new ArrayList<>();
     for (int i = 0; i < columns.size(); i++) {
-      specs.add(
-          new ColumnSpec(table.keyspace(), table.name(), names.get(i), columns.get(i).type()));
+      specs.add(Schema.spec(table, names.get(i), columns.get(i).type()));
     }
     return new Selection(
         new ResultMetadata(specs),

@@ -109,6 +109,21 @@ public record Relation(Target target, Operator operator, Term value) {
       return this == LESS_OR_EQUAL || this == GREATER_OR_EQUAL;
     }
 
+    /**
+     * Whether this comparison holds, given the result of comparing its left with its right side.
+     */
+    public boolean holds(int order) {
+      return switch (this) {
+        case EQUAL -> order == 0;
+        case NOT_EQUAL -> order != 0;
+        case LESS -> order < 0;
+        case LESS_OR_EQUAL -> order <= 0;
+        case GREATER -> order > 0;
+        case GREATER_OR_EQUAL -> order >= 0;
+        default -> throw new IllegalStateException(this + " is no comparison");
+      };
+    }
+
     @Override
     public String toString() {
       return text;

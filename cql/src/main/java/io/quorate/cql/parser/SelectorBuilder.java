@@ -12,6 +12,15 @@ final class SelectorBuilder {
     this.terms = terms;
   }
 
+  List<Selector> selection(CqlParser.SelectionContext tree) {
+    List<Selector> selectors = new ArrayList<>();
+    for (CqlParser.AliasedSelectorContext each : tree.aliasedSelector()) {
+      String alias = each.alias == null ? null : TermBuilder.name(each.alias);
+      selectors.add(new Selector(selector(each.selector()), alias));
+    }
+    return List.copyOf(selectors);
+  }
+
   Term selector(CqlParser.SelectorContext tree) {
     return switch (tree) {
       case CqlParser.OperandSelectorContext operand -> operand(operand.operand());

@@ -8,14 +8,12 @@ import io.quorate.cql.parser.ParsedStatement.ColumnDefinition;
 import io.quorate.cql.parser.ParsedStatement.Describe;
 import io.quorate.cql.parser.ParsedStatement.Modification;
 import io.quorate.cql.parser.ParsedStatement.Ordering;
-import io.quorate.protocol.types.CqlType.Scalar;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
-import java.util.stream.Stream;
 import org.antlr.v4.runtime.ParserRuleContext;
 import org.jspecify.annotations.Nullable;
 
@@ -94,28 +92,18 @@ final class StatementBuilder {
         TermBuilder.name(tree.name));
   }
 
-  private static List<String> names(List<CqlParser.IdentifierContext> trees) {
-    return trees.stream().map(TermBuilder::name).toList();
-  }
-
   // ---- SELECT
 
   ParsedStatement.Select select(CqlParser.SelectStatementContext tree) {
     SelectorBuilder selection = new SelectorBuilder(terms);
-    List<Selector> selectors = new ArrayList<>();
-    for (CqlParser.AliasedSelectorContext aliased : tree.selection().aliasedSelector()) {
-      selectors.add(
-          new Selector(
-              selection.selector(aliased.selector()),
-              aliased.alias == null ? null : TermBuilder.name(aliased.alias)));
-    }
+    List<Selector> selectors = selection.selection(tree.selection());
     List<Term> groupBy = new ArrayList<>();
     tree.groupBy.forEach(selector -> groupBy.add(selection.selector(selector)));
     return new ParsedStatement.Select(
         table(tree.tableName()),
         tree.JSON() != null,
         tree.DISTINCT() != null,
-        List.copyOf(selectors),
+        selectors,
         where(tree.whereClause()),
         List.copyOf(groupBy),
         tree.ordering().stream().map(this::selectOrdering).toList(),
@@ -129,13 +117,6 @@ final class StatementBuilder {
 
   private @Nullable Term timeout(CqlParser.@Nullable UsingTimeoutContext tree) {
     return tree == null ? null : terms.term(tree.term());
-  }
-
-  private static Ordering ordering(CqlParser.OrderingContext tree) {
-    if (tree.ANN() != null) {
-      throw new SyntaxException("A clustering order cannot have ANN OF");
-    }
-    return new Ordering(TermBuilder.name(tree.identifier()), tree.DESC() != null, null);
   }
 
   private Ordering selectOrdering(CqlParser.OrderingContext tree) {
@@ -177,7 +158,7 @@ final class StatementBuilder {
     }
     return new ParsedStatement.Insert(
         table(tree.tableName()),
-        names(tree.identifier()),
+        TermBuilder.names(tree.identifier()),
         tree.term().stream().map(terms::term).toList(),
         conditions,
         attributes(tree.usingClause()));
@@ -453,8 +434,8 @@ final class StatementBuilder {
         }
       } else if (element instanceof CqlParser.PrimaryKeyElementContext key) {
         keys++;
-        partitionKey.addAll(names(key.partitionKey().identifier()));
-        clustering.addAll(names(key.identifier()));
+        partitionKey.addAll(TermBuilder.names(key.partitionKey().identifier()));
+        clustering.addAll(TermBuilder.names(key.identifier()));
       }
     }
     List<Ordering> order = new ArrayList<>();
@@ -482,12 +463,7 @@ final class StatementBuilder {
   }
 
   private ParsedStatement createView(CqlParser.CreateViewStatementContext tree) {
-    SelectorBuilder selection = new SelectorBuilder(terms);
-    List<Selector> selectors = new ArrayList<>();
-    for (CqlParser.AliasedSelectorContext each : tree.selection().aliasedSelector()) {
-      String alias = each.alias == null ? null : TermBuilder.name(each.alias);
-      selectors.add(new Selector(selection.selector(each.selector()), alias));
-    }
+    List<Selector> selectors = new SelectorBuilder(terms).selection(tree.selection());
     List<Ordering> order = new ArrayList<>();
     List<CqlParser.PropertyContext> plain = new ArrayList<>();
     for (CqlParser.TablePropertyContext property : tree.tableProperty()) {
@@ -502,11 +478,11 @@ final class StatementBuilder {
     return new ParsedStatement.CreateView(
         table(tree.name),
         tree.ifNotExists() != null,
-        List.copyOf(selectors),
+        selectors,
         table(tree.source),
         where(tree.whereClause()),
-        names(tree.partitionKey().identifier()),
-        names(tree.identifier()),
+        TermBuilder.names(tree.partitionKey().identifier()),
+        TermBuilder.names(tree.identifier()),
         List.copyOf(order),
         properties(plain));
   }
@@ -515,12 +491,15 @@ final class StatementBuilder {
     if (tree.ASC() == null && tree.DESC() == null) {
       throw new SyntaxException("CLUSTERING ORDER needs ASC or DESC after " + tree.getText());
     }
-    return ordering(tree);
+    if (tree.ANN() != null) {
+      throw new SyntaxException("A clustering order cannot have ANN OF");
+    }
+    return new Ordering(TermBuilder.name(tree.identifier()), tree.DESC() != null, null);
   }
 
   /** Returns the text of a column's type, after checking the number of its arguments. */
   private static String type(CqlParser.TypeContext tree) {
-    if (tree.FROZEN() != null && isNative(type(tree.type()))) {
+    if (tree.FROZEN() != null && TermBuilder.isNative(type(tree.type()))) {
       throw new SyntaxException(
           "frozen<> is only allowed on collections, tuples, and user-defined types (got "
               + tree.type().getText()
@@ -541,11 +520,6 @@ final class StatementBuilder {
         .filter(each -> each.type() != null)
         .forEach(each -> type(each.type()));
     return TermBuilder.text(tree);
-  }
-
-  private static boolean isNative(String type) {
-    return type.equalsIgnoreCase("varchar")
-        || Stream.of(Scalar.values()).anyMatch(scalar -> type.equalsIgnoreCase(scalar.toString()));
   }
 
   private ParsedStatement alterTable(CqlParser.AlterTableStatementContext tree) {
@@ -579,7 +553,9 @@ final class StatementBuilder {
     } else if (tree.DROP() != null) {
       Long timestampMicros =
           tree.INTEGER() == null ? null : timestampMicros(tree.INTEGER().getText());
-      change = new ParsedStatement.DropColumns(ifColumnExists, names(tree.drop), timestampMicros);
+      change =
+          new ParsedStatement.DropColumns(
+              ifColumnExists, TermBuilder.names(tree.drop), timestampMicros);
     } else if (tree.RENAME() != null) {
       change = new ParsedStatement.RenameColumns(ifColumnExists, renamings(tree.renaming()));
     } else {
@@ -610,7 +586,8 @@ final class StatementBuilder {
 
   private static ParsedStatement createType(CqlParser.CreateTypeStatementContext tree) {
     String name = tree.tableName().name.getText();
-    if (isNative(name) || name.matches("(?i)byte|complex|enum|interval|macaddr|bitstring")) {
+    if (TermBuilder.isNative(name)
+        || name.matches("(?i)byte|complex|enum|interval|macaddr|bitstring")) {
       throw new SyntaxException("Invalid (reserved) user type name " + name);
     }
     return new ParsedStatement.CreateType(

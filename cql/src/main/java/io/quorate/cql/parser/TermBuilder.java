@@ -84,7 +84,10 @@ final class TermBuilder {
   }
 
   private static boolean isScalar(CqlParser.TypeContext tree) {
-    String name = tree.getChildCount() == 1 ? tree.getText() : "";
+    return tree.getChildCount() == 1 && isNative(tree.getText());
+  }
+
+  static boolean isNative(String name) {
     return name.equalsIgnoreCase("varchar")
         || Stream.of(Scalar.values()).anyMatch(type -> type.toString().equalsIgnoreCase(name));
   }
@@ -361,7 +364,7 @@ final class TermBuilder {
     return new ParsedStatement.Condition(column, element, field, operator, term(tree.value));
   }
 
-  private static List<String> names(List<CqlParser.IdentifierContext> trees) {
+  static List<String> names(List<CqlParser.IdentifierContext> trees) {
     return trees.stream().map(TermBuilder::name).toList();
   }
 

@@ -47,8 +47,7 @@ final class CellCursor extends SelectCursor implements Answer<ReadResult, Reques
   }
 
   private boolean selectsStatic() {
-    return plan.selection().selected().stream()
-        .anyMatch(column -> column.kind() == ColumnMetadata.Kind.STATIC);
+    return plan.selection().selected().stream().anyMatch(ColumnMetadata::isStatic);
   }
 
   private void checkAllowed() {

@@ -13,13 +13,11 @@ import io.quorate.protocol.Response;
 import io.quorate.protocol.ResultMetadata;
 import io.quorate.protocol.types.CqlType.Scalar;
 import io.quorate.protocol.types.Identifiers;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The answer to {@code EXPLAIN SELECT}: the partitions, rows, indexes, filters and replicas of a
@@ -38,7 +36,7 @@ public final class Explanation {
   private final SelectPlan plan;
   private final Restrictions where;
   private final Coordinator cluster;
-  private final ResultRows rows = new ResultRows();
+  private final List<List<String>> rows = new ArrayList<>();
 
   private Explanation(SelectPlan plan, Coordinator cluster) {
     this.plan = plan;
@@ -57,14 +55,11 @@ public final class Explanation {
     explanation.addOrder();
     explanation.addReplicas(keys);
     explanation.add("consistency", context.parameters().consistency().name());
-    return explanation.rows.toResponse(COLUMNS, true, false, null);
+    return ResultRows.of(COLUMNS, explanation.rows.stream(), null);
   }
 
   private void add(String step, String text) {
-    List<byte @Nullable []> values = new ArrayList<>();
-    values.add(step.getBytes(StandardCharsets.UTF_8));
-    values.add(text.getBytes(StandardCharsets.UTF_8));
-    rows.add(values);
+    rows.add(List.of(step, text));
   }
 
   private void addView() {

@@ -51,7 +51,8 @@ public final class LockedSelect {
     this.slices = isOfStaticRow ? List.of() : KeyCursor.slices(plan, context);
     this.readsStatic =
         plan.table().hasStatics()
-            && (!plan.restrictsRows() || plan.columns().stream().anyMatch(LockedSelect::isStatic));
+            && (!plan.restrictsRows()
+                || plan.columns().stream().anyMatch(ColumnMetadata::isStatic));
     this.filter = RowFilter.of(plan.restrictions().filters(), plan.filterSlots(), context);
     plan.selection().checkInputs(context);
     if (isLet && limit != 1 && !namesOneRow(plan) && !isOfStaticRow) {
@@ -99,13 +100,9 @@ public final class LockedSelect {
 
   private static boolean selectsStaticRow(SelectPlan plan) {
     return !plan.restrictsRows()
-        && plan.columns().stream().anyMatch(LockedSelect::isStatic)
+        && plan.columns().stream().anyMatch(ColumnMetadata::isStatic)
         && plan.columns().stream()
-            .allMatch(each -> isStatic(each) || each.kind() == ColumnMetadata.Kind.PARTITION_KEY);
-  }
-
-  private static boolean isStatic(ColumnMetadata column) {
-    return column.kind() == ColumnMetadata.Kind.STATIC;
+            .allMatch(each -> each.isStatic() || each.kind() == ColumnMetadata.Kind.PARTITION_KEY);
   }
 
   public SelectPlan plan() {

@@ -3,7 +3,6 @@ package io.quorate.cql.read;
 import io.quorate.cql.request.RequestException;
 import io.quorate.cql.where.ClusteringSlices;
 import io.quorate.protocol.ErrorCode;
-import io.quorate.protocol.ErrorDetails;
 import io.quorate.protocol.types.BigEndian;
 import io.quorate.protocol.types.ByteSink;
 import io.quorate.sstable.row.RowKeys;
@@ -107,8 +106,7 @@ public record PagingState(
   }
 
   static RequestException invalid() {
-    return new RequestException(
-        ErrorCode.PROTOCOL_ERROR, "Invalid value for the paging state", new ErrorDetails.None());
+    return new RequestException(ErrorCode.PROTOCOL_ERROR, "Invalid value for the paging state");
   }
 
   private static int checksum(byte[] bytes, int length) {

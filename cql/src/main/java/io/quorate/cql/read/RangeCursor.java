@@ -235,15 +235,9 @@ final class RangeCursor extends SelectCursor implements Answer<RangeRows, Reques
       return Arrays.equals(partitions.get(index + 1).key(), key) ? RowKeys.LOWEST : null;
     }
     RangePosition next = result.next();
-    return next != null && Arrays.equals(next.key(), key) && isInside(next)
+    return next != null && Arrays.equals(next.key(), key) && next.isInsidePartition()
         ? next.afterRow()
         : null;
-  }
-
-  /** Returns whether a position is within a partition, so that more of its rows may follow. */
-  private static boolean isInside(RangePosition position) {
-    byte[] row = position.afterRow();
-    return row.length > 0 && Arrays.compareUnsigned(row, RowKeys.highest()) < 0;
   }
 
   @Override

@@ -10,7 +10,6 @@ import io.quorate.cql.request.RequestException;
 import io.quorate.cql.where.ClusteringSlices;
 import io.quorate.cql.where.RowFilter;
 import io.quorate.protocol.ErrorCode;
-import io.quorate.protocol.ErrorDetails;
 import io.quorate.protocol.types.InvalidValueException;
 import io.quorate.sstable.row.CellSelection;
 import io.quorate.sstable.row.MalformedException;
@@ -196,8 +195,7 @@ abstract class SelectCursor {
     } catch (MalformedException | InvalidValueException e) {
       throw new RequestException(
           ErrorCode.SERVER_ERROR,
-          "The answer of a replica is damaged: " + e.getMessage() + ". Try again",
-          new ErrorDetails.None());
+          "The answer of a replica is damaged: " + e.getMessage() + ". Try again");
     }
   }
 

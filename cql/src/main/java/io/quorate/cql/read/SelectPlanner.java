@@ -13,7 +13,6 @@ import io.quorate.cql.where.Restrictions;
 import io.quorate.metadata.schema.ColumnMetadata;
 import io.quorate.metadata.schema.ColumnMetadata.Kind;
 import io.quorate.metadata.schema.TableMetadata;
-import io.quorate.protocol.ColumnSpec;
 import io.quorate.protocol.types.CqlType.Scalar;
 import java.util.ArrayList;
 import java.util.List;
@@ -84,21 +83,21 @@ public final class SelectPlanner {
             ? 0
             : 1 + Schema.column(table, select.orderBy().getLast().column()).position(),
         reversed != null && reversed,
-        select.limit() == null ? null : expressions.build(select.limit(), spec(table, "[limit]")),
+        select.limit() == null
+            ? null
+            : expressions.build(select.limit(), Schema.spec(table, "[limit]", Scalar.INT)),
         select.perPartitionLimit() == null
             ? null
-            : expressions.build(select.perPartitionLimit(), spec(table, "[per_partition_limit]")),
+            : expressions.build(
+                select.perPartitionLimit(),
+                Schema.spec(table, "[per_partition_limit]", Scalar.INT)),
         nearest,
         select.pagesCells());
   }
 
-  private static ColumnSpec spec(TableMetadata table, String name) {
-    return new ColumnSpec(table.keyspace(), table.name(), name, Scalar.INT);
-  }
-
   static boolean selectsOnlyStatic(Selection selection) {
     List<ColumnMetadata> columns = selection.selected();
-    return columns.stream().anyMatch(column -> column.kind() == Kind.STATIC)
+    return columns.stream().anyMatch(ColumnMetadata::isStatic)
         && columns.stream().noneMatch(SelectPlanner::belongsToRows);
   }
 

@@ -16,7 +16,6 @@ import io.quorate.cql.where.Restrictions;
 import io.quorate.metadata.schema.ColumnMetadata;
 import io.quorate.metadata.schema.IndexMetadata;
 import io.quorate.metadata.schema.TableMetadata;
-import io.quorate.protocol.ColumnSpec;
 import io.quorate.protocol.types.CqlType.Scalar;
 import io.quorate.protocol.types.CqlType.VectorType;
 import io.quorate.sstable.index.VectorMeasure;
@@ -68,8 +67,7 @@ public record VectorOrder(
     ColumnMetadata column = Schema.column(table, near.getFirst().column());
     Expression vector =
         expressions.build(
-            Objects.requireNonNull(near.getFirst().near()),
-            new ColumnSpec(table.keyspace(), table.name(), column.name(), column.type()));
+            Objects.requireNonNull(near.getFirst().near()), Schema.spec(table, column));
     if (!(column.type() instanceof VectorType type) || type.element() != Scalar.FLOAT) {
       throw RequestException.invalid("ANN ordering is only supported on float vector indexes");
     }

@@ -1,7 +1,7 @@
 package io.quorate.cql.request;
 
 import io.quorate.protocol.types.BigEndian;
-import io.quorate.protocol.types.ByteSink;
+import io.quorate.protocol.types.CompositeKey;
 import java.util.List;
 
 /**
@@ -26,13 +26,7 @@ public final class PartitionKeyFormat {
       length += value.length;
       checkLength(length);
     }
-    ByteSink out = new ByteSink();
-    for (byte[] value : values) {
-      out.writeShort(value.length);
-      out.write(value);
-      out.writeByte(0);
-    }
-    return checked(out.toByteArray());
+    return checked(CompositeKey.encode(values));
   }
 
   private static byte[] checked(byte[] key) {

@@ -20,28 +20,31 @@ public final class RequestException extends RuntimeException {
     this.details = details;
   }
 
+  public RequestException(ErrorCode code, String message) {
+    this(code, message, new ErrorDetails.None());
+  }
+
   public static RequestException invalid(String message) {
-    return new RequestException(ErrorCode.INVALID, message, new ErrorDetails.None());
+    return new RequestException(ErrorCode.INVALID, message);
   }
 
   public static RequestException syntax(String message) {
-    return new RequestException(ErrorCode.SYNTAX_ERROR, message, new ErrorDetails.None());
+    return new RequestException(ErrorCode.SYNTAX_ERROR, message);
   }
 
   public static RequestException config(String message) {
-    return new RequestException(ErrorCode.CONFIG_ERROR, message, new ErrorDetails.None());
+    return new RequestException(ErrorCode.CONFIG_ERROR, message);
   }
 
   public static RequestException unauthorized(String message) {
-    return new RequestException(ErrorCode.UNAUTHORIZED, message, new ErrorDetails.None());
+    return new RequestException(ErrorCode.UNAUTHORIZED, message);
   }
 
   /** Refuses a request because its role has reached a limit. */
   static RequestException overLimit(String role, int limit, String what) {
     return new RequestException(
         ErrorCode.OVERLOADED,
-        "The role " + role + " may have at most " + limit + " " + what + " on this node",
-        new ErrorDetails.None());
+        "The role " + role + " may have at most " + limit + " " + what + " on this node");
   }
 
   /**
@@ -64,8 +67,7 @@ public final class RequestException extends RuntimeException {
 
   /** Refuses a statement that needs a timestamp of this node. Drivers then try the next node. */
   public static RequestException wrongClock(ClusterView cluster) {
-    return new RequestException(
-        ErrorCode.IS_BOOTSTRAPPING, cluster.clockRefusal(), new ErrorDetails.None());
+    return new RequestException(ErrorCode.IS_BOOTSTRAPPING, cluster.clockRefusal());
   }
 
   public Response.Failure response() {

@@ -8,6 +8,8 @@ import io.quorate.metadata.roles.Resource;
 import io.quorate.metadata.schema.ColumnMetadata;
 import io.quorate.metadata.schema.KeyspaceMetadata;
 import io.quorate.metadata.schema.TableMetadata;
+import io.quorate.protocol.ColumnSpec;
+import io.quorate.protocol.types.CqlType;
 import io.quorate.protocol.types.CqlType.UserType;
 import io.quorate.protocol.types.Identifiers;
 import io.quorate.protocol.types.TypeParser;
@@ -48,6 +50,15 @@ public record Schema(
         throw RequestException.invalid(name + " keyspace is not user-modifiable.");
       }
       throw RequestException.invalid("keyspace " + name + " does not exist");
+    }
+    return keyspace;
+  }
+
+  /** Like {@link #keyspace}, with the message of a change of the schema. */
+  public KeyspaceMetadata existingKeyspace(String name, String subject) {
+    KeyspaceMetadata keyspace = metadata.keyspace(name);
+    if (keyspace == null) {
+      throw RequestException.invalid(subject + " '" + name + "' doesn't exist");
     }
     return keyspace;
   }
@@ -96,6 +107,15 @@ public record Schema(
               + Identifiers.quoteIfNeeded(table.name()));
     }
     return column;
+  }
+
+  /** Describes a column of a result, or the receiver of a term, in a statement on the table. */
+  public static ColumnSpec spec(TableMetadata table, String name, CqlType type) {
+    return new ColumnSpec(table.keyspace(), table.name(), name, type);
+  }
+
+  public static ColumnSpec spec(TableMetadata table, ColumnMetadata column) {
+    return spec(table, column.name(), column.type());
   }
 
   /** Returns the table that has an index; null if there is no such index. */

@@ -17,11 +17,8 @@ import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.protocol.ColumnSpec;
 import io.quorate.protocol.ErrorCode;
-import io.quorate.protocol.ErrorDetails;
 import io.quorate.protocol.Response;
-import io.quorate.protocol.ResultMetadata;
 import io.quorate.protocol.types.CqlType.Scalar;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -30,7 +27,6 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Executes statements that change roles or permissions:
@@ -84,8 +80,7 @@ public final class RoleChanges {
     if (until - now > OWN_CHANGES_AT_ONCE * OWN_CHANGE_NANOS) {
       throw new RequestException(
           ErrorCode.OVERLOADED,
-          "Role " + role + " may change itself only once a second. Try again later",
-          new ErrorDetails.None());
+          "Role " + role + " may change itself only once a second. Try again later");
     }
     busyUntilNanos.put(role, until);
   }
@@ -210,15 +205,11 @@ public final class RoleChanges {
     }
 
     private Response secrets() {
-      List<ColumnSpec> columns = new ArrayList<>();
-      List<byte @Nullable []> values = new ArrayList<>();
-      for (Map.Entry<String, String> secret : generated.entrySet()) {
-        columns.add(new ColumnSpec("system_auth", "roles", secret.getKey(), Scalar.TEXT));
-        values.add(secret.getValue().getBytes(StandardCharsets.UTF_8));
-      }
-      ResultRows rows = new ResultRows();
-      rows.add(values);
-      return rows.toResponse(new ResultMetadata(columns), true, false, null);
+      List<ColumnSpec> columns =
+          generated.keySet().stream()
+              .map(name -> new ColumnSpec("system_auth", "roles", name, Scalar.TEXT))
+              .toList();
+      return ResultRows.ofOne(columns, List.copyOf(generated.values()));
     }
   }
 }

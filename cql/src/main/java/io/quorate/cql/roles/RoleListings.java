@@ -12,7 +12,6 @@ import io.quorate.metadata.roles.Roles;
 import io.quorate.protocol.ColumnSpec;
 import io.quorate.protocol.Response;
 import io.quorate.protocol.ResultMetadata;
-import io.quorate.protocol.types.JavaValues;
 import io.quorate.protocol.types.TypeParser;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -56,9 +55,11 @@ public record RoleListings(Schema schema, Access client) {
   public Response list(ParsedStatement.RoleListing statement) {
     return switch (statement) {
       case ParsedStatement.ListRoles list ->
-          rows(ROLES, visible(list.of(), list.isRecursive()).stream().map(this::role).toList());
+          ResultRows.of(
+              ROLES, visible(list.of(), list.isRecursive()).stream().map(this::role), null);
       case ParsedStatement.ListUsers list ->
-          rows(USERS, visible(null, true).stream().filter(Role::canLogin).map(this::user).toList());
+          ResultRows.of(
+              USERS, visible(null, true).stream().filter(Role::canLogin).map(this::user), null);
       case ParsedStatement.ListPermissions list -> permissions(list);
     };
   }
@@ -140,7 +141,9 @@ public record RoleListings(Schema schema, Access client) {
         }
       }
     }
-    return rows.isEmpty() ? Response.VoidResult.INSTANCE : rows(PERMISSIONS, rows);
+    return rows.isEmpty()
+        ? Response.VoidResult.INSTANCE
+        : ResultRows.of(PERMISSIONS, rows.stream(), null);
   }
 
   /** Returns a resource, and without NORECURSIVE also the resources above it. */
@@ -154,17 +157,5 @@ public record RoleListings(Schema schema, Access client) {
       levels.add(level);
     }
     return list.isRecursive() ? levels : List.of(resource);
-  }
-
-  private static Response rows(ResultMetadata metadata, List<List<Object>> values) {
-    ResultRows rows = new ResultRows();
-    for (List<Object> row : values) {
-      List<byte @Nullable []> encoded = new ArrayList<>();
-      for (int i = 0; i < row.size(); i++) {
-        encoded.add(JavaValues.encode(metadata.columns().get(i).type(), row.get(i)));
-      }
-      rows.add(encoded);
-    }
-    return rows.toResponse(metadata, true, false, null);
   }
 }

@@ -25,7 +25,6 @@ import io.quorate.protocol.types.CqlType.MapType;
 import io.quorate.protocol.types.CqlType.Scalar;
 import io.quorate.protocol.types.CqlType.UserType;
 import io.quorate.protocol.types.Identifiers;
-import io.quorate.protocol.types.JavaValues;
 import io.quorate.sstable.commitlog.SyncMode;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -40,7 +39,6 @@ import java.util.TreeMap;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /** Executes {@code DESCRIBE} statements, with the results that cqlsh expects. Stateless. */
 public final class Descriptions {
@@ -71,6 +69,11 @@ public final class Descriptions {
 
     String statement() {
       return text.get();
+    }
+
+    List<String> row() {
+      return List.of(
+          Identifiers.quoteIfNeeded(keyspace), type, Identifiers.quoteIfNeeded(name), statement());
     }
   }
 
@@ -132,30 +135,16 @@ public final class Descriptions {
     List<Entry> all = entries.toList();
     DescriptionPage page =
         DescriptionPage.of(all.size(), schema.metadata().schemaVersion(), context.parameters());
-    ResultRows rows = new ResultRows();
-    for (Entry entry : all.subList(page.start(), page.end())) {
-      rows.add(
-          texts(
-                  Identifiers.quoteIfNeeded(entry.keyspace()),
-                  entry.type(),
-                  Identifiers.quoteIfNeeded(entry.name()),
-                  entry.statement())
-              .subList(0, columns.columns().size()));
-    }
-    return rows.toResponse(columns, true, false, page.next());
-  }
-
-  private static List<byte @Nullable []> texts(String... texts) {
-    List<byte @Nullable []> values = new ArrayList<>();
-    Stream.of(texts).forEach(text -> values.add(JavaValues.encode(Scalar.TEXT, text)));
-    return values;
+    return ResultRows.of(
+        columns, all.subList(page.start(), page.end()).stream().map(Entry::row), page.next());
   }
 
   /** Describes the cluster. After USE, it has the replicas of each range by its last token. */
   private static Response.Rows cluster(Schema schema) {
     List<ColumnSpec> columns = new ArrayList<>(CLUSTER.columns());
-    List<byte @Nullable []> values =
-        texts(schema.system().clusterName(), "Murmur3Partitioner", "DynamicEndpointSnitch");
+    List<Object> values =
+        new ArrayList<>(
+            List.of(schema.system().clusterName(), "Murmur3Partitioner", "DynamicEndpointSnitch"));
     String keyspace = schema.currentKeyspace();
     if (keyspace != null && schema.metadata().keyspace(keyspace) != null) {
       Map<String, List<String>> owners = new TreeMap<>();
@@ -167,11 +156,9 @@ public final class Descriptions {
             replicas.stream().map(node -> "/" + node.internode()).toList());
       }
       columns.add(OWNERSHIP);
-      values.add(JavaValues.encode(OWNERSHIP.type(), owners));
+      values.add(owners);
     }
-    ResultRows rows = new ResultRows();
-    rows.add(values);
-    return rows.toResponse(new ResultMetadata(columns), true, false, null);
+    return ResultRows.ofOne(columns, values);
   }
 
   private static Stream<String> keyspaceNames(Schema schema) {
@@ -379,7 +366,9 @@ public final class Descriptions {
       String structure = head(table, columns) + clusteringOrder(table) + "comment = '';";
       return virtual("Table", table.toString(), "VIRTUAL " + structure);
     }
-    return internals ? withInternals(table, columns) : createTable(table, columns);
+    return internals
+        ? withInternals(table, columns)
+        : "CREATE " + head(table, columns) + tail(table);
   }
 
   /** Returns statements that create a table with its dropped columns, and then drop them. */
@@ -403,7 +392,8 @@ public final class Descriptions {
   }
 
   private static String drop(TableMetadata table, TableMetadata.DroppedColumn dropped) {
-    return alter(table)
+    return "ALTER TABLE "
+        + name(table)
         + " DROP "
         + Identifiers.quoteIfNeeded(dropped.column().name())
         + " USING TIMESTAMP "
@@ -412,19 +402,19 @@ public final class Descriptions {
   }
 
   private static String add(TableMetadata table, ColumnMetadata column) {
-    return alter(table)
-        + " ADD "
-        + Identifiers.quoteIfNeeded(column.name())
-        + " "
-        + column.type()
-        + (column.kind() == ColumnMetadata.Kind.STATIC ? " static" : "")
-        + (column.mask() == null ? "" : " " + Masks.clause(column.mask(), column.type()))
-        + ";";
+    return "ALTER TABLE " + name(table) + " ADD " + definition(column) + ";";
   }
 
-  private static String alter(TableMetadata table) {
-    return "ALTER TABLE "
-        + Identifiers.quoteIfNeeded(table.keyspace())
+  private static String definition(ColumnMetadata column) {
+    return Identifiers.quoteIfNeeded(column.name())
+        + " "
+        + column.type()
+        + (column.isStatic() ? " static" : "")
+        + (column.mask() == null ? "" : " " + Masks.clause(column.mask(), column.type()));
+  }
+
+  private static String name(TableMetadata table) {
+    return Identifiers.quoteIfNeeded(table.keyspace())
         + "."
         + Identifiers.quoteIfNeeded(table.name());
   }
@@ -480,37 +470,22 @@ public final class Descriptions {
   /** Returns the statement that creates an index. */
   private static String createIndex(TableMetadata table, IndexMetadata index) {
     boolean isCustom = !index.className().isEmpty();
-    return "CREATE %sINDEX %s ON %s.%s (%s)%s%s;"
+    return "CREATE %sINDEX %s ON %s (%s)%s%s;"
         .formatted(
             isCustom ? "CUSTOM " : "",
             Identifiers.quoteIfNeeded(index.name()),
-            Identifiers.quoteIfNeeded(table.keyspace()),
-            Identifiers.quoteIfNeeded(table.name()),
+            name(table),
             index.targetText(table),
             isCustom ? " USING " + quoted(index.className()) : "",
             index.options().isEmpty() ? "" : " WITH OPTIONS = " + map(index.options()));
   }
 
-  /** Returns the statement that creates a table, with its columns in a given order. */
-  private static String createTable(TableMetadata table, List<ColumnMetadata> columns) {
-    return "CREATE " + head(table, columns) + tail(table);
-  }
-
   /** Returns the text from the word TABLE to the word WITH. */
   private static String head(TableMetadata table, List<ColumnMetadata> columns) {
-    StringBuilder out = new StringBuilder("TABLE ");
-    out.append(Identifiers.quoteIfNeeded(table.keyspace())).append('.');
-    out.append(Identifiers.quoteIfNeeded(table.name())).append(" (\n");
+    StringBuilder out = new StringBuilder("TABLE " + name(table) + " (\n");
     boolean simpleKey = table.partitionKey().size() == 1 && table.clustering().isEmpty();
     for (ColumnMetadata column : columns) {
-      out.append("    ").append(Identifiers.quoteIfNeeded(column.name())).append(' ');
-      out.append(column.type());
-      if (column.kind() == ColumnMetadata.Kind.STATIC) {
-        out.append(" static");
-      }
-      if (column.mask() != null) {
-        out.append(' ').append(Masks.clause(column.mask(), column.type()));
-      }
+      out.append("    ").append(definition(column));
       if (simpleKey && column.isPrimaryKey()) {
         out.append(" PRIMARY KEY");
       }

@@ -40,16 +40,10 @@ final class SchemaLimits {
     }
   }
 
-  static void checkTypeName(String name) {
+  /** Limits the name of a type or field, because the metadata repeats it wherever it is used. */
+  static String checkedName(String what, String name) {
     if (name.length() > MAX_NAME_LENGTH) {
-      throw RequestException.invalid(tooLong("Type", name, MAX_NAME_LENGTH));
-    }
-  }
-
-  /** Limits the name of a field, because the metadata repeats it wherever its type is used. */
-  static String checkedField(String name) {
-    if (name.length() > MAX_NAME_LENGTH) {
-      throw RequestException.invalid(tooLong("Field", name, MAX_NAME_LENGTH));
+      throw RequestException.invalid(tooLong(what, name, MAX_NAME_LENGTH));
     }
     return name;
   }

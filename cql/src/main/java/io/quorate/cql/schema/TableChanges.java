@@ -37,10 +37,8 @@ final class TableChanges {
       ParsedStatement.CreateTable create, Schema schema, OptionWarnings warnings) {
     String keyspace = schema.modifiableKeyspaceOf(create.table());
     SchemaLimits.checkTableName(keyspace, create.table().name());
-    if (schema.metadata().keyspace(keyspace) == null) {
-      throw RequestException.invalid("Keyspace '" + keyspace + "' doesn't exist");
-    }
-    if (create.ifNotExists() && schema.metadata().table(keyspace, create.table().name()) != null) {
+    KeyspaceMetadata found = schema.existingKeyspace(keyspace, "Keyspace");
+    if (create.ifNotExists() && found.table(create.table().name()) != null) {
       return null;
     }
     if (create.compactStorage()) {
@@ -56,13 +54,13 @@ final class TableChanges {
     String keyspace = schema.modifiableKeyspaceOf(like.table());
     SchemaLimits.checkTableName(keyspace, like.table().name());
     String sourceKeyspace = schema.modifiableKeyspaceOf(like.source());
-    KeyspaceMetadata from = existing("Source", sourceKeyspace, schema);
+    KeyspaceMetadata from = schema.existingKeyspace(sourceKeyspace, "Source Keyspace");
     TableMetadata source = from.table(like.source().name());
     if (source == null) {
       throw RequestException.invalid(
           "Source Table '" + sourceKeyspace + "." + like.source().name() + "' doesn't exist");
     }
-    KeyspaceMetadata to = existing("Target", keyspace, schema);
+    KeyspaceMetadata to = schema.existingKeyspace(keyspace, "Target Keyspace");
     TableMetadata table =
         newTable(
             keyspace,
@@ -72,14 +70,6 @@ final class TableChanges {
     return creating(
         like.withIndexes() ? IndexDefinitions.copied(source, to, table) : table,
         like.ifNotExists());
-  }
-
-  private static KeyspaceMetadata existing(String role, String name, Schema schema) {
-    KeyspaceMetadata keyspace = schema.metadata().keyspace(name);
-    if (keyspace == null) {
-      throw RequestException.invalid(role + " Keyspace '" + name + "' doesn't exist");
-    }
-    return keyspace;
   }
 
   private TableMetadata newTable(
@@ -184,10 +174,7 @@ final class TableChanges {
   @Nullable PlannedChange createIndex(
       ParsedStatement.CreateIndex create, Schema schema, OptionWarnings warnings) {
     String keyspaceName = schema.modifiableKeyspaceOf(create.table());
-    KeyspaceMetadata keyspace = schema.metadata().keyspace(keyspaceName);
-    if (keyspace == null) {
-      throw RequestException.invalid("Keyspace '" + keyspaceName + "' doesn't exist");
-    }
+    KeyspaceMetadata keyspace = schema.existingKeyspace(keyspaceName, "Keyspace");
     TableMetadata table = keyspace.table(create.table().name());
     if (table == null) {
       ViewChanges.refuseView(

@@ -28,28 +28,26 @@ final class TypeChanges {
 
   static PlannedChange createType(ParsedStatement.CreateType create, Schema schema) {
     String keyspace = schema.modifiableKeyspaceOf(create.type());
-    SchemaLimits.checkTypeName(create.type().name());
+    String name = SchemaLimits.checkedName("Type", create.type().name());
     List<String> names = new ArrayList<>();
     List<CqlType> types = new ArrayList<>();
     long size = 0;
     for (ParsedStatement.ColumnDefinition field : create.fields()) {
       if (names.contains(field.name())) {
         throw RequestException.invalid(
-            "Duplicate field name '" + field.name() + "' in type '" + create.type().name() + "'");
+            "Duplicate field name '" + field.name() + "' in type '" + name + "'");
       }
       CqlType type = fieldType(field, schema.userTypes(keyspace));
       size += TypeSize.of(type);
-      SchemaLimits.checkSize("Type " + keyspace + "." + create.type().name(), size);
-      SchemaLimits.checkDepth(
-          "Type " + keyspace + "." + create.type().name(), TypeSize.depth(type) + 1);
-      names.add(SchemaLimits.checkedField(field.name()));
+      SchemaLimits.checkSize("Type " + keyspace + "." + name, size);
+      SchemaLimits.checkDepth("Type " + keyspace + "." + name, TypeSize.depth(type) + 1);
+      names.add(SchemaLimits.checkedName("Field", field.name()));
       types.add(type);
     }
     return new PlannedChange(
         new MetadataChange.CreateType(
-            new UserType(keyspace, create.type().name(), names, types, false),
-            create.ifNotExists()),
-        new SchemaChange(Change.CREATED, Target.TYPE, keyspace, create.type().name()));
+            new UserType(keyspace, name, names, types, false), create.ifNotExists()),
+        new SchemaChange(Change.CREATED, Target.TYPE, keyspace, name));
   }
 
   private static CqlType fieldType(
@@ -109,14 +107,14 @@ final class TypeChanges {
         }
         refuseIfUsedInKeys(found, before, newField);
         checkSizesWith(found, before, type);
-        names.add(SchemaLimits.checkedField(add.field().name()));
+        names.add(SchemaLimits.checkedName("Field", add.field().name()));
         types.add(type);
       }
       case ParsedStatement.RenameFields rename -> {
         for (ParsedStatement.Renaming renaming : rename.renamings()) {
           int at = before.fieldIndex(renaming.from());
           if (at >= 0) {
-            names.set(at, SchemaLimits.checkedField(renaming.to()));
+            names.set(at, SchemaLimits.checkedName("Field", renaming.to()));
           } else if (!rename.ifExists()) {
             throw RequestException.invalid(
                 "Unkown field %s in user type %s.%s"

@@ -66,10 +66,7 @@ final class ViewChanges {
       throw RequestException.invalid(
           "Materialized views can be created when the upgrade is finalized: run 'nodetool upgrade finalize'");
     }
-    KeyspaceMetadata keyspace = schema.metadata().keyspace(keyspaceName);
-    if (keyspace == null) {
-      throw RequestException.invalid("Keyspace '" + keyspaceName + "' doesn't exist");
-    }
+    KeyspaceMetadata keyspace = schema.existingKeyspace(keyspaceName, "Keyspace");
     TableMetadata table = keyspace.table(create.table().name());
     if (table == null) {
       throw RequestException.invalid("Base table '" + create.table().name() + "' doesn't exist");
@@ -165,7 +162,7 @@ final class ViewChanges {
       columns.add(Schema.column(table, column.name()));
     }
     for (ColumnMetadata column : columns) {
-      if (column.kind() == ColumnMetadata.Kind.STATIC) {
+      if (column.isStatic()) {
         throw RequestException.invalid(
             "Cannot include static column '%s' in materialized view '%s'"
                 .formatted(column.name(), create.view().name()));

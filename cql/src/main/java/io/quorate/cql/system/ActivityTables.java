@@ -212,8 +212,7 @@ public final class ActivityTables {
     for (KeyspaceMetadata keyspace : cluster.metadata().keyspaces()) {
       for (TableMetadata table : keyspace.tables().values()) {
         rows.begin()
-            .set("keyspace_name", table.keyspace())
-            .set("table_name", table.name())
+            .about(table)
             .set("mebibytes", Math.ceilDiv(bytes.getOrDefault(table.id(), 0L), MEBIBYTE));
       }
     }
@@ -226,8 +225,7 @@ public final class ActivityTables {
     }
     long total = task.totalBytes();
     rows.begin()
-        .set("keyspace_name", table.keyspace())
-        .set("table_name", table.name())
+        .about(table)
         .set(
             "task_id",
             TimeUuids.at(task.startedMicros(), (int) (task.number() & Integer.MAX_VALUE)))

@@ -97,8 +97,7 @@ final class EstimateTables {
       SizeEstimate size = sizes.estimate(table.id(), range.tokens());
       newRow
           .get()
-          .set("keyspace_name", table.keyspace())
-          .set("table_name", table.name())
+          .about(table)
           .set("range_start", Long.toString(range.start()))
           .set("range_end", Long.toString(range.end()))
           .set("mean_partition_size", size.meanPartitionBytes())

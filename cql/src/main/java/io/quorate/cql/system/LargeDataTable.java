@@ -41,8 +41,7 @@ final class LargeDataTable {
       Outlier.Place place = outlier.place();
       rows.begin()
           .showingKeysOf(table)
-          .set("keyspace_name", table.keyspace())
-          .set("table_name", table.name())
+          .about(table)
           .set("kind", place.kind().text())
           .set("rank", ranks.merge(place.kind(), 1, Integer::sum))
           .set("key", OutlierText.key(table, place))

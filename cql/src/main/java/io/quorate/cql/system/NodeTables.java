@@ -160,15 +160,7 @@ final class NodeTables {
     for (NodeInfo node : others()) {
       Object address = internodeAddress(node);
       if (address != null && !address.equals(own) && listed.add(address)) {
-        rows.begin()
-            .set("peer", address)
-            .set("data_center", node.datacenter())
-            .set("host_id", node.hostId())
-            .set("rack", node.rack())
-            .set("release_version", NodeInfo.CASSANDRA_VERSION)
-            .set("rpc_address", address(node.nativeTransport()))
-            .set("schema_version", cluster.metadata().schemaVersion())
-            .set("tokens", tokens(node));
+        peer(node, address, rows).set("rpc_address", address(node.nativeTransport()));
       }
     }
   }
@@ -177,19 +169,24 @@ final class NodeTables {
     for (NodeInfo node : others()) {
       Object address = internodeAddress(node);
       if (address != null) {
-        rows.begin()
-            .set("peer", address)
+        peer(node, address, rows)
             .set("peer_port", node.internode().port())
-            .set("data_center", node.datacenter())
-            .set("host_id", node.hostId())
             .set("native_address", address(node.nativeTransport()))
-            .set("native_port", node.nativeTransport().port())
-            .set("rack", node.rack())
-            .set("release_version", NodeInfo.CASSANDRA_VERSION)
-            .set("schema_version", cluster.metadata().schemaVersion())
-            .set("tokens", tokens(node));
+            .set("native_port", node.nativeTransport().port());
       }
     }
+  }
+
+  /** Begins a row with the columns that both tables of peers have. */
+  private VirtualTable.Row peer(NodeInfo node, Object address, VirtualTable.Rows rows) {
+    return rows.begin()
+        .set("peer", address)
+        .set("data_center", node.datacenter())
+        .set("host_id", node.hostId())
+        .set("rack", node.rack())
+        .set("release_version", NodeInfo.CASSANDRA_VERSION)
+        .set("schema_version", cluster.metadata().schemaVersion())
+        .set("tokens", tokens(node));
   }
 
   private static Set<String> tokens(NodeInfo node) {

@@ -146,11 +146,7 @@ final class SchemaTables {
             VIRTUAL,
             "columns",
             COLUMNS,
-            rows ->
-                virtualTables.get().stream()
-                    .map(VirtualTable::metadata)
-                    .filter(table -> VIRTUAL_KEYSPACES.contains(table.keyspace()))
-                    .forEach(table -> columns(table, rows))));
+            rows -> ofVirtualKeyspaces().forEach(table -> columns(table, rows))));
   }
 
   private static VirtualTable empty(String name, String columns) {
@@ -179,6 +175,12 @@ final class SchemaTables {
         .filter(table -> !VIRTUAL_KEYSPACES.contains(table.keyspace()))
         .forEach(tables::add);
     return tables;
+  }
+
+  private Stream<TableMetadata> ofVirtualKeyspaces() {
+    return virtualTables.get().stream()
+        .map(VirtualTable::metadata)
+        .filter(table -> VIRTUAL_KEYSPACES.contains(table.keyspace()));
   }
 
   private void keyspaces(VirtualTable.Rows rows) {
@@ -247,8 +249,7 @@ final class SchemaTables {
       String order =
           column.kind() != Kind.CLUSTERING ? "none" : column.descending() ? "desc" : "asc";
       rows.begin()
-          .set("keyspace_name", table.keyspace())
-          .set("table_name", table.name())
+          .about(table)
           .set("column_name", column.name())
           .set("clustering_order", order)
           .set("column_name_bytes", ByteBuffer.wrap(column.name().getBytes(StandardCharsets.UTF_8)))
@@ -264,8 +265,7 @@ final class SchemaTables {
     for (ColumnMetadata column : byName) {
       if (column.mask() != null) {
         mask(column.mask(), column.type(), rows.begin())
-            .set("keyspace_name", table.keyspace())
-            .set("table_name", table.name())
+            .about(table)
             .set("column_name", column.name());
       }
     }
@@ -298,8 +298,7 @@ final class SchemaTables {
     byName.sort(Comparator.comparing(dropped -> dropped.column().name()));
     for (TableMetadata.DroppedColumn dropped : byName) {
       rows.begin()
-          .set("keyspace_name", table.keyspace())
-          .set("table_name", table.name())
+          .about(table)
           .set("column_name", dropped.column().name())
           .set(
               "dropped_time",
@@ -318,8 +317,7 @@ final class SchemaTables {
         options.put("class_name", index.className());
       }
       rows.begin()
-          .set("keyspace_name", table.keyspace())
-          .set("table_name", table.name())
+          .about(table)
           .set("index_name", index.name())
           .set("kind", isCustom ? "CUSTOM" : "COMPOSITES")
           .set("options", options);
@@ -357,13 +355,7 @@ final class SchemaTables {
   }
 
   private void virtualTables(VirtualTable.Rows rows) {
-    virtualTables.get().stream()
-        .map(VirtualTable::metadata)
-        .filter(table -> VIRTUAL_KEYSPACES.contains(table.keyspace()))
-        .forEach(table ->
-            rows.begin()
-                .set("keyspace_name", table.keyspace())
-                .set("table_name", table.name())
-                .set("comment", "virtual " + table.name()));
+    ofVirtualKeyspaces()
+        .forEach(table -> rows.begin().about(table).set("comment", "virtual " + table.name()));
   }
 }

@@ -14,6 +14,7 @@ import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** All virtual tables, by name. Immutable, safe for concurrent use. */
@@ -47,29 +48,17 @@ public final class SystemTables {
       NodeActivity activity) {
     this.clusterName = clusterName;
     Map<String, VirtualTable> sorted = new TreeMap<>();
-    for (VirtualTable table : new NodeTables(cluster, clusterName).all()) {
-      sorted.put(table.metadata().toString(), table);
-    }
     this.all = Collections.unmodifiableCollection(sorted.values());
-    for (VirtualTable table : new EstimateTables(cluster, sizes).all()) {
-      sorted.put(table.metadata().toString(), table);
-    }
-    for (VirtualTable table :
-        List.of(LargeDataTable.of(cluster, outliers), SettingsTable.of(settings))) {
-      sorted.put(table.metadata().toString(), table);
-    }
-    for (VirtualTable table : new ActivityTables(cluster, activity).all()) {
-      sorted.put(table.metadata().toString(), table);
-    }
-    for (VirtualTable table : new TraceTables(cluster, traces).all()) {
-      sorted.put(table.metadata().toString(), table);
-    }
-    for (VirtualTable table : new AuthTables(cluster).all()) {
-      sorted.put(table.metadata().toString(), table);
-    }
-    for (VirtualTable table : new SchemaTables(cluster, () -> all).all()) {
-      sorted.put(table.metadata().toString(), table);
-    }
+    Stream.of(
+            new NodeTables(cluster, clusterName).all(),
+            new EstimateTables(cluster, sizes).all(),
+            List.of(LargeDataTable.of(cluster, outliers), SettingsTable.of(settings)),
+            new ActivityTables(cluster, activity).all(),
+            new TraceTables(cluster, traces).all(),
+            new AuthTables(cluster).all(),
+            new SchemaTables(cluster, this::tables).all())
+        .flatMap(List::stream)
+        .forEach(table -> sorted.put(table.metadata().toString(), table));
     for (VirtualTable table : all) {
       byKeyspace
           .computeIfAbsent(table.metadata().keyspace(), keyspace -> new TreeMap<>())

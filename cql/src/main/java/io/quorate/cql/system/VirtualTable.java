@@ -89,6 +89,11 @@ public final class VirtualTable {
       return this;
     }
 
+    /** Sets the columns keyspace_name and table_name. */
+    Row about(TableMetadata described) {
+      return set("keyspace_name", described.keyspace()).set("table_name", described.name());
+    }
+
     /** Sets a column. Null has no effect. */
     Row set(String column, @Nullable Object value) {
       if (value != null) {
@@ -180,7 +185,8 @@ public final class VirtualTable {
     List<ColumnMetadata> all = new ArrayList<>();
     int partitionKeys = 0;
     int clusterings = 0;
-    for (String definition : topLevelParts(columns)) {
+    // Only a comma between two columns is followed by a word and a blank.
+    for (String definition : columns.split(", (?=\\w+ )", -1)) {
       int blank = definition.indexOf(' ');
       String columnName = definition.substring(0, blank);
       boolean isPartitionKey = definition.endsWith(" PK");
@@ -195,27 +201,6 @@ public final class VirtualTable {
     }
     UUID id = UUID.nameUUIDFromBytes((keyspace + "." + name).getBytes(StandardCharsets.UTF_8));
     return new TableMetadata(id, keyspace, name, all, List.of(), all.size(), TableOptions.DEFAULT);
-  }
-
-  private static List<String> topLevelParts(String text) {
-    List<String> parts = new ArrayList<>();
-    int depth = 0;
-    int from = 0;
-    for (int i = 0; i < text.length(); i++) {
-      switch (text.charAt(i)) {
-        case '<' -> depth++;
-        case '>' -> depth--;
-        case ',' -> {
-          if (depth == 0) {
-            parts.add(text.substring(from, i).trim());
-            from = i + 1;
-          }
-        }
-        default -> {}
-      }
-    }
-    parts.add(text.substring(from).trim());
-    return parts;
   }
 
   public TableMetadata metadata() {

@@ -122,7 +122,7 @@ final class BranchConditions {
       byte[] second = operand(other, context);
       return first != null
           && second != null
-          && holds(operator, ByteComparable.compare(one.type(), first, second));
+          && operator.holds(ByteComparable.compare(one.type(), first, second));
     };
   }
 
@@ -154,18 +154,6 @@ final class BranchConditions {
 
   private static boolean isNumber(CqlType type) {
     return type instanceof Scalar scalar && scalar.isNumeric();
-  }
-
-  private static boolean holds(Relation.Operator operator, int order) {
-    return switch (operator) {
-      case EQUAL -> order == 0;
-      case NOT_EQUAL -> order != 0;
-      case LESS -> order < 0;
-      case LESS_OR_EQUAL -> order <= 0;
-      case GREATER -> order > 0;
-      case GREATER_OR_EQUAL -> order >= 0;
-      default -> throw new IllegalStateException("the grammar has no such condition: " + operator);
-    };
   }
 
   private Predicate<ExecutionContext> in(Term left, Term right, boolean wantsMatch) {

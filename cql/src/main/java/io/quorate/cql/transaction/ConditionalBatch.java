@@ -8,13 +8,12 @@ import io.quorate.cql.request.ElementIds;
 import io.quorate.cql.request.Errors;
 import io.quorate.cql.request.ExecutionContext;
 import io.quorate.cql.request.RequestException;
+import io.quorate.cql.request.Schema;
 import io.quorate.cql.request.Work;
 import io.quorate.cql.write.BoundModification;
 import io.quorate.cql.write.ModificationPlan;
-import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.protocol.ColumnSpec;
 import io.quorate.protocol.Response;
-import io.quorate.protocol.ResultMetadata;
 import io.quorate.protocol.types.CqlType.Scalar;
 import io.quorate.protocol.types.InvalidValueException;
 import java.util.ArrayList;
@@ -118,11 +117,7 @@ public final class ConditionalBatch implements Transaction {
     if (result.length != 2 || result[0] != ResultForm.MARK) {
       throw ResultForm.ofOtherStatement(outcome);
     }
-    TableMetadata table = parts.getFirst().table();
-    ColumnSpec applied =
-        new ColumnSpec(table.keyspace(), table.name(), "[applied]", Scalar.BOOLEAN);
-    ResultRows rows = new ResultRows();
-    rows.add(List.of(new byte[] {result[1]}));
-    return rows.toResponse(new ResultMetadata(List.of(applied)), true, false, null);
+    ColumnSpec applied = Schema.spec(parts.getFirst().table(), "[applied]", Scalar.BOOLEAN);
+    return ResultRows.ofOne(List.of(applied), List.of(result[1] != 0));
   }
 }

@@ -219,8 +219,7 @@ public final class TransactionPlanner {
 
   /** Returns the description of a column of the result, or of a marker beside a term. */
   ColumnSpec spec(Term term, String name, CqlType type) {
-    TableMetadata table = tableOf(term);
-    return new ColumnSpec(table.keyspace(), table.name(), Markers.shortened(name), type);
+    return Schema.spec(tableOf(term), Markers.shortened(name), type);
   }
 
   /** Returns the table of the first reference in a term, or else that of the first statement. */

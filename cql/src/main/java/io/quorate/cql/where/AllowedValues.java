@@ -8,7 +8,6 @@ import io.quorate.protocol.types.CqlType;
 import io.quorate.protocol.types.ElementCursor;
 import io.quorate.protocol.types.InvalidValueException;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 
 /** The values that a condition with {@code =} or {@code IN} allows. Immutable. */
@@ -96,7 +95,7 @@ public sealed interface AllowedValues {
     public List<byte[]> evaluate(ExecutionContext context) {
       ValueSlot slot = new ValueSlot();
       list.evaluate(context, slot);
-      if (slot.isNull() && !slot.isUnset()) {
+      if (slot.isNull()) {
         throw RequestException.invalid("Invalid null value for column " + column);
       }
       One.present(slot, column);
@@ -104,12 +103,11 @@ public sealed interface AllowedValues {
       try {
         ElementCursor cursor = ElementCursor.ofCollection(slot.bytes, slot.offset, slot.length, 1);
         while (cursor.next()) {
-          if (cursor.isNull()) {
+          byte[] value = cursor.copy();
+          if (value == null) {
             throw RequestException.invalid("Invalid null value in condition for column " + column);
           }
-          values.add(
-              Arrays.copyOfRange(
-                  cursor.bytes(), cursor.offset(), cursor.offset() + cursor.length()));
+          values.add(value);
         }
       } catch (InvalidValueException e) {
         throw RequestException.invalid(String.valueOf(e.getMessage()));

@@ -170,8 +170,7 @@ public final class RestrictionAnalyzer {
   private void addToken(Relation relation) {
     checkTokenColumns(
         relation.target().columns().stream().map(name -> Schema.column(table, name)).toList());
-    ColumnSpec receiver =
-        new ColumnSpec(table.keyspace(), table.name(), "partition key token", Scalar.BIGINT);
+    ColumnSpec receiver = Schema.spec(table, "partition key token", Scalar.BIGINT);
     Operator operator = relation.operator();
     Restrictions.TokenBound bound =
         new Restrictions.TokenBound(

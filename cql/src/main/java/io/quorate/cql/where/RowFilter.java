@@ -418,15 +418,11 @@ public final class RowFilter {
   }
 
   private static boolean isWithin(Condition bound, byte[] value) {
-    return isWithin(bound.operator(), compare(bound, value))
+    return bound.operator().holds(compare(bound, value))
         && (!bound.boundsAddresses()
-            || isWithin(
-                bound.operator(),
-                Arrays.compareUnsigned(asIpv6(value), asIpv6(bound.values().getFirst()))));
-  }
-
-  private static boolean isWithin(Operator bound, int order) {
-    return order == 0 ? bound.isInclusive() : (order > 0) == bound.isLowerBound();
+            || bound
+                .operator()
+                .holds(Arrays.compareUnsigned(asIpv6(value), asIpv6(bound.values().getFirst()))));
   }
 
   /**

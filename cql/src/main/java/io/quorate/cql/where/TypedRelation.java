@@ -53,7 +53,7 @@ public record TypedRelation(
     }
     ColumnMetadata column = Schema.column(table, relation.target().columns().getFirst());
     Operator operator = relation.operator();
-    ColumnSpec receiver = spec(table, column);
+    ColumnSpec receiver = Schema.spec(table, column);
     Expression key = null;
     if (operator.isRange()) {
       refuseDurations(column.type(), "Slice restrictions");
@@ -113,10 +113,6 @@ public record TypedRelation(
       filters.add(new Restrictions.Filter(column, column.type(), null, operator, field, null));
     }
     return filters;
-  }
-
-  private static ColumnSpec spec(TableMetadata table, ColumnMetadata column) {
-    return new ColumnSpec(table.keyspace(), table.name(), column.name(), column.type());
   }
 
   private static ColumnSpec part(ColumnSpec whole, String part, CqlType type) {
@@ -244,7 +240,8 @@ public record TypedRelation(
       Relation relation,
       ExpressionBuilder expressions) {
     ColumnTuple tuple =
-        new ColumnTuple(columns.stream().map(column -> spec(table, column)).toList(), expressions);
+        new ColumnTuple(
+            columns.stream().map(column -> Schema.spec(table, column)).toList(), expressions);
     CqlType type = columns.size() == 1 ? columns.getFirst().type() : tuple.type();
     return new TypedRelation(
         columns, true, relation.operator(), type, null, tuple.values(relation));

@@ -83,7 +83,7 @@ public record Conditions(
     return columns.stream()
         .map(Condition::column)
         .distinct()
-        .sorted(Comparator.comparing(column -> column.kind() == ColumnMetadata.Kind.STATIC))
+        .sorted(Comparator.comparing(ColumnMetadata::isStatic))
         .toList();
   }
 
@@ -92,15 +92,14 @@ public record Conditions(
     return switch (kind) {
       case NONE -> false;
       case EXISTS, NOT_EXISTS -> !isOfStaticRow;
-      case COLUMNS ->
-          columns.stream().anyMatch(each -> each.column().kind() != ColumnMetadata.Kind.STATIC);
+      case COLUMNS -> columns.stream().anyMatch(each -> !each.column().isStatic());
     };
   }
 
   /** Returns whether a condition is about the static columns. */
   public boolean areOnStaticRow() {
     return kind == Kind.COLUMNS
-        ? columns.stream().anyMatch(each -> each.column().kind() == ColumnMetadata.Kind.STATIC)
+        ? columns.stream().anyMatch(each -> each.column().isStatic())
         : kind != Kind.NONE && isOfStaticRow;
   }
 
@@ -150,7 +149,7 @@ public record Conditions(
     if (column.type() == Scalar.COUNTER) {
       throw RequestException.invalid("Conditions on counters are not supported");
     }
-    ColumnSpec spec = new ColumnSpec(table.keyspace(), table.name(), column.name(), column.type());
+    ColumnSpec spec = Schema.spec(table, column);
     CqlType type = column.type();
     Expression element = null;
     int field = -1;
@@ -248,7 +247,7 @@ public record Conditions(
     }
     if (kind == Kind.NOT_EXISTS) {
       table.columns().stream()
-          .filter(column -> (column.kind() == ColumnMetadata.Kind.STATIC) == isOfStaticRow)
+          .filter(column -> column.isStatic() == isOfStaticRow)
           .forEach(cells::addColumn);
     }
   }
@@ -319,17 +318,8 @@ public record Conditions(
           "Invalid comparison with an empty %s for operator \"%s\""
               .formatted(condition.type().kind().name().toLowerCase(Locale.ROOT), operator));
     }
-    if (value == null) {
-      return false;
-    }
-    int order = ByteComparable.compare(condition.type(), value, expected);
-    return switch (operator) {
-      case LESS -> order < 0;
-      case LESS_OR_EQUAL -> order <= 0;
-      case GREATER -> order > 0;
-      case GREATER_OR_EQUAL -> order >= 0;
-      default -> throw new IllegalStateException("the grammar has no such condition: " + operator);
-    };
+    return value != null
+        && operator.holds(ByteComparable.compare(condition.type(), value, expected));
   }
 
   private static boolean isEqual(
@@ -370,7 +360,7 @@ public record Conditions(
     if (slot.isUnset()) {
       throw RequestException.invalid("Invalid 'unset' value in condition");
     }
-    return slot.isNull() ? null : slot.copy();
+    return slot.copy();
   }
 
   private static List<byte @Nullable []> alternatives(
@@ -387,7 +377,7 @@ public record Conditions(
       for (Expression each : condition.values()) {
         each.evaluate(context, slot);
         if (!slot.isUnset()) {
-          values.add(normal(condition.type(), slot.isNull() ? null : slot.copy()));
+          values.add(normal(condition.type(), slot.copy()));
         }
       }
       return values;
@@ -398,7 +388,7 @@ public record Conditions(
     }
     ElementCursor cursor = ElementCursor.ofCollection(listed, 0, listed.length, 1);
     while (cursor.next()) {
-      values.add(normal(condition.type(), element(cursor)));
+      values.add(normal(condition.type(), cursor.copy()));
     }
     return values;
   }
@@ -434,10 +424,10 @@ public record Conditions(
       byte[] wanted = sortKey(map.key(), key);
       ElementCursor cursor = ElementCursor.ofCollection(column, 0, column.length, 2);
       while (cursor.next()) {
-        byte[] candidate = element(cursor);
+        byte[] candidate = cursor.copy();
         cursor.next();
         if (Arrays.equals(sortKey(map.key(), candidate), wanted)) {
-          return element(cursor);
+          return cursor.copy();
         }
       }
       return null;
@@ -448,7 +438,7 @@ public record Conditions(
             : ElementCursor.ofCollection(column, 0, column.length, 1);
     for (int i = 0; cursor.next(); i++) {
       if (i == index) {
-        return element(cursor);
+        return cursor.copy();
       }
     }
     return null;
@@ -470,16 +460,10 @@ public record Conditions(
     ElementCursor cursor = ElementCursor.ofCollection(column, 0, column.length, perEntry);
     for (int i = 0; cursor.next(); i++) {
       if (i % perEntry == which
-          && Arrays.equals(sortKey(condition.type(), element(cursor)), wantedKey)) {
+          && Arrays.equals(sortKey(condition.type(), cursor.copy()), wantedKey)) {
         return true;
       }
     }
     return false;
-  }
-
-  private static byte @Nullable [] element(ElementCursor cursor) {
-    return cursor.isNull()
-        ? null
-        : Arrays.copyOfRange(cursor.bytes(), cursor.offset(), cursor.offset() + cursor.length());
   }
 }

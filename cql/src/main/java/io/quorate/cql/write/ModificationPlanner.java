@@ -17,7 +17,6 @@ import io.quorate.cql.where.RestrictionAnalyzer.Purpose;
 import io.quorate.cql.where.Restrictions;
 import io.quorate.cql.write.ModificationPlan.Target;
 import io.quorate.metadata.schema.ColumnMetadata;
-import io.quorate.metadata.schema.ColumnMetadata.Kind;
 import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.protocol.ColumnSpec;
 import io.quorate.protocol.types.CqlType;
@@ -80,19 +79,13 @@ public final class ModificationPlanner {
     };
   }
 
-  private ColumnSpec spec(ColumnMetadata column) {
-    return new ColumnSpec(table.keyspace(), table.name(), column.name(), column.type());
-  }
-
   private @Nullable Expression attribute(@Nullable Term term, String name, CqlType type) {
-    return term == null
-        ? null
-        : expressions.build(term, new ColumnSpec(table.keyspace(), table.name(), name, type));
+    return term == null ? null : expressions.build(term, Schema.spec(table, name, type));
   }
 
   private void add(ColumnOperation operation) {
     ColumnMetadata column = operation.column();
-    List<ColumnOperation> ofRow = column.kind() == Kind.STATIC ? staticOperations : rowOperations;
+    List<ColumnOperation> ofRow = column.isStatic() ? staticOperations : rowOperations;
     for (ColumnOperation other : ofRow) {
       if (other.column().equals(column) && !(other.isPartial() && operation.isPartial())) {
         throw new SyntaxException("Multiple incompatible setting of column " + column.name());
@@ -176,7 +169,7 @@ public final class ModificationPlanner {
 
   private ModificationPlan insertJson(ParsedStatement.InsertJson insert) {
     refuseCounters();
-    ColumnSpec text = new ColumnSpec(table.keyspace(), table.name(), "[json]", Scalar.TEXT);
+    ColumnSpec text = Schema.spec(table, "[json]", Scalar.TEXT);
     JsonRow row = new JsonRow(table, expressions.build(insert.json(), text), insert.keepsOmitted());
     Map<Integer, AllowedValues> partitionKey = new TreeMap<>();
     for (ColumnMetadata column : table.partitionKey()) {
@@ -223,7 +216,9 @@ public final class ModificationPlanner {
       if (column.isPrimaryKey()) {
         keys.add(new Relation(new Relation.Column(name), Relation.Operator.EQUAL, value));
       } else {
-        add(ColumnOperation.Assign.of(table, column, values.build(value, spec(column))));
+        add(
+            ColumnOperation.Assign.of(
+                table, column, values.build(value, Schema.spec(table, column))));
       }
     }
     boolean onlyStatic =
@@ -261,7 +256,7 @@ public final class ModificationPlanner {
 
   private boolean hasRowConditions(ParsedStatement.Modification statement) {
     return statement.conditions().columns().stream()
-        .anyMatch(each -> Schema.column(table, each.column()).kind() != Kind.STATIC);
+        .anyMatch(each -> !Schema.column(table, each.column()).isStatic());
   }
 
   // ---- DELETE

@@ -14,7 +14,6 @@ import io.quorate.cql.request.RequestException;
 import io.quorate.cql.request.Schema;
 import io.quorate.metadata.schema.ColumnMetadata;
 import io.quorate.metadata.schema.TableMetadata;
-import io.quorate.protocol.ColumnSpec;
 import io.quorate.protocol.types.CqlType;
 import io.quorate.protocol.types.CqlType.ListType;
 import io.quorate.protocol.types.CqlType.MapType;
@@ -115,7 +114,7 @@ final class OperationBuilder {
   }
 
   private Expression build(Term term, String name, CqlType type) {
-    return expressions.build(term, new ColumnSpec(table.keyspace(), table.name(), name, type));
+    return expressions.build(term, Schema.spec(table, name, type));
   }
 
   /** Converts a value of the column's own type. */

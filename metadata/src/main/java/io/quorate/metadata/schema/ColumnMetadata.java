@@ -50,6 +50,10 @@ public record ColumnMetadata(
     return kind == Kind.PARTITION_KEY || kind == Kind.CLUSTERING;
   }
 
+  public boolean isStatic() {
+    return kind == Kind.STATIC;
+  }
+
   /**
    * Returns whether the value is stored as several cells: those of a non-frozen collection or user
    * type, or the parts of a counter.
