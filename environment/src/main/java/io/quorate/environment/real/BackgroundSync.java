@@ -1,5 +1,6 @@
 package io.quorate.environment.real;
 
+import io.quorate.environment.Background;
 import java.io.IOException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
@@ -14,19 +15,13 @@ import org.jspecify.annotations.Nullable;
  * {@link #await} has reported it. Used by the thread that writes the file.
  */
 final class BackgroundSync {
-
-  /** The operation that syncs the file. */
-  interface Sync {
-    void run() throws IOException;
-  }
-
   private static final Executor THREADS =
       Executors.newCachedThreadPool(Thread.ofPlatform().name("sync-behind").daemon().factory());
 
   private @Nullable FutureTask<@Nullable Void> begun;
 
   /** Starts a sync, unless one is running or has failed. */
-  void begin(Sync sync) {
+  void begin(Background.Part sync) {
     FutureTask<@Nullable Void> before = begun;
     if (before != null && before.state() != Future.State.SUCCESS) {
       return;

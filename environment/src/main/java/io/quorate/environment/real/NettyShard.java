@@ -1,5 +1,6 @@
 package io.quorate.environment.real;
 
+import io.netty.channel.Channel;
 import io.netty.channel.EventLoop;
 import io.netty.util.concurrent.FastThreadLocal;
 import io.netty.util.concurrent.ScheduledFuture;
@@ -57,6 +58,16 @@ final class NettyShard implements Shard {
 
   EventLoop loop() {
     return loop;
+  }
+
+  /** The shard whose event loop serves a connection. */
+  static NettyShard of(Channel connection, List<NettyShard> shards) {
+    for (NettyShard shard : shards) {
+      if (shard.loop.equals(connection.eventLoop())) {
+        return shard;
+      }
+    }
+    throw new IllegalStateException("a connection belongs to no shard");
   }
 
   @Override

@@ -338,15 +338,6 @@ final class TcpMessaging implements Messaging {
     }
   }
 
-  private Set<Inbound> inboundOf(Channel connection) {
-    for (NettyShard shard : shards) {
-      if (shard.loop().equals(connection.eventLoop())) {
-        return inboundByShard.get(shard.index());
-      }
-    }
-    throw new IllegalStateException("a connection belongs to no shard");
-  }
-
   /** Receives messages on a connection that a peer has opened. */
   private final class Inbound extends ChannelInboundHandlerAdapter {
     private final Channel channel;
@@ -364,7 +355,7 @@ final class TcpMessaging implements Messaging {
 
     Inbound(Channel channel, Identity identity, Receiver receiver) {
       this.channel = channel;
-      this.siblings = inboundOf(channel);
+      this.siblings = inboundByShard.get(NettyShard.of(channel, shards).index());
       this.decoder =
           new MessageFrames.Decoder(identity.cluster(), unfinished.open(), this::received);
       this.mode = identity.tls();

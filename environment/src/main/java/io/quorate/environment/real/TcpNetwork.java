@@ -115,7 +115,9 @@ final class TcpNetwork implements Network {
                     TlsHandshake handshake = offersTls ? offerTls(channel) : null;
                     channel
                         .pipeline()
-                        .addLast(new ProtocolAdapter(shardOf(channel), handshake, protocol));
+                        .addLast(
+                            new ProtocolAdapter(
+                                NettyShard.of(channel, shards), handshake, protocol));
                   }
                 });
     Channel channel = bind(bootstrap, endpoint);
@@ -165,15 +167,6 @@ final class TcpNetwork implements Network {
           "cannot listen on " + endpoint + ": " + (cause == null ? "" : cause.getMessage()), cause);
     }
     return bound.channel();
-  }
-
-  private NettyShard shardOf(Channel channel) {
-    for (NettyShard shard : shards) {
-      if (shard.loop().equals(channel.eventLoop())) {
-        return shard;
-      }
-    }
-    throw new IllegalStateException("a connection belongs to no shard");
   }
 
   /** Translates between Netty's channel and a {@link Handler} with its {@link Connection}. */

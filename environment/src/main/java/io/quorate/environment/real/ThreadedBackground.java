@@ -15,10 +15,8 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -33,7 +31,6 @@ final class ThreadedBackground implements Background {
 
   ThreadedBackground(Consumer<Throwable> onFailure) {
     this.onFailure = onFailure;
-    AtomicInteger number = new AtomicInteger();
     this.poolThreads =
         new ThreadPoolExecutor(
             POOL_THREADS,
@@ -41,12 +38,12 @@ final class ThreadedBackground implements Background {
             0,
             TimeUnit.SECONDS,
             new LinkedBlockingQueue<>(),
-            daemon(() -> "disk-" + number.getAndIncrement()));
+            Thread.ofPlatform().daemon().name("disk-", 0).factory());
   }
 
   @Override
   public Executor serial(String name) {
-    SerialThread thread = new SerialThread(daemon(() -> name));
+    SerialThread thread = new SerialThread(Thread.ofPlatform().daemon().name(name).factory());
     serialThreads.add(thread);
     return task -> thread.execute(() -> run(task));
   }
@@ -122,42 +119,27 @@ final class ThreadedBackground implements Background {
             return null;
           }));
     }
-    ThreadFactory threads = daemon(() -> "parallel");
-    begun.stream().skip(1).forEach(part -> threads.newThread(part).start());
+
+    begun.stream().skip(1).forEach(Thread.ofPlatform().daemon().name("parallel")::start);
     begun.stream().limit(1).forEach(FutureTask::run);
-    IOException failure = null;
-    for (FutureTask<@Nullable Void> part : begun) {
-      failure = with(failure, failureOf(part));
-    }
-    if (failure != null) {
-      throw failure;
-    }
+    Background.super.inParallel(begun.stream().<Part>map(part -> () -> await(part)).toList());
   }
 
-  /** Waits for a part and returns its failure. Exceptions other than IOException are bugs. */
-  private static @Nullable IOException failureOf(FutureTask<@Nullable Void> part) {
+  /** Waits for a part and throws its failure. Exceptions other than IOException are bugs. */
+  private static void await(FutureTask<@Nullable Void> part) throws IOException {
     try {
       part.get();
-      return null;
     } catch (ExecutionException e) {
-      return switch (e.getCause()) {
-        case IOException failed -> failed;
+      switch (e.getCause()) {
+        case IOException failed -> throw failed;
         case RuntimeException bug -> throw bug;
         case Error bug -> throw bug;
         case null, default -> throw new IllegalStateException(e);
-      };
+      }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      return new IOException("interrupted while waiting for parallel work", e);
+      throw new IOException("interrupted while waiting for parallel work", e);
     }
-  }
-
-  private static @Nullable IOException with(
-      @Nullable IOException before, @Nullable IOException next) {
-    if (before != null && next != null) {
-      before.addSuppressed(next);
-    }
-    return before == null ? next : before;
   }
 
   private void run(Runnable task) {
@@ -172,13 +154,5 @@ final class ThreadedBackground implements Background {
     // No interrupt, because it would close files that other threads use.
     serialThreads.forEach(SerialThread::stop);
     poolThreads.shutdown();
-  }
-
-  private static ThreadFactory daemon(java.util.function.Supplier<String> name) {
-    return task -> {
-      Thread thread = new Thread(task, name.get());
-      thread.setDaemon(true);
-      return thread;
-    };
   }
 }
