@@ -159,7 +159,7 @@ class HintedHandoffTest {
 
   @Test
   void hintsThatAlwaysFailAreKeptAndDoNotHoldUpTheOthers() {
-    Node node = new Node(1, HintConfig.DEFAULT.withRoom(1 << 20, 1 << 20, 4_096));
+    Node node = new Node(1, HintConfigs.withRoom(1 << 20, 1 << 20, 4_096));
     node.refused.addAll(List.of(word(3), word(500)));
     writeAll(node, A, 1_000);
 
@@ -183,7 +183,7 @@ class HintedHandoffTest {
 
   @Test
   void hintsAreDeliveredWhenTheTargetIsBack() {
-    Node node = new Node(1, HintConfig.DEFAULT.withRoom(1 << 20, 1 << 20, 4_096));
+    Node node = new Node(1, HintConfigs.withRoom(1 << 20, 1 << 20, 4_096));
     node.dispatcher.targetDown(A);
     writeAll(node, A, 1_000);
     assertThat(outcomes).hasSize(1_000).containsOnly(HintOutcome.STORED);
@@ -218,7 +218,7 @@ class HintedHandoffTest {
 
   @Test
   void anInterruptedDeliveryIsResumed() {
-    Node node = new Node(3, HintConfig.DEFAULT.withDelivery(4, 1 << 30, 1_000));
+    Node node = new Node(3, HintConfigs.withDelivery(4, 1 << 30, 1_000));
     writeAll(node, A, 500);
     node.reachable.add(A);
     node.answersLeft = 200;
@@ -265,7 +265,7 @@ class HintedHandoffTest {
 
   @Test
   void hintsAboveTheQuotaAreRefusedUntilOthersAreDelivered() {
-    Node node = new Node(6, HintConfig.DEFAULT.withRoom(4_000, 6_000, 1_000));
+    Node node = new Node(6, HintConfigs.withRoom(4_000, 6_000, 1_000));
     writeAll(node, A, 200);
     writeAll(node, B, 200);
     assertThat(outcomes)
@@ -297,7 +297,7 @@ class HintedHandoffTest {
 
   @Test
   void hintsAfterTheWindowAreRefusedAlsoAfterARestart() {
-    Node node = new Node(7, HintConfig.DEFAULT.withTimes(60 * SECOND, 3_600));
+    Node node = new Node(7, HintConfigs.withTimes(60 * SECOND, 3_600));
     node.dispatcher.targetDown(A);
     writeAll(node, A, 3);
     node.world.runFor(30 * SECOND);
@@ -317,7 +317,7 @@ class HintedHandoffTest {
 
   @Test
   void expiredHintsAreDroppedAndCounted() {
-    Node node = new Node(8, HintConfig.DEFAULT.withTimes(3_600 * SECOND, 60));
+    Node node = new Node(8, HintConfigs.withTimes(3_600 * SECOND, 60));
     writeAll(node, A, 10);
     node.world.runFor(120 * SECOND);
     node.reachable.add(A);
@@ -331,7 +331,7 @@ class HintedHandoffTest {
 
   @Test
   void deliveryRespectsTheRateLimit() {
-    Node node = new Node(9, HintConfig.DEFAULT.withDelivery(32, 1_400, 1_000));
+    Node node = new Node(9, HintConfigs.withDelivery(32, 1_400, 1_000));
     writeAll(node, A, 1_000);
     node.reachable.add(A);
     node.dispatcher.targetAlive(A);
@@ -408,7 +408,7 @@ class HintedHandoffTest {
   @Tag("seeded")
   void aPowerLossLosesNoSyncedHint() {
     for (long seed : Seeds.of(50)) {
-      Node node = new Node(seed, HintConfig.DEFAULT.withRoom(1 << 20, 1 << 20, 500));
+      Node node = new Node(seed, HintConfigs.withRoom(1 << 20, 1 << 20, 500));
       Set<String> durable = new LinkedHashSet<>();
       Set<String> written = new LinkedHashSet<>();
       int count = 0;
