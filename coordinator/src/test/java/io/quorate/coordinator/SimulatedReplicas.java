@@ -574,7 +574,7 @@ public final class SimulatedReplicas {
         replication,
         node -> "dc" + node,
         evenTokens(nodes),
-        EngineOptions.DEFAULT.withSegmentBytes(1 << 20));
+        withSmallSegments(EngineOptions.DEFAULT));
   }
 
   /**
@@ -743,5 +743,19 @@ public final class SimulatedReplicas {
     public boolean mayHaveOutdatedRegisters(UUID tableId, long token) {
       return false;
     }
+  }
+
+  private static EngineOptions withSmallSegments(EngineOptions base) {
+    return new EngineOptions(
+        base.syncMode(),
+        base.syncPeriodMillis(),
+        1 << 20,
+        base.commitLogBytes(),
+        base.memtableBytes(),
+        base.memtableMaxAgeMillis(),
+        base.blockCacheBytes(),
+        base.reservedDiskBytes(),
+        base.readEffort(),
+        base.rowSizes());
   }
 }

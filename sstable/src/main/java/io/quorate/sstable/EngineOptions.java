@@ -57,34 +57,6 @@ public record EngineOptions(
     }
   }
 
-  public EngineOptions withSyncMode(SyncMode mode) {
-    return new EngineOptions(
-        mode,
-        syncPeriodMillis,
-        segmentBytes,
-        commitLogBytes,
-        memtableBytes,
-        memtableMaxAgeMillis,
-        blockCacheBytes,
-        reservedDiskBytes,
-        readEffort,
-        rowSizes);
-  }
-
-  public EngineOptions withSegmentBytes(int bytes) {
-    return new EngineOptions(
-        syncMode,
-        syncPeriodMillis,
-        bytes,
-        commitLogBytes,
-        memtableBytes,
-        memtableMaxAgeMillis,
-        blockCacheBytes,
-        reservedDiskBytes,
-        readEffort,
-        rowSizes);
-  }
-
   CommitLogOptions commitLog() {
     return new CommitLogOptions(
         syncPeriodMillis, segmentBytes, memtableMaxAgeMillis, commitLogBytes, reservedDiskBytes);

@@ -254,4 +254,19 @@ public final class EngineFixture {
   public int ownerOf(String key) {
     return Shards.ownerIndex(token(key), environment.shards().count());
   }
+
+  /** The same options with the sync mode periodic. */
+  public static EngineOptions periodic(EngineOptions base) {
+    return new EngineOptions(
+        SyncMode.PERIODIC,
+        base.syncPeriodMillis(),
+        base.segmentBytes(),
+        base.commitLogBytes(),
+        base.memtableBytes(),
+        base.memtableMaxAgeMillis(),
+        base.blockCacheBytes(),
+        base.reservedDiskBytes(),
+        base.readEffort(),
+        base.rowSizes());
+  }
 }

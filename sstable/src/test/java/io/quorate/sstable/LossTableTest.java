@@ -132,7 +132,7 @@ class LossTableTest {
   /** The log drops writes when its disk is full, and nobody waits for them. */
   @Test
   void periodicModeLosesNothingOnceAFullDiskHasRoomAgain() throws IOException {
-    EngineFixture fixture = new EngineFixture(OPTIONS.withSyncMode(SyncMode.PERIODIC), 2);
+    EngineFixture fixture = new EngineFixture(EngineFixture.periodic(OPTIONS), 2);
     fixture.createTable(TABLE, TableSettings.DEFAULT);
     List<String> acknowledged = new ArrayList<>();
     fixture.host.disk().capacity(1);

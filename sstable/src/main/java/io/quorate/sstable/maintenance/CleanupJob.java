@@ -20,7 +20,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class CleanupJob extends CompactionJob {
   private final TableFiles files;
-  private final int generation;
   private final List<TokenRange> owned;
 
   /** The inputs whose slices are not complete. */
@@ -30,7 +29,6 @@ final class CleanupJob extends CompactionJob {
   private final List<SSTable> written = new ArrayList<>();
 
   private @Nullable Output output;
-  private long writtenBytes;
 
   /** The slice that is being written. */
   private record Output(long number, NewFile file, SSTableSlice slice) {}
@@ -46,7 +44,6 @@ final class CleanupJob extends CompactionJob {
       StorageTask task) {
     super(table, inputs, task);
     this.files = files;
-    this.generation = table.generation();
     this.owned = owned;
     this.left = new ArrayDeque<>(inputs);
   }
@@ -96,10 +93,5 @@ final class CleanupJob extends CompactionJob {
   @Override
   long spaceBytes() {
     return inputs.stream().mapToLong(input -> input.bytesIn(owned)).sum();
-  }
-
-  @Override
-  long writtenBytes() {
-    return writtenBytes;
   }
 }

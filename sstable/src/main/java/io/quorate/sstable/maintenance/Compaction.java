@@ -661,7 +661,7 @@ public final class Compaction {
       if (over && !job.isCancelled()) {
         job.complete();
         completed.incrementAndGet();
-        writtenBytes.addAndGet(job.writtenBytes());
+        writtenBytes.addAndGet(job.writtenBytes);
         history.add(job, work.task, clock.wallMicros(), clock.nanos() - work.sinceNanos);
       }
     } catch (IOException e) {
@@ -766,7 +766,7 @@ public final class Compaction {
               "%d (%d bytes, level %d)", input.number(), input.fileBytes(), input.level()));
     }
     IOException failure = work.job.failure();
-    String result = "wrote " + work.job.writtenBytes() + " bytes";
+    String result = "wrote " + work.job.writtenBytes + " bytes";
     if (failure != null) {
       result = "failed: " + failure.getMessage();
     } else if (cancelled) {

@@ -1,6 +1,5 @@
 package io.quorate.sstable.maintenance;
 
-import io.quorate.sstable.file.SSTable;
 import io.quorate.sstable.table.StorageTask;
 import java.util.ArrayList;
 import java.util.List;
@@ -43,8 +42,8 @@ public final class CompactionHistory {
             endedMicros,
             tookNanos,
             job.inputs.size(),
-            job.inputs.stream().mapToLong(SSTable::fileBytes).sum(),
-            job.writtenBytes());
+            job.inputBytes(),
+            job.writtenBytes);
     entries.updateAndGet(before -> with(entry, before));
   }
 

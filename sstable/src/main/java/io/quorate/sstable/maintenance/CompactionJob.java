@@ -29,6 +29,13 @@ abstract class CompactionJob {
 
   final Table table;
   final List<SSTable> inputs;
+
+  /** The generation of the table when the job was made. */
+  final int generation;
+
+  /** Size of the SSTables that have replaced the inputs. Set by {@link #complete}. */
+  long writtenBytes;
+
   private final StorageTask task;
   private final BooleanSupplier pause = this::isStepDone;
   private long unpaidBytes;
@@ -42,6 +49,7 @@ abstract class CompactionJob {
   CompactionJob(Table table, List<SSTable> inputs, StorageTask task) {
     this.table = table;
     this.inputs = inputs;
+    this.generation = table.generation();
     this.task = task;
   }
 
@@ -124,10 +132,13 @@ abstract class CompactionJob {
   abstract void abandon() throws IOException;
 
   /** Upper estimate of the disk space for new SSTables; 0 when there are none. */
-  abstract long spaceBytes();
+  long spaceBytes() {
+    return inputBytes();
+  }
 
-  /** Size of the SSTables that have replaced the inputs. */
-  abstract long writtenBytes();
+  final long inputBytes() {
+    return inputs.stream().mapToLong(SSTable::fileBytes).sum();
+  }
 
   /** Runs a step, which offers its core to other threads unless {@code threads} is null. */
   final boolean step(int mostEntries, @Nullable Background threads) throws IOException {

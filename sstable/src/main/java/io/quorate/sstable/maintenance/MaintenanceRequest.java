@@ -2,7 +2,6 @@ package io.quorate.sstable.maintenance;
 
 import io.quorate.environment.Answer;
 import io.quorate.environment.Done;
-import io.quorate.sstable.file.SSTable;
 import io.quorate.sstable.table.StorageTask;
 import io.quorate.sstable.table.Table;
 import java.io.IOException;
@@ -44,8 +43,7 @@ final class MaintenanceRequest {
     List<CompactionJob> begun = task.isCancelled() ? List.of() : jobs.get();
     cancelled = task.isCancelled();
     open = begun.size();
-    task.begin(
-        begun.stream().flatMap(job -> job.inputs.stream()).mapToLong(SSTable::fileBytes).sum());
+    task.begin(begun.stream().mapToLong(CompactionJob::inputBytes).sum());
     return begun;
   }
 

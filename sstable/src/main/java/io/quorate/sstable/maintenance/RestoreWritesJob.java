@@ -22,16 +22,13 @@ import org.jspecify.annotations.Nullable;
  */
 final class RestoreWritesJob extends CompactionJob {
   private final TableFiles files;
-  private final int generation;
   private final long number;
   private final SSTableSeries out;
   private @Nullable PartitionCopy copy;
-  private long writtenBytes;
 
   RestoreWritesJob(TableFiles files, Table table, long number, StorageTask task) {
     super(table, List.of(), task);
     this.files = files;
-    this.generation = table.generation();
     this.number = number;
     this.out = files.newTables(table);
     out.omitIndexes(); // they are built afterwards
@@ -84,16 +81,6 @@ final class RestoreWritesJob extends CompactionJob {
   @Override
   void abandon() throws IOException {
     out.abandon();
-  }
-
-  @Override
-  long spaceBytes() {
-    return 0;
-  }
-
-  @Override
-  long writtenBytes() {
-    return writtenBytes;
   }
 
   @Override

@@ -31,7 +31,6 @@ import org.jspecify.annotations.Nullable;
 final class RewriteJob extends CompactionJob {
   private final Compaction compaction;
   private final TableFiles files;
-  private final int generation;
 
   /** The parts that have not been written completely. */
   private final ArrayDeque<Part> parts;
@@ -47,7 +46,6 @@ final class RewriteJob extends CompactionJob {
   private PurgeRule.Horizon received = PurgeRule.Horizon.of(Purge.NONE);
   private LongFunction<Purge> purge = token -> Purge.NONE;
   private @Nullable PartitionCopy copy;
-  private long writtenBytes;
 
   /**
    * The data that is left out although it was not purged, by the token of its partition.
@@ -108,7 +106,6 @@ final class RewriteJob extends CompactionJob {
     super(table, parts.stream().flatMap(part -> part.inputs.stream()).toList(), task);
     this.compaction = compaction;
     this.files = compaction.files();
-    this.generation = table.generation();
     this.parts = new ArrayDeque<>(parts);
     this.purging = purging;
     this.leftOut = leftOut;
@@ -217,16 +214,6 @@ final class RewriteJob extends CompactionJob {
     if (!parts.isEmpty()) {
       parts.element().out.abandon();
     }
-  }
-
-  @Override
-  long spaceBytes() {
-    return inputs.stream().mapToLong(SSTable::fileBytes).sum();
-  }
-
-  @Override
-  long writtenBytes() {
-    return writtenBytes;
   }
 
   @Override

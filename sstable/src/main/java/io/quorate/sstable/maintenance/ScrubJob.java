@@ -30,7 +30,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class ScrubJob extends CompactionJob {
   private final TableFiles files;
-  private final int generation;
   private final long number;
   private final Path path;
   private final List<TokenRange> tokens;
@@ -44,7 +43,6 @@ final class ScrubJob extends CompactionJob {
 
   private @Nullable PartitionCopy copy;
   private @Nullable String finding;
-  private long writtenBytes;
 
   private ScrubJob(
       TableFiles files,
@@ -57,7 +55,6 @@ final class ScrubJob extends CompactionJob {
       StorageTask task) {
     super(table, inputs, task);
     this.files = files;
-    this.generation = table.generation();
     this.number = number;
     this.path = path;
     this.tokens = tokens;
@@ -210,16 +207,6 @@ final class ScrubJob extends CompactionJob {
   @Override
   @Nullable String finding() {
     return finding;
-  }
-
-  @Override
-  long spaceBytes() {
-    return inputs.stream().mapToLong(SSTable::fileBytes).sum();
-  }
-
-  @Override
-  long writtenBytes() {
-    return writtenBytes;
   }
 
   @Override

@@ -52,9 +52,4 @@ final class VerifyJob extends CompactionJob {
   long spaceBytes() {
     return 0;
   }
-
-  @Override
-  long writtenBytes() {
-    return 0;
-  }
 }

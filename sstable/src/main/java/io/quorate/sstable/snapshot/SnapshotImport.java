@@ -505,7 +505,7 @@ public final class SnapshotImport {
       replayedBytes -= full.memoryBytes();
       full.freeze();
       oldestMicros = Math.min(oldestMicros, full.minTimestampMicros());
-      requireSpace(table, full.memoryBytes());
+      tableFiles.requireSpace(table, full.memoryBytes());
       List<SSTable> made = Objects.requireNonNull(staged.get(table.id())).sstables();
       if (made.addAll(
           convert(List.of(full.scanCursor()), table, target.columns(), target.owned(), task))) {
@@ -519,7 +519,7 @@ public final class SnapshotImport {
     /** Replaces the files in a list by one. It is never empty, because nothing is purged. */
     private void merge(List<SSTable> last, StorageTask task) throws IOException {
       List<SSTable> sources = List.copyOf(last);
-      requireSpace(table, sources.stream().mapToLong(SSTable::fileBytes).sum());
+      tableFiles.requireSpace(table, sources.stream().mapToLong(SSTable::fileBytes).sum());
       List<EntryCursor> cursors = new ArrayList<>();
       for (SSTable source : sources) {
         cursors.add(source.scanCursor(bytes -> {}));
@@ -531,17 +531,9 @@ public final class SnapshotImport {
     }
   }
 
-  private void requireSpace(Table table, long bytes) throws IOException {
-    long free = tableFiles.usableBytes(table.directory());
-    if (free < bytes) {
-      throw new IOException(
-          table.directory() + ": No space left on device: " + bytes + " bytes, " + free + " free");
-    }
-  }
-
   private void stage(Piece piece, CheckedCopy copy, StorageTask task) throws IOException {
     Table table = piece.table();
-    requireSpace(table, piece.file().bytes());
+    tableFiles.requireSpace(table, piece.file().bytes());
     List<SSTable> made = Objects.requireNonNull(staged.get(table.id())).sstables();
     if (piece.isWhole()) {
       made.add(

@@ -239,19 +239,21 @@ public final class Snapshots {
   private <T> void run(StorageTask task, Answer<T, IOException> answer, Work<T> work) {
     boolean isTransfer =
         task.kind() == StorageTask.Kind.EXPORT || task.kind() == StorageTask.Kind.IMPORT;
-    Executor executor = isTransfer ? transfers : thread;
-    executor.execute(() -> {
-      T value;
-      try {
-        value = work.run();
-      } catch (IOException e) {
-        task.fail(e);
-        answer.failed(e);
-        return;
-      }
-      task.succeed(value);
-      answer.succeeded(value);
-    });
+    answer(isTransfer ? transfers : thread, ending(task, answer), work);
+  }
+
+  /** Ends the task, and then answers. */
+  private static <T> Answer<T, IOException> ending(
+      StorageTask task, Answer<T, IOException> answer) {
+    return Answer.of(
+        value -> {
+          task.succeed(value);
+          answer.succeeded(value);
+        },
+        failure -> {
+          task.fail(failure);
+          answer.failed(failure);
+        });
   }
 
   // ---- creation ----
@@ -272,10 +274,7 @@ public final class Snapshots {
             flushed ->
                 tableFiles.execute(
                     () -> create(request, beganMillis, tableFiles.tables(), task, answer)),
-            failure -> {
-              task.fail(failure);
-              answer.failed(failure);
-            }));
+            ending(task, answer)::failed));
     return task;
   }
 

@@ -260,6 +260,15 @@ public final class TableFiles {
     return Math.max(0, files.usableBytes(path) - reservedDiskBytes);
   }
 
+  /** Fails unless new files of the table may take so many bytes. */
+  public void requireSpace(Table table, long bytes) throws IOException {
+    long free = usableBytes(table.directory());
+    if (free < bytes) {
+      throw new IOException(
+          table.directory() + ": No space left on device: " + bytes + " bytes, " + free + " free");
+    }
+  }
+
   // ---- quarantine and deletion ----
 
   /** The damaged files. */

@@ -96,7 +96,8 @@ public final class IncomingFiles {
       if (complete.size() == maxFiles) {
         throw new IOException("the part has more than " + maxFiles + " files");
       }
-      requireSpace(Math.max(partBytes, chunk.sizeBytes()));
+      // Fails early, so that a part that does not fit does not fill the disk again and again.
+      files.requireSpace(table, Math.max(partBytes, chunk.sizeBytes()));
       number = files.numbers().next();
       file = files.newFile(table, number);
     }
@@ -109,15 +110,6 @@ public final class IncomingFiles {
       if (!tokens.contains(fetched.tokens().first()) || !tokens.contains(fetched.tokens().last())) {
         throw new IOException("a fetched file has other tokens than the wanted ones");
       }
-    }
-  }
-
-  /** Fails early, so that a part that does not fit does not fill the disk again and again. */
-  private void requireSpace(long bytes) throws IOException {
-    long free = files.usableBytes(table.directory());
-    if (free < bytes) {
-      throw new IOException(
-          table.directory() + ": No space left on device: " + bytes + " bytes, " + free + " free");
     }
   }
 

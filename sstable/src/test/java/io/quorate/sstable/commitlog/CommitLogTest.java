@@ -499,7 +499,7 @@ class CommitLogTest {
   @Test
   void withPeriodicSyncsAtMostTheLastPeriodIsLost() throws IOException {
     for (int run = 0; run < 10; run++) {
-      EngineFixture fixture = new EngineFixture(SMALL.withSyncMode(SyncMode.PERIODIC), 1);
+      EngineFixture fixture = new EngineFixture(EngineFixture.periodic(SMALL), 1);
       fixture.createTable(TABLE, TableSettings.DEFAULT);
       for (int i = 0; i < 10; i++) {
         fixture.put("old" + i, "kept");

@@ -237,7 +237,7 @@ class KeptLogTest {
   @Test
   void replayedWritesSurviveAPowerLoss() throws IOException {
     for (int run = 0; run < 10; run++) {
-      EngineFixture periodic = new EngineFixture(SMALL.withSyncMode(SyncMode.PERIODIC), 2);
+      EngineFixture periodic = new EngineFixture(EngineFixture.periodic(SMALL), 2);
       periodic.createTable(TABLE, TableSettings.DEFAULT);
       for (int i = 0; i < 10 + run; i++) {
         periodic.put("key" + i, "value");
@@ -311,7 +311,7 @@ class KeptLogTest {
   @Test
   void aTornRecordIsNotReportedAsDamageLater() throws IOException {
     for (int run = 0; run < 60; run++) {
-      EngineFixture torn = new EngineFixture(SMALL.withSyncMode(SyncMode.PERIODIC), 1);
+      EngineFixture torn = new EngineFixture(EngineFixture.periodic(SMALL), 1);
       torn.createTable(TABLE, TableSettings.DEFAULT);
       for (int i = 0; i <= run % 7; i++) {
         torn.put("key" + i, "x".repeat(7_000));
