@@ -18,6 +18,7 @@ import io.quorate.sstable.row.RangePosition;
 import io.quorate.sstable.row.RangeSums;
 import io.quorate.sstable.row.ReadLimits;
 import io.quorate.sstable.row.TokenRange;
+import java.util.Arrays;
 import java.util.UUID;
 
 /**
@@ -104,7 +105,12 @@ final class RangeChecksum implements Answer<RangeRows, ReplicaRefusal> {
   private RangePosition from;
   private long bytes;
 
-  private RangeChecksum(
+  /**
+   * @param shard the current one, which also gets the answer
+   * @param ofNode the budget of the node for all fetches and repairs
+   * @param deadlineNanos after this time nobody waits for the answer
+   */
+  RangeChecksum(
       Clock clock,
       Shard shard,
       LocalReplica local,
@@ -124,21 +130,8 @@ final class RangeChecksum implements Answer<RangeRows, ReplicaRefusal> {
     this.from = RangePosition.startOf(request.range.first());
   }
 
-  /**
-   * Begins on the current shard, which also gets the answer.
-   *
-   * @param ofNode the budget of the node for all fetches and repairs
-   * @param deadlineNanos after this time nobody waits for the answer
-   */
-  static void start(
-      Clock clock,
-      Shard shard,
-      LocalReplica local,
-      Throttle ofNode,
-      Request request,
-      long deadlineNanos,
-      Answer<Result, ReplicaRefusal> answer) {
-    new RangeChecksum(clock, shard, local, ofNode, request, deadlineNanos, answer).readPage();
+  void start() {
+    readPage();
   }
 
   private void readPage() {
@@ -185,9 +178,7 @@ final class RangeChecksum implements Answer<RangeRows, ReplicaRefusal> {
 
   private Result result() {
     Digest[] parts = new Digest[RangeSums.PARTS];
-    for (int i = 0; i < parts.length; i++) {
-      parts[i] = sums.sum(i);
-    }
+    Arrays.setAll(parts, sums::sum);
     return new Result(bytes, parts);
   }
 

@@ -80,14 +80,15 @@ public final class RepairService {
   }
 
   private void sum(Request request, long deadlineNanos, Answer<Result, ReplicaRefusal> answer) {
-    RangeChecksum.start(
-        environment.clock(),
-        environment.shards().currentOrFirst(),
-        replicas.local(),
-        throttle,
-        request,
-        deadlineNanos,
-        answer);
+    new RangeChecksum(
+            environment.clock(),
+            environment.shards().currentOrFirst(),
+            replicas.local(),
+            throttle,
+            request,
+            deadlineNanos,
+            answer)
+        .start();
   }
 
   /**

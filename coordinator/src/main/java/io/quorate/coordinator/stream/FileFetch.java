@@ -222,7 +222,8 @@ public final class FileFetch {
     long pauseNanos =
         Math.max(node.pauseNanos(bytes), Math.min(arrived.pauseNanos(), TIMEOUT_NANOS));
     // The last chunk is paid for, too. Otherwise many small parts would have no limit.
-    Runnable written = chunk.endsPart() ? () -> after(pauseNanos, () -> end(part)) : this::written;
+    Runnable written =
+        chunk.endsPart() ? () -> node.after(pauseNanos, () -> end(part)) : this::written;
     ByteBuf message = arrived.message();
     Answer<Done, IOException> answer =
         Answer.of(
@@ -244,14 +245,6 @@ public final class FileFetch {
     if (pauseNanos > 0) {
       pausing++;
       node.shard().schedule(pauseNanos, this::paused);
-    }
-  }
-
-  private void after(long pauseNanos, Runnable then) {
-    if (pauseNanos > 0) {
-      node.shard().schedule(pauseNanos, then);
-    } else {
-      then.run();
     }
   }
 

@@ -118,13 +118,17 @@ public final class RangeFetch {
     long pauseNanos(long bytes) {
       return Math.max(throttle.pauseNanos(bytes), pace.pauseNanos(bytes));
     }
+
+    /** Runs a task after a pause, or at once if there is none. */
+    void after(long pauseNanos, Runnable then) {
+      if (pauseNanos > 0) {
+        shard.schedule(pauseNanos, then);
+      } else {
+        then.run();
+      }
+    }
   }
 
-  private final Clock clock;
-  private final Shard shard;
-  private final Internode internode;
-  private final LocalReplica local;
-  private final Acceptor acceptor;
   private final NodeInfo source;
   private final UUID table;
   private final boolean ofRegisters;
@@ -157,11 +161,6 @@ public final class RangeFetch {
       boolean onlyMissing,
       long lastToken,
       Listener listener) {
-    this.clock = node.clock;
-    this.shard = node.shard;
-    this.internode = node.internode;
-    this.local = node.local;
-    this.acceptor = node.acceptor;
     this.source = source;
     this.table = table;
     this.registerTables = List.of(table);
@@ -190,13 +189,13 @@ public final class RangeFetch {
     if (stopped) {
       return;
     }
-    long epoch = internode.epoch();
+    long epoch = node.internode.epoch();
     if (!ofRegisters) {
       read(
           table,
           from,
           lastToken,
-          ReadLimits.allInParts(clock.wallSeconds()),
+          ReadLimits.allInParts(node.clock.wallSeconds()),
           epoch,
           page -> received(page, from, epoch));
     } else if (hasFloor) {
@@ -220,7 +219,7 @@ public final class RangeFetch {
 
   private ReadLimits registersOf(List<UUID> tables) {
     return new ReadLimits(
-        RegisterRows.ofTables(tables), false, false, Integer.MAX_VALUE, clock.wallSeconds());
+        RegisterRows.ofTables(tables), false, false, Integer.MAX_VALUE, node.clock.wallSeconds());
   }
 
   private void read(
@@ -240,7 +239,7 @@ public final class RangeFetch {
           ReadCodec.writeLimits(request, limits);
           request.writeLong(Long.MIN_VALUE).writeBoolean(acceptsDamage);
         };
-    internode.askInBackground(
+    node.internode.askInBackground(
         source,
         ofRegisters ? Verb.READ_REGISTERS : Verb.READ_RANGE,
         payload,
@@ -280,7 +279,7 @@ public final class RangeFetch {
   private boolean isTooLarge(PartitionRows partition) {
     TableMetadata schema = ofRegisters ? null : node.ring.metadata().table(table);
     return partition.fragment().length + partition.key().length + MUTATION_HEAD_BYTES
-            > local.maxMutationBytes()
+            > node.local.maxMutationBytes()
         || (schema != null && RowCopies.bytes(schema, partition) > RowCopies.MAX_BYTES);
   }
 
@@ -291,7 +290,7 @@ public final class RangeFetch {
     private final long bytes;
 
     /** The time at which a partition was applied last. */
-    private long progressNanos = clock.nanos();
+    private long progressNanos = node.clock.nanos();
 
     /** Number of partitions that are being applied, plus one. */
     private int open;
@@ -319,11 +318,11 @@ public final class RangeFetch {
         Answer<Done, ReplicaRefusal> answer =
             Answer.of(done -> applied(), refusal -> refused(partition, refusal));
         if (ofRegisters) {
-          acceptor.applyFetched(partition, node.ring.metadata(), answer);
+          node.acceptor.applyFetched(partition, node.ring.metadata(), answer);
         } else if (onlyMissing) {
           applyMissing(partition, epoch, answer);
         } else {
-          local.apply(
+          node.local.apply(
               Mutation.of(table, partition.token(), partition.key(), partition.fragment()),
               epoch,
               answer);
@@ -333,12 +332,12 @@ public final class RangeFetch {
     }
 
     private void applied() {
-      progressNanos = clock.nanos();
+      progressNanos = node.clock.nanos();
       answered();
     }
 
     private void refused(PartitionRows partition, ReplicaRefusal refusal) {
-      if (refusal.isOverload() && clock.nanos() - progressNanos < PAGE_TIMEOUT_NANOS) {
+      if (refusal.isOverload() && node.clock.nanos() - progressNanos < PAGE_TIMEOUT_NANOS) {
         withoutRoom.add(partition);
       } else {
         failure = refusal.why();
@@ -355,15 +354,15 @@ public final class RangeFetch {
       } else if (withoutRoom.isEmpty()) {
         pageApplied(rows, bytes);
       } else {
-        shard.schedule(backoff.nextNanos(), () -> apply(withoutRoom));
+        node.shard.schedule(backoff.nextNanos(), () -> apply(withoutRoom));
       }
     }
   }
 
   private void applyMissing(
       PartitionRows partition, long epoch, Answer<Done, ReplicaRefusal> applied) {
-    ReadLimits all = ReadLimits.allInParts(clock.wallSeconds());
-    local.read(
+    ReadLimits all = ReadLimits.allInParts(node.clock.wallSeconds());
+    node.local.read(
         new ReadCommand(table, partition.token(), partition.key(), all),
         Answer.of(
             own -> {
@@ -378,7 +377,7 @@ public final class RangeFetch {
               if (missing == null) {
                 applied.succeeded(Done.DONE);
               } else {
-                local.apply(
+                node.local.apply(
                     Mutation.of(table, partition.token(), partition.key(), missing),
                     epoch,
                     applied);
@@ -392,13 +391,7 @@ public final class RangeFetch {
     RangePosition next = rows.next();
     listener.reached(next == null ? RangePosition.startOf(lastToken) : next, bytes);
     // The last page is paid for, too. Otherwise many small fetches would have no limit.
-    Runnable then = next == null ? this::end : () -> start(next);
-    long pause = node.pauseNanos(bytes);
-    if (pause > 0) {
-      shard.schedule(pause, then);
-    } else {
-      then.run();
-    }
+    node.after(node.pauseNanos(bytes), next == null ? this::end : () -> start(next));
   }
 
   private void end() {
@@ -418,7 +411,7 @@ public final class RangeFetch {
     if (page.rows.partitions().isEmpty()) {
       fetchRegisters.run();
     } else {
-      acceptor.applyFetched(
+      node.acceptor.applyFetched(
           page.rows.partitions().getFirst(),
           node.ring.metadata(),
           Answer.of(done -> fetchRegisters.run(), refusal -> fail(refusal.why())));

@@ -37,10 +37,6 @@ public final class Tracing {
     this.store = new TraceStore(clock);
   }
 
-  public double probability() {
-    return probability;
-  }
-
   /**
    * Sets the share of requests that are traced without being asked for.
    *

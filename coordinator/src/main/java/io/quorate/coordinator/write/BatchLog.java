@@ -24,8 +24,6 @@ import io.quorate.metadata.NodeInfo;
 import io.quorate.metadata.schema.InternalTable;
 import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.protocol.ConsistencyLevel;
-import io.quorate.protocol.ErrorCode;
-import io.quorate.protocol.ErrorDetails;
 import io.quorate.protocol.WriteType;
 import io.quorate.sstable.compaction.CompactionSettings;
 import io.quorate.sstable.row.Mutation;
@@ -211,11 +209,9 @@ public final class BatchLog {
 
   /** The error that Cassandra gives, except that this node counts as an available one. */
   private static RequestFailure noOtherNode() {
-    return new RequestFailure(
-        ErrorCode.UNAVAILABLE,
-        "Cannot achieve consistency level TWO for batchlog in local DC, required:2, available:1",
-        new ErrorDetails.Unavailable(ConsistencyLevel.TWO, 2, 1),
-        true);
+    return RequestFailure.unavailable(ConsistencyLevel.TWO, 2, 1)
+        .withMessage(
+            "Cannot achieve consistency level TWO for batchlog in local DC, required:2, available:1");
   }
 
   /** Stores an entry on this node. */

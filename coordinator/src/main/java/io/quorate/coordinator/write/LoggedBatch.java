@@ -115,7 +115,8 @@ final class LoggedBatch extends TimeoutWheel.Entry {
       if (log.nowNanos() >= deadlineNanos) {
         answer.failed(timeout()); // this node was paused: another one may be replaying the batch
       } else {
-        send.accept(new Sent());
+        // After a failure, a replay will complete the batch.
+        send.accept(Answer.of(done -> completed(), answer::failed));
       }
     }
   }
@@ -161,16 +162,8 @@ final class LoggedBatch extends TimeoutWheel.Entry {
     }
   }
 
-  private final class Sent implements Answer<Done, RequestFailure> {
-    @Override
-    public void succeeded(Done done) {
-      log.remove(entry.removal(), asked);
-      answer.succeeded(Done.DONE);
-    }
-
-    @Override
-    public void failed(RequestFailure failure) {
-      answer.failed(failure); // a replay will complete the batch
-    }
+  private void completed() {
+    log.remove(entry.removal(), asked);
+    answer.succeeded(Done.DONE);
   }
 }

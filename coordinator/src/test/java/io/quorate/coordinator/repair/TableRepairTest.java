@@ -253,14 +253,15 @@ class TableRepairTest {
         new RangeChecksum.Request(
             SimulatedReplicas.TABLE_ID, TokenRange.ALL, 1_800_000_000L, Purge.NONE, rateOfRequest);
     first.onShard(() ->
-        RangeChecksum.start(
-            first.environment.clock(),
-            first.firstShard(),
-            first.local,
-            new Throttle(first.environment.clock(), rateOfNode),
-            slow,
-            first.environment.clock().nanos() + TimeUnit.MINUTES.toNanos(1),
-            Answer.of(result -> {}, refusals::add)));
+        new RangeChecksum(
+                first.environment.clock(),
+                first.firstShard(),
+                first.local,
+                new Throttle(first.environment.clock(), rateOfNode),
+                slow,
+                first.environment.clock().nanos() + TimeUnit.MINUTES.toNanos(1),
+                Answer.of(result -> {}, refusals::add))
+            .start());
     nodes.run(TimeUnit.SECONDS.toNanos(1));
 
     assertThat(refusals)
