@@ -155,7 +155,6 @@ public final class ClusterMetadata {
 
   /** The parts of the next value. A change replaces some of them. */
   private final class Draft {
-    long epoch = ClusterMetadata.this.epoch + 1;
     long schemaEpoch = ClusterMetadata.this.schemaEpoch;
     SortedMap<String, KeyspaceMetadata> keyspaces = ClusterMetadata.this.keyspaces;
     Topology topology = ClusterMetadata.this.topology;
@@ -170,11 +169,16 @@ public final class ClusterMetadata {
 
   /** Returns the value of the next epoch, with the parts that a change replaces. */
   private ClusterMetadata next(Consumer<Draft> change) {
+    return at(epoch + 1, change);
+  }
+
+  /** As {@link #next}, for the given epoch. */
+  private ClusterMetadata at(long newEpoch, Consumer<Draft> change) {
     Draft draft = new Draft();
     change.accept(draft);
     return new ClusterMetadata(
         this,
-        draft.epoch,
+        newEpoch,
         draft.schemaEpoch,
         draft.keyspaces,
         draft.topology,
@@ -381,18 +385,7 @@ public final class ClusterMetadata {
    * Returns the metadata as they will be when all changes of ownership in progress have completed.
    */
   public ClusterMetadata settled() {
-    return new ClusterMetadata(
-        epoch,
-        schemaEpoch,
-        keyspaces,
-        topology.settled(),
-        features,
-        repairRounds,
-        roles,
-        settings,
-        backups,
-        transactions,
-        restore);
+    return at(epoch, draft -> draft.topology = topology.settled());
   }
 
   /**
@@ -471,10 +464,7 @@ public final class ClusterMetadata {
   }
 
   ClusterMetadata with(Restore changed, long newEpoch) {
-    return next(draft -> {
-      draft.epoch = newEpoch;
-      draft.restore = changed;
-    });
+    return at(newEpoch, draft -> draft.restore = changed);
   }
 
   /** Returns the tables that may have intents, and the pauses of their transactions. */
@@ -522,10 +512,7 @@ public final class ClusterMetadata {
   }
 
   ClusterMetadata with(TransactionState changed, long newEpoch) {
-    return next(draft -> {
-      draft.epoch = newEpoch;
-      draft.transactions = changed;
-    });
+    return at(newEpoch, draft -> draft.transactions = changed);
   }
 
   /** Lets the pauses of transactions follow a change of the tables or of the running backup. */
@@ -644,8 +631,7 @@ public final class ClusterMetadata {
    * in Paxos.
    */
   public boolean isKnownReplica(UUID hostId, String keyspace, long token) {
-    return !isAnnouncing()
-        || replicas(keyspace, token).stream().anyMatch(replica -> replica.hostId().equals(hostId));
+    return !isAnnouncing() || reading.isReplica(hostId, keyspace, token);
   }
 
   /**
@@ -893,11 +879,7 @@ public final class ClusterMetadata {
   }
 
   private ChangeOutcome with(Roles changed, long newEpoch) {
-    return new ChangeOutcome.Applied(
-        next(draft -> {
-          draft.epoch = newEpoch;
-          draft.roles = changed;
-        }));
+    return new ChangeOutcome.Applied(at(newEpoch, draft -> draft.roles = changed));
   }
 
   /** Applies a change that adds or updates nodes, unless one of them lacks an enabled feature. */
@@ -944,10 +926,7 @@ public final class ClusterMetadata {
   private ClusterMetadata withFeatures(SortedSet<String> names, long newEpoch) {
     SortedSet<String> more = new TreeSet<>(features);
     more.addAll(names);
-    return next(draft -> {
-      draft.epoch = newEpoch;
-      draft.features = more;
-    });
+    return at(newEpoch, draft -> draft.features = more);
   }
 
   private ChangeOutcome change(MetadataChange.RoundChange change) {
@@ -958,10 +937,7 @@ public final class ClusterMetadata {
   }
 
   private ClusterMetadata with(RepairRounds rounds, long newEpoch) {
-    return next(draft -> {
-      draft.epoch = newEpoch;
-      draft.repairRounds = rounds;
-    });
+    return at(newEpoch, draft -> draft.repairRounds = rounds);
   }
 
   /** Lets the repair rounds follow a change of the topology or of the keyspaces. */

@@ -7,9 +7,7 @@ import io.quorate.metadata.schema.LifetimeLimits;
 import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.metadata.schema.UserTypes;
 import io.quorate.metadata.schema.ViewMetadata;
-import io.quorate.protocol.types.CqlType;
 import io.quorate.protocol.types.CqlType.UserType;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.SortedMap;
@@ -241,26 +239,16 @@ final class SchemaRules {
     if (grows && !keyspace.tablesBlockingNewField(alter.before()).isEmpty()) {
       return new ChangeOutcome.Conflict(); // a table was created since the change was planned
     }
-    SortedMap<String, UserType> types = new TreeMap<>();
-    keyspace
-        .types()
-        .forEach((name, type) ->
-            types.put(
-                name,
-                name.equals(alter.after().name())
-                    ? alter.after()
-                    : (UserType) UserTypes.replace(type, alter.after())));
-    SortedMap<String, TableMetadata> tables = new TreeMap<>();
-    keyspace
-        .tables()
-        .forEach((name, table) -> {
-          List<ColumnMetadata> columns = new ArrayList<>();
-          for (ColumnMetadata column : table.columns()) {
-            CqlType changed = UserTypes.replace(column.type(), alter.after());
-            columns.add(column.withType(changed));
-          }
-          tables.put(name, table.withColumns(columns));
-        });
+    UserType after = alter.after();
+    SortedMap<String, UserType> types = new TreeMap<>(keyspace.types());
+    types.replaceAll((name, type) ->
+        name.equals(after.name()) ? after : (UserType) UserTypes.replace(type, after));
+    SortedMap<String, TableMetadata> tables = new TreeMap<>(keyspace.tables());
+    tables.replaceAll((name, table) ->
+        table.withColumns(
+            table.columns().stream()
+                .map(column -> column.withType(UserTypes.replace(column.type(), after)))
+                .toList()));
     return schemaWith(keyspace.with(tables, types));
   }
 

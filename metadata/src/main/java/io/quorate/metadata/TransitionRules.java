@@ -270,7 +270,7 @@ final class TransitionRules {
                 case Replication.NetworkTopology topology ->
                     datacenters.stream()
                         .allMatch(datacenter ->
-                            count(after, datacenter)
+                            MovingRange.in(datacenter, after).size()
                                 >= topology.factors().getOrDefault(datacenter, 0));
                 case Replication.Local local -> true;
               };
@@ -287,10 +287,6 @@ final class TransitionRules {
       }
     }
     return null;
-  }
-
-  private static long count(List<NodeInfo> nodes, String datacenter) {
-    return nodes.stream().filter(node -> node.datacenter().equals(datacenter)).count();
   }
 
   // ---------------------------------------------------------------------------------------------

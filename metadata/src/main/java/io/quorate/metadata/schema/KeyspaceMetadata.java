@@ -115,19 +115,12 @@ public record KeyspaceMetadata(
 
   public KeyspaceMetadata withoutTable(String tableName) {
     TableMetadata gone = tables.get(tableName);
-    SortedMap<String, TableMetadata> changed = PersistentMap.copyOf(tables).without(tableName);
-    SortedMap<UUID, Long> truncated =
-        gone == null ? truncations : PersistentMap.copyOf(truncations).without(gone.id());
-    return new KeyspaceMetadata(
-        name,
-        replication,
-        durableWrites,
-        commitLogSync,
-        changed,
-        types,
-        truncated,
-        typeEpochs,
-        gone == null ? lifetimeLimits : PersistentMap.copyOf(lifetimeLimits).without(gone.id()));
+    if (gone == null) {
+      return this;
+    }
+    return with(PersistentMap.copyOf(tables).without(tableName), types)
+        .withTruncations(PersistentMap.copyOf(truncations).without(gone.id()))
+        .withLifetimeLimits(PersistentMap.copyOf(lifetimeLimits).without(gone.id()));
   }
 
   public KeyspaceMetadata withNewType(UserType type, long epoch) {

@@ -61,13 +61,9 @@ public final class TableMetadata {
     private static CqlType withTuples(CqlType type) {
       List<CqlType> parts = type.parts().stream().map(part -> withTuples(part).freeze()).toList();
       return switch (type) {
-        case CqlType.Scalar scalar -> scalar;
-        case CqlType.ListType list -> new CqlType.ListType(parts.get(0), list.isFrozen());
-        case CqlType.SetType set -> new CqlType.SetType(parts.get(0), set.isFrozen());
-        case CqlType.MapType map -> new CqlType.MapType(parts.get(0), parts.get(1), map.isFrozen());
-        case CqlType.VectorType vector -> new CqlType.VectorType(parts.get(0), vector.dimension());
         case CqlType.UserType user when !user.isFrozen() -> user; // a tuple is stored differently
-        case CqlType.TupleType _, CqlType.UserType _ -> new CqlType.TupleType(parts);
+        case CqlType.UserType _ -> new CqlType.TupleType(parts);
+        default -> UserTypes.withParts(type, parts);
       };
     }
   }
@@ -355,7 +351,8 @@ public final class TableMetadata {
   }
 
   public TableMetadata withOptions(TableOptions newOptions) {
-    return withColumns(columns, newOptions);
+    return new TableMetadata(
+        id, keyspace, name, columns, dropped, nextColumnId, newOptions, indexes, definitions, null);
   }
 
   public TableMetadata withIndexes(List<IndexMetadata> newIndexes) {
@@ -369,21 +366,8 @@ public final class TableMetadata {
   }
 
   public TableMetadata withColumns(List<ColumnMetadata> newColumns) {
-    return withColumns(newColumns, options);
-  }
-
-  private TableMetadata withColumns(List<ColumnMetadata> newColumns, TableOptions newOptions) {
     return new TableMetadata(
-        id,
-        keyspace,
-        name,
-        newColumns,
-        dropped,
-        nextColumnId,
-        newOptions,
-        indexes,
-        definitions,
-        null);
+        id, keyspace, name, newColumns, dropped, nextColumnId, options, indexes, definitions, null);
   }
 
   @Override

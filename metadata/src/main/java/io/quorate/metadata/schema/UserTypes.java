@@ -26,21 +26,10 @@ public final class UserTypes {
   }
 
   private static void collect(CqlType type, List<UserType> found) {
-    switch (type) {
-      case Scalar scalar -> {}
-      case VectorType vector -> collect(vector.element(), found);
-      case ListType list -> collect(list.element(), found);
-      case SetType set -> collect(set.element(), found);
-      case MapType map -> {
-        collect(map.key(), found);
-        collect(map.value(), found);
-      }
-      case TupleType tuple -> tuple.fieldTypes().forEach(field -> collect(field, found));
-      case UserType user -> {
-        found.add(user);
-        user.fieldTypes().forEach(field -> collect(field, found));
-      }
+    if (type instanceof UserType user) {
+      found.add(user);
     }
+    type.parts().forEach(part -> collect(part, found));
   }
 
   /** Returns {@code type} with each occurrence of a user type replaced by its new definition. */
@@ -63,7 +52,11 @@ public final class UserTypes {
     if (replacement != null) {
       return type.isFrozen() ? replacement.freeze() : replacement;
     }
-    List<CqlType> parts = type.parts().stream().map(part -> replace(part, definitions)).toList();
+    return withParts(type, type.parts().stream().map(part -> replace(part, definitions)).toList());
+  }
+
+  /** Returns {@code type} with other types of its elements or fields. */
+  static CqlType withParts(CqlType type, List<CqlType> parts) {
     return switch (type) {
       case Scalar scalar -> scalar;
       case VectorType vector -> new VectorType(parts.get(0), vector.dimension());
