@@ -5,7 +5,6 @@ import io.quorate.cql.roles.Passwords;
 import io.quorate.environment.FileSystem;
 import java.io.IOException;
 import java.net.InetAddress;
-import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -45,9 +44,8 @@ public record AccessConfig(
    * than the port for clients, for example to monitoring.
    */
   private static QueryEditor queryEditor(ConfigValues values, boolean allowsAnonymous) {
-    String usual = allowsAnonymous ? "loopback" : "anywhere";
-    String name = values.choice("query_editor", usual, "off", "loopback", "anywhere");
-    return QueryEditor.valueOf(name.toUpperCase(Locale.ROOT));
+    return values.choice(
+        "query_editor", allowsAnonymous ? QueryEditor.LOOPBACK : QueryEditor.ANYWHERE);
   }
 
   private static AuditSettings audit(ConfigValues values, boolean isOnByDefault) {

@@ -137,11 +137,9 @@ public final class ConfigFile {
 
   private static final long MAX_CANARY_INTERVAL_MILLIS = 60_000;
 
-  private final String source;
   private final ConfigValues values;
 
-  private ConfigFile(String source, ConfigValues values) {
-    this.source = source;
+  private ConfigFile(ConfigValues values) {
     this.values = values;
   }
 
@@ -161,7 +159,7 @@ public final class ConfigFile {
     ConfigSource again =
         new ConfigSource(
             given, values.defaults(), changed -> parse(INVALID, changed, directory, machine));
-    return new ConfigFile(source, values).read(machine, again);
+    return new ConfigFile(values).read(machine, again);
   }
 
   /**
@@ -233,14 +231,12 @@ public final class ConfigFile {
     String listen = values.name("listen_address", "127.0.0.1");
     String broadcast = values.name("broadcast_address", listen);
     if (isAnyAddress(broadcast)) {
-      throw new ConfigException(
-          source + ": broadcast_address must be set when listen_address is " + listen);
+      throw values.error("broadcast_address must be set when listen_address is " + listen);
     }
     String broadcastRpc = values.name("broadcast_rpc_address", broadcast);
     if (isAnyAddress(broadcastRpc)) {
-      throw new ConfigException(
-          source
-              + ": broadcast_rpc_address is "
+      throw values.error(
+          "broadcast_rpc_address is "
               + broadcastRpc
               + ", to which no client can connect; set it to the address of this node");
     }
@@ -253,12 +249,11 @@ public final class ConfigFile {
     boolean isWitness = values.oneOf("role", "data", "witness").equals("witness");
     String replaced = replaced();
     if (isWitness && replaced != null) {
-      throw new ConfigException(source + ": a witness cannot replace a node: remove replace_node");
+      throw values.error("a witness cannot replace a node: remove replace_node");
     }
     if (isAlone && (isWitness || replaced != null || values.has("metadata_voters"))) {
-      throw new ConfigException(
-          source
-              + ": 'seeds: none' is for a cluster with a single node: set seeds, or remove role,"
+      throw values.error(
+          "'seeds: none' is for a cluster with a single node: set seeds, or remove role,"
               + " replace_node and metadata_voters");
     }
     return new NodeConfig(
@@ -344,8 +339,8 @@ public final class ConfigFile {
             usual.unloggedBatchPartitions()),
         threshold("tombstone_warn_threshold", "tombstone_failure_threshold", usual.tombstones()),
         threshold("page_size_warn_threshold", "page_size_fail_threshold", usual.pageSize()),
-        reaction("unindexed_scans", usual.unindexedScans()),
-        reaction("wide_aggregations", usual.wideAggregations()),
+        values.choice("unindexed_scans", usual.unindexedScans()),
+        values.choice("wide_aggregations", usual.wideAggregations()),
         new Guardrails.Timestamps(
             distance("maximum_timestamp", usual.timestamps().ahead()),
             distance("minimum_timestamp", usual.timestamps().behind())),
@@ -381,12 +376,6 @@ public final class ConfigFile {
         values.number(failKey, usual.fail(), 0, Long.MAX_VALUE));
   }
 
-  private Guardrails.Reaction reaction(String key, Guardrails.Reaction usual) {
-    String name =
-        values.choice(key, usual.name().toLowerCase(Locale.ROOT), "allow", "warn", "fail");
-    return Guardrails.Reaction.valueOf(name.toUpperCase(Locale.ROOT));
-  }
-
   /** Returns the accepted host names in lower case. */
   private Set<String> adminHostNames(String listen, String broadcast) {
     Set<String> names = new TreeSet<>(List.of("localhost"));
@@ -401,8 +390,7 @@ public final class ConfigFile {
     for (Object name : given) {
       String text = String.valueOf(name).strip().toLowerCase(Locale.ROOT);
       if (!text.matches("[a-z0-9_]([a-z0-9_.-]{0,252}[a-z0-9_])?")) {
-        throw new ConfigException(
-            source + ": admin_host_names: '" + name + "' is not the name of a host");
+        throw values.error("admin_host_names: '" + name + "' is not the name of a host");
       }
       names.add(text);
     }
@@ -431,11 +419,10 @@ public final class ConfigFile {
     long leaveOutMillis = values.duration("leave_out_nodes_after", "30s");
     long removeMillis = values.duration("remove_dead_nodes_after", "0s");
     if (leaveOutMillis < 1_000) {
-      throw new ConfigException(source + ": leave_out_nodes_after must be at least 1s");
+      throw values.error("leave_out_nodes_after must be at least 1s");
     }
     if (removeMillis != 0 && removeMillis < leaveOutMillis) {
-      throw new ConfigException(
-          source + ": remove_dead_nodes_after must be 0s, or at least leave_out_nodes_after");
+      throw values.error("remove_dead_nodes_after must be 0s, or at least leave_out_nodes_after");
     }
     return new OwnershipPolicy(leaveOutMillis, removeMillis);
   }
@@ -443,8 +430,7 @@ public final class ConfigFile {
   private int segmentBytes() {
     int bytes = (int) values.number("commitlog_segment_bytes", 32 << 20, 1 << 20, 1 << 30);
     if (bytes % FileSystem.BLOCK_BYTES != 0) {
-      throw new ConfigException(
-          source + ": commitlog_segment_bytes must be a multiple of " + FileSystem.BLOCK_BYTES);
+      throw values.error("commitlog_segment_bytes must be a multiple of " + FileSystem.BLOCK_BYTES);
     }
     return bytes;
   }
@@ -462,8 +448,7 @@ public final class ConfigFile {
     String value = values.text("commitlog_sync", "group");
     SyncMode mode = SyncMode.named(value);
     if (mode == null || mode == SyncMode.DEFAULT) {
-      throw new ConfigException(
-          source + ": commitlog_sync is '" + value + "'; allowed are group, batch, periodic");
+      throw values.error("commitlog_sync is '" + value + "'; allowed are group, batch, periodic");
     }
     return mode;
   }
@@ -472,8 +457,7 @@ public final class ConfigFile {
   private long canaryInterval() {
     long millis = values.duration("canary_interval", "10s");
     if (millis > MAX_CANARY_INTERVAL_MILLIS) {
-      throw new ConfigException(
-          source + ": canary_interval must be at most 1m; 0s switches canaries off");
+      throw values.error("canary_interval must be at most 1m; 0s switches canaries off");
     }
     return millis;
   }
@@ -481,7 +465,7 @@ public final class ConfigFile {
   private long repairInterval() {
     long millis = values.duration("repair_interval", "60m");
     if (millis < 60_000 || millis > TimeUnit.HOURS.toMillis(720)) {
-      throw new ConfigException(source + ": repair_interval must be at least 1m, and at most 720h");
+      throw values.error("repair_interval must be at least 1m, and at most 720h");
     }
     return millis;
   }
@@ -499,11 +483,11 @@ public final class ConfigFile {
       try {
         endpoints.add(Endpoint.parse(String.valueOf(text), port));
       } catch (IllegalArgumentException e) {
-        throw new ConfigException(source + ": " + key + ": " + e.getMessage());
+        throw values.error(key + ": " + e.getMessage());
       }
     }
     if (endpoints.isEmpty()) {
-      throw new ConfigException(source + ": " + key + " is empty");
+      throw values.error(key + " is empty");
     }
     return List.copyOf(endpoints);
   }
@@ -520,9 +504,8 @@ public final class ConfigFile {
   private long archiveMillis() {
     long millis = values.duration("commitlog_archive_interval", "0s");
     if (millis != 0 && (millis < 100 || millis > 60_000)) {
-      throw new ConfigException(
-          source
-              + ": commitlog_archive_interval must be from 100ms to 1m; 0s switches the archive off");
+      throw values.error(
+          "commitlog_archive_interval must be from 100ms to 1m; 0s switches the archive off");
     }
     return millis;
   }

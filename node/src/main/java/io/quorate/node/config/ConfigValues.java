@@ -7,12 +7,14 @@ import java.nio.file.Path;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -119,10 +121,21 @@ final class ConfigValues {
   String choice(String key, String otherwise, String... allowed) {
     String value = text(key, otherwise);
     if (!List.of(allowed).contains(value)) {
-      throw new ConfigException(
-          source + ": " + key + " is '" + value + "'; allowed are " + String.join(", ", allowed));
+      throw error(key + " is '" + value + "'; allowed are " + String.join(", ", allowed));
     }
     return value;
+  }
+
+  /** Returns a constant of an enum, which the file names in lower case. */
+  <E extends Enum<E>> E choice(String key, E otherwise) {
+    Class<E> type = otherwise.getDeclaringClass();
+    String[] allowed =
+        Stream.of(type.getEnumConstants()).map(ConfigValues::lowerCase).toArray(String[]::new);
+    return Enum.valueOf(type, choice(key, lowerCase(otherwise), allowed).toUpperCase(Locale.ROOT));
+  }
+
+  private static String lowerCase(Enum<?> constant) {
+    return constant.name().toLowerCase(Locale.ROOT);
   }
 
   /** Returns a number above 0 and up to 1. */
@@ -136,8 +149,7 @@ final class ConfigValues {
     if (share > 0 && share <= 1) {
       return share;
     }
-    throw new ConfigException(
-        source + ": " + key + " is '" + value + "'; a number above 0 and up to 1 is expected");
+    throw error(key + " is '" + value + "'; a number above 0 and up to 1 is expected");
   }
 
   /** Returns a number from 0 to 1. The default is 0. */
@@ -157,11 +169,11 @@ final class ConfigValues {
       return otherwise;
     }
     if (value instanceof Map || value instanceof List || String.valueOf(value).isBlank()) {
-      throw new ConfigException(source + ": " + key + " must be a text");
+      throw error(key + " must be a text");
     }
     String text = String.valueOf(value);
     if (text.chars().anyMatch(Character::isISOControl)) {
-      throw new ConfigException(source + ": " + key + " must be one line of printable text");
+      throw error(key + " must be one line of printable text");
     }
     return text;
   }
@@ -171,15 +183,8 @@ final class ConfigValues {
     String name = text(key, otherwise);
     int length = name.getBytes(StandardCharsets.UTF_8).length;
     if (length > MAX_NAME_BYTES) {
-      throw new ConfigException(
-          source
-              + ": "
-              + key
-              + " is "
-              + length
-              + " bytes long; at most "
-              + MAX_NAME_BYTES
-              + " are allowed");
+      throw error(
+          key + " is " + length + " bytes long; at most " + MAX_NAME_BYTES + " are allowed");
     }
     return name;
   }
@@ -191,14 +196,13 @@ final class ConfigValues {
       return otherwise;
     }
     if (!(value instanceof Integer || value instanceof Long || value instanceof BigInteger)) {
-      throw new ConfigException(
-          source + ": " + key + " is '" + value + "'; a whole number is expected");
+      throw error(key + " is '" + value + "'; a whole number is expected");
     }
     long number = ((Number) value).longValue();
     // The parser returns a BigInteger for numbers that do not fit into a long.
     if (value instanceof BigInteger || number < least || number > most) {
       String range = most == Long.MAX_VALUE ? least + " or more" : least + " to " + most;
-      throw new ConfigException(source + ": " + key + " is " + value + "; allowed are " + range);
+      throw error(key + " is " + value + "; allowed are " + range);
     }
     return number;
   }
@@ -208,10 +212,8 @@ final class ConfigValues {
     String text = text(key, otherwise);
     Matcher parts = DURATION.matcher(text);
     if (!parts.matches()) {
-      throw new ConfigException(
-          source
-              + ": "
-              + key
+      throw error(
+          key
               + " is '"
               + text
               + "'; a time with its unit is expected, such as 500ms, 2s or 1m; 0ms is none");

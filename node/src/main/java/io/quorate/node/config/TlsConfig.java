@@ -2,7 +2,6 @@ package io.quorate.node.config;
 
 import io.quorate.environment.TlsMode;
 import java.nio.file.Path;
-import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -63,13 +62,7 @@ public record TlsConfig(
 
   private static TlsMode mode(
       ConfigValues values, String key, boolean hasKeys, TlsMode usual, String keyNames) {
-    if (!values.has(key)) {
-      TlsMode otherwise = hasKeys ? usual : TlsMode.OFF;
-      values.noteDefault(key, otherwise.name().toLowerCase(Locale.ROOT));
-      return otherwise;
-    }
-    String name = values.oneOf(key, "off", "optional", "required");
-    TlsMode mode = TlsMode.valueOf(name.toUpperCase(Locale.ROOT));
+    TlsMode mode = values.choice(key, hasKeys ? usual : TlsMode.OFF);
     if (mode != TlsMode.OFF && !hasKeys) {
       throw values.error(key + " is " + mode + ": set " + keyNames);
     }
