@@ -21,6 +21,11 @@ public record HintStats(
     long damagedBytes,
     List<Target> targets) {
 
+  /** Returns the number of pending hints of all targets. */
+  public long pending() {
+    return targets.stream().mapToLong(Target::hints).sum();
+  }
+
   /**
    * The pending hints of one target.
    *

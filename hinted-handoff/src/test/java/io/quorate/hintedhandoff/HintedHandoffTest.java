@@ -118,7 +118,7 @@ class HintedHandoffTest {
     }
 
     long pendingHints() {
-      return store.stats().targets().stream().mapToLong(HintStats.Target::hints).sum();
+      return store.stats().pending();
     }
 
     long files() {

@@ -147,7 +147,12 @@ final class AdminServer {
 
     /** Returns the parameter {@code count}, which limits the rows of an answer. */
     int count(int otherwise) {
-      return Math.clamp(number("count", otherwise), 0, Integer.MAX_VALUE);
+      return count("count", otherwise);
+    }
+
+    /** As {@link #number}, but a number that is too large gives the greatest {@code int}. */
+    int count(String name, int otherwise) {
+      return Math.clamp(number(name, otherwise), 0, Integer.MAX_VALUE);
     }
 
     boolean isTrue(String name) {

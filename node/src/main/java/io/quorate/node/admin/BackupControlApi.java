@@ -128,10 +128,10 @@ final class BackupControlApi {
     request.required("every_seconds");
     backups.schedule(
         new BackupSchedule(
-            SnapshotApi.number(request, "every_seconds"),
-            SnapshotApi.number(request, "offset_seconds"),
-            (int) Math.min(SnapshotApi.number(request, "keep"), Integer.MAX_VALUE),
-            (int) Math.min(SnapshotApi.number(request, "keep_days"), Integer.MAX_VALUE)),
+            request.number("every_seconds", 0),
+            request.number("offset_seconds", 0),
+            request.count("keep", 0),
+            request.count("keep_days", 0)),
         withStatus(reply));
   }
 

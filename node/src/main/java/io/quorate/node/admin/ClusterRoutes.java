@@ -5,8 +5,6 @@ import io.quorate.coordinator.internode.Internode;
 import io.quorate.coordinator.internode.ReplicaRefusal;
 import io.quorate.coordinator.internode.Verb;
 import io.quorate.environment.Answer;
-import io.quorate.environment.Clock;
-import io.quorate.environment.Shard;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.node.admin.AdminServer.Reply;
 import io.quorate.node.admin.AdminServer.Request;
@@ -83,8 +81,6 @@ final class ClusterRoutes {
   private static final long FRESH_NANOS = TimeUnit.SECONDS.toNanos(1);
   private static final long FRESH_NANOS_A_NODE = TimeUnit.MILLISECONDS.toNanos(10);
 
-  private final Clock clock;
-  private final Shard shard;
   private final Executor thread;
   private final NodeCore node;
   private final AdminServer server;
@@ -110,8 +106,6 @@ final class ClusterRoutes {
 
   /** Registers a message handler, so it must be created before the messaging starts. */
   ClusterRoutes(NodeCore node, Executor thread, AdminServer server) {
-    this.clock = node.clock();
-    this.shard = node.shard();
     this.thread = thread;
     this.node = node;
     this.server = server;
@@ -122,7 +116,8 @@ final class ClusterRoutes {
             (from, epoch, deadline, question, reply) ->
                 answer(
                     question,
-                    Answer.<String, String>of(body -> send(reply, body), reply::failed).on(shard)));
+                    Answer.<String, String>of(body -> send(reply, body), reply::failed)
+                        .on(node.shard())));
   }
 
   /**
@@ -245,7 +240,7 @@ final class ClusterRoutes {
             Verb.ADMIN_QUESTION,
             out -> out.writeCharSequence(Json.write(question), StandardCharsets.UTF_8),
             node.internode().epoch(),
-            clock.nanos() + PATIENCE_NANOS + node.internode().peers().roundTripNanos(to),
+            node.clock().nanos() + PATIENCE_NANOS + node.internode().peers().roundTripNanos(to),
             ClusterRoutes::text,
             Answer.of(
                 answer::succeeded,
@@ -282,7 +277,7 @@ final class ClusterRoutes {
     /** The number of rounds in a row that a node has not answered. */
     private final Map<UUID, Integer> silentRounds = new TreeMap<>();
 
-    private long lastRequestNanos = clock.nanos();
+    private long lastRequestNanos = node.clock().nanos();
 
     Topic(String name, Route route, Class<T> type) {
       this.name = name;
@@ -291,10 +286,10 @@ final class ClusterRoutes {
     }
 
     void join(String key, Round<T> unlessShared, Consumer<Reply> reply) {
-      if (clock.nanos() - lastRequestNanos > FORGET_NANOS) {
+      if (node.clock().nanos() - lastRequestNanos > FORGET_NANOS) {
         silentRounds.clear();
       }
-      lastRequestNanos = clock.nanos();
+      lastRequestNanos = node.clock().nanos();
       rounds.values().removeIf(Round::isOld);
       Round<T> round = rounds.get(key);
       if (round != null) {
@@ -322,7 +317,7 @@ final class ClusterRoutes {
     private final Function<Round<T>, Object> describe;
     private final int nodes;
     private final Queue<NodeInfo> unasked;
-    private final long beganNanos = clock.nanos();
+    private final long beganNanos = node.clock().nanos();
     private final List<Consumer<Reply>> waiting = new ArrayList<>();
     private final Set<UUID> awaited = new TreeSet<>();
     private final List<MissingNode> missing = new ArrayList<>();
@@ -348,7 +343,7 @@ final class ClusterRoutes {
 
     boolean isOld() {
       return awaited.isEmpty()
-          && clock.nanos() - beganNanos >= FRESH_NANOS + nodes * FRESH_NANOS_A_NODE;
+          && node.clock().nanos() - beganNanos >= FRESH_NANOS + nodes * FRESH_NANOS_A_NODE;
     }
 
     void whenOver(Consumer<Reply> reply) {
@@ -362,9 +357,9 @@ final class ClusterRoutes {
     void askMore() {
       while (awaited.size() < WINDOW && !unasked.isEmpty()) {
         NodeInfo next = unasked.remove();
-        if (!next.hostId().equals(node.hostId()) && !node.isAlive(next.hostId())) {
+        if (!node.isAlive(next.hostId())) {
           lacks(next, "down");
-        } else if (clock.nanos() - beganNanos > LAST_QUESTION_NANOS) {
+        } else if (node.clock().nanos() - beganNanos > LAST_QUESTION_NANOS) {
           lacks(next, "there was no time left to ask it");
         } else {
           await(next);
@@ -388,10 +383,11 @@ final class ClusterRoutes {
       long patienceNanos =
           (topic.silentRounds.containsKey(next.hostId()) ? SHORT_PATIENCE_NANOS : PATIENCE_NANOS)
               + Math.min(node.internode().peers().roundTripNanos(next), PATIENCE_NANOS);
-      shard.execute(() -> {
-        ask(next, question, answer);
-        shard.schedule(patienceNanos, () -> thread.execute(() -> expired(next)));
-      });
+      node.shard()
+          .execute(() -> {
+            ask(next, question, answer);
+            node.shard().schedule(patienceNanos, () -> thread.execute(() -> expired(next)));
+          });
     }
 
     /** An answer that is too late for this round still shows that the node is not silent. */

@@ -32,7 +32,6 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
@@ -88,8 +87,7 @@ final class RestoreApi {
               status == null ? Reply.error(404, "no restore was begun") : Reply.json(status));
         });
     server.post(
-        "/v1/archive",
-        (request, reply) -> archiver.uploadNow(() -> reply.accept(Reply.json(Map.of()))));
+        "/v1/archive", (request, reply) -> archiver.uploadNow(() -> reply.accept(Reply.EMPTY)));
     server.get("/v1/restore/times", reading(RestoreApi::times));
     server.get("/v1/restore", reading(this::plan));
     server.get("/v1/backup", reading(this::describe));

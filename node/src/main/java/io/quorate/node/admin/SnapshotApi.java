@@ -119,19 +119,6 @@ final class SnapshotApi {
     imports.reader().execute(() -> attempt(reply, read));
   }
 
-  static long number(Request request, String parameter) {
-    String value = request.parameter(parameter);
-    try {
-      long number = value == null ? 0 : Long.parseLong(value);
-      if (number >= 0) {
-        return number;
-      }
-    } catch (NumberFormatException e) {
-      throw new IllegalArgumentException("'" + parameter + "' must be a number", e);
-    }
-    throw new IllegalArgumentException("'" + parameter + "' must not be negative");
-  }
-
   private void create(Request request, Consumer<Reply> reply) {
     SnapshotContents contents =
         SnapshotContents.of(
@@ -141,7 +128,7 @@ final class SnapshotApi {
             request.parameter("keyspace"),
             request.parameter("table"));
     String series = request.parameterOr("series", "");
-    long keep = number(request, "keep");
+    int keep = request.count("keep", 0);
     if (keep > 0 && series.isEmpty()) {
       throw new IllegalArgumentException("'keep' requires 'series'");
     }
@@ -149,8 +136,8 @@ final class SnapshotApi {
         new Snapshots.Request(
             name(request),
             series,
-            (int) Math.min(keep, Integer.MAX_VALUE),
-            TimeUnit.SECONDS.toMillis(number(request, "ttl_seconds")),
+            keep,
+            TimeUnit.SECONDS.toMillis(request.number("ttl_seconds", 0)),
             contents.origin(),
             contents.tables());
     this.<SnapshotManifest>begin(request, reply, answer -> snapshots().create(wanted, answer));

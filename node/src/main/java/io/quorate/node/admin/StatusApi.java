@@ -154,12 +154,9 @@ final class StatusApi {
     }
     TablesApi.keyspace(metadata, keyspace);
     Map<UUID, Double> shares = new HashMap<>();
-    int count = ring.rangeCount();
-    for (int range = 0; range < count; range++) {
-      long width = ring.token(range) - ring.token((range + count - 1) % count);
-      double share = count == 1 ? 1 : (width >>> 1) / 0x1.0p63;
+    for (int range = 0; range < ring.rangeCount(); range++) {
       for (NodeInfo replica : metadata.replicas(keyspace, ring.token(range))) {
-        shares.merge(replica.hostId(), share, Double::sum);
+        shares.merge(replica.hostId(), ring.share(range), Double::sum);
       }
     }
     return shares;
@@ -221,9 +218,7 @@ final class StatusApi {
   }
 
   private InfoAnswer info() {
-    Runtime runtime = Runtime.getRuntime();
     HintStats hints = parts.data().hints().stats();
-    long pending = hints.targets().stream().mapToLong(HintStats.Target::hints).sum();
     StorageWatch.Space space = parts.watch().space();
     return new InfoAnswer(
         node.hostId(),
@@ -235,8 +230,8 @@ final class StatusApi {
         node.config().dataDirectory().toAbsolutePath().toString(),
         node.generation(),
         (node.clock().nanos() - startedNanos) / 1_000_000_000,
-        runtime.totalMemory() - runtime.freeMemory(),
-        runtime.maxMemory(),
+        Metrics.usedHeap(),
+        Runtime.getRuntime().maxMemory(),
         node.environment().shards().count(),
         parts.clients().server().connectionCount(),
         node.metadata().epoch(),
@@ -248,7 +243,7 @@ final class StatusApi {
         parts.data().clock().offsetSeconds(),
         parts.tlsKeys().status(),
         new HintCounts(
-            hints.stored(), hints.delivered(), hints.refused(), hints.expired(), pending),
+            hints.stored(), hints.delivered(), hints.refused(), hints.expired(), hints.pending()),
         space.usableBytes(),
         space.totalBytes(),
         problems.ofThisNode().stream().map(Problem::what).toList());

@@ -3,15 +3,12 @@ package io.quorate.node.backup;
 import io.quorate.coordinator.lock.SerialRows;
 import io.quorate.coordinator.paxos.RegisterRows;
 import io.quorate.environment.Answer;
-import io.quorate.environment.Clock;
 import io.quorate.environment.FileFailure;
-import io.quorate.environment.Shard;
 import io.quorate.environment.Timer;
 import io.quorate.metadata.BackupState;
 import io.quorate.metadata.KeptBackup;
 import io.quorate.metadata.schema.InternalTable;
 import io.quorate.node.backup.ArchivedLogs.Part;
-import io.quorate.node.config.NodeSettings;
 import io.quorate.node.core.NodeCore;
 import io.quorate.node.core.Procedure;
 import io.quorate.node.core.Worker;
@@ -55,8 +52,6 @@ public final class LogArchiver implements NodeService {
   private static final long GAP_REPORTED_NANOS = TimeUnit.HOURS.toNanos(1);
   private static final double LATE_SECONDS = 120;
 
-  private final Clock clock;
-  private final Shard shard;
   private final Executor thread;
   private final NodeCore node;
 
@@ -64,7 +59,6 @@ public final class LogArchiver implements NodeService {
   private final Worker worker;
   private final BackupFolder folder;
   private final ArchivedLogs logs;
-  private final NodeSettings settings;
 
   private final ClockWatch clockWatch;
 
@@ -100,19 +94,16 @@ public final class LogArchiver implements NodeService {
     this.archive = node.engine().archive();
     this.clockWatch = new ClockWatch(node.clock(), clockOffsetMicros, archive::noteDoubt);
     this.node = node;
-    this.clock = node.clock();
-    this.shard = node.shard();
     this.thread = node.environment().background().serial("archive");
     this.worker = node.worker();
     this.folder = folder;
     this.logs = new ArchivedLogs(folder.exports());
-    this.settings = node.settings();
   }
 
   @Override
   public void start() {
     isStarted = true;
-    settings.follow(now -> now, now -> uploadNow(() -> {}));
+    node.settings().follow(now -> now, now -> uploadNow(() -> {}));
   }
 
   @Override
@@ -125,7 +116,7 @@ public final class LogArchiver implements NodeService {
             done.run();
           }
         };
-    shard.schedule(STOP_NANOS, once);
+    node.shard().schedule(STOP_NANOS, once);
     uploadNow(once);
   }
 
@@ -135,19 +126,20 @@ public final class LogArchiver implements NodeService {
    * @param done called on the first shard, also after a failure
    */
   public void uploadNow(Runnable done) {
-    shard.execute(() -> {
-      waiting = waiting == null ? new ArrayList<>() : waiting;
-      waiting.add(done);
-      if (!isRunning) {
-        begin();
-      }
-    });
+    node.shard()
+        .execute(() -> {
+          waiting = waiting == null ? new ArrayList<>() : waiting;
+          waiting.add(done);
+          if (!isRunning) {
+            begin();
+          }
+        });
   }
 
   private long intervalNanos() {
-    return settings.current().isWitness()
+    return node.config().isWitness()
         ? 0
-        : TimeUnit.MILLISECONDS.toNanos(settings.current().commitLogArchiveMillis());
+        : TimeUnit.MILLISECONDS.toNanos(node.config().commitLogArchiveMillis());
   }
 
   private void begin() {
@@ -167,12 +159,12 @@ public final class LogArchiver implements NodeService {
       worker.every(TimeUnit.SECONDS.toNanos(1), this::watchClock);
     }
     isRunning = true;
-    long beganNanos = clock.nanos();
+    long beganNanos = node.clock().nanos();
     Consumer<Procedure.Blocking> run =
         work ->
             thread.execute(() -> {
               attempt(work);
-              shard.execute(() -> ended(callers, beganNanos));
+              node.shard().execute(() -> ended(callers, beganNanos));
             });
     if (!isCaughtUp) {
       worker.start(node.catchUp().run(() -> isCaughtUp = true).ifFailed(_ -> {}));
@@ -204,7 +196,8 @@ public final class LogArchiver implements NodeService {
     if (waiting != null) {
       begin();
     } else {
-      timer = shard.schedule(Math.max(0, beganNanos + intervalNanos - clock.nanos()), this::begin);
+      long pauseNanos = Math.max(0, beganNanos + intervalNanos - node.clock().nanos());
+      timer = node.shard().schedule(pauseNanos, this::begin);
     }
   }
 
@@ -302,13 +295,15 @@ public final class LogArchiver implements NodeService {
   private void reportGap(String what) {
     log.error("{}", what);
     gaps.incrementAndGet();
-    lastGap = new Gap(clock.nanos(), what);
+    lastGap = new Gap(node.clock().nanos(), what);
   }
 
   /** Returns the age of the newest archived record; 0 while the log is not archived. */
   public double lagSeconds() {
     Position archived = archive.position();
-    return archived == null ? 0 : Math.max(0, clock.wallMicros() - archived.wallMicros()) / 1e6;
+    return archived == null
+        ? 0
+        : Math.max(0, node.clock().wallMicros() - archived.wallMicros()) / 1e6;
   }
 
   public long failures() {
@@ -329,7 +324,7 @@ public final class LogArchiver implements NodeService {
                   .formatted((long) lagSeconds(), why == null ? "the store is slow" : why)));
     }
     Gap gap = lastGap;
-    if (gap != null && clock.nanos() - gap.foundNanos() < GAP_REPORTED_NANOS) {
+    if (gap != null && node.clock().nanos() - gap.foundNanos() < GAP_REPORTED_NANOS) {
       problems.add(Alert.ARCHIVE_GAP.because(gap.what()));
     }
     return problems;

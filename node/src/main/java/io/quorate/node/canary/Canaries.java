@@ -8,7 +8,6 @@ import io.quorate.coordinator.request.Coordinator;
 import io.quorate.coordinator.request.RequestContext;
 import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.environment.Answer;
-import io.quorate.environment.Clock;
 import io.quorate.environment.Done;
 import io.quorate.environment.Randomness;
 import io.quorate.metadata.CanaryTable;
@@ -62,7 +61,6 @@ public final class Canaries implements NodeFeature {
   private static final long SOON_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   private final NodeCore node;
-  private final Clock clock;
   private final Coordinator coordinator;
   private final CanaryReader ownReader;
   private final CanaryReport report;
@@ -79,10 +77,9 @@ public final class Canaries implements NodeFeature {
   public Canaries(NodeCore node, Coordinator coordinator) {
     this.node = node;
     this.intervalNanos = TimeUnit.MILLISECONDS.toNanos(node.config().canaryIntervalMillis());
-    this.clock = node.clock();
     this.coordinator = coordinator;
-    this.ownReader = new CanaryReader(clock, coordinator);
-    this.report = new CanaryReport(clock);
+    this.ownReader = new CanaryReader(node.clock(), coordinator);
+    this.report = new CanaryReport(node.clock());
     ownReader.handleRequests(node.internode());
   }
 
@@ -139,8 +136,8 @@ public final class Canaries implements NodeFeature {
       }
       RowVersion written = new RowVersion(version, node.metadata().ownershipEpoch());
       acknowledged[number] = null;
-      long begunNanos = clock.nanos();
-      byte[] mutation = row.mutation(version, clock.wallSeconds());
+      long begunNanos = node.clock().nanos();
+      byte[] mutation = row.mutation(version, node.clock().wallSeconds());
       RequestContext quorum =
           new RequestContext(ConsistencyLevel.QUORUM, begunNanos + PATIENCE_NANOS);
       return steps()
@@ -158,7 +155,7 @@ public final class Canaries implements NodeFeature {
 
     private Procedure read(RowVersion expected) {
       NodeInfo reader = chooseReader();
-      long begunNanos = clock.nanos();
+      long begunNanos = node.clock().nanos();
       return steps()
           .<RowVersion, String>ask(
               answer -> readThrough(reader, begunNanos + PATIENCE_NANOS, answer),
@@ -201,7 +198,7 @@ public final class Canaries implements NodeFeature {
     }
 
     private void checkTime(long begunNanos) {
-      if (clock.nanos() - begunNanos > LATE_NANOS) {
+      if (node.clock().nanos() - begunNanos > LATE_NANOS) {
         add(Result.LATE);
       }
     }

@@ -365,51 +365,44 @@ final class CqlConnection implements Handler {
 
   private void handle(Envelope envelope) {
     if (version != null && version != envelope.version()) {
-      respond(
-          envelope.version(),
-          envelope.stream(),
-          protocolError(
-              "Invalid message version. Got "
-                  + envelope.version().number()
-                  + " but previous messages on this connection had version "
-                  + version.number()));
+      reject(
+          envelope,
+          "Invalid message version. Got "
+              + envelope.version().number()
+              + " but previous messages on this connection had version "
+              + version.number());
       return;
     }
     Request request;
     try {
       request = RequestCodec.decode(envelope);
     } catch (ProtocolException e) {
-      respond(envelope.version(), envelope.stream(), protocolError(String.valueOf(e.getMessage())));
+      reject(envelope, String.valueOf(e.getMessage()));
       return;
     }
     handle(envelope, request);
   }
 
-  private static Response protocolError(String message) {
-    return new Response.Failure(ErrorCode.PROTOCOL_ERROR, message);
+  /** Answers a request that violates the protocol. The connection stays open. */
+  private void reject(Envelope request, String why) {
+    respond(request, new Response.Failure(ErrorCode.PROTOCOL_ERROR, why));
   }
 
   private void handle(Envelope envelope, Request request) {
     if (request instanceof Request.Options) {
-      respond(envelope.version(), envelope.stream(), supported);
+      respond(envelope, supported);
     } else if (request instanceof Request.Startup startup) {
       start(envelope, startup);
     } else if (!started) {
-      respond(
-          envelope.version(),
-          envelope.stream(),
-          protocolError(
-              "Unexpected message " + envelope.opcode() + ", expecting STARTUP or OPTIONS"));
+      reject(
+          envelope, "Unexpected message " + envelope.opcode() + ", expecting STARTUP or OPTIONS");
     } else if (request instanceof Request.AuthResponse proof) {
       admission.logIn(proof.token(), answer -> answerLogin(envelope, answer));
     } else if (session == null) {
-      respond(
-          envelope.version(),
-          envelope.stream(),
-          protocolError("Unexpected message " + envelope.opcode() + ", expecting SASL_RESPONSE"));
+      reject(envelope, "Unexpected message " + envelope.opcode() + ", expecting SASL_RESPONSE");
     } else if (request instanceof Request.Register register) {
       registered.addAll(register.types());
-      respond(envelope.version(), envelope.stream(), new Response.Ready());
+      respond(envelope, new Response.Ready());
     } else {
       process(envelope, request, session);
     }
@@ -417,27 +410,20 @@ final class CqlConnection implements Handler {
 
   private void start(Envelope envelope, Request.Startup startup) {
     if (!startup.options().containsKey(Request.Startup.CQL_VERSION)) {
-      respond(
-          envelope.version(),
-          envelope.stream(),
-          protocolError("Missing value CQL_VERSION in STARTUP message"));
+      reject(envelope, "Missing value CQL_VERSION in STARTUP message");
       return;
     }
     String compression = startup.options().get(Request.Startup.COMPRESSION);
     if (compression != null && !compression.toLowerCase(Locale.ROOT).equals(Compression.NAME)) {
-      respond(
-          envelope.version(),
-          envelope.stream(),
-          protocolError("Unknown compression algorithm: " + compression));
+      reject(envelope, "Unknown compression algorithm: " + compression);
       return;
     }
     if (started) {
-      respond(
-          envelope.version(),
-          envelope.stream(),
-          isAdmitted()
-              ? new Response.Ready()
-              : protocolError("Unexpected message STARTUP, expecting SASL_RESPONSE"));
+      if (isAdmitted()) {
+        respond(envelope, new Response.Ready());
+      } else {
+        reject(envelope, "Unexpected message STARTUP, expecting SASL_RESPONSE");
+      }
       return;
     }
     Response answer = admission.start(this::end);
@@ -463,7 +449,7 @@ final class CqlConnection implements Handler {
 
   /** Answers a step of the login. After the last step, the client may send statements. */
   private void answerLogin(Envelope request, Response answer) {
-    respond(request.version(), request.stream(), answer);
+    respond(request, answer);
     session = admission.session();
     if (session != null) {
       startupTimer.cancel();
@@ -770,6 +756,10 @@ final class CqlConnection implements Handler {
       memory.change(held - notedBytes);
       notedBytes = held;
     }
+  }
+
+  private void respond(Envelope request, Response response) {
+    respond(request.version(), request.stream(), response);
   }
 
   private void respond(ProtocolVersion spoken, int stream, Response response) {

@@ -4,6 +4,7 @@ import io.quorate.cql.request.ExecutedStatement;
 import io.quorate.environment.Shards;
 import io.quorate.protocol.Response;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
@@ -33,6 +34,9 @@ final class SlowQueryLog {
 
   /** A client must not write lines of its own into the log. */
   private static final Pattern LINE_BREAKS = Pattern.compile("[\\s\\p{Cc}]+");
+
+  private static final Comparator<Slow> BY_DURATION =
+      Comparator.comparingLong(slow -> slow.maxNanos);
 
   /** The slow requests with one statement. */
   private static final class Slow {
@@ -140,14 +144,9 @@ final class SlowQueryLog {
       slowest.add(added);
       return added;
     }
-    int fastest = 0;
-    for (int i = 1; i < slowest.size(); i++) {
-      if (slowest.get(i).maxNanos < slowest.get(fastest).maxNanos) {
-        fastest = i;
-      }
-    }
-    if (nanos > slowest.get(fastest).maxNanos) {
-      slowest.set(fastest, added);
+    Slow fastest = Collections.min(slowest, BY_DURATION);
+    if (nanos > fastest.maxNanos) {
+      slowest.set(slowest.indexOf(fastest), added);
     }
     return added;
   }
@@ -161,7 +160,7 @@ final class SlowQueryLog {
       total = count;
       count = 0;
     }
-    reported.sort(Comparator.comparingLong((Slow slow) -> slow.maxNanos).reversed());
+    reported.sort(BY_DURATION.reversed());
     log.warn(
         "requests that took {} ms or more in the last {} s: {}; the slowest are:",
         TimeUnit.NANOSECONDS.toMillis(thresholdNanos),

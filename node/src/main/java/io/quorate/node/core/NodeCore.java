@@ -150,7 +150,7 @@ public record NodeCore(
   /** Returns the name of a table, or its ID if it does not exist. */
   public String tableName(@Nullable UUID id) {
     TableMetadata table = id == null ? null : metadata().table(id);
-    return table == null ? String.valueOf(id) : table.keyspace() + "." + table.name();
+    return table == null ? String.valueOf(id) : table.toString();
   }
 
   /** Returns {@code UP} or {@code DOWN}. */

@@ -134,7 +134,7 @@ public final class HintedHandoff implements Hints {
     dispatcher.handOver(
         deadlineNanos,
         () -> {
-          long left = store.stats().targets().stream().mapToLong(HintStats.Target::hints).sum();
+          long left = store.stats().pending();
           if (left > 0) {
             log.warn(
                 "{} hints could not be handed over; a repair restores the writes that they contain",

@@ -75,9 +75,9 @@ public record DataFiles(FileSystem disk, Path data) {
     return found;
   }
 
-  /** Returns the entries of all exports. They are in directories that are named by a host id. */
-  List<Entry> exports(Path backups, UUID self) throws IOException {
-    List<Entry> found = new ArrayList<>();
+  /** As {@link #ofNode}, with all exports. These are in directories that are named by a host id. */
+  List<Entry> withExports(Path backups, UUID self) throws IOException {
+    List<Entry> found = ofNode();
     addExports(backups, self, 0, found);
     return found;
   }

@@ -12,7 +12,6 @@ import io.quorate.node.keys.DataFiles.Entry;
 import io.quorate.sstable.table.StorageTask;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
@@ -143,8 +142,7 @@ public final class Encryption {
 
   /** Counts the files of the node and all exports in its backup directory. */
   public Map<Group, Amount> count(Path backups, UUID self) throws IOException {
-    List<Entry> entries = new ArrayList<>(dataFiles.ofNode());
-    entries.addAll(dataFiles.exports(backups, self));
+    List<Entry> entries = dataFiles.withExports(backups, self);
     entries.removeIf(Entry::isDirectory);
     Map<Group, Amount> counted = new HashMap<>();
     DataFiles.visit(
@@ -191,8 +189,7 @@ public final class Encryption {
   }
 
   private List<Entry> own(Path backups, UUID self) throws IOException {
-    List<Entry> entries = new ArrayList<>(dataFiles.ofNode());
-    entries.addAll(dataFiles.exports(backups, self));
+    List<Entry> entries = dataFiles.withExports(backups, self);
     entries.removeIf(entry -> entry.area() == Area.EXPORTS_OF_OTHER_NODES);
     return entries;
   }

@@ -25,7 +25,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -222,7 +221,7 @@ public final class Checklist {
   }
 
   private void checkKeyspaces(ClusterMetadata metadata) {
-    Set<String> datacenters = new TreeSet<>(racks(metadata.members()).keySet());
+    Set<String> datacenters = racks(metadata.members()).keySet();
     addKeyspaces(
         metadata,
         keyspace -> keyspace.replication() instanceof Replication.Simple,

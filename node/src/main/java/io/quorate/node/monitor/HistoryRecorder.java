@@ -3,10 +3,8 @@ package io.quorate.node.monitor;
 import io.quorate.coordinator.internode.ClusterClock;
 import io.quorate.environment.Clock;
 import io.quorate.environment.Endpoint;
-import io.quorate.environment.Shard;
 import io.quorate.gossip.Member;
 import io.quorate.gossip.Membership;
-import io.quorate.hintedhandoff.HintStats;
 import io.quorate.metadata.BackupSchedule;
 import io.quorate.metadata.BackupState;
 import io.quorate.metadata.ClusterMetadata;
@@ -50,8 +48,6 @@ public final class HistoryRecorder {
   /** The rates of a shorter sample would mean little. */
   private static final long SHORTEST_SAMPLE_MILLIS = 1_000;
 
-  private final Clock clock;
-  private final Shard shard;
   private final Executor thread;
   private final NodeParts parts;
   private final NodeCore node;
@@ -68,14 +64,12 @@ public final class HistoryRecorder {
 
   public HistoryRecorder(NodeParts parts, ProblemWatch problems, NodeHistory history) {
     this.node = parts.core();
-    this.clock = node.clock();
-    this.shard = node.shard();
     this.thread = problems.thread();
     this.parts = parts;
     this.problems = problems;
     this.history = history;
     this.workLog = new WorkLog(node.tasks(), parts.watch().reports(), node::tableName);
-    this.lastTotals = LoadTotals.of(node, parts.clients().server(), clock.nanos());
+    this.lastTotals = LoadTotals.of(node, parts.clients().server());
   }
 
   /**
@@ -87,7 +81,7 @@ public final class HistoryRecorder {
   }
 
   private long nowMillis() {
-    return nowMillis(clock, parts.data().clock());
+    return nowMillis(node.clock(), parts.data().clock());
   }
 
   /** Begins to record. To be called before gossip and the metadata ring start. */
@@ -133,17 +127,18 @@ public final class HistoryRecorder {
     long waitMillis =
         SHORTEST_SAMPLE_MILLIS
             + Math.floorMod(-nowMillis() - SHORTEST_SAMPLE_MILLIS, Period.SAMPLE_MILLIS);
-    shard.schedule(
-        TimeUnit.MILLISECONDS.toNanos(waitMillis),
-        () -> {
-          if (node.life().state() != NodeState.STOPPED) {
-            thread.execute(this::sample);
-          }
-        });
+    node.shard()
+        .schedule(
+            TimeUnit.MILLISECONDS.toNanos(waitMillis),
+            () -> {
+              if (node.life().state() != NodeState.STOPPED) {
+                thread.execute(this::sample);
+              }
+            });
   }
 
   private void sample() {
-    Load load = new Load(lastTotals, LoadTotals.of(node, parts.clients().server(), clock.nanos()));
+    Load load = new Load(lastTotals, LoadTotals.of(node, parts.clients().server()));
     long compactedBytes = node.engine().maintenance().stats().writtenBytes();
     long newlyCompacted = compactedBytes - lastCompactedBytes;
     double cpuSeconds = ProcessMetrics.cpuSeconds();
@@ -159,7 +154,7 @@ public final class HistoryRecorder {
     }
     workLog.look();
     history.save();
-    shard.execute(this::scheduleSample);
+    node.shard().execute(this::scheduleSample);
   }
 
   private double value(Metric metric, Load load, long compactedBytes, double cores) {
@@ -171,10 +166,7 @@ public final class HistoryRecorder {
       case WRITE_P50_MICROS -> Math.ceil(load.writes().percentile(0.5));
       case WRITE_P99_MICROS -> Math.ceil(load.writes().percentile(0.99));
       case CONNECTIONS -> parts.clients().server().connectionCount();
-      case HINTS ->
-          parts.data().hints().stats().targets().stream()
-              .mapToDouble(HintStats.Target::hints)
-              .sum();
+      case HINTS -> (double) parts.data().hints().stats().pending();
       case PENDING_COMPACTIONS -> node.engine().maintenance().stats().pending();
       case COMPACTED_BYTES_PER_SECOND -> load.perSecond(compactedBytes);
       case SSTABLE_BYTES -> (double) parts.watch().metrics().tableBytes();
@@ -188,7 +180,7 @@ public final class HistoryRecorder {
           (double)
               node.metadata().members().stream()
                   .map(NodeInfo::hostId)
-                  .filter(member -> member.equals(node.hostId()) || node.isAlive(member))
+                  .filter(node::isAlive)
                   .count();
       case CLUSTER_NODES -> node.metadata().members().size();
     };

@@ -77,9 +77,7 @@ record LoadProblems(Load load, UsedPartitions used, ClusterMetadata metadata) {
                 "partition "
                     + KeyText.of(table, partition.key())
                     + " of "
-                    + table.keyspace()
-                    + "."
-                    + table.name()
+                    + table
                     + " gets more than a quarter of the reads and writes on this node"));
       }
     }
@@ -91,11 +89,7 @@ record LoadProblems(Load load, UsedPartitions used, ClusterMetadata metadata) {
       if (known != null && table.tombstoneReads() >= SOME_REQUESTS) {
         problems.add(
             Alert.TOMBSTONES.because(
-                "reads of "
-                    + known.keyspace()
-                    + "."
-                    + known.name()
-                    + " pass thousands of deleted rows, and return few"));
+                "reads of " + known + " pass thousands of deleted rows, and return few"));
       }
     }
   }

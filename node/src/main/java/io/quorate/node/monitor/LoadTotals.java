@@ -36,7 +36,8 @@ record LoadTotals(
     long logSyncs,
     long logSyncNanos) {
 
-  static LoadTotals of(NodeCore node, Clients clients, long nowNanos) {
+  static LoadTotals of(NodeCore node, Clients clients) {
+    long nowNanos = node.clock().nanos();
     List<RequestStats> all =
         clients.shardStats().stream()
             .flatMap(shard ->

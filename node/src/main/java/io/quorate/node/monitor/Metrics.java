@@ -101,7 +101,7 @@ public final class Metrics {
         "quorate.hints.expired",
         "Hints that expired before they were delivered",
         _ -> hints().expired());
-    gauge("quorate.hints.pending", "Hints that wait for delivery", _ -> pendingHints());
+    gauge("quorate.hints.pending", "Hints that wait for delivery", _ -> hints().pending());
     gauge(
         "quorate.hints.oldest.seconds",
         "Age of the oldest hint that waits for delivery; 0 if there is none",
@@ -424,15 +424,11 @@ public final class Metrics {
     return raft.peers().stream().mapToLong(RaftStatus.PeerStatus::lag).max().orElse(0);
   }
 
-  private double pendingHints() {
-    return hints().targets().stream().mapToLong(HintStats.Target::hints).sum();
-  }
-
   private static CompactionStats stats(NodeCore node) {
     return node.engine().maintenance().stats();
   }
 
-  static long usedHeap() {
+  public static long usedHeap() {
     Runtime runtime = Runtime.getRuntime();
     return runtime.totalMemory() - runtime.freeMemory();
   }

@@ -22,7 +22,6 @@ import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
@@ -316,7 +315,7 @@ public final class ProblemWatch {
   private void addDownNodes(List<Problem> problems) {
     List<String> down = new ArrayList<>();
     for (NodeInfo info : node.metadata().members()) {
-      if (!info.hostId().equals(node.hostId()) && !node.isAlive(info.hostId())) {
+      if (!node.isAlive(info.hostId())) {
         down.add(info.internode().brief());
       }
     }
@@ -361,14 +360,11 @@ public final class ProblemWatch {
 
   /** Reports nodes that are down and lack writes for which no hints are left. */
   private void addMissedWrites(List<Problem> problems) {
-    ClusterMetadata metadata = node.metadata();
-    List<String> lacking =
+    List<UUID> down =
         parts.data().lacking().all().stream()
             .filter(host -> !node.isAlive(host)) // a live node gets the writes soon
-            .map(metadata::member)
-            .filter(Objects::nonNull)
-            .map(info -> info.internode().brief())
             .toList();
+    List<String> lacking = RepairStatus.hosts(node.metadata(), down);
     if (!lacking.isEmpty()) {
       problems.add(
           Alert.HINTS_REFUSED.because(

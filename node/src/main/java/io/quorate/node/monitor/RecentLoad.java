@@ -22,12 +22,12 @@ final class RecentLoad {
   RecentLoad(NodeCore node, Clients clients) {
     this.node = node;
     this.clients = clients;
-    this.newer = LoadTotals.of(node, clients, node.clock().nanos());
+    this.newer = LoadTotals.of(node, clients);
     this.older = newer;
   }
 
   Load now() {
-    LoadTotals now = LoadTotals.of(node, clients, node.clock().nanos());
+    LoadTotals now = LoadTotals.of(node, clients);
     if (now.atNanos() - newer.atNanos() >= LEAST_NANOS) {
       older = newer;
       newer = now;
