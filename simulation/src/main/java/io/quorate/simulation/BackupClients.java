@@ -154,7 +154,7 @@ final class BackupClients extends SimulatedBackups implements Actor {
 
   private void noteBackups(SimulatedHost host) {
     if (cluster.serves(host)) {
-      BackupState state = cluster.node(host).coordinator().metadata().backups();
+      BackupState state = cluster.metadata(host).backups();
       if (state.running() != null) {
         rowsBefore.putIfAbsent(state.running().createdMillis(), acknowledged.size());
       } else if (state.failure() != null && failed.add(state.failure().createdMillis())) {

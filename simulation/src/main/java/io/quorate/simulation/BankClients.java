@@ -55,15 +55,12 @@ final class BankClients implements Actor {
       transfer(then);
       return;
     }
-    clients.send(
+    clients.attempt(
         audit(KEYSPACE),
-        clients.quorum(),
+        then,
         response -> {
-          if (!(response instanceof Response.Failure)) {
-            check("a read-only transaction", TransactionClients.rows(response).getFirst());
-            clients.count("audits");
-          }
-          then.run();
+          check("a read-only transaction", TransactionClients.rows(response).getFirst());
+          clients.count("audits");
         });
   }
 

@@ -10,7 +10,6 @@ import io.quorate.node.RunningNode;
 import io.quorate.node.backup.BackupControl;
 import io.quorate.node.backup.BackupFolder;
 import io.quorate.node.restore.RestoreSource;
-import io.quorate.protocol.Response;
 import io.quorate.simulation.cluster.SimulatedRestore;
 import io.quorate.sstable.snapshot.Exports;
 import java.io.IOException;
@@ -61,15 +60,10 @@ final class BankRestores implements Actor {
     int key = journal.size();
     long sentMicros = trueMicros();
     journal.add(new Entry(sentMicros, NEVER));
-    clients.send(
+    clients.attempt(
         "INSERT INTO bank.journal (k) VALUES (" + key + ") USING TIMESTAMP 1",
-        clients.quorum(),
-        response -> {
-          if (!(response instanceof Response.Failure)) {
-            journal.set(key, new Entry(sentMicros, trueMicros()));
-          }
-          then.run();
-        });
+        then,
+        response -> journal.set(key, new Entry(sentMicros, trueMicros())));
   }
 
   @Override

@@ -1,7 +1,5 @@
 package io.quorate.simulation;
 
-import io.quorate.coordinator.RingCoordinator;
-import io.quorate.coordinator.request.PartitionRead;
 import io.quorate.coordinator.request.RequestContext;
 import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.coordinator.request.SerialStatement;
@@ -17,7 +15,6 @@ import io.quorate.protocol.BoundValues;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.ErrorCode;
 import io.quorate.protocol.Md5;
-import io.quorate.protocol.Murmur3;
 import io.quorate.protocol.ProtocolVersion;
 import io.quorate.protocol.QueryParameters;
 import io.quorate.protocol.Request;
@@ -29,10 +26,8 @@ import io.quorate.simulation.cluster.Registers;
 import io.quorate.simulation.cluster.SimulatedCluster;
 import io.quorate.simulation.model.ElleHistory;
 import io.quorate.simulation.model.RecordedOperation;
-import io.quorate.sstable.row.FragmentWriter;
 import io.quorate.sstable.row.Lifetime;
 import io.quorate.sstable.row.ReadLimits;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
@@ -49,7 +44,7 @@ public final class ConditionalRegisters implements Actor {
   private static final int REGISTERS = 6;
   private static final long REQUEST_NANOS = TimeUnit.SECONDS.toNanos(2);
   private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(3);
-  private static final byte[] ROW_KEY = {0x40};
+
   private static final TableMetadata TABLE =
       KeyedTables.of(TABLE_ID, Registers.KEYSPACE, "conditional_registers", Scalar.BIGINT);
 
@@ -76,12 +71,10 @@ public final class ConditionalRegisters implements Actor {
 
   /** Returns the history of the first register that is not linearisable; null if all are. */
   @Nullable List<Operation> anomaly() {
-    for (List<Operation> history : histories) {
-      if (!Linearizability.holds(history, 0)) {
-        return history;
-      }
-    }
-    return null;
+    return histories.stream()
+        .filter(history -> !Linearizability.holds(history, 0))
+        .findFirst()
+        .orElse(null);
   }
 
   @Override
@@ -135,8 +128,7 @@ public final class ConditionalRegisters implements Actor {
   }
 
   private void work(String client) {
-    List<SimulatedHost> hosts = cluster.hosts();
-    SimulatedHost host = hosts.get(world.random().nextInt(hosts.size()));
+    SimulatedHost host = RandomQuery.any(cluster.hosts(), world.random());
     int register = world.random().nextInt(REGISTERS);
     if (!cluster.serves(host)) {
       pause(client);
@@ -175,17 +167,12 @@ public final class ConditionalRegisters implements Actor {
       int register,
       ConsistencyLevel level,
       Answer<Long, RequestFailure> answer) {
-    SimulatedWorld world = cluster.world();
-    RingCoordinator coordinator = cluster.node(host).coordinator();
-    byte[] key = key(register);
-    PartitionRead read =
-        new PartitionRead(TABLE, Murmur3.token(key), key, ReadLimits.all(1_800_000_000L));
-    cluster
-        .shard(host, world.random().nextInt(2))
-        .execute(() ->
+    cluster.request(
+        host,
+        coordinator ->
             coordinator.read(
-                read,
-                new RequestContext(level, world.nowNanos() + cluster.limit(REQUEST_NANOS)),
+                KeyedTables.read(TABLE, register),
+                new RequestContext(level, cluster.deadline(REQUEST_NANOS)),
                 Answer.of(
                     result -> answer.succeeded(Registers.value(result.fragment())),
                     answer::failed)));
@@ -225,34 +212,28 @@ public final class ConditionalRegisters implements Actor {
       SimulatedHost host,
       Swap statement,
       Answer<SerialStatement.Outcome, RequestFailure> answer) {
-    SimulatedWorld world = cluster.world();
-    RingCoordinator coordinator = cluster.node(host).coordinator();
-    UUID id = world.random().nextUuid();
-    cluster
-        .shard(host, world.random().nextInt(2))
-        .execute(() ->
+    UUID id = cluster.world().random().nextUuid();
+    cluster.request(
+        host,
+        coordinator ->
             coordinator.decide(
                 id,
                 false,
                 statement,
                 ConsistencyLevel.SERIAL,
-                new RequestContext(
-                    ConsistencyLevel.QUORUM, world.nowNanos() + cluster.limit(REQUEST_NANOS)),
+                new RequestContext(ConsistencyLevel.QUORUM, cluster.deadline(REQUEST_NANOS)),
                 answer));
-  }
-
-  private static byte[] key(int register) {
-    return ByteBuffer.allocate(4).putInt(register).array();
   }
 
   /** {@code UPDATE … SET v = next WHERE k = register IF v = expected}; no row counts as 0. */
   public record Swap(int register, long expected, long next) implements SerialStatement {
-    /** Encodes the statement as CQL, as the node of a client does. */
+
     @Override
     public long longestLifetimeSeconds() {
       return Lifetime.UNLIMITED;
     }
 
+    /** Encodes the statement as CQL, as the node of a client does. */
     @Override
     public byte[] encoded() {
       String text =
@@ -285,7 +266,7 @@ public final class ConditionalRegisters implements Actor {
 
     @Override
     public byte[] key() {
-      return ConditionalRegisters.key(register);
+      return KeyedTables.key(register);
     }
 
     @Override
@@ -299,10 +280,8 @@ public final class ConditionalRegisters implements Actor {
         return new NotApplied();
       }
       return new Applied(
-          new FragmentWriter()
-              .begin(TABLE_ID, Murmur3.token(key()), key())
-              .beginRow(ROW_KEY)
-              .cell(1, null, timestampMicros, ByteBuffer.allocate(8).putLong(next).array())
+          KeyedTables.row(TABLE, register)
+              .cell(1, null, timestampMicros, KeyedTables.bigint(next))
               .endRow()
               .finish());
     }

@@ -1,8 +1,6 @@
 package io.quorate.simulation;
 
-import io.quorate.coordinator.RingCoordinator;
 import io.quorate.coordinator.request.Coordinator.TableMutation;
-import io.quorate.coordinator.request.PartitionRead;
 import io.quorate.coordinator.request.RequestContext;
 import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.environment.Answer;
@@ -12,14 +10,11 @@ import io.quorate.environment.simulated.SimulatedWorld;
 import io.quorate.metadata.MetadataChange;
 import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.protocol.ConsistencyLevel;
-import io.quorate.protocol.Murmur3;
 import io.quorate.protocol.types.CqlType.Scalar;
 import io.quorate.simulation.cluster.KeyedTables;
 import io.quorate.simulation.cluster.Registers;
 import io.quorate.simulation.cluster.SimulatedCluster;
 import io.quorate.sstable.row.FragmentReader;
-import io.quorate.sstable.row.FragmentWriter;
-import io.quorate.sstable.row.ReadLimits;
 import io.quorate.sstable.row.ReadResult;
 import io.quorate.sstable.row.RowReader;
 import java.nio.ByteBuffer;
@@ -35,7 +30,8 @@ import java.util.concurrent.TimeUnit;
  */
 public final class Counters implements Actor {
   private static final UUID TABLE_ID = new UUID(0x636F756E74657273L, 1);
-  private static final byte[] ROW_KEY = {0x40};
+  private static final long WRITE_NANOS = TimeUnit.SECONDS.toNanos(1);
+  private static final long READ_NANOS = TimeUnit.SECONDS.toNanos(2);
   private static final int COUNTERS = 6;
   private static final int READ_ATTEMPTS = 20;
 
@@ -103,8 +99,7 @@ public final class Counters implements Actor {
   }
 
   private void add(int counter, ConsistencyLevel level) {
-    List<SimulatedHost> hosts = cluster.dataHosts();
-    SimulatedHost host = hosts.get(world.random().nextInt(hosts.size()));
+    SimulatedHost host = RandomQuery.any(cluster.dataHosts(), world.random());
     if (!cluster.serves(host)) {
       possible[counter]--;
       return;
@@ -129,23 +124,14 @@ public final class Counters implements Actor {
       int counter,
       ConsistencyLevel level,
       Answer<Done, RequestFailure> answer) {
-    SimulatedWorld world = cluster.world();
-    RingCoordinator coordinator = cluster.node(host).coordinator();
-    byte[] key = key(counter);
     byte[] increment =
-        new FragmentWriter()
-            .begin(TABLE_ID, Murmur3.token(key), key)
-            .beginRow(ROW_KEY)
-            .cell(1, null, 1, ByteBuffer.allocate(8).putLong(1).array())
-            .endRow()
-            .finish();
-    cluster
-        .shard(host, world.random().nextInt(2))
-        .execute(() ->
+        KeyedTables.row(TABLE, counter).cell(1, null, 1, KeyedTables.bigint(1)).endRow().finish();
+    cluster.request(
+        host,
+        coordinator ->
             coordinator.writeCounters(
                 List.of(new TableMutation(TABLE, increment, true)),
-                new RequestContext(
-                    level, world.nowNanos() + cluster.limit(TimeUnit.SECONDS.toNanos(1))),
+                new RequestContext(level, cluster.deadline(WRITE_NANOS)),
                 answer));
   }
 
@@ -157,10 +143,6 @@ public final class Counters implements Actor {
     }
   }
 
-  private static byte[] key(int counter) {
-    return ByteBuffer.allocate(4).putInt(counter).array();
-  }
-
   /** Compares all counters with the answers to the client. Returns what is wrong. */
   List<String> violations() {
     List<String> violations = new ArrayList<>();
@@ -168,15 +150,8 @@ public final class Counters implements Actor {
       long value = read(cluster, counter);
       if (value < certain[counter] || value > possible[counter]) {
         violations.add(
-            "counter "
-                + counter
-                + " is "
-                + value
-                + "; acknowledged were "
-                + certain[counter]
-                + " increments, and at most "
-                + possible[counter]
-                + " can have counted");
+            "counter %d is %d; acknowledged were %d increments, and at most %d can have counted"
+                .formatted(counter, value, certain[counter], possible[counter]));
       }
     }
     return violations;
@@ -187,9 +162,7 @@ public final class Counters implements Actor {
     SimulatedWorld world = cluster.world();
     long[] found = {-1};
     List<SimulatedHost> hosts = cluster.dataHosts();
-    byte[] key = key(counter);
-    PartitionRead read =
-        new PartitionRead(TABLE, Murmur3.token(key), key, ReadLimits.all(1_800_000_000L));
+
     for (int attempt = 0; attempt < READ_ATTEMPTS && found[0] < 0; attempt++) {
       SimulatedHost host = hosts.get(attempt % hosts.size());
       cluster
@@ -199,10 +172,8 @@ public final class Counters implements Actor {
                   .node(host)
                   .coordinator()
                   .read(
-                      read,
-                      new RequestContext(
-                          ConsistencyLevel.ALL,
-                          world.nowNanos() + cluster.limit(TimeUnit.SECONDS.toNanos(2))),
+                      KeyedTables.read(TABLE, counter),
+                      new RequestContext(ConsistencyLevel.ALL, cluster.deadline(READ_NANOS)),
                       Answer.of(result -> found[0] = value(result), failure -> {})));
       world.runUntil(() -> found[0] >= 0, cluster.limit(TimeUnit.SECONDS.toNanos(3)));
     }

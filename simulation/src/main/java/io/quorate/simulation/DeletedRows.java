@@ -169,8 +169,7 @@ final class DeletedRows implements Actor {
   }
 
   private SimulatedHost any() {
-    List<SimulatedHost> hosts = cluster.dataHosts();
-    return hosts.get(world.random().nextInt(hosts.size()));
+    return RandomQuery.any(cluster.dataHosts(), world.random());
   }
 
   private ConsistencyLevel writeLevel() {
@@ -246,15 +245,9 @@ final class DeletedRows implements Actor {
       if (found < before) {
         boolean wasDeleted = row.deletes.subList(found + 1, before + 1).contains(true);
         story.violate(
-            (wasDeleted ? "a deleted row is back: " : "an old value is back: ")
-                + "row "
-                + row.key
-                + " has value "
-                + found
-                + " at "
-                + host
-                + ", after operation "
-                + before);
+            "%s is back: row %d has value %d at %s, after operation %d"
+                .formatted(
+                    wasDeleted ? "a deleted row" : "an old value", row.key, found, host, before));
       }
       row.known = isDurable ? Math.max(row.known, found) : row.known;
     } else if (!row.deletes.subList(before, row.deletes.size()).contains(true)

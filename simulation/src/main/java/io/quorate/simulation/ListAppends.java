@@ -18,7 +18,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.StringJoiner;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -360,16 +359,15 @@ final class ListAppends implements Actor {
   private void writeOrdinarily(Runnable then) {
     ListKey key = RandomQuery.any(inUse, random).key(random.nextInt(2));
     int value = ++ordinaryWrites;
-    clients.send(
+    clients.attempt(
         "UPDATE %s USING TIMESTAMP %d SET w = %d%s"
             .formatted(key.table(), value, value, where(key)),
-        clients.quorum(),
+        then,
         response -> {
-          if (!(response instanceof Response.Failure) && !key.table().equals(ERASABLE)) {
+          if (!key.table().equals(ERASABLE)) {
             acknowledgedWrites.merge(key, value, Math::max);
             clients.count("ordinary_writes");
           }
-          then.run();
         });
   }
 
@@ -432,8 +430,7 @@ final class ListAppends implements Actor {
   /** Returns the history as JSON for {@code elle-cli --model list-append}. */
   @Override
   public String elleHistory() {
-    Predicate<ListKey> isKept = key -> !key.table().equals(ERASABLE);
-    return ElleHistory.json(history, isKept);
+    return ElleHistory.json(history, key -> !key.table().equals(ERASABLE));
   }
 
   private List<Integer> seen(ListKey key) {

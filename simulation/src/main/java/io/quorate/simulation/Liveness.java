@@ -57,13 +57,9 @@ final class Liveness {
   }
 
   private boolean hasLeader() {
-    for (SimulatedHost host : cluster.hosts()) {
-      RunningNode node = cluster.process(host);
-      if (node != null && node.raft().status().role() == RaftRole.LEADER) {
-        return true;
-      }
-    }
-    return false;
+    return cluster.hosts().stream()
+        .map(cluster::process)
+        .anyMatch(node -> node != null && node.raft().status().role() == RaftRole.LEADER);
   }
 
   private String states() {
@@ -166,7 +162,7 @@ final class Liveness {
   private boolean hintsAreDelivered() {
     return cluster.hosts().stream()
         .allMatch(host -> {
-          ClusterMetadata metadata = cluster.node(host).coordinator().metadata();
+          ClusterMetadata metadata = cluster.metadata(host);
           return cluster.node(host).parts().data().hints().stats().targets().stream()
               .map(HintStats.Target::target)
               .noneMatch(target -> metadata.member(target) != null || metadata.isRemoved(target));

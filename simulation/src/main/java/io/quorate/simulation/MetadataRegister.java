@@ -102,10 +102,8 @@ final class MetadataRegister implements Actor {
   }
 
   private void work(String client) {
-    List<SimulatedHost> hosts = cluster.hosts();
-    SimulatedHost host = hosts.get(world.random().nextInt(hosts.size()));
-    TableMetadata table =
-        cluster.serves(host) ? cluster.node(host).coordinator().metadata().table(TABLE_ID) : null;
+    SimulatedHost host = RandomQuery.any(cluster.hosts(), world.random());
+    TableMetadata table = cluster.serves(host) ? cluster.metadata(host).table(TABLE_ID) : null;
     if (table == null) {
       pause(client);
     } else if (world.random().nextInt(2) == 0 || onlyReads.getAsBoolean()) {
@@ -128,7 +126,7 @@ final class MetadataRegister implements Actor {
           node.core()
               .ring()
               .catchUp(
-                  world.nowNanos() + cluster.limit(PATIENCE_NANOS),
+                  cluster.deadline(PATIENCE_NANOS),
                   () -> attempt.end(new Action.Read(value(node))),
                   failure -> attempt.end(null));
         });
@@ -145,29 +143,25 @@ final class MetadataRegister implements Actor {
     long expected = before.options().gcGraceSeconds();
     TableMetadata after =
         before.withOptions(KeyedTables.options(before.options().compaction(), next));
-    RunningNode node = cluster.node(host);
     RecordedOperation attempt = new RecordedOperation(world, history, client, () -> ended(client));
     Action.Swap swap = new Action.Swap(expected, next);
-    cluster
-        .shard(host, 0)
-        .execute(() ->
-            node.coordinator()
-                .change(
-                    new MetadataChange.AlterTable(before, after),
-                    world.nowNanos() + cluster.limit(PATIENCE_NANOS),
-                    Answer.of(
-                        outcome -> {
-                          boolean isApplied = outcome instanceof ChangeOutcome.Applied;
-                          cluster.story().count("metadata_swaps", isApplied ? 1 : 0);
-                          attempt.end(isApplied ? swap : new Action.Miss(expected));
-                        },
-                        failure -> {
-                          if (failure.hasNoEffect()) {
-                            attempt.end(null); // nothing was changed
-                          } else {
-                            attempt.endUnknown(swap);
-                          }
-                        })));
+    cluster.propose(
+        host,
+        new MetadataChange.AlterTable(before, after),
+        PATIENCE_NANOS,
+        Answer.of(
+            outcome -> {
+              boolean isApplied = outcome instanceof ChangeOutcome.Applied;
+              cluster.story().count("metadata_swaps", isApplied ? 1 : 0);
+              attempt.end(isApplied ? swap : new Action.Miss(expected));
+            },
+            failure -> {
+              if (failure.hasNoEffect()) {
+                attempt.end(null); // nothing was changed
+              } else {
+                attempt.endUnknown(swap);
+              }
+            }));
     world.after(cluster.limit(PATIENCE_NANOS), () -> attempt.endUnknown(swap));
   }
 }

@@ -134,8 +134,7 @@ final class NodeFaults {
 
   void pauseForLong(SimulatedHost victim, int millis) {
     pause(victim, millis);
-    pausedUntilNanos =
-        Math.max(pausedUntilNanos, run.world.nowNanos() + TimeUnit.MILLISECONDS.toNanos(millis));
+    noteLongPause(millis);
   }
 
   void sicken(SimulatedHost victim, Randomness random) {
@@ -171,6 +170,10 @@ final class NodeFaults {
   void hangDisk(SimulatedHost victim, int millis) {
     story.tell("the disk of " + victim.name() + " hangs for " + millis + " ms");
     victim.hangDisk(TimeUnit.MILLISECONDS.toNanos(millis));
+    noteLongPause(millis);
+  }
+
+  private void noteLongPause(int millis) {
     pausedUntilNanos =
         Math.max(pausedUntilNanos, run.world.nowNanos() + TimeUnit.MILLISECONDS.toNanos(millis));
   }

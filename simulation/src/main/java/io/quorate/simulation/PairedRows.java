@@ -9,6 +9,7 @@ import io.quorate.protocol.Response;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 
 /**
  * Pairs of rows in two partitions, which expire and are deleted.
@@ -82,9 +83,9 @@ final class PairedRows implements Actor {
           case 1, 2 -> write(0, 1 + random.nextInt(2));
           default -> READ;
         };
-    clients.send(
+    clients.attempt(
         cql,
-        clients.quorum(),
+        then,
         response -> {
           if (response instanceof Response.VoidResult) {
             clients.count("changes_of_pairs");
@@ -98,33 +99,20 @@ final class PairedRows implements Actor {
                       .formatted(world.elapsedNanos() / 1_000_000, values));
             }
           }
-          then.run();
         });
   }
 
   /** Inserts a new pair, and deletes one of its rows. No clock may jump in the same run. */
   void insertAndDelete(Runnable then) {
     int key = ++lastValue;
-    Runnable delete =
-        () ->
-            clients.send(
-                "DELETE FROM lists.pairs WHERE k = " + key,
-                clients.quorum(),
-                response -> {
-                  if (!(response instanceof Response.Failure)) {
-                    deleted.add(key);
-                    clients.count("deleted_rows");
-                  }
-                });
-    clients.send(
-        write(key, 0),
-        clients.quorum(),
+    Consumer<Response> noteDeletion =
         response -> {
-          if (!(response instanceof Response.Failure)) {
-            world.after(DELETE_AFTER_NANOS, delete);
-          }
-          then.run();
-        });
+          deleted.add(key);
+          clients.count("deleted_rows");
+        };
+    Runnable delete =
+        () -> clients.attempt("DELETE FROM lists.pairs WHERE k = " + key, () -> {}, noteDeletion);
+    clients.attempt(write(key, 0), then, response -> world.after(DELETE_AFTER_NANOS, delete));
   }
 
   private String write(int key, int ttlSeconds) {

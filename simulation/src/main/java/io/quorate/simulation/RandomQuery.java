@@ -191,9 +191,17 @@ final class RandomQuery implements ModelQuery {
 
   @Override
   public @Nullable String mistake(List<String> answer, List<Row> scan, Set<Integer> changing) {
+    List<Row> settled = scan.stream().filter(row -> !changing.contains(row.k())).toList();
+    return difference(answer, withoutLimit(settled), limit, changing);
+  }
+
+  /**
+   * Compares an answer with all lines that it would have without its LIMIT; null if it is right.
+   */
+  static @Nullable String difference(
+      List<String> answer, List<String> unlimited, int limit, Set<Integer> changing) {
     List<String> found = outside(changing, answer);
-    List<String> expected =
-        withoutLimit(scan.stream().filter(row -> !changing.contains(row.k())).toList());
+    List<String> expected = unlimited;
     if (answer.size() == limit) {
       // The rows of changing partitions count towards the limit.
       expected = expected.subList(0, Math.min(found.size(), expected.size()));

@@ -1,21 +1,19 @@
 package io.quorate.simulation;
 
+import io.quorate.coordinator.RingCoordinator;
 import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.environment.Answer;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.environment.simulated.SimulatedWorld;
-import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.MetadataChange;
 import io.quorate.metadata.schema.ColumnMetadata;
 import io.quorate.metadata.schema.KeyspaceMetadata;
 import io.quorate.metadata.schema.Replication;
 import io.quorate.metadata.schema.TableMetadata;
-import io.quorate.node.RunningNode;
 import io.quorate.protocol.types.CqlType.Scalar;
 import io.quorate.simulation.cluster.KeyedTables;
 import io.quorate.simulation.cluster.SimulatedCluster;
 import io.quorate.sstable.commitlog.SyncMode;
-import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -54,16 +52,14 @@ final class SchemaClient implements Actor {
   }
 
   private void work() {
-    List<SimulatedHost> hosts = cluster.dataHosts();
-    SimulatedHost host = hosts.get(world.random().nextInt(hosts.size()));
+    SimulatedHost host = RandomQuery.any(cluster.dataHosts(), world.random());
     if (!cluster.serves(host)) {
       return;
     }
-    RunningNode node = cluster.node(host);
-    ClusterMetadata known = node.coordinator().metadata();
+
     String keyspace = "k" + world.random().nextInt(NAMES);
     String name = "t" + world.random().nextInt(NAMES);
-    TableMetadata table = known.table(keyspace, name);
+    TableMetadata table = cluster.metadata(host).table(keyspace, name);
     switch (world.random().nextInt(8)) {
       case 0, 1 ->
           change(
@@ -111,33 +107,18 @@ final class SchemaClient implements Actor {
   }
 
   private void change(SimulatedHost host, MetadataChange change) {
-    RunningNode node = cluster.node(host);
-    cluster
-        .shard(host, 0)
-        .execute(() ->
-            node.coordinator()
-                .change(change, world.nowNanos() + cluster.limit(PATIENCE_NANOS), new Counted<>()));
+    cluster.propose(host, change, PATIENCE_NANOS, counted());
   }
 
   private void truncate(SimulatedHost host, TableMetadata table) {
-    RunningNode node = cluster.node(host);
+    RingCoordinator coordinator = cluster.node(host).coordinator();
     cluster
         .shard(host, 0)
-        .execute(() ->
-            node.coordinator()
-                .truncate(
-                    table, world.nowNanos() + cluster.limit(PATIENCE_NANOS), new Counted<>()));
+        .execute(() -> coordinator.truncate(table, cluster.deadline(PATIENCE_NANOS), counted()));
   }
 
-  private final class Counted<T> implements Answer<T, RequestFailure> {
-    @Override
-    public void succeeded(T outcome) {
-      cluster.story().count("schema_changes");
-    }
-
-    @Override
-    public void failed(RequestFailure failure) {
-      // The outcome is visible in the metadata, which other checks compare.
-    }
+  /** Ignores a failure. Its outcome is visible in the metadata, which other checks compare. */
+  private <T> Answer<T, RequestFailure> counted() {
+    return Answer.of(outcome -> cluster.story().count("schema_changes"), failure -> {});
   }
 }

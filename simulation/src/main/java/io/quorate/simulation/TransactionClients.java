@@ -70,9 +70,8 @@ final class TransactionClients {
 
   /** Returns the metadata epochs of the nodes that serve. */
   LongSummaryStatistics epochs() {
-    return cluster.dataHosts().stream()
-        .filter(cluster::serves)
-        .mapToLong(host -> cluster.node(host).coordinator().metadata().epoch())
+    return cluster.serving().stream()
+        .mapToLong(host -> cluster.metadata(host).epoch())
         .summaryStatistics();
   }
 
@@ -117,6 +116,19 @@ final class TransactionClients {
     return running == 0;
   }
 
+  /** Sends a statement once at a quorum. {@code then} runs at the end, also after a failure. */
+  void attempt(String cql, Runnable then, Consumer<Response> succeeded) {
+    send(
+        cql,
+        quorum(),
+        response -> {
+          if (!(response instanceof Response.Failure)) {
+            succeeded.accept(response);
+          }
+          then.run();
+        });
+  }
+
   /** Sends a statement once. */
   void send(String cql, ConsistencyLevel level, Consumer<Response> then) {
     send(cql, level, null, then);
@@ -124,8 +136,7 @@ final class TransactionClients {
 
   private void send(
       String cql, ConsistencyLevel level, @Nullable UUID requestId, Consumer<Response> then) {
-    List<SimulatedHost> hosts =
-        cluster.dataHosts().stream().filter(isNear.and(cluster::serves)).toList();
+    List<SimulatedHost> hosts = cluster.serving().stream().filter(isNear).toList();
     if (hosts.isEmpty()) {
       later(200, () -> then.accept(NO_NODE));
       return;
@@ -238,7 +249,7 @@ final class TransactionClients {
 
   /** Runs the simulation until a statement succeeds, and returns its rows. */
   List<List<String>> execute(String cql, ConsistencyLevel level) {
-    long limitNanos = world.nowNanos() + cluster.limit(LIMIT_NANOS);
+    long limitNanos = cluster.deadline(LIMIT_NANOS);
     while (true) {
       List<Response> responses = new ArrayList<>();
       send(cql, level, responses::add);

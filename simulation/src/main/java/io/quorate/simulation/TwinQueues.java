@@ -52,9 +52,9 @@ final class TwinQueues implements Actor {
           case 2 -> READ.formatted("ASC", "DESC");
           default -> READ.formatted("DESC", "ASC");
         };
-    clients.send(
+    clients.attempt(
         cql,
-        clients.quorum(),
+        then,
         response -> {
           if (response instanceof Response.VoidResult) {
             clients.count("changes_of_queues");
@@ -65,7 +65,6 @@ final class TwinQueues implements Actor {
               clients.violate("queues differ: " + cql + " gets " + ends);
             }
           }
-          then.run();
         });
   }
 

@@ -242,12 +242,7 @@ final class ViewQuery implements ModelQuery {
         expected.add(line);
       }
     }
-    if (answer.size() == limit) {
-      expected = expected.subList(0, Math.min(found.size(), expected.size()));
-    }
-    return found.equals(expected) && answer.size() <= limit
-        ? null
-        : "returned " + found + " instead of " + expected + ", apart from partitions " + changing;
+    return RandomQuery.difference(answer, expected, limit, changing);
   }
 
   private static long inPartitionOf(String line, List<String> lines) {

@@ -12,9 +12,9 @@ import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.QueryParameters;
 import io.quorate.simulation.cluster.Accounts;
 import io.quorate.simulation.cluster.CqlClient;
+import io.quorate.simulation.cluster.KeyedTables;
 import io.quorate.simulation.cluster.MessageTap;
 import io.quorate.simulation.cluster.SimulatedCluster;
-import io.quorate.simulation.cluster.SmallRows;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -45,7 +45,7 @@ class BlockedTransactionTest {
         rounds.key(k ->
             rounds
                 .metadata()
-                .holders("solo", SmallRows.token(k))
+                .holders("solo", KeyedTables.token(k))
                 .contains(cluster.node(lonely).core().hostId()));
     execute(transaction(1));
     rounds.world.runFor(SECOND / 5);

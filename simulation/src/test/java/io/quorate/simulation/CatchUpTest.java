@@ -9,8 +9,8 @@ import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.MetadataChange.BeginTransition;
 import io.quorate.metadata.Transition;
 import io.quorate.protocol.ConsistencyLevel;
+import io.quorate.simulation.cluster.KeyedTables;
 import io.quorate.simulation.cluster.Registers;
-import io.quorate.simulation.cluster.SmallRows;
 import io.quorate.simulation.model.History;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -123,7 +123,7 @@ class CatchUpTest {
     int key =
         nodes.key(each ->
             nodes.holds(behind, each)
-                && !before.holders("ks", SmallRows.token(each)).contains(behindId));
+                && !before.holders("ks", KeyedTables.token(each)).contains(behindId));
     nodes.write(nodes.first, key, 1, ConsistencyLevel.ALL);
     behind.kill();
     nodes.fetches.stall(0);
@@ -148,8 +148,8 @@ class CatchUpTest {
     int gained =
         nodes.key(each ->
             nodes.holds(behind, each)
-                && !before.holders("ks", SmallRows.token(each)).contains(behindId));
-    int own = nodes.key(each -> before.holders("ks", SmallRows.token(each)).contains(behindId));
+                && !before.holders("ks", KeyedTables.token(each)).contains(behindId));
+    int own = nodes.key(each -> before.holders("ks", KeyedTables.token(each)).contains(behindId));
 
     assertThat(isOldWriteAcknowledged(nodes.first, gained, ConsistencyLevel.ALL)).isFalse();
     assertThat(isOldWriteAcknowledged(behind, gained, ConsistencyLevel.ALL)).isFalse();

@@ -18,7 +18,7 @@ import io.quorate.metadata.schema.Replication;
 import io.quorate.node.ownership.Streaming;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.simulation.cluster.Accounts;
-import io.quorate.simulation.cluster.SmallRows;
+import io.quorate.simulation.cluster.KeyedTables;
 import io.quorate.sstable.ReadCommand;
 import io.quorate.sstable.commitlog.SyncMode;
 import io.quorate.sstable.maintenance.CompactionOptions;
@@ -100,7 +100,7 @@ class GainedRangesTest {
     awaitEnd();
     int key =
         nodes.key(each ->
-            before.holders("ks", SmallRows.token(each)).contains(hostId(last))
+            before.holders("ks", KeyedTables.token(each)).contains(hostId(last))
                 && !nodes.holds(last, each));
     assertThat(key).isLessThan(ROWS);
     nodes.write(nodes.first, key, 0, ConsistencyLevel.ALL);
@@ -140,17 +140,17 @@ class GainedRangesTest {
   private boolean holdsAsThird(SimulatedHost host, int key) {
     return nodes
         .metadata()
-        .replicas("ks", SmallRows.token(key))
+        .replicas("ks", KeyedTables.token(key))
         .get(2)
         .hostId()
         .equals(hostId(host));
   }
 
   private boolean hasRegister(SimulatedHost host, int key) {
-    long token = SmallRows.token(key);
+    long token = KeyedTables.token(key);
     ReadLimits all = ReadLimits.all(nodes.cluster.wallSeconds(host));
     ReadCommand read =
-        new ReadCommand(InternalTable.REGISTERS.id(), token, SmallRows.key(key), all);
+        new ReadCommand(InternalTable.REGISTERS.id(), token, KeyedTables.key(key), all);
     RecordedAnswer<ReadResult, ReadFailure> found = new RecordedAnswer<>();
     nodes
         .cluster
@@ -240,7 +240,7 @@ class GainedRangesTest {
         nodes.key(each ->
             each >= ROWS
                 && nodes.holds(last, each)
-                && !before.holders("ks", SmallRows.token(each)).contains(hostId(last)));
+                && !before.holders("ks", KeyedTables.token(each)).contains(hostId(last)));
 
     String other =
         " KEYSPACE other WITH replication = {'class': 'SimpleStrategy', 'replication_factor': %d}";

@@ -14,10 +14,10 @@ import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.Response;
 import io.quorate.raft.PeerId;
 import io.quorate.raft.RaftNode;
+import io.quorate.simulation.cluster.KeyedTables;
 import io.quorate.simulation.cluster.Operator;
 import io.quorate.simulation.cluster.Registers;
 import io.quorate.simulation.cluster.SimulatedCluster;
-import io.quorate.simulation.cluster.SmallRows;
 import io.quorate.simulation.model.AppendHistory;
 import io.quorate.simulation.model.History;
 import java.io.IOException;
@@ -80,7 +80,7 @@ class PastFailuresTest {
 
     NodeInfo taker = info(race.cluster, race.b.replicas().getLast());
     List<Long> tokens =
-        Stream.concat(taker.tokens().stream(), Stream.of(SmallRows.token(race.a.key())))
+        Stream.concat(taker.tokens().stream(), Stream.of(KeyedTables.token(race.a.key())))
             .sorted()
             .toList();
     new Registers(race.cluster, new History())

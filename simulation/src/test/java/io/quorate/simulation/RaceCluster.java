@@ -20,9 +20,9 @@ import io.quorate.protocol.QueryParameters;
 import io.quorate.protocol.Request;
 import io.quorate.protocol.Response;
 import io.quorate.simulation.cluster.CqlClient;
+import io.quorate.simulation.cluster.KeyedTables;
 import io.quorate.simulation.cluster.MessageTap;
 import io.quorate.simulation.cluster.SimulatedCluster;
-import io.quorate.simulation.cluster.SmallRows;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -184,7 +184,7 @@ final class RaceCluster {
   private Row row(String table, int key) {
     ClusterMetadata metadata = cluster.node(cluster.hosts().getFirst()).coordinator().metadata();
     List<SimulatedHost> replicas = new ArrayList<>();
-    for (NodeInfo replica : metadata.replicas("ks", SmallRows.token(key))) {
+    for (NodeInfo replica : metadata.replicas("ks", KeyedTables.token(key))) {
       cluster.hosts().stream()
           .filter(host -> cluster.node(host).core().hostId().equals(replica.hostId()))
           .forEach(replicas::add);

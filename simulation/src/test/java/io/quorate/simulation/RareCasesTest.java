@@ -7,7 +7,7 @@ import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.simulation.Mutant.Edit;
-import io.quorate.simulation.cluster.SmallRows;
+import io.quorate.simulation.cluster.KeyedTables;
 import java.util.Collection;
 import java.util.List;
 import java.util.UUID;
@@ -115,7 +115,7 @@ class RareCasesTest {
     int key =
         nodes.key(each ->
             nodes.holders(each).size() == 4
-                && settled.holders("ks", SmallRows.token(each)).contains(hostId));
+                && settled.holders("ks", KeyedTables.token(each)).contains(hostId));
     nodes.runRounds(1);
     nodes.write(nodes.first, key, 1, ConsistencyLevel.ALL);
     nodes.first.disk().fail(Operation.WRITE, "hints");

@@ -12,9 +12,9 @@ import io.quorate.metadata.RestoreOrder.Wish;
 import io.quorate.metadata.RestoreScope;
 import io.quorate.node.state.Tasks;
 import io.quorate.simulation.Mutant.Edit;
+import io.quorate.simulation.cluster.KeyedTables;
 import io.quorate.simulation.cluster.SimulatedCluster;
 import io.quorate.simulation.cluster.SimulatedRestore;
-import io.quorate.simulation.cluster.SmallRows;
 import io.quorate.sstable.table.StorageTask;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -195,7 +195,7 @@ class RestoreCrashTest {
     ClusterMetadata metadata = cluster.metadata();
     String keyspace = backups.table.table().keyspace();
     return IntStream.range(0, ALL_ROWS)
-        .mapToLong(SmallRows::token)
+        .mapToLong(KeyedTables::token)
         .map(token ->
             metadata
                 .repairRounds()

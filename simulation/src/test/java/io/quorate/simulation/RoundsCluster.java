@@ -12,6 +12,7 @@ import io.quorate.metadata.schema.Replication;
 import io.quorate.metadata.schema.TableOptions;
 import io.quorate.node.ownership.Streaming;
 import io.quorate.protocol.ConsistencyLevel;
+import io.quorate.simulation.cluster.KeyedTables;
 import io.quorate.simulation.cluster.Registers;
 import io.quorate.simulation.cluster.SimulatedCluster;
 import io.quorate.simulation.cluster.SmallRows;
@@ -76,7 +77,7 @@ final class RoundsCluster {
   }
 
   Set<UUID> holders(int key) {
-    return metadata().holders(KEYSPACE, SmallRows.token(key));
+    return metadata().holders(KEYSPACE, KeyedTables.token(key));
   }
 
   /** Returns whether one of the first nodes of the cluster holds a row. */
@@ -86,7 +87,7 @@ final class RoundsCluster {
 
   /** Returns whether one of the first nodes of the cluster is the first replica of a row. */
   boolean isFirstReplica(SimulatedHost host, int key) {
-    UUID hostId = metadata().replicas(KEYSPACE, SmallRows.token(key)).getFirst().hostId();
+    UUID hostId = metadata().replicas(KEYSPACE, KeyedTables.token(key)).getFirst().hostId();
     return hostId.equals(hostIds.get(host));
   }
 

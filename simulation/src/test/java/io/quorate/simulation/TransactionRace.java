@@ -27,10 +27,10 @@ import io.quorate.protocol.Response;
 import io.quorate.simulation.RaceCluster.Gate;
 import io.quorate.simulation.RaceCluster.Message;
 import io.quorate.simulation.RaceCluster.Row;
+import io.quorate.simulation.cluster.KeyedTables;
 import io.quorate.simulation.cluster.SimulatedBackups;
 import io.quorate.simulation.cluster.SimulatedCluster;
 import io.quorate.simulation.cluster.SimulatedRestore;
-import io.quorate.simulation.cluster.SmallRows;
 import io.quorate.sstable.snapshot.Exports;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -359,7 +359,7 @@ enum TransactionRace {
   REPETITION_FINDS_A_NEW_TABLE(race -> {
     UUID id = TimeUuids.at(race.cluster.clock(race.coordinator).wallMicros(), 1);
     lines(race.repeat(race.incrementBoth(), id));
-    boolean isFirst = SmallRows.token(race.a.key()) < SmallRows.token(race.b.key());
+    boolean isFirst = KeyedTables.token(race.a.key()) < KeyedTables.token(race.b.key());
     String table = (isFirst ? race.a : race.b).table();
     race.execute(race.coordinator, "DROP TABLE " + table);
     race.execute(race.coordinator, RaceCluster.creation(table));

@@ -38,10 +38,8 @@ public final class CqlClient {
   /** Returns a random node that serves and knows a table; null if there is none. */
   public @Nullable SimulatedHost anyWith(String keyspace, String table) {
     List<SimulatedHost> hosts =
-        cluster.dataHosts().stream()
-            .filter(cluster::serves)
-            .filter(
-                host -> cluster.node(host).coordinator().metadata().table(keyspace, table) != null)
+        cluster.serving().stream()
+            .filter(host -> cluster.metadata(host).table(keyspace, table) != null)
             .toList();
     return hosts.isEmpty() ? null : hosts.get(world.random().nextInt(hosts.size()));
   }
@@ -49,15 +47,8 @@ public final class CqlClient {
   /** Sends a statement to a node that serves. {@code then} is called once, outside of the node. */
   public void send(
       SimulatedHost host, String cql, QueryParameters parameters, Consumer<Response> then) {
-    boolean[] isOver = new boolean[1];
-    Consumer<Response> once =
-        response -> {
-          if (!isOver[0]) {
-            isOver[0] = true;
-            then.accept(response);
-          }
-        };
-    world.after(cluster.limit(PATIENCE_NANOS), () -> once.accept(NO_ANSWER));
+    Once<Response> once = new Once<>(then);
+    once.timeOut(cluster, PATIENCE_NANOS, NO_ANSWER);
     QueryProcessor processor = cluster.node(host).queries().processor();
     ClientState client = new ClientState(new MemoryBudget(MEMORY_BYTES).open(), null);
     cluster

@@ -183,9 +183,9 @@ public final class Operator {
         && cluster.hosts().stream().noneMatch(host -> removed.contains(host.name()))
         && via != null
         && resting.isEmpty()
-        && !metadata(via).isChanging()
-        && metadata(via).newcomers().isEmpty()
-        && metadata(via).missed().isEmpty();
+        && !cluster.metadata(via).isChanging()
+        && cluster.metadata(via).newcomers().isEmpty()
+        && cluster.metadata(via).missed().isEmpty();
   }
 
   private void look() {
@@ -195,7 +195,7 @@ public final class Operator {
     if (via == null) {
       return;
     }
-    ClusterMetadata metadata = metadata(via);
+    ClusterMetadata metadata = cluster.metadata(via);
     retireRemoved(metadata);
     if (metadata.transitions().size() > 1) {
       metadata
@@ -230,7 +230,7 @@ public final class Operator {
 
   /** Keeps a node down for so long that changes go on without it. */
   private void keepOneDown(SimulatedHost via) {
-    List<SimulatedHost> members = members(metadata(via));
+    List<SimulatedHost> members = members(cluster.metadata(via));
     SimulatedHost victim = members.isEmpty() ? via : members.get(random.nextInt(members.size()));
     if (victim == via) {
       return;
@@ -261,7 +261,7 @@ public final class Operator {
     List<SimulatedHost> upToDateNode = new ArrayList<>();
     for (SimulatedHost host : cluster.hosts()) {
       if (cluster.serves(host) && !removed.contains(host.name())) {
-        long epoch = metadata(host).epoch();
+        long epoch = cluster.metadata(host).epoch();
         if (epoch > newestEpoch) {
           newestEpoch = epoch;
           upToDateNode.clear();
@@ -274,14 +274,10 @@ public final class Operator {
     return upToDateNode.isEmpty() ? null : upToDateNode.get(random.nextInt(upToDateNode.size()));
   }
 
-  private ClusterMetadata metadata(SimulatedHost host) {
-    return cluster.node(host).coordinator().metadata();
-  }
-
   // ---------------------------------------------------------------------------------------------
 
   private void makePlan(SimulatedHost via) {
-    ClusterMetadata metadata = metadata(via);
+    ClusterMetadata metadata = cluster.metadata(via);
     List<SimulatedHost> members = members(metadata);
     if (members.isEmpty()) {
       return;
@@ -368,16 +364,16 @@ public final class Operator {
   private boolean mayDie(List<SimulatedHost> victims, SimulatedHost via) {
     List<SimulatedHost> dead = new ArrayList<>(victims);
     plans.stream().filter(Plan::isOfDead).forEach(plan -> dead.addAll(plan.hosts));
-    return majorityStays(victims) && metadata(via).possibleDataLoss(ids(dead)).isEmpty();
+    return majorityStays(victims) && cluster.metadata(via).possibleDataLoss(ids(dead)).isEmpty();
   }
 
   /** Checks all known lists of voters, because a voter change may be known to the leader only. */
   private boolean majorityStays(List<SimulatedHost> victims) {
     for (SimulatedHost host : cluster.hosts()) {
-      RaftStatus status = cluster.serves(host) ? status(host) : null;
-      if (status == null) {
+      if (!cluster.serves(host)) {
         continue;
       }
+      RaftStatus status = cluster.node(host).raft().status();
       List<PeerId> voters = status.voters();
       // A node that died earlier may still be a voter, although it owns no rows any more.
       long staying =
@@ -391,24 +387,17 @@ public final class Operator {
     return true;
   }
 
-  private RaftStatus status(SimulatedHost host) {
-    return cluster.node(host).raft().status();
-  }
-
   private SortedSet<UUID> ids(List<SimulatedHost> hosts) {
-    TreeSet<UUID> ids = new TreeSet<>();
-    for (SimulatedHost host : hosts) {
-      UUID id = hostIds.get(host.name());
-      if (id != null) {
-        ids.add(id);
-      }
-    }
-    return ids;
+    return hosts.stream()
+        .map(host -> hostIds.get(host.name()))
+        .filter(Objects::nonNull)
+        .collect(Collectors.toCollection(TreeSet::new));
   }
 
   /** Kills one or several nodes. */
   private List<Plan> remove(List<SimulatedHost> members, SimulatedHost via) {
-    int most = Math.min(1 + random.nextInt(MAX_TOGETHER), staying(metadata(via)) - minNodes);
+    int most =
+        Math.min(1 + random.nextInt(MAX_TOGETHER), staying(cluster.metadata(via)) - minNodes);
     List<SimulatedHost> victims = victims(members, most, via);
     return victims.isEmpty() ? List.of() : List.of(kill(Transition.Kind.REMOVE, victims));
   }
@@ -437,7 +426,7 @@ public final class Operator {
 
   /** Kills another node during an ownership change. */
   private void killAnother(SimulatedHost via) {
-    ClusterMetadata metadata = metadata(via);
+    ClusterMetadata metadata = cluster.metadata(via);
     Plan ofDead = removal();
     List<SimulatedHost> others = members(metadata);
     if (others.isEmpty() || staying(metadata) <= minNodes) {
@@ -492,7 +481,7 @@ public final class Operator {
   // ---------------------------------------------------------------------------------------------
 
   private void advance(Plan now, SimulatedHost via) {
-    ClusterMetadata metadata = metadata(via);
+    ClusterMetadata metadata = cluster.metadata(via);
     if (isDone(now, metadata)) {
       finish(now, "done");
       return;
@@ -682,21 +671,18 @@ public final class Operator {
   }
 
   private void propose(SimulatedHost via, MetadataChange change) {
-    RingCoordinator coordinator = cluster.node(via).coordinator();
-    cluster
-        .shard(via, 0)
-        .execute(() ->
-            coordinator.change(
-                change,
-                world.nowNanos() + cluster.limit(PATIENCE_NANOS),
-                Answer.of(
-                    outcome -> {
-                      if (outcome instanceof ChangeOutcome.Invalid invalid) {
-                        story.tell("operator: refused: " + invalid.message());
-                      }
-                    },
-                    failure -> {
-                      // The operator repeats it if necessary.
-                    })));
+    cluster.propose(
+        via,
+        change,
+        PATIENCE_NANOS,
+        Answer.of(
+            outcome -> {
+              if (outcome instanceof ChangeOutcome.Invalid invalid) {
+                story.tell("operator: refused: " + invalid.message());
+              }
+            },
+            failure -> {
+              // The operator repeats it if necessary.
+            }));
   }
 }

@@ -2,8 +2,6 @@ package io.quorate.simulation.cluster;
 
 import io.quorate.coordinator.RingCoordinator;
 import io.quorate.coordinator.request.CausalSession;
-import io.quorate.coordinator.request.Coordinator;
-import io.quorate.coordinator.request.PartitionRead;
 import io.quorate.coordinator.request.RequestContext;
 import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.environment.Answer;
@@ -15,7 +13,6 @@ import io.quorate.metadata.schema.KeyspaceMetadata;
 import io.quorate.metadata.schema.Replication;
 import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.protocol.ConsistencyLevel;
-import io.quorate.protocol.Murmur3;
 import io.quorate.protocol.QueryParameters;
 import io.quorate.protocol.types.CqlType.Scalar;
 import io.quorate.simulation.model.History;
@@ -23,13 +20,13 @@ import io.quorate.simulation.model.History.Kind;
 import io.quorate.simulation.model.History.Operation;
 import io.quorate.simulation.model.History.Outcome;
 import io.quorate.sstable.row.FragmentReader;
-import io.quorate.sstable.row.FragmentWriter;
-import io.quorate.sstable.row.ReadLimits;
 import io.quorate.sstable.row.RowReader;
 import java.nio.ByteBuffer;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -44,7 +41,8 @@ import org.jspecify.annotations.Nullable;
 public final class Registers {
   static final UUID TABLE_ID = new UUID(0x7265676973746572L, 1);
   private static final long CLIENT_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(3);
-  private static final byte[] ROW_KEY = {0x40};
+  private static final long WRITE_NANOS = TimeUnit.SECONDS.toNanos(1);
+  private static final long READ_NANOS = TimeUnit.SECONDS.toNanos(2);
   public static final String KEYSPACE = "registers";
 
   private final SimulatedCluster cluster;
@@ -79,14 +77,9 @@ public final class Registers {
         new MetadataChange.CreateKeyspace(
             new KeyspaceMetadata(KEYSPACE, replication, true), false));
     change(new MetadataChange.CreateTable(table, false));
-    boolean everywhere =
-        world.runUntil(
-            () ->
-                cluster.hosts().stream()
-                    .allMatch(host ->
-                        cluster.node(host).coordinator().metadata().table(TABLE_ID) != null),
-            cluster.limit(TimeUnit.SECONDS.toNanos(10)));
-    if (!everywhere) {
+    Predicate<SimulatedHost> hasTable = host -> cluster.metadata(host).table(TABLE_ID) != null;
+    long limitNanos = cluster.limit(TimeUnit.SECONDS.toNanos(10));
+    if (!world.runUntil(() -> cluster.hosts().stream().allMatch(hasTable), limitNanos)) {
       throw new IllegalStateException("seed " + world.seed() + ": not all nodes have the table");
     }
   }
@@ -103,41 +96,31 @@ public final class Registers {
 
   /** Tries to change the metadata through one node. */
   public void attempt(SimulatedHost host, MetadataChange change, Consumer<Outcome> done) {
-    RingCoordinator coordinator = cluster.node(host).coordinator();
-    Once once = new Once(done);
-    cluster
-        .shard(host, 0)
-        .execute(() ->
-            coordinator.change(
-                change,
-                world.nowNanos() + cluster.limit(CLIENT_TIMEOUT_NANOS),
-                Answer.of(
-                    outcome ->
-                        once.end(
-                            outcome instanceof ChangeOutcome.Applied
-                                    || outcome instanceof ChangeOutcome.Unchanged
-                                ? Outcome.OK
-                                : Outcome.REFUSED),
-                    failure -> once.end(outcome(failure)))));
-    world.after(cluster.limit(CLIENT_TIMEOUT_NANOS), () -> once.end(Outcome.UNKNOWN));
+    Once<Outcome> once = new Once<>(done);
+    cluster.propose(
+        host,
+        change,
+        CLIENT_TIMEOUT_NANOS,
+        Answer.of(
+            outcome ->
+                once.accept(
+                    outcome instanceof ChangeOutcome.Applied
+                            || outcome instanceof ChangeOutcome.Unchanged
+                        ? Outcome.OK
+                        : Outcome.REFUSED),
+            failure -> once.accept(outcome(failure))));
+    once.timeOut(cluster, CLIENT_TIMEOUT_NANOS, Outcome.UNKNOWN);
   }
 
   /** Truncates the table through one node. */
   public void truncate(SimulatedHost host, Consumer<Outcome> done) {
     RingCoordinator coordinator = cluster.node(host).coordinator();
-    Once once = new Once(done);
+    Once<Outcome> once = new Once<>(done);
     cluster
         .shard(host, 0)
         .execute(() ->
-            coordinator.truncate(
-                table,
-                world.nowNanos() + cluster.limit(CLIENT_TIMEOUT_NANOS),
-                Answer.of(applied -> once.end(Outcome.OK), failure -> once.end(outcome(failure)))));
-    world.after(cluster.limit(CLIENT_TIMEOUT_NANOS), () -> once.end(Outcome.UNKNOWN));
-  }
-
-  private static byte[] key(int register) {
-    return ByteBuffer.allocate(4).putInt(register).array();
+            coordinator.truncate(table, cluster.deadline(CLIENT_TIMEOUT_NANOS), answer(once)));
+    once.timeOut(cluster, CLIENT_TIMEOUT_NANOS, Outcome.UNKNOWN);
   }
 
   /** Writes a value. {@code done} receives the operation that was added to the history. */
@@ -164,57 +147,32 @@ public final class Registers {
       ConsistencyLevel level,
       @Nullable CausalSession session,
       Consumer<Operation> done) {
-    long begin = world.nowNanos();
-    Once once =
-        new Once(outcome ->
-            record(
-                new Operation(
-                    client,
-                    Kind.WRITE,
-                    register,
-                    value,
-                    level,
-                    host.name(),
-                    begin,
-                    world.nowNanos(),
-                    outcome),
-                done));
+    Once<Outcome> once = begin(client, Kind.WRITE, register, () -> value, level, host, done);
     if (!cluster.serves(host)) {
-      once.end(Outcome.REFUSED);
+      once.accept(Outcome.REFUSED);
       return;
     }
-    Coordinator coordinator = cluster.node(host).coordinator();
-    long micros = usesNodeTimestamps ? coordinator.nextTimestampMicros() : value;
+    long micros =
+        usesNodeTimestamps ? cluster.node(host).coordinator().nextTimestampMicros() : value;
     if (micros == QueryParameters.NO_TIMESTAMP) {
-      once.end(Outcome.REFUSED);
+      once.accept(Outcome.REFUSED);
       return;
     }
-    byte[] mutation = mutation(register, value, micros);
-    int shard = world.random().nextInt(2);
-    cluster
-        .shard(host, shard)
-        .execute(() ->
+    byte[] mutation =
+        KeyedTables.row(table, register)
+            .rowLiveness(micros)
+            .cell(1, null, micros, KeyedTables.bigint(value))
+            .endRow()
+            .finish();
+    cluster.request(
+        host,
+        coordinator ->
             coordinator.write(
                 table,
                 mutation,
-                new RequestContext(
-                    level,
-                    world.nowNanos() + cluster.limit(TimeUnit.SECONDS.toNanos(1)),
-                    null,
-                    session),
-                Answer.of(applied -> once.end(Outcome.OK), failure -> once.end(outcome(failure)))));
-    world.after(cluster.limit(CLIENT_TIMEOUT_NANOS), () -> once.end(Outcome.UNKNOWN));
-  }
-
-  private static byte[] mutation(int register, long value, long micros) {
-    byte[] key = key(register);
-    return new FragmentWriter()
-        .begin(TABLE_ID, Murmur3.token(key), key)
-        .beginRow(ROW_KEY)
-        .rowLiveness(micros)
-        .cell(1, null, micros, ByteBuffer.allocate(8).putLong(value).array())
-        .endRow()
-        .finish();
+                new RequestContext(level, cluster.deadline(WRITE_NANOS), null, session),
+                answer(once)));
+    once.timeOut(cluster, CLIENT_TIMEOUT_NANOS, Outcome.UNKNOWN);
   }
 
   /** Reads a register. */
@@ -239,47 +197,25 @@ public final class Registers {
       ConsistencyLevel level,
       @Nullable CausalSession session,
       Consumer<Operation> done) {
-    byte[] key = key(register);
-    long begin = world.nowNanos();
     long[] value = new long[1];
-    Once once =
-        new Once(outcome ->
-            record(
-                new Operation(
-                    client,
-                    Kind.READ,
-                    register,
-                    value[0],
-                    level,
-                    host.name(),
-                    begin,
-                    world.nowNanos(),
-                    outcome),
-                done));
+    Once<Outcome> once = begin(client, Kind.READ, register, () -> value[0], level, host, done);
     if (!cluster.serves(host)) {
-      once.end(Outcome.REFUSED);
+      once.accept(Outcome.REFUSED);
       return;
     }
-    Coordinator coordinator = cluster.node(host).coordinator();
-    PartitionRead read =
-        new PartitionRead(table, Murmur3.token(key), key, ReadLimits.all(1_800_000_000L));
-    cluster
-        .shard(host, world.random().nextInt(2))
-        .execute(() ->
+    cluster.request(
+        host,
+        coordinator ->
             coordinator.read(
-                read,
-                new RequestContext(
-                    level,
-                    world.nowNanos() + cluster.limit(TimeUnit.SECONDS.toNanos(2)),
-                    null,
-                    session),
+                KeyedTables.read(table, register),
+                new RequestContext(level, cluster.deadline(READ_NANOS), null, session),
                 Answer.of(
                     result -> {
                       value[0] = value(result.fragment());
-                      once.end(Outcome.OK);
+                      once.accept(Outcome.OK);
                     },
-                    failure -> once.end(outcome(failure)))));
-    world.after(cluster.limit(CLIENT_TIMEOUT_NANOS), () -> once.end(Outcome.UNKNOWN));
+                    failure -> once.accept(outcome(failure)))));
+    once.timeOut(cluster, CLIENT_TIMEOUT_NANOS, Outcome.UNKNOWN);
   }
 
   /** Reads a register from all its replicas. Returns -1 if twenty attempts fail. */
@@ -323,30 +259,40 @@ public final class Registers {
     }
   }
 
-  private static Outcome outcome(RequestFailure failure) {
+  /** Returns an answer that passes on only the outcome of a request. */
+  public static <T> Answer<T, RequestFailure> answer(Consumer<Outcome> done) {
+    return Answer.of(result -> done.accept(Outcome.OK), failure -> done.accept(outcome(failure)));
+  }
+
+  public static Outcome outcome(RequestFailure failure) {
     return failure.hasNoEffect() ? Outcome.REFUSED : Outcome.UNKNOWN;
   }
 
-  private void record(Operation operation, Consumer<Operation> done) {
-    history.add(operation);
-    world.mix(operation.value() * 31 + operation.outcome().name().hashCode());
-    done.accept(operation);
-  }
-
-  /** Passes on the first result of an operation: the answer or the client's timeout. */
-  private static final class Once {
-    private @Nullable Consumer<Outcome> done;
-
-    Once(Consumer<Outcome> done) {
-      this.done = done;
-    }
-
-    void end(Outcome outcome) {
-      Consumer<Outcome> waiting = done;
-      done = null;
-      if (waiting != null) {
-        waiting.accept(outcome);
-      }
-    }
+  /** Begins an operation. Its first outcome adds it to the history. */
+  private Once<Outcome> begin(
+      int client,
+      Kind kind,
+      int register,
+      LongSupplier value,
+      ConsistencyLevel level,
+      SimulatedHost host,
+      Consumer<Operation> done) {
+    long begin = world.nowNanos();
+    return new Once<>(outcome -> {
+      Operation operation =
+          new Operation(
+              client,
+              kind,
+              register,
+              value.getAsLong(),
+              level,
+              host.name(),
+              begin,
+              world.nowNanos(),
+              outcome);
+      history.add(operation);
+      world.mix(operation.value() * 31 + outcome.name().hashCode());
+      done.accept(operation);
+    });
   }
 }

@@ -1,5 +1,8 @@
 package io.quorate.simulation.cluster;
 
+import io.quorate.coordinator.RingCoordinator;
+import io.quorate.coordinator.request.RequestFailure;
+import io.quorate.environment.Answer;
 import io.quorate.environment.Clock;
 import io.quorate.environment.Endpoint;
 import io.quorate.environment.Environment;
@@ -9,8 +12,10 @@ import io.quorate.environment.encrypted.KeySource;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.environment.simulated.SimulatedWorld;
 import io.quorate.hintedhandoff.HintConfig;
+import io.quorate.metadata.ChangeOutcome;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.Feature;
+import io.quorate.metadata.MetadataChange;
 import io.quorate.node.Node;
 import io.quorate.node.RunningNode;
 import io.quorate.node.config.BackupConfig;
@@ -345,12 +350,17 @@ public final class SimulatedCluster {
         .orElse(ClusterMetadata.EMPTY);
   }
 
+  /** Returns the metadata of a node that serves. */
+  public ClusterMetadata metadata(SimulatedHost host) {
+    return node(host).coordinator().metadata();
+  }
+
   public boolean hasOneEpoch() {
     return servedMetadata().map(ClusterMetadata::epoch).distinct().count() == 1;
   }
 
   private Stream<ClusterMetadata> servedMetadata() {
-    return hosts.stream().filter(this::serves).map(host -> node(host).coordinator().metadata());
+    return hosts.stream().filter(this::serves).map(this::metadata);
   }
 
   public SimulatedWorld world() {
@@ -365,8 +375,7 @@ public final class SimulatedCluster {
   /** Starts every node and waits until all serve. */
   public void startAll() {
     hosts.forEach(this::start);
-    boolean served = world.runUntil(this::allServe, TimeUnit.SECONDS.toNanos(60L * timeFactor));
-    if (!served) {
+    if (!world.runUntil(this::allServe, limit(TimeUnit.SECONDS.toNanos(60)))) {
       throw new IllegalStateException("seed " + world.seed() + ": the cluster did not come up");
     }
   }
@@ -398,8 +407,8 @@ public final class SimulatedCluster {
               @Override
               public void failed(String why) {
                 if (!mayFail.contains(host.name())) {
-                  story.violate(
-                      host.name() + " failed: " + why); // the node may catch the exception
+                  // The node may catch the exception.
+                  story.violate(host.name() + " failed: " + why);
                   throw new IllegalStateException(host.name() + " failed: " + why);
                 }
                 failures.put(host.name(), why);
@@ -500,11 +509,28 @@ public final class SimulatedCluster {
 
   /** Returns a shard of a host's process, to run the operations of clients on. */
   public Shard shard(SimulatedHost host, int index) {
-    Environment environment = environments.get(host.name());
-    if (environment == null) {
-      throw new IllegalStateException(host.name() + " was never started");
-    }
-    return environment.shards().get(index);
+    return environment(host).shards().get(index);
+  }
+
+  /** Returns the end of a time limit that begins now. */
+  public long deadline(long usualNanos) {
+    return world.nowNanos() + limit(usualNanos);
+  }
+
+  /** Runs the request of a client on a random shard of a node that serves. */
+  public void request(SimulatedHost host, Consumer<RingCoordinator> request) {
+    RingCoordinator coordinator = node(host).coordinator();
+    shard(host, world.random().nextInt(SHARDS)).execute(() -> request.accept(coordinator));
+  }
+
+  /** Proposes a change of the metadata at a node that serves. */
+  public void propose(
+      SimulatedHost via,
+      MetadataChange change,
+      long patienceNanos,
+      Answer<ChangeOutcome, RequestFailure> answer) {
+    RingCoordinator coordinator = node(via).coordinator();
+    shard(via, 0).execute(() -> coordinator.change(change, deadline(patienceNanos), answer));
   }
 
   /** Returns the time on the wall clock of a host's process. */
@@ -513,7 +539,7 @@ public final class SimulatedCluster {
   }
 
   public Clock clock(SimulatedHost host) {
-    return Objects.requireNonNull(environments.get(host.name())).clock();
+    return environment(host).clock();
   }
 
   /** The node on a host in any state; null when there is none, and while it reads its disk. */
@@ -533,6 +559,7 @@ public final class SimulatedCluster {
 
   /** Returns the environment of a host that was started. */
   public Environment environment(SimulatedHost host) {
-    return Objects.requireNonNull(environments.get(host.name()));
+    return Objects.requireNonNull(
+        environments.get(host.name()), () -> host.name() + " was never started");
   }
 }

@@ -1,7 +1,6 @@
 package io.quorate.simulation.cluster;
 
 import io.quorate.coordinator.request.Coordinator;
-import io.quorate.coordinator.request.PartitionRead;
 import io.quorate.coordinator.request.RequestContext;
 import io.quorate.environment.Answer;
 import io.quorate.environment.Shards;
@@ -11,7 +10,6 @@ import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.metadata.schema.TableOptions;
 import io.quorate.node.RunningNode;
 import io.quorate.protocol.ConsistencyLevel;
-import io.quorate.protocol.Murmur3;
 import io.quorate.protocol.types.CqlType.Scalar;
 import io.quorate.sstable.ReadCommand;
 import io.quorate.sstable.row.FragmentReader;
@@ -19,7 +17,6 @@ import io.quorate.sstable.row.FragmentWriter;
 import io.quorate.sstable.row.ReadLimits;
 import io.quorate.sstable.row.ReadResult;
 import io.quorate.sstable.table.ReadFailure;
-import java.nio.ByteBuffer;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -31,7 +28,7 @@ import java.util.function.ToLongFunction;
 
 /** A table with one number as the key and one number as the value of each row. */
 public final class SmallRows {
-  private static final byte[] ROW_KEY = {0x40};
+
   private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   private final SimulatedCluster cluster;
@@ -69,22 +66,11 @@ public final class SmallRows {
         Map.of("class", "UnifiedCompactionStrategy", compactionOption, "false"), graceSeconds);
   }
 
-  public static byte[] key(int number) {
-    return ByteBuffer.allocate(4).putInt(number).array();
-  }
-
   /** Passes on only the first result. If there is none after 3 s, passes on -1. */
-  private LongConsumer once(LongConsumer then) {
-    boolean[] isOver = new boolean[1];
-    LongConsumer first =
-        result -> {
-          if (!isOver[0]) {
-            isOver[0] = true;
-            then.accept(result);
-          }
-        };
-    world.after(3 * cluster.limit(TIMEOUT_NANOS), () -> first.accept(-1));
-    return first;
+  private Once<Long> once(Consumer<Long> then) {
+    Once<Long> once = new Once<>(then);
+    once.timeOut(cluster, 3 * TIMEOUT_NANOS, -1L);
+    return once;
   }
 
   /**
@@ -116,37 +102,33 @@ public final class SmallRows {
       int ttlSeconds,
       ConsistencyLevel level,
       Consumer<Boolean> ended) {
-    byte[] partition = key(key);
-    FragmentWriter mutation =
-        new FragmentWriter().begin(table.id(), Murmur3.token(partition), partition);
-    byte[] encoded = ByteBuffer.allocate(8).putLong(value).array();
-    if (value == 0) {
-      mutation.partitionDeletion(timestampMicros, cluster.wallSeconds(host));
-    } else if (ttlSeconds == 0) {
-      mutation
-          .beginRow(ROW_KEY)
-          .rowLiveness(timestampMicros)
-          .cell(1, null, timestampMicros, encoded)
-          .endRow();
-    } else {
-      long expiry = cluster.wallSeconds(host) + ttlSeconds;
-      mutation
-          .beginRow(ROW_KEY)
-          .rowLiveness(timestampMicros, ttlSeconds, expiry)
-          .expiringCell(1, null, timestampMicros, ttlSeconds, expiry, encoded)
-          .endRow();
-    }
-    byte[] bytes = mutation.finish();
-    LongConsumer once = once(result -> ended.accept(result == 0));
-    Coordinator coordinator = cluster.node(host).coordinator();
-    cluster
-        .shard(host, world.random().nextInt(2))
-        .execute(() ->
+    byte[] mutation =
+        mutation(key, value, timestampMicros, ttlSeconds, cluster.wallSeconds(host)).finish();
+    Once<Long> once = once(result -> ended.accept(result == 0));
+    cluster.request(
+        host,
+        coordinator ->
             coordinator.write(
                 table,
-                bytes,
-                new RequestContext(level, world.nowNanos() + cluster.limit(TIMEOUT_NANOS)),
-                Answer.of(done -> once.accept(0), failure -> once.accept(-1))));
+                mutation,
+                new RequestContext(level, cluster.deadline(TIMEOUT_NANOS)),
+                Answer.of(done -> once.accept(0L), failure -> once.accept(-1L))));
+  }
+
+  private FragmentWriter mutation(
+      int key, long value, long micros, int ttlSeconds, long nowSeconds) {
+    if (value == 0) {
+      return KeyedTables.partition(table, key).partitionDeletion(micros, nowSeconds);
+    }
+    FragmentWriter row = KeyedTables.row(table, key);
+    byte[] encoded = KeyedTables.bigint(value);
+    if (ttlSeconds == 0) {
+      return row.rowLiveness(micros).cell(1, null, micros, encoded).endRow();
+    }
+    long expiry = nowSeconds + ttlSeconds;
+    return row.rowLiveness(micros, ttlSeconds, expiry)
+        .expiringCell(1, null, micros, ttlSeconds, expiry, encoded)
+        .endRow();
   }
 
   /**
@@ -155,22 +137,16 @@ public final class SmallRows {
    * @param then receives the value; 0 for no row, -1 if the read has failed
    */
   public void read(SimulatedHost host, int key, ConsistencyLevel level, LongConsumer then) {
-    byte[] partition = key(key);
-    LongConsumer once = once(then);
-    Coordinator coordinator = cluster.node(host).coordinator();
-    cluster
-        .shard(host, world.random().nextInt(2))
-        .execute(() ->
+    Once<Long> once = once(then::accept);
+    cluster.request(
+        host,
+        coordinator ->
             coordinator.read(
-                new PartitionRead(
-                    table,
-                    Murmur3.token(partition),
-                    partition,
-                    ReadLimits.all(cluster.wallSeconds(host))),
-                new RequestContext(level, world.nowNanos() + cluster.limit(TIMEOUT_NANOS)),
+                KeyedTables.read(table, key, cluster.wallSeconds(host)),
+                new RequestContext(level, cluster.deadline(TIMEOUT_NANOS)),
                 Answer.of(
                     result -> once.accept(Registers.value(result.fragment())),
-                    failure -> once.accept(-1))));
+                    failure -> once.accept(-1L))));
   }
 
   /**
@@ -190,15 +166,11 @@ public final class SmallRows {
     return stored(key, deletions).values().stream().anyMatch(found -> found != 0);
   }
 
-  public static long token(int key) {
-    return Murmur3.token(key(key));
-  }
-
   private SortedMap<String, Long> stored(int key, ToLongFunction<byte[]> value) {
-    byte[] partition = key(key);
-    long token = Murmur3.token(partition);
+    byte[] partition = KeyedTables.key(key);
+    long token = KeyedTables.token(key);
     SortedMap<String, Long> values = new TreeMap<>();
-    for (SimulatedHost host : cluster.dataHosts().stream().filter(cluster::serves).toList()) {
+    for (SimulatedHost host : cluster.serving()) {
       RunningNode node = cluster.node(host);
       Coordinator coordinator = node.coordinator();
       if (coordinator

@@ -1,6 +1,5 @@
 package io.quorate.simulation.lab;
 
-import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.environment.Answer;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.environment.simulated.SimulatedWorld;
@@ -10,6 +9,7 @@ import io.quorate.simulation.Counters;
 import io.quorate.simulation.cluster.Registers;
 import io.quorate.simulation.cluster.SimulatedCluster;
 import io.quorate.simulation.model.History.Outcome;
+import java.util.Arrays;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
@@ -64,17 +64,8 @@ public final class Additions {
       case READ_AND_WRITE -> readAndWrite(host, firstRegister + number, counted);
       case CONDITIONAL -> swap(host, number, counted);
       case COUNTER ->
-          Counters.add(
-              cluster,
-              host,
-              number,
-              ConsistencyLevel.QUORUM,
-              Answer.of(ok -> counted.accept(Outcome.OK), failure -> failed(failure, counted)));
+          Counters.add(cluster, host, number, ConsistencyLevel.QUORUM, Registers.answer(counted));
     }
-  }
-
-  private static void failed(RequestFailure failure, Consumer<Outcome> done) {
-    done.accept(failure.hasNoEffect() ? Outcome.REFUSED : Outcome.UNKNOWN);
   }
 
   private void readAndWrite(SimulatedHost host, int register, Consumer<Outcome> done) {
@@ -110,11 +101,11 @@ public final class Additions {
                 swap(host, number, done);
               }
             },
-            failure -> failed(failure, done)));
+            failure -> done.accept(Registers.outcome(failure))));
   }
 
   long acknowledged() {
-    return sum(acknowledged);
+    return Arrays.stream(acknowledged).sum();
   }
 
   /** Returns how many acknowledged additions are missing, from all replicas together. */
@@ -133,14 +124,6 @@ public final class Additions {
       surplus += Math.max(0, read(number) - acknowledged[number] - unknown[number]);
     }
     return surplus;
-  }
-
-  private static long sum(long[] counts) {
-    long sum = 0;
-    for (long count : counts) {
-      sum += count;
-    }
-    return sum;
   }
 
   private long read(int number) {

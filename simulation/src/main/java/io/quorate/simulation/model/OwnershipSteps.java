@@ -76,14 +76,9 @@ public final class OwnershipSteps {
                 .toList();
         if (unfenced.size() > old.size() / 2) {
           throw new SafetyChecker.Violation(
-              "at epoch "
-                  + after.epoch()
-                  + " reads of token "
-                  + token
-                  + " of keyspace "
-                  + name
-                  + " move, but a quorum of its old replicas has missed the change: "
-                  + unfenced);
+              ("at epoch %d reads of token %d of keyspace %s move,"
+                      + " but a quorum of its old replicas has missed the change: %s")
+                  .formatted(after.epoch(), token, name, unfenced));
         }
       }
     }
@@ -122,18 +117,10 @@ public final class OwnershipSteps {
                     .equals(after.replicas(keyspace.name(), token));
         if (!old.containsAll(updated) && !updated.containsAll(old) && !keepsOld) {
           throw new SafetyChecker.Violation(
-              "at epoch "
-                  + after.epoch()
-                  + " token "
-                  + token
-                  + " of keyspace "
-                  + keyspace.name()
-                  + " has different replica sets after one step: "
-                  + old
-                  + ", then "
-                  + updated
-                  + ", during these changes: "
-                  + after.transitions());
+              ("at epoch %d token %d of keyspace %s has different replica sets after one step:"
+                      + " %s, then %s, during these changes: %s")
+                  .formatted(
+                      after.epoch(), token, keyspace.name(), old, updated, after.transitions()));
         }
       }
     }
