@@ -17,6 +17,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
+import java.util.function.IntToLongFunction;
 
 /**
  * Shows whether deleted rows come back after a replica was down for long. One of three nodes is
@@ -84,7 +85,8 @@ public final class AbsenceLab {
       throw new IllegalStateException("seed " + world.seed() + ": the node does not start");
     }
     long[] equalAfter = new long[tables.size()];
-    while (contains(equalAfter, 0) && world.nowNanos() - returned < LIMIT_NANOS) {
+    while (Arrays.stream(equalAfter).anyMatch(millis -> millis == 0)
+        && world.nowNanos() - returned < LIMIT_NANOS) {
       for (int i = 0; i < equalAfter.length; i++) {
         if (equalAfter[i] == 0 && isEqual(tables.get(i))) {
           equalAfter[i] = TimeUnit.NANOSECONDS.toMillis(world.nowNanos() - returned);
@@ -99,29 +101,16 @@ public final class AbsenceLab {
         world.traceHash());
   }
 
-  private static boolean contains(long[] all, long one) {
-    for (long each : all) {
-      if (each == one) {
-        return true;
-      }
-    }
-    return false;
-  }
-
   /** Returns the value that a row should have at the end; 0 if it was deleted. */
   private static long expected(int row) {
     return row < DELETED ? 0 : 2;
   }
 
-  private interface Value {
-    long of(int row);
-  }
-
-  private void writeAll(ConsistencyLevel level, Value value) {
+  private void writeAll(ConsistencyLevel level, IntToLongFunction value) {
     int[] waiting = {tables.size() * (DELETED + CHANGED)};
     for (SmallRows table : tables) {
       for (int row = 0; row < DELETED + CHANGED; row++) {
-        write(table, row, value.of(row), level, waiting);
+        write(table, row, value.applyAsLong(row), level, waiting);
       }
     }
     if (!world.runUntil(() -> waiting[0] == 0, LIMIT_NANOS)) {

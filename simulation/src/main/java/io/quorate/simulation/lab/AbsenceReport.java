@@ -47,29 +47,26 @@ public record AbsenceReport(
 
   /** Formats the report as text of at most 80 columns. */
   public String text() {
-    StringBuilder out = new StringBuilder();
-    line(out, "One of three nodes is down for %d s.".formatted(AbsenceLab.AWAY_SECONDS));
-    line(
-        out,
+    List<String> lines = new ArrayList<>();
+    lines.add("One of three nodes is down for %d s.".formatted(AbsenceLab.AWAY_SECONDS));
+    lines.add(
         "The others keep hints for %d s. Later, %d rows are deleted and %d are changed."
             .formatted(AbsenceLab.HINT_WINDOW_SECONDS, AbsenceLab.DELETED, AbsenceLab.CHANGED));
-    line(out, "Seed " + seed + ".");
-    line(out, "");
+    lines.add("Seed " + seed + ".");
+    lines.add("");
     String row = "%-36s %13s %13s %13s";
-    line(out, row.formatted("", "deleted rows", "changes", "replicas are"));
-    line(
-        out,
+    lines.add(row.formatted("", "deleted rows", "changes", "replicas are"));
+    lines.add(
         row.formatted("tombstones are purged", "that are back", "that are lost", "equal after"));
-    line(out, row(row, "when all replicas have them", byProof));
-    line(out, row(row, "after gc_grace_seconds = " + AbsenceLab.GRACE_SECONDS, byAge));
-    line(out, "");
-    if (broken.isEmpty()) {
-      line(out, "As promised: the node gets all writes that it missed, and no deleted row comes");
-      line(out, "back. Cassandra purges tombstones after gc_grace_seconds.");
-    } else {
-      broken.forEach(promise -> line(out, "BROKEN  " + promise));
-    }
-    return out.toString();
+    lines.add(row(row, "when all replicas have them", byProof));
+    lines.add(row(row, "after gc_grace_seconds = " + AbsenceLab.GRACE_SECONDS, byAge));
+    return ReportText.of(
+        lines,
+        broken,
+        """
+        As promised: the node gets all writes that it missed, and no deleted row comes
+        back. Cassandra purges tombstones after gc_grace_seconds.
+        """);
   }
 
   private static String row(String format, String name, Table table) {
@@ -80,9 +77,5 @@ public record AbsenceReport(
         table.equalAfterMillis < 0
             ? "never"
             : String.format(Locale.ROOT, "%.1f s", table.equalAfterMillis / 1e3));
-  }
-
-  private static void line(StringBuilder out, String text) {
-    out.append(text.stripTrailing()).append('\n');
   }
 }

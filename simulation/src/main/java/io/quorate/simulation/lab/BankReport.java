@@ -50,15 +50,14 @@ public record BankReport(
     lines.add(ROW.formatted("transfers by", "transfers", "audits", "wrong total", "at the end"));
     lines.add(row("logged batches", batches));
     lines.add(row("transactions", transactions));
-    lines.add("");
-    if (broken.isEmpty()) {
-      lines.add("As promised: with transactions, each audit finds the right total. A logged batch");
-      lines.add("is applied completely, but is not isolated: readers see half of it, and it");
-      lines.add("overwrites the transfers that were made since its client read the balances.");
-    } else {
-      broken.forEach(promise -> lines.add("BROKEN  " + promise));
-    }
-    return String.join("\n", lines) + "\n";
+    return ReportText.of(
+        lines,
+        broken,
+        """
+        As promised: with transactions, each audit finds the right total. A logged batch
+        is applied completely, but is not isolated: readers see half of it, and it
+        overwrites the transfers that were made since its client read the balances.
+        """);
   }
 
   private static String row(String name, Books books) {

@@ -4,8 +4,6 @@ import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.environment.simulated.SimulatedWorld;
 import io.quorate.metadata.schema.Replication;
 import io.quorate.protocol.ConsistencyLevel;
-import io.quorate.simulation.cluster.Convergence;
-import io.quorate.simulation.cluster.Registers;
 import io.quorate.simulation.cluster.SimulatedCluster;
 import io.quorate.simulation.model.History;
 import io.quorate.simulation.model.History.Kind;
@@ -14,8 +12,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
@@ -28,29 +26,20 @@ import java.util.function.Function;
 public final class DatacenterLab {
   private static final int NODES_EACH = 3;
   private static final int CLIENTS_EACH = 3;
-  private static final int REGISTERS_PER_CLIENT = 2;
-  private static final int REGISTERS_PER_GROUP = 2 * CLIENTS_EACH * REGISTERS_PER_CLIENT;
-  private static final long CONVERGE_LIMIT_NANOS = TimeUnit.SECONDS.toNanos(120);
+
+  private static final List<Levels> LEVELS =
+      List.of(
+          new Levels(ConsistencyLevel.LOCAL_ONE, ConsistencyLevel.LOCAL_ONE),
+          new Levels(ConsistencyLevel.LOCAL_QUORUM, ConsistencyLevel.LOCAL_QUORUM),
+          new Levels(ConsistencyLevel.EACH_QUORUM, ConsistencyLevel.LOCAL_QUORUM),
+          new Levels(ConsistencyLevel.QUORUM, ConsistencyLevel.QUORUM));
 
   private final SimulatedWorld world;
   private final boolean breakQuorum;
   private final SimulatedCluster cluster;
-  private final List<Group> groups = new ArrayList<>();
-  private boolean working = true;
+  private final List<ClientGroup> groups = new ArrayList<>();
 
-  /** The clients that use the same levels, with their history and registers. */
-  private record Group(
-      ConsistencyLevel writes,
-      ConsistencyLevel reads,
-      History history,
-      Registers registers,
-      int firstRegister) {
-
-    /** The data centre, 0 or 1, whose clients write a register. */
-    int writtenIn(int register) {
-      return (register - firstRegister) / (CLIENTS_EACH * REGISTERS_PER_CLIENT);
-    }
-  }
+  private record Levels(ConsistencyLevel writes, ConsistencyLevel reads) {}
 
   private DatacenterLab(long seed, boolean breakQuorum) {
     this.world = new SimulatedWorld(seed);
@@ -75,49 +64,30 @@ public final class DatacenterLab {
       cluster.setDatacenter(cluster.hosts().get(i), "dc" + (1 + i / NODES_EACH));
     }
     cluster.startAll();
-    addGroup(ConsistencyLevel.LOCAL_ONE, ConsistencyLevel.LOCAL_ONE);
-    addGroup(ConsistencyLevel.LOCAL_QUORUM, ConsistencyLevel.LOCAL_QUORUM);
-    addGroup(ConsistencyLevel.EACH_QUORUM, ConsistencyLevel.LOCAL_QUORUM);
-    addGroup(ConsistencyLevel.QUORUM, ConsistencyLevel.QUORUM);
-    groups
-        .getFirst()
-        .registers
-        .create(
-            new Replication.NetworkTopology(
-                new TreeMap<>(Map.of("dc1", NODES_EACH, "dc2", NODES_EACH))));
-    world.links().unreliable(0.01, 0.01, 0.02);
-    for (Group group : groups) {
-      for (int client = 0; client < 2 * CLIENTS_EACH; client++) {
-        new Client(group, client).work();
-      }
+    for (Levels levels : LEVELS) {
+      groups.add(
+          new ClientGroup(
+              cluster, groups.size(), 2 * CLIENTS_EACH, real(levels.writes), real(levels.reads)));
     }
+    SortedMap<String, Integer> factors =
+        new TreeMap<>(Map.of("dc1", NODES_EACH, "dc2", NODES_EACH));
+    groups.getFirst().registers.create(new Replication.NetworkTopology(factors));
+    world.links().unreliable(0.01, 0.01, 0.02);
+    groups.forEach(group -> group.begin(this::nearHost));
     Timeline timeline = new Timeline(world.nowNanos());
-    progress.accept("the clients work");
-    world.runFor(Timeline.CALM_NANOS);
-    progress.accept("the network is cut");
-    world.links().partition(names(0), names(1));
-    world.runFor(Timeline.CUT_NANOS);
-    progress.accept("the network is healed");
-    world.links().heal();
-    List<Convergence> convergences =
-        groups.stream()
-            .map(group -> new Convergence(cluster, group.registers, group.history))
-            .toList();
-    world.runFor(Timeline.HEALED_NANOS);
-    working = false;
-    world.runFor(TimeUnit.SECONDS.toNanos(4));
-    world.runUntil(() -> convergences.stream().allMatch(Convergence::isOver), CONVERGE_LIMIT_NANOS);
+    Timeline.run(
+        world, progress, groups, () -> world.links().partition(names(0), names(1)), () -> {});
+
     List<DatacenterReport.Level> levels = new ArrayList<>();
     for (int i = 0; i < groups.size(); i++) {
-      levels.add(report(groups.get(i), timeline, convergences.get(i).afterMillis()));
+      levels.add(report(LEVELS.get(i), groups.get(i), timeline));
     }
     return DatacenterReport.of(world.seed(), levels, world.traceHash());
   }
 
-  private void addGroup(ConsistencyLevel writes, ConsistencyLevel reads) {
-    History history = new History();
-    int firstRegister = groups.size() * REGISTERS_PER_GROUP;
-    groups.add(new Group(writes, reads, history, new Registers(cluster, history), firstRegister));
+  /** Returns a random node in the data centre of a client. */
+  private SimulatedHost nearHost(int client) {
+    return hosts(client / CLIENTS_EACH).get(world.random().nextInt(NODES_EACH));
   }
 
   private List<SimulatedHost> hosts(int datacenter) {
@@ -134,25 +104,22 @@ public final class DatacenterLab {
         : level;
   }
 
-  private DatacenterReport.Level report(Group group, Timeline timeline, long convergedAfter) {
-    History history = group.history;
-    Set<Operation> stale = Set.copyOf(history.staleReads(real(group.writes), real(group.reads)));
+  private DatacenterReport.Level report(Levels levels, ClientGroup group, Timeline timeline) {
+    long convergedAfter = group.convergedAfterMillis();
+    Set<Operation> stale = group.staleReads();
     long staleHere =
         stale.stream()
-            .filter(read -> names(group.writtenIn(read.register())).contains(read.node()))
-            .count();
-    long lost =
-        history.acknowledged().entrySet().stream()
-            .filter(written -> group.registers.readAtAll(written.getKey()) < written.getValue())
+            .filter(
+                read -> names(group.writer(read.register()) / CLIENTS_EACH).contains(read.node()))
             .count();
     return new DatacenterReport.Level(
-        group.writes,
-        group.reads,
-        site(history, stale, timeline, 0),
-        site(history, stale, timeline, 1),
+        levels.writes,
+        levels.reads,
+        site(group.history, stale, timeline, 0),
+        site(group.history, stale, timeline, 1),
         staleHere,
         stale.size() - staleHere,
-        lost,
+        group.lostWrites(),
         convergedAfter);
   }
 
@@ -162,47 +129,9 @@ public final class DatacenterLab {
     Function<Kind, LabReport.Side> side =
         kind ->
             timeline.side(
-                history.operations().stream()
-                    .filter(operation ->
-                        operation.client() >= 0
-                            && operation.kind() == kind
-                            && nodes.contains(operation.node()))
-                    .map(operation -> Timeline.Attempt.of(operation, stale))
-                    .toList());
+                history.operations(),
+                stale,
+                each -> each.kind() == kind && nodes.contains(each.node()));
     return new DatacenterReport.Site(side.apply(Kind.WRITE), side.apply(Kind.READ));
-  }
-
-  /** Writes its own registers and reads those of its group, through its own data centre. */
-  private final class Client {
-    private final Group group;
-    private final int number;
-    private final List<SimulatedHost> nodes;
-    private final long[] written = new long[REGISTERS_PER_CLIENT];
-
-    Client(Group group, int number) {
-      this.group = group;
-      this.number = number;
-      this.nodes = hosts(number / CLIENTS_EACH);
-    }
-
-    void work() {
-      if (!working) {
-        return;
-      }
-      SimulatedHost host = nodes.get(world.random().nextInt(nodes.size()));
-      if (world.random().nextInt(2) == 0) {
-        int own = world.random().nextInt(REGISTERS_PER_CLIENT);
-        int register = group.firstRegister + number * REGISTERS_PER_CLIENT + own;
-        group.registers.write(
-            number, host, register, ++written[own], real(group.writes), done -> pause());
-      } else {
-        int register = group.firstRegister + world.random().nextInt(REGISTERS_PER_GROUP);
-        group.registers.read(number, host, register, real(group.reads), done -> pause());
-      }
-    }
-
-    private void pause() {
-      world.after(TimeUnit.MILLISECONDS.toNanos(5 + world.random().nextInt(30)), this::work);
-    }
   }
 }

@@ -4,7 +4,6 @@ import io.quorate.node.api.Json.Named;
 import io.quorate.protocol.ConsistencyLevel;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 
 /**
  * The results of the lab with two data centres.
@@ -82,28 +81,19 @@ public record DatacenterReport(
 
   /** Formats the report as a table of at most 80 columns, with the availability over time. */
   public String text() {
-    StringBuilder out = new StringBuilder();
-    line(
-        out,
-        "Two data centres with three replicas each: %d s whole, %d s cut, %d s healed."
-            .formatted(
-                TimeUnit.NANOSECONDS.toSeconds(Timeline.CALM_NANOS),
-                TimeUnit.NANOSECONDS.toSeconds(Timeline.CUT_NANOS),
-                TimeUnit.NANOSECONDS.toSeconds(Timeline.HEALED_NANOS)));
-    line(out, "Seed " + seed + ".");
-    line(out, "");
-    line(
-        out,
+    List<String> lines = new ArrayList<>();
+    lines.add("Two data centres with three replicas each: " + Timeline.phases("cut") + ".");
+    lines.add("Seed " + seed + ".");
+    lines.add("");
+    lines.add(
         "%-26s %16s %16s %6s %10s"
             .formatted("", "served while cut", "stale reads of", "lost", "converged"));
     String row = "%-26s %7s %8s %7s %8s %6s %10s";
-    line(
-        out,
+    lines.add(
         row.formatted(
             "writes / reads", "writes", "reads", "own DC", "other DC", "writes", "after heal"));
     for (Level level : levels) {
-      line(
-          out,
+      lines.add(
           row.formatted(
               level.name(),
               percent(level.first.writes(), level.second.writes()),
@@ -113,29 +103,24 @@ public record DatacenterReport(
               level.lostWrites,
               level.convergedAfterMillis < 0 ? "never" : level.convergedAfterMillis + " ms"));
     }
-    line(out, "");
-    line(out, "own DC: rows that are written in the reader's data centre");
-    line(out, "other DC: rows that are written in the other data centre");
-    line(out, "");
-    Strip.draw(strips()).forEach(text -> line(out, text));
-    line(out, "");
-    if (broken.isEmpty()) {
-      line(out, "As promised: each data centre serves the LOCAL_ levels while the link is cut. At");
-      line(out, "LOCAL_QUORUM, a read sees all writes of its own data centre. A write at");
-      line(out, "EACH_QUORUM needs both data centres, and reads in both see it at once.");
-    } else {
-      broken.forEach(promise -> line(out, "BROKEN  " + promise));
-    }
-    return out.toString();
+    lines.add("");
+    lines.add("own DC: rows that are written in the reader's data centre");
+    lines.add("other DC: rows that are written in the other data centre");
+    lines.add("");
+    lines.addAll(Strip.draw(strips()));
+    return ReportText.of(
+        lines,
+        broken,
+        """
+        As promised: each data centre serves the LOCAL_ levels while the link is cut. At
+        LOCAL_QUORUM, a read sees all writes of its own data centre. A write at
+        EACH_QUORUM needs both data centres, and reads in both see it at once.
+        """);
   }
 
   /** The share of served requests in the data centre that served fewer of them. */
   private static String percent(LabReport.Side first, LabReport.Side second) {
     return Math.min(first.percentOk(), second.percentOk()) + " %";
-  }
-
-  private static void line(StringBuilder out, String text) {
-    out.append(text.stripTrailing()).append('\n');
   }
 
   /** Returns the requests over time, by the level of the writes, and by data centre. */

@@ -9,7 +9,6 @@ import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.simulation.CausalClients;
 import io.quorate.simulation.ConditionalRegisters;
 import io.quorate.simulation.Counters;
-import io.quorate.simulation.cluster.Convergence;
 import io.quorate.simulation.cluster.Registers;
 import io.quorate.simulation.cluster.SimulatedCluster;
 import io.quorate.simulation.model.History;
@@ -35,17 +34,14 @@ public final class Lab {
       List.of(ConsistencyLevel.ONE, ConsistencyLevel.QUORUM, ConsistencyLevel.ALL);
   private static final int CLIENTS_PER_LEVEL = 5;
   private static final int MINORITY_CLIENTS = 2;
-  private static final int REGISTERS_PER_CLIENT = 2;
 
   /** The registers from this number on belong to {@link CausalClients}. */
   private static final int CAUSAL_REGISTERS = 1_000;
 
-  private static final long CONVERGE_LIMIT_NANOS = TimeUnit.SECONDS.toNanos(120);
-
   private final SimulatedWorld world;
   private final boolean breakQuorum;
   private final SimulatedCluster cluster;
-  private final List<Group> groups = new ArrayList<>();
+  private final List<ClientGroup> groups = new ArrayList<>();
   private final List<Attempt> metadataAttempts = new ArrayList<>();
   private final List<Adders> adders = new ArrayList<>();
 
@@ -58,10 +54,6 @@ public final class Lab {
 
   /** An attempt to change the metadata, or to add 1. */
   private record Attempt(boolean inMinority, long beginNanos, long endNanos, Outcome outcome) {}
-
-  /** The clients of one consistency level, with their history and registers. */
-  private record Group(
-      ConsistencyLevel level, History history, Registers registers, int firstRegister) {}
 
   private Lab(long seed, boolean breakQuorum) {
     this.world = new SimulatedWorld(seed);
@@ -84,17 +76,12 @@ public final class Lab {
     progress.accept("the nodes start");
     cluster.startAll();
     for (ConsistencyLevel level : LEVELS) {
-      History history = new History();
-      int firstRegister = groups.size() * CLIENTS_PER_LEVEL * REGISTERS_PER_CLIENT;
-      groups.add(new Group(level, history, new Registers(cluster, history), firstRegister));
+      groups.add(
+          new ClientGroup(cluster, groups.size(), CLIENTS_PER_LEVEL, real(level), real(level)));
     }
     Registers registers = groups.getFirst().registers;
     registers.create(3);
-    for (Group group : groups) {
-      for (int i = 0; i < CLIENTS_PER_LEVEL; i++) {
-        new Client(group, i).work();
-      }
-    }
+    groups.forEach(group -> group.begin(client -> host(isInMinority(client))));
     registers.change(ConditionalRegisters.creation());
     registers.change(Counters.creation());
     for (Additions.Way way : Additions.Way.values()) {
@@ -111,29 +98,25 @@ public final class Lab {
     changeMetadata(false);
     changeMetadata(true);
     timeline = new Timeline(world.nowNanos());
-    progress.accept("the clients work");
-    world.runFor(Timeline.CALM_NANOS);
-    progress.accept("the network is cut");
-    world.links().partition(List.of("10.0.0.1", "10.0.0.2"), List.of("10.0.0.3"));
-    world.runFor(Timeline.CUT_NANOS);
-    progress.accept("the network is healed");
-    world.links().heal();
-    List<Convergence> convergences =
-        groups.stream()
-            .map(group -> new Convergence(cluster, group.registers, group.history))
-            .toList();
-    world.runFor(Timeline.HEALED_NANOS);
-    working = false;
-    causalClients.forEach(CausalClients::end);
-    world.runFor(TimeUnit.SECONDS.toNanos(4));
-    world.runUntil(() -> convergences.stream().allMatch(Convergence::isOver), CONVERGE_LIMIT_NANOS);
+    Timeline.run(
+        world,
+        progress,
+        groups,
+        () -> world.links().partition(List.of("10.0.0.1", "10.0.0.2"), List.of("10.0.0.3")),
+        this::endOtherClients);
+
     List<LabReport.Level> levels = new ArrayList<>();
     for (int i = 0; i < groups.size(); i++) {
-      levels.add(report(groups.get(i), convergences.get(i)));
+      levels.add(report(LEVELS.get(i), groups.get(i)));
     }
     List<LabReport.Sum> sums = adders.stream().map(Adders::report).toList();
     List<LabReport.Expectations> expectations = causalClients.stream().map(this::report).toList();
     return LabReport.of(world.seed(), levels, sums, expectations, metadata(), world.traceHash());
+  }
+
+  private void endOtherClients() {
+    working = false;
+    causalClients.forEach(CausalClients::end);
   }
 
   private CausalClients causalClients(boolean haveContexts) {
@@ -191,35 +174,23 @@ public final class Lab {
             });
   }
 
-  private LabReport.Level report(Group group, Convergence convergence) {
+  private LabReport.Level report(ConsistencyLevel level, ClientGroup group) {
     History history = group.history;
-    ConsistencyLevel real = real(group.level);
-    Set<Operation> stale = Set.copyOf(history.staleReads(real, real));
-    long lost = 0;
-    for (var entry : history.acknowledged().entrySet()) {
-      if (group.registers.readAtAll(entry.getKey()) < entry.getValue()) {
-        lost++;
-      }
-    }
+    Set<Operation> stale = group.staleReads();
     return new LabReport.Level(
-        group.level.name(),
+        level.name(),
         side(history.operations(), stale, false),
         side(history.operations(), stale, true),
-        history.count(Kind.READ, null, Outcome.OK),
+        history.count(Kind.READ, Outcome.OK),
         stale.size(),
-        history.count(Kind.WRITE, null, Outcome.OK),
-        lost,
-        convergence.afterMillis());
+        history.count(Kind.WRITE, Outcome.OK),
+        group.lostWrites(),
+        group.convergedAfterMillis());
   }
 
   private LabReport.Side side(
       List<Operation> operations, Set<Operation> stale, boolean inMinority) {
-    return timeline.side(
-        operations.stream()
-            .filter(operation ->
-                operation.client() >= 0 && operation.node().equals("10.0.0.3") == inMinority)
-            .map(operation -> Timeline.Attempt.of(operation, stale))
-            .toList());
+    return timeline.side(operations, stale, each -> each.node().equals("10.0.0.3") == inMinority);
   }
 
   private LabReport.Metadata metadata() {
@@ -253,7 +224,7 @@ public final class Lab {
 
     Adders(Additions.Way way) {
       this.way = way;
-      int firstRegister = groups.size() * CLIENTS_PER_LEVEL * REGISTERS_PER_CLIENT;
+      int firstRegister = groups.size() * CLIENTS_PER_LEVEL * ClientGroup.REGISTERS_PER_CLIENT;
       Registers registers = new Registers(cluster, new History());
       this.additions = new Additions(cluster, way, registers, firstRegister);
     }
@@ -281,39 +252,6 @@ public final class Lab {
           additions.acknowledged(),
           additions.lost(),
           additions.surplus());
-    }
-  }
-
-  /** Writes its own registers and reads those of its group, always on the same side of the cut. */
-  private final class Client {
-    private final Group group;
-    private final int number;
-    private final int firstOwn;
-    private final long[] written = new long[REGISTERS_PER_CLIENT];
-
-    Client(Group group, int number) {
-      this.group = group;
-      this.number = number;
-      this.firstOwn = group.firstRegister + number * REGISTERS_PER_CLIENT;
-    }
-
-    void work() {
-      if (!working) {
-        return;
-      }
-      SimulatedHost host = host(isInMinority(number));
-      ConsistencyLevel level = real(group.level);
-      if (world.random().nextInt(2) == 0) {
-        int own = world.random().nextInt(REGISTERS_PER_CLIENT);
-        group.registers.write(number, host, firstOwn + own, ++written[own], level, done -> pause());
-      } else {
-        int any = world.random().nextInt(CLIENTS_PER_LEVEL * REGISTERS_PER_CLIENT);
-        group.registers.read(number, host, group.firstRegister + any, level, done -> pause());
-      }
-    }
-
-    private void pause() {
-      world.after(TimeUnit.MILLISECONDS.toNanos(5 + world.random().nextInt(30)), this::work);
     }
   }
 }

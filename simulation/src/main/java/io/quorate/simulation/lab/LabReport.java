@@ -19,6 +19,8 @@ public record LabReport(
     Metadata metadata,
     List<String> broken,
     String traceHash) {
+  private static final String LEVEL_ROW = "%-9s %20s %20s %7s %6s %10s";
+  private static final String COUNTS_ROW = "%-9s %20s %20s %9s %5s";
 
   /**
    * The requests on one side of the partition.
@@ -117,28 +119,15 @@ public record LabReport(
       if (level.convergedAfterMillis < 0) {
         broken.add(level.name + ": replicas did not converge");
       }
-      switch (level.name) {
-        case "ONE" -> {
-          if (level.majority.percentOk() < 90 || level.minority.percentOk() < 90) {
-            broken.add("ONE: not available on both sides");
-          }
+      if (level.name.equals("ONE")) {
+        if (level.majority.percentOk() < 90 || level.minority.percentOk() < 90) {
+          broken.add("ONE: not available on both sides");
         }
-        case "QUORUM" -> {
-          if (level.staleReads > 0) {
-            broken.add("QUORUM: " + level.staleReads + " stale reads");
-          }
-          if (level.minority.ok > 0) {
-            broken.add("QUORUM: served in the minority");
-          }
-          if (level.majority.percentOk() < 90) {
-            broken.add("QUORUM: not available in the majority");
-          }
-        }
-        default -> {
-          if (level.staleReads > 0) {
-            broken.add(level.name + ": " + level.staleReads + " stale reads");
-          }
-        }
+      } else if (level.staleReads > 0) {
+        broken.add(level.name + ": " + level.staleReads + " stale reads");
+      }
+      if (level.name.equals("QUORUM")) {
+        checkMajorityOnly(broken, level.name, level.majority, level.minority);
       }
     }
     for (Sum sum : sums) {
@@ -149,12 +138,7 @@ public record LabReport(
         if (sum.lost > 0) {
           broken.add(sum.name() + ": " + sum.lost + " additions lost");
         }
-        if (sum.minority.ok > 0) {
-          broken.add(sum.name() + ": served in the minority");
-        }
-        if (sum.majority.percentOk() < 90) {
-          broken.add(sum.name() + ": not available in the majority");
-        }
+        checkMajorityOnly(broken, sum.name(), sum.majority, sum.minority);
       }
     }
     for (Expectations clients : expectations) {
@@ -170,6 +154,16 @@ public record LabReport(
     }
     return new LabReport(
         seed, levels, sums, expectations, metadata, broken, Long.toHexString(traceHash));
+  }
+
+  private static void checkMajorityOnly(
+      List<String> broken, String name, Side majority, Side minority) {
+    if (minority.ok > 0) {
+      broken.add(name + ": served in the minority");
+    }
+    if (majority.percentOk() < 90) {
+      broken.add(name + ": not available in the majority");
+    }
   }
 
   /** Returns the requests over time, by clients and side of the cut. */
@@ -189,47 +183,30 @@ public record LabReport(
 
   /** Formats the report as a table of at most 80 columns, with the availability over time. */
   public String text() {
-    StringBuilder out = new StringBuilder();
-    line(
-        out,
-        "Three nodes, RF 3: %d s whole, %d s cut 2|1, %d s healed. Seed %d."
-            .formatted(
-                seconds(Timeline.CALM_NANOS),
-                seconds(Timeline.CUT_NANOS),
-                seconds(Timeline.HEALED_NANOS),
-                seed));
-    line(out, "");
-    line(
-        out,
-        "%-9s %20s %20s %7s %6s %10s"
-            .formatted("", "served while cut, in", "", "stale", "lost", "converged"));
-    line(
-        out,
-        "%-9s %20s %20s %7s %6s %10s"
-            .formatted("W and R", "majority", "minority", "reads", "writes", "after heal"));
+    List<String> lines = new ArrayList<>();
+    lines.add("Three nodes, RF 3: %s. Seed %d.".formatted(Timeline.phases("cut 2|1"), seed));
+    lines.add("");
+    lines.add(LEVEL_ROW.formatted("", "served while cut, in", "", "stale", "lost", "converged"));
+    lines.add(
+        LEVEL_ROW.formatted("W and R", "majority", "minority", "reads", "writes", "after heal"));
     for (Level level : levels) {
-      line(
-          out,
-          "%-9s %20s %20s %7d %6d %10s"
-              .formatted(
-                  level.name,
-                  percent(level.majority),
-                  percent(level.minority),
-                  level.staleReads,
-                  level.lostWrites,
-                  level.convergedAfterMillis < 0 ? "never" : level.convergedAfterMillis + " ms"));
+      lines.add(
+          LEVEL_ROW.formatted(
+              level.name,
+              percent(level.majority),
+              percent(level.minority),
+              level.staleReads,
+              level.lostWrites,
+              level.convergedAfterMillis < 0 ? "never" : level.convergedAfterMillis + " ms"));
     }
-    line(
-        out,
-        "%-9s %20s %20s %7s %6s %10s"
-            .formatted(
-                "metadata", percent(metadata.majority), percent(metadata.minority), "-", "-", "-"));
-    line(out, "");
-    line(out, "Several clients add 1 to the same number:");
-    line(out, "%-9s %20s %20s %9s %5s".formatted("", "majority", "minority", "additions", "lost"));
+    lines.add(
+        LEVEL_ROW.formatted(
+            "metadata", percent(metadata.majority), percent(metadata.minority), "-", "-", "-"));
+    lines.add("");
+    lines.add("Several clients add 1 to the same number:");
+    lines.add(COUNTS_ROW.formatted("", "majority", "minority", "additions", "lost"));
     for (Sum sum : sums) {
-      line(
-          out,
+      lines.add(
           "%-9s %20s %20s %9d %5d  %s"
               .formatted(
                   sum.name(),
@@ -239,38 +216,33 @@ public record LabReport(
                   sum.lost,
                   statement(sum.way)));
     }
-    line(out, "");
-    line(out, "Users at ONE expect to find their own writes, and nothing older than before:");
-    line(out, "%-9s %20s %20s %9s %5s".formatted("", "majority", "minority", "reads", "older"));
+    lines.add("");
+    lines.add("Users at ONE expect to find their own writes, and nothing older than before:");
+    lines.add(COUNTS_ROW.formatted("", "majority", "minority", "reads", "older"));
     for (Expectations clients : expectations) {
-      line(
-          out,
-          "%-9s %20s %20s %9d %5d"
-              .formatted(
-                  clients.name(),
-                  percent(clients.majority),
-                  percent(clients.minority),
-                  clients.reads,
-                  clients.violations));
+      lines.add(
+          COUNTS_ROW.formatted(
+              clients.name(),
+              percent(clients.majority),
+              percent(clients.minority),
+              clients.reads,
+              clients.violations));
     }
-    line(out, "");
-    Strip.draw(strips()).forEach(text -> line(out, text));
-    line(out, "");
-    if (broken.isEmpty()) {
-      line(out, "As promised: QUORUM is never stale and loses nothing; ONE serves both sides, may");
-      line(out, "be stale, and converges; the metadata ring serves the majority only (a refusal");
-      line(
-          out,
-          "took %d ms at most, once the minority had noticed)."
-              .formatted(metadata.slowestRefusalMillis));
-      line(out, "To add to a number, use IF or a counter. A client that reads it at QUORUM, and");
-      line(out, "writes the next number, overwrites the additions of other clients.");
-      line(out, "In a causal scope, users at ONE see nothing older than before. Requests that");
-      line(out, "need a node on the other side of the cut fail.");
-    } else {
-      broken.forEach(promise -> line(out, "BROKEN  %s".formatted(promise)));
-    }
-    return out.toString();
+    lines.add("");
+    lines.addAll(Strip.draw(strips()));
+    return ReportText.of(
+        lines,
+        broken,
+        """
+        As promised: QUORUM is never stale and loses nothing; ONE serves both sides, may
+        be stale, and converges; the metadata ring serves the majority only (a refusal
+        took %d ms at most, once the minority had noticed).
+        To add to a number, use IF or a counter. A client that reads it at QUORUM, and
+        writes the next number, overwrites the additions of other clients.
+        In a causal scope, users at ONE see nothing older than before. Requests that
+        need a node on the other side of the cut fail.
+        """
+            .formatted(metadata.slowestRefusalMillis));
   }
 
   private static String statement(Additions.Way way) {
@@ -281,18 +253,10 @@ public record LabReport(
     };
   }
 
-  private static long seconds(long nanos) {
-    return nanos / 1_000_000_000;
-  }
-
   private static String percent(Side side) {
     return side.percentOk()
         + " % of "
         + side.total()
         + (side.refused + side.unknown == 0 ? "" : side.refused > side.unknown ? " (-)" : " (?)");
-  }
-
-  private static void line(StringBuilder out, String text) {
-    out.append(text.stripTrailing()).append('\n');
   }
 }

@@ -3,7 +3,6 @@ package io.quorate.simulation.lab;
 import com.sun.management.ThreadMXBean;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.environment.simulated.SimulatedWorld;
-import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.MetadataChange;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.metadata.RepairRound;
@@ -256,7 +255,7 @@ public final class SizeSimulation {
     UUID id = world.random().nextUuid();
     registers.change(
         new MetadataChange.CreateTable(KeyedTables.of(id, Registers.KEYSPACE, "added"), false));
-    awaitAll("not all nodes have the new table", host -> metadata(host).table(id) != null);
+    awaitAll("not all nodes have the new table", host -> cluster.metadata(host).table(id) != null);
   }
 
   private void failNode() {
@@ -316,16 +315,12 @@ public final class SizeSimulation {
 
   // ---------------------------------------------------------------------------------------------
 
-  private ClusterMetadata metadata(SimulatedHost host) {
-    return cluster.node(host).coordinator().metadata();
-  }
-
   private boolean isRoundDone(SimulatedHost host) {
     return rounds(host).newest().step() == RepairRound.Step.DONE;
   }
 
   private RepairRounds rounds(SimulatedHost host) {
-    return metadata(host).repairRounds();
+    return cluster.metadata(host).repairRounds();
   }
 
   private UUID hostId(SimulatedHost host) {

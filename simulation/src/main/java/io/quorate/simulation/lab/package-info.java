@@ -12,8 +12,8 @@
  *       nodes.
  * </ul>
  *
- * <p>Each lab returns a report. A {@code Timeline} records the requests for it, and a {@link Strip}
- * shows them over time.
+ * <p>Each lab returns a report. A {@code Timeline} cuts the network while each {@code ClientGroup}
+ * works, and counts the requests. A {@link Strip} shows them over time.
  */
 @NullMarked
 package io.quorate.simulation.lab;

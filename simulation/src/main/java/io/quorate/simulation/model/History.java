@@ -9,7 +9,6 @@ import java.util.NavigableMap;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The operations of all clients, with their times and results. Each register has a single writer,
@@ -171,10 +170,9 @@ public final class History {
   }
 
   /** The number of operations with these properties. */
-  public long count(Kind kind, @Nullable ConsistencyLevel level, Outcome outcome) {
+  public long count(Kind kind, Outcome outcome) {
     return operations.stream()
         .filter(o -> o.client() >= 0 && o.kind() == kind && o.outcome() == outcome)
-        .filter(o -> level == null || o.level() == level)
         .count();
   }
 }
