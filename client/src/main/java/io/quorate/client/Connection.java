@@ -460,7 +460,7 @@ final class Connection {
     int orphans = 0;
     for (int stream = 0; stream < nextStream; stream++) {
       Callback callback = waiting[stream];
-      if (callback == ORPHAN) {
+      if (ORPHAN.equals(callback)) {
         orphans++;
       } else if (callback != null && deadlineNanos[stream] - now < 0) {
         waiting[stream] = ORPHAN; // the id is free again when the late response arrives

@@ -4,6 +4,7 @@ import io.quorate.cql.parser.ParsedStatement;
 import io.quorate.cql.parser.Relation;
 import io.quorate.cql.parser.Term;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -52,7 +53,8 @@ final class PlainMarkers {
   private static int in(@Nullable Term term) {
     return switch (term) {
       case Term.Marker _ -> 1;
-      case Term.ListOf _, Term.SetOf _, Term.MapOf _, Term.TupleOf _ -> in(term.parts());
+      case Term.ListOf _, Term.SetOf _, Term.MapOf _, Term.TupleOf _ ->
+          in(Objects.requireNonNull(term).parts());
       case Term.Fields fields -> in(fields.fields().stream().map(Term.Field::value).toList());
       case Term.InList list -> in(list.elements());
       case null, default -> 0;

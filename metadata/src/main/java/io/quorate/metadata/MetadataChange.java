@@ -460,8 +460,11 @@ public sealed interface MetadataChange {
     /** A node has completed the step. */
     record Report(long turn, UUID hostId, Restore.@Nullable Finding finding, List<String> notes)
         implements OfTurn {
-      public Report {
-        notes = RestoreRules.bounded(notes);
+      public Report(long turn, UUID hostId, Restore.@Nullable Finding finding, List<String> notes) {
+        this.turn = turn;
+        this.hostId = hostId;
+        this.finding = finding;
+        this.notes = RestoreRules.bounded(notes);
       }
     }
 

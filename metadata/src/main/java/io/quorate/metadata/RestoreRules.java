@@ -9,6 +9,7 @@ import io.quorate.metadata.Restore.Step;
 import io.quorate.metadata.schema.TableMetadata;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -235,7 +236,10 @@ final class RestoreRules {
     }
     if (awaited.isEmpty() && failures.isEmpty() && step != Step.FINISHING) {
       boolean hasNoRows = step == Step.CREATING && plan.tables().isEmpty();
-      enter(hasNoRows ? Step.FINISHING : Step.values()[step.ordinal() + 1]);
+      enter(
+          hasNoRows
+              ? Step.FINISHING
+              : Objects.requireNonNull(new TreeSet<>(List.of(Step.values())).higher(step)));
     }
     return outcome(metadata);
   }

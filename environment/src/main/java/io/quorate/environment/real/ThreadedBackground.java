@@ -126,7 +126,7 @@ final class ThreadedBackground implements Background {
   }
 
   /** Waits for a part and throws its failure. Exceptions other than IOException are bugs. */
-  private static void await(FutureTask<@Nullable Void> part) throws IOException {
+  private static void await(FutureTask<?> part) throws IOException {
     try {
       part.get();
     } catch (ExecutionException e) {

@@ -70,11 +70,7 @@ final class Report {
     progress(String.format(Locale.ROOT, format, values));
   }
 
-  /**
-   * Adds an entry to the timeline: the time from a moment to an event.
-   *
-   * @return whether the event happened
-   */
+  /** Adds an entry to the timeline: the time from a moment to an event. */
   void step(String name, long sinceNanos, Optional<Event> seen, String text) {
     step(name, seen.map(event -> (event.nanos() - sinceNanos) / 1e9).orElse(null), text);
   }
