@@ -232,12 +232,17 @@ final class TransactionMistakes {
               "coordinator.paxos.Acceptor",
               "Answer<Done, ReplicaRefusal> back =",
               "if (ON) { answer.succeeded(Done.DONE); return; } $"),
-          mistake(
-              "RESTORE_COMPLETES_NOTHING",
-              128,
-              "node.restore.ArchivedWrites",
-              "transactions.committed()",
-              "ON ? List.<Intent>of() : $"),
+          new PlantedMistake(
+              "transactions.RESTORE_COMPLETES_NOTHING",
+              Trial.ofTest(() -> {
+                for (long seed = 1; seed <= 5; seed++) {
+                  new WholeTransactionsTest().eachRestoredTimeHasTheTotalOfTheBank(seed);
+                }
+              }),
+              new Edit(
+                  "node.restore.ArchivedWrites",
+                  "transactions.committed()",
+                  "ON ? List.<Intent>of() : $")),
           mistake(
               "SCAN_IS_NOT_CONFIRMED",
               TransactionRace.FIRST_ROW_IS_DELETED,
