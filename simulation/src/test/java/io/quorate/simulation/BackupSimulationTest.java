@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 class BackupSimulationTest {
   @Test
   void eachListedBackupIsCompleteAndNothingIsLeftOver() {
-    Map<String, Long> counts = ScenarioRuns.pass(Scenario.BACKUPS, 2, "backups_without_a_node");
+    Map<String, Long> counts = ScenarioRuns.pass(Scenario.BACKUPS, 3, "backups_without_a_node");
 
     assertThat(counts.get("complete_backups")).isGreaterThan(8);
     assertThat(counts.get("restored_rows")).isGreaterThan(100 * counts.get("seeds"));
