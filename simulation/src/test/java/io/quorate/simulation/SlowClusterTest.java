@@ -7,8 +7,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.environment.Answer;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.metadata.BackupOrder;
+import io.quorate.metadata.RestoreScope;
+import io.quorate.node.backup.BackupFolder;
+import io.quorate.node.restore.RestoreSource;
+import io.quorate.protocol.Response;
 import io.quorate.simulation.cluster.SimulatedBackups;
 import io.quorate.simulation.cluster.SimulatedCluster;
+import io.quorate.simulation.cluster.SimulatedRestore;
+import io.quorate.sstable.snapshot.Exports;
+import java.io.IOException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Test;
@@ -52,7 +59,7 @@ class SlowClusterTest {
 
   @ParameterizedTest
   @CsvSource({"2000, 0", "0, 1000"})
-  void eachOperationEnds(int syncMillis, int roundTripMillis) {
+  void eachOperationEnds(int syncMillis, int roundTripMillis) throws IOException {
     RegionsCluster regions =
         new RegionsCluster(
             2,
@@ -89,6 +96,12 @@ class SlowClusterTest {
         .execute(() ->
             cluster.node(first).parts().backup().control().begin(order, Answer.ended(() -> {})));
     await(regions, "backup", () -> !cluster.metadata().backups().kept().isEmpty());
+
+    Exports folder = new BackupFolder(cluster.node(first).parts().backup().store(), "").exports();
+    RestoreScope copy = new RestoreScope("ks", null, "copy", null);
+    SimulatedRestore.run(cluster, RestoreSource.of(folder, "first", null, copy), false);
+    Response restored = regions.execute(first, "SELECT k FROM copy.t", QUORUM).response();
+    assertThat(TransactionClients.rows(restored)).hasSize(2);
 
     SimulatedHost restarted = regions.host(0, 1);
     restarted.crash();
