@@ -110,7 +110,9 @@ public record Relation(Target target, Operator operator, Term value) {
     }
 
     /**
-     * Whether this comparison holds, given the result of comparing its left with its right side.
+     * Returns whether this comparison holds.
+     *
+     * @param order the result of comparing the left side with the right side
      */
     public boolean holds(int order) {
       return switch (this) {

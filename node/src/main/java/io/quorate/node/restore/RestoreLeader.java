@@ -17,7 +17,11 @@ import org.jspecify.annotations.Nullable;
  * <p>Owned by the first shard.
  */
 final class RestoreLeader implements NodeService {
-  /** A driver that is merely slow does no harm after its turn. So its successor need not wait. */
+  /**
+   * The downtime after which another node becomes the driver. Only time in which gossip calls the
+   * driver down counts, so a slow disk or link does not use it up. A handover that comes too early
+   * is safe: the metadata ignore the proposals of the earlier driver.
+   */
   private static final long DRIVER_MILLIS = 3_000;
 
   /** The time for which a restore waits for a node without which it fails. */
