@@ -35,7 +35,12 @@ import picocli.CommandLine.Spec;
 /** {@code quorate bench}. */
 @Command(
     name = "bench",
-    subcommands = {SuiteCommand.class, VectorsCommand.class, SchemaBenchCommand.class},
+    subcommands = {
+      SuiteCommand.class,
+      VectorsCommand.class,
+      FootprintCommand.class,
+      SchemaBenchCommand.class
+    },
     sortOptions = false,
     description = {
       "Puts a load on a cluster and measures it. Works with any CQL server: Quorate, Cassandra.",

@@ -39,6 +39,10 @@
  *   <li>{@link io.quorate.tools.bench.ExactNeighbours}: the right answer of a search.
  * </ul>
  *
+ * <p>{@code bench footprint} measures their disk space: {@link
+ * io.quorate.tools.bench.FootprintCommand} loads each {@link
+ * io.quorate.tools.bench.FootprintTable}, and adds up its files.
+ *
  * <p>Only {@code ApacheClient} uses Apache's Java driver. The launcher puts that driver on the
  * class path of {@code bench} alone, and a release does not contain it.
  *
