@@ -171,6 +171,9 @@ class OptionsTest {
       quoteCharacter = '`',
       value = {
         "compression = {'class': 'LZ4Compressor', 'chunk_length_kb': 8, 'crc_check_chance': 1.0}|compression = {'class': 'LZ4Compressor', 'chunk_length_in_kb': 8}|chunk_length_kb crc_check_chance",
+        "compression = {'class': 'ZstdDictionaryCompressor'}|compression = {'class': 'ZstdCompressor'}|class",
+        "compression = {'class': 'ZstdWithDictsCompressor'}|compression = {'class': 'ZstdCompressor'}|class",
+        "compression = {'class': 'LZ4WithDictsCompressor'}|compression = {'class': 'LZ4Compressor'}|class",
         "compression = {'sstable_compression': 'ZstdCompressor'}|compression = {'class': 'ZstdCompressor'}|sstable_compression",
         "compression = {'sstable_compression': ''}|compression = {'enabled': 'false'}|sstable_compression",
         "compaction = {'class': 'DateTieredCompactionStrategy'}|compaction = {'class': 'TimeWindowCompactionStrategy'}|class",

@@ -32,11 +32,21 @@ public final class Feature {
   /** The metadata have a {@link Restore}, so that the nodes drive it. */
   public static final String RESTORES = "restores";
 
+  /** SSTables with strong compression, and the manifests that allow it. */
+  public static final String STRONG_COMPRESSION = "strong-compression";
+
   /** The features that this build supports. */
   public static final SortedSet<String> KNOWN =
       Collections.unmodifiableSortedSet(
           new TreeSet<>(
-              List.of(REPLICA_SCANS, VECTOR_SEARCH, VIEWS, TRANSACTIONS, REGIONS, RESTORES)));
+              List.of(
+                  REPLICA_SCANS,
+                  VECTOR_SEARCH,
+                  VIEWS,
+                  TRANSACTIONS,
+                  REGIONS,
+                  RESTORES,
+                  STRONG_COMPRESSION)));
 
   private Feature() {}
 }

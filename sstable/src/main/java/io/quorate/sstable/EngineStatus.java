@@ -209,6 +209,7 @@ public final class EngineStatus {
         open.size() + version.quarantined().size(),
         version.quarantined().size(),
         open.stream().mapToLong(SSTable::fileBytes).sum(),
+        open.stream().mapToLong(sstable -> sstable.statistics().dataBytes()).sum(),
         open.stream().mapToLong(SSTable::falsePositives).sum(),
         Compaction.countDue(table, open),
         open.stream().mapToLong(sstable -> sstable.statistics().partitionCount()).sum(),

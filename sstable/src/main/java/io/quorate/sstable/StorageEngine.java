@@ -402,9 +402,11 @@ public final class StorageEngine {
         tableId,
         answer,
         table -> {
-          table.changeSettings(settings);
-          // The new settings may make a compaction due.
-          compaction.consider(table);
+          if (!settings.equals(table.settings())) {
+            table.changeSettings(settings);
+            // The new settings may make a compaction due.
+            compaction.consider(table);
+          }
           answer.succeeded(Done.DONE);
         });
   }

@@ -11,6 +11,7 @@ import io.quorate.environment.simulated.PowerLoss;
 import io.quorate.environment.simulated.RecordedAnswer;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.environment.simulated.SimulatedWorld;
+import io.quorate.sstable.file.SSTableParts;
 import io.quorate.sstable.row.ApplyOutcome;
 import io.quorate.sstable.row.FragmentMerger;
 import io.quorate.sstable.row.Mutation;
@@ -63,6 +64,7 @@ final class CrashingEngine {
   private final boolean damaging;
 
   int failedReads;
+  int damagedDictionaries;
   CountedEvents events = new CountedEvents();
   Environment environment;
   StorageEngine engine;
@@ -148,8 +150,28 @@ final class CrashingEngine {
   void flipABit() throws IOException {
     List<Path> tables =
         host.disk().files().stream().filter(file -> file.toString().endsWith(".sst")).toList();
-    if (!tables.isEmpty()) {
+    List<Path> withDictionary =
+        tables.stream().filter(file -> !dictionaryCopies(file).isEmpty()).toList();
+    if (!withDictionary.isEmpty() && random.nextInt(4) > 0) {
+      damageDictionary(withDictionary.get(random.nextInt(withDictionary.size())));
+    } else if (!tables.isEmpty()) {
       host.disk().flipBit(tables.get(random.nextInt(tables.size())));
+    }
+  }
+
+  /** Flips a bit in one copy of a dictionary, or in both. */
+  private void damageDictionary(Path file) throws IOException {
+    damagedDictionaries++;
+    for (long position : dictionaryCopies(file).subList(0, 1 + random.nextInt(2))) {
+      host.disk().flipBit(file, 8 * position + random.nextInt(100));
+    }
+  }
+
+  private List<Long> dictionaryCopies(Path file) {
+    try {
+      return SSTableParts.dictionaries(host.disk(), file);
+    } catch (IOException e) {
+      return List.of(); // the file is damaged already, or encrypted
     }
   }
 

@@ -129,6 +129,10 @@ final class EngineModel {
     return tested.failedReads;
   }
 
+  int damagedDictionaries() {
+    return tested.damagedDictionaries;
+  }
+
   void run(int steps) throws IOException {
     for (int i = 0; i < steps; i++) {
       step();
@@ -150,7 +154,7 @@ final class EngineModel {
       case 4 -> checkRange();
       case 5 -> {
         if (damaging) {
-          tested.flipABit();
+          damage();
         } else if (random.nextInt(4) == 0) {
           empty();
         }
@@ -165,6 +169,15 @@ final class EngineModel {
       case 7, 8, 9, 10 -> checkPartition(randomPosition());
       case 11, 12 -> checkSelectedCells(randomPosition());
       default -> apply(1 + random.nextInt(8));
+    }
+  }
+
+  /** Mostly compacts first, because only the result of a compaction has a dictionary. */
+  private void damage() throws IOException {
+    if (random.nextInt(4) == 0
+        || (tested.await(done -> tested.engine.flush(tableId, done))
+            && tested.await(done -> tested.engine.maintenance().compact(tableId, done)))) {
+      tested.flipABit();
     }
   }
 

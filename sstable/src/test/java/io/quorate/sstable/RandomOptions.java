@@ -4,6 +4,7 @@ import io.quorate.sstable.block.BlockCompression;
 import io.quorate.sstable.commitlog.SyncMode;
 import io.quorate.sstable.compaction.CompactionSettings;
 import io.quorate.sstable.maintenance.CompactionOptions;
+import io.quorate.sstable.maintenance.StrongCompression;
 import io.quorate.sstable.row.RowSizes;
 import io.quorate.sstable.table.TableSettings;
 import java.util.List;
@@ -43,7 +44,8 @@ final class RandomOptions {
 
   CompactionOptions compactions() {
     return new CompactionOptions(
-        1 + random.nextInt(3), (64L << 10) << random.nextInt(8), 0.8, 1 << random.nextInt(6));
+            1 + random.nextInt(3), (64L << 10) << random.nextInt(8), 0.8, 1 << random.nextInt(6))
+        .with(random.nextInt(4) > 0 ? StrongCompression.EAGER : StrongCompression.DEFAULT);
   }
 
   TableSettings table() {
@@ -51,6 +53,7 @@ final class RandomOptions {
         random.nextBoolean() ? 0.01 : 1.0,
         List.of(BlockCompression.NONE, BlockCompression.LZ4, BlockCompression.ZSTD)
             .get(random.nextInt(3)),
+        random.nextInt(4) > 0,
         256 << random.nextInt(5),
         purging ? random.nextInt(4) : 1_000_000_000L,
         true,

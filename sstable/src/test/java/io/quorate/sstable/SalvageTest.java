@@ -48,6 +48,7 @@ class SalvageTest {
         new TableSettings(
             0.01,
             compression,
+            false,
             blockBytes,
             864_000,
             true,

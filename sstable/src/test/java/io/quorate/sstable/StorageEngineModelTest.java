@@ -78,9 +78,13 @@ class StorageEngineModelTest {
   @Tag("seeded")
   void damagedDataIsNeverReturned() {
     List<Long> seeds = seedsWith(EngineModel.Setting.DAMAGING);
-    int failedReads =
-        seeds.stream().mapToInt(seed -> hold(seed, setting(seed)).failedReads()).sum();
-    assertThat(failedReads).as("damage was met").isGreaterThan(seeds.size());
+    List<EngineModel> models = seeds.stream().map(seed -> hold(seed, setting(seed))).toList();
+    assertThat(models.stream().mapToInt(EngineModel::failedReads).sum())
+        .as("damage was met")
+        .isGreaterThan(seeds.size());
+    assertThat(models.stream().mapToInt(EngineModel::damagedDictionaries).sum())
+        .as("damaged dictionaries")
+        .isPositive();
   }
 
   @Test

@@ -165,6 +165,7 @@ class StorageEngineThreadsTest {
           new TableSettings(
               0.01,
               BlockCompression.LZ4,
+              true,
               512,
               864_000,
               true,

@@ -189,6 +189,7 @@ class ArchitectureTest {
           "io.quorate.sstable.commitlog.SyncMode",
           "io.quorate.sstable.commitlog.SyncStart",
           "io.quorate.sstable.compaction.CompactionSettings",
+          "io.quorate.sstable.maintenance.StrongCompression",
           "io.quorate.sstable.table.CompressionSettings",
           "io.quorate.sstable.table.PurgeRule",
           "io.quorate.sstable.table.ReadFailure",

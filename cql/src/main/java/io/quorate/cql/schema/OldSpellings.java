@@ -45,6 +45,13 @@ final class OldSpellings {
     rename(options, "sstable_compression", "class");
     rename(options, "chunk_length_kb", "chunk_length_in_kb");
     remove(options, "crc_check_chance");
+    // The names of Cassandra 6 and ScyllaDB. Here, each compressor has dictionaries.
+    String name = options.getOrDefault("class", "");
+    String plain = name.replaceFirst("(Zstd|LZ4)(Dictionary|WithDicts)Compressor$", "$1Compressor");
+    if (!plain.equals(name)) {
+      options.put("class", plain);
+      warnings.add("class", "is stored as " + plain + ", which trains dictionaries by itself");
+    }
     return options;
   }
 

@@ -108,7 +108,8 @@ final class TablesApi {
             stats.filterFalsePositives(),
             stats.pendingCompactions(),
             stats.estimatedPartitions(),
-            stats.tombstones());
+            stats.tombstones(),
+            stats.uncompressedBytes());
   }
 
   private void schema(Request request, Consumer<Reply> reply) {

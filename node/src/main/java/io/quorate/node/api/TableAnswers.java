@@ -24,6 +24,9 @@ public interface TableAnswers {
       @Nullable Long lifetimeLimitSeconds,
       @Inline @Nullable TableSize size) {}
 
+  /**
+   * @param uncompressedBytes the keys and values in the SSTables; null from version 0.1.0
+   */
   record TableSize(
       long memtableBytes,
       int sstables,
@@ -32,7 +35,8 @@ public interface TableAnswers {
       long filterFalsePositives,
       int pendingCompactions,
       long estimatedPartitions,
-      long tombstones) {}
+      long tombstones,
+      @Nullable Long uncompressedBytes) {}
 
   /** {@code /v1/endpoints}. The key is in hexadecimal. */
   record Endpoints(String token, String key, List<Endpoint> replicas) {}

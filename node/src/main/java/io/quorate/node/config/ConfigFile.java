@@ -6,6 +6,7 @@ import io.quorate.environment.Endpoint;
 import io.quorate.environment.FileSystem;
 import io.quorate.sstable.commitlog.SyncMode;
 import io.quorate.sstable.maintenance.CompactionOptions;
+import io.quorate.sstable.maintenance.StrongCompression;
 import io.quorate.sstable.row.RowSizes;
 import io.quorate.sstable.transfer.TransferSizes;
 import java.nio.file.Path;
@@ -441,7 +442,8 @@ public final class ConfigFile {
         values.number("compaction_throughput", 64, 0, 1 << 30) << 20,
         values.share("compaction_max_space_share", CompactionOptions.DEFAULT.maxSpaceShare()),
         CompactionOptions.DEFAULT.stepEntries(),
-        values.flag("auto_compaction", true));
+        values.flag("auto_compaction", true),
+        StrongCompression.DEFAULT);
   }
 
   private SyncMode sync() {

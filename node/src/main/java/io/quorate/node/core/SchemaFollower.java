@@ -8,6 +8,7 @@ import io.quorate.environment.Done;
 import io.quorate.environment.Randomness;
 import io.quorate.environment.Shard;
 import io.quorate.metadata.ClusterMetadata;
+import io.quorate.metadata.Feature;
 import io.quorate.metadata.schema.KeyspaceMetadata;
 import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.sstable.StorageEngine;
@@ -58,10 +59,11 @@ final class SchemaFollower {
             ready.run();
           }
         };
+    boolean hasNewFormat = usesStrongCompression(next) != usesStrongCompression(known);
     for (KeyspaceMetadata keyspace : next.keyspaces()) {
-      if (!isKnown(keyspace)) {
+      if (hasNewFormat || !isKnown(keyspace)) {
         for (TableMetadata table : keyspace.tables().values()) {
-          follow(keyspace, table, next.truncatedAt(table), open, oneReady);
+          follow(next, keyspace, table, open, oneReady);
         }
       }
     }
@@ -87,22 +89,27 @@ final class SchemaFollower {
   }
 
   private void follow(
+      ClusterMetadata next,
       KeyspaceMetadata keyspace,
       TableMetadata table,
-      long truncatedAt,
       AtomicInteger open,
       Runnable oneReady) {
     UUID id = table.id();
     TableMetadata before = known.table(id);
+    long truncatedAt = next.truncatedAt(table);
     if (before == null) {
       open.incrementAndGet();
+      TableSettings settings = settings(next, keyspace, table);
       engine.createTable(
           id,
-          settings(keyspace, table),
+          settings,
           truncatedAt,
           Answer.of(
-              // The table may exist since an earlier start that missed the truncation.
-              created -> useIndexes(table, () -> truncate(id, truncatedAt, oneReady)),
+              // The table may exist since an earlier start that missed a change or the truncation.
+              created -> {
+                engine.alterTable(id, settings, logging("altering", id, () -> {}));
+                useIndexes(table, () -> truncate(id, truncatedAt, oneReady));
+              },
               failure -> {
                 createLater(id, failure);
                 oneReady.run();
@@ -122,11 +129,13 @@ final class SchemaFollower {
     boolean sameLog =
         keyspace.durableWrites() == keyspaceBefore.durableWrites()
             && keyspace.commitLogSync() == keyspaceBefore.commitLogSync();
-    if (table.equals(before) && sameLog) {
+    if (table.equals(before)
+        && sameLog
+        && usesStrongCompression(next) == usesStrongCompression(known)) {
       return;
     }
-    TableSettings settings = settings(keyspace, table);
-    if (!settings.equals(settings(keyspaceBefore, before))) {
+    TableSettings settings = settings(next, keyspace, table);
+    if (!settings.equals(settings(known, keyspaceBefore, before))) {
       engine.alterTable(id, settings, logging("altering", id, () -> {}));
     }
   }
@@ -149,7 +158,7 @@ final class SchemaFollower {
     // Requests can use the table at once, so it must not be truncated after its creation.
     engine.createTable(
         id,
-        settings(keyspace, table),
+        settings(known, keyspace, table),
         known.truncatedAt(table),
         Answer.of(
             created -> shard.execute(() -> createdLate(id)), again -> createLater(id, again)));
@@ -212,11 +221,17 @@ final class SchemaFollower {
         });
   }
 
-  private static TableSettings settings(KeyspaceMetadata keyspace, TableMetadata table) {
+  private static boolean usesStrongCompression(ClusterMetadata metadata) {
+    return metadata.features().contains(Feature.STRONG_COMPRESSION);
+  }
+
+  private static TableSettings settings(
+      ClusterMetadata metadata, KeyspaceMetadata keyspace, TableMetadata table) {
     CompressionSettings compression = CompressionSettings.of(table.options().compression());
     return new TableSettings(
         table.options().bloomFilterFpChance(),
         compression.compression(),
+        compression.allowsStrong() && usesStrongCompression(metadata),
         compression.blockBytes(),
         table.options().gcGraceSeconds(),
         keyspace.durableWrites(),

@@ -231,8 +231,8 @@ class ConfigFileTest {
                 4L << 20,
                 RowSizes.DEFAULT,
                 TransferSizes.DEFAULT,
-                new CompactionOptions(
-                    3, 7L << 20, 0.25, CompactionOptions.DEFAULT.stepEntries(), false),
+                new CompactionOptions(3, 7L << 20, 0.25, CompactionOptions.DEFAULT.stepEntries())
+                    .withAutomatic(false),
                 new RequestLimits(
                     8 << 20,
                     65_536,

@@ -30,6 +30,7 @@ import io.quorate.node.state.Lifecycle;
 import io.quorate.node.state.NodeState;
 import io.quorate.sstable.commitlog.SyncMode;
 import io.quorate.sstable.maintenance.CompactionOptions;
+import io.quorate.sstable.maintenance.StrongCompression;
 import io.quorate.sstable.row.RowSizes;
 import io.quorate.sstable.transfer.TransferSizes;
 import java.nio.file.Path;
@@ -61,6 +62,7 @@ public final class SimulatedCluster {
 
   private RowSizes rowSizes;
   private TransferSizes transferSizes;
+  private final StrongCompression strongCompression;
 
   private final SimulatedWorld world;
   private final Story story;
@@ -113,6 +115,8 @@ public final class SimulatedCluster {
     // With most seeds, even a few rows are streamed as files, in several parts and chunks.
     this.transferSizes =
         variant % 5 == 0 ? TransferSizes.DEFAULT : new TransferSizes(0, 64 << 10, 100, 2 << 10);
+    // With a third of the seeds, even a few rows get strong compression and a dictionary.
+    this.strongCompression = variant % 3 == 0 ? StrongCompression.EAGER : StrongCompression.DEFAULT;
     this.world = world;
     this.story = new Story(world);
     int voterCount = nodeCount >= 5 ? 5 : Math.min(3, nodeCount);
@@ -454,7 +458,7 @@ public final class SimulatedCluster {
         BYTES,
         rowSizes,
         transferSizes,
-        CompactionOptions.DEFAULT,
+        CompactionOptions.DEFAULT.with(strongCompression),
         RequestLimits.ofHeap(4 * BYTES),
         2_000L * timeFactor,
         4_000L * timeFactor,

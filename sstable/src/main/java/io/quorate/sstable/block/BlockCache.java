@@ -66,6 +66,7 @@ public final class BlockCache {
   public static final long NO_SHORTCUT = 0;
 
   private final int regionBytes;
+  private final DictionaryCache dictionaries;
 
   /** The ring. Its length is a power of two, so its end may stay unused. */
   private final @Nullable Region[] regions;
@@ -122,6 +123,7 @@ public final class BlockCache {
 
   BlockCache(long capacityBytes, NativeMemory memory) {
     this.memory = memory;
+    this.dictionaries = new DictionaryCache(capacityBytes / 16);
     this.regionBytes =
         (int) Math.min(capacityBytes / LEAST_REGIONS, MOST_REGION_BYTES) / Long.BYTES * Long.BYTES;
     this.mostRegions =
@@ -143,6 +145,7 @@ public final class BlockCache {
     if (users.decrementAndGet() == 0) {
       mostRegions = 0;
       memory.free();
+      dictionaries.clear();
     }
   }
 
@@ -150,6 +153,11 @@ public final class BlockCache {
   public OfTable ofTable(long fileBytes) {
     users.incrementAndGet();
     return new OfTable(nextAddress.getAndAdd(fileBytes));
+  }
+
+  /** The cache of the dictionaries. It takes up to a sixteenth of the capacity in addition. */
+  public DictionaryCache dictionaries() {
+    return dictionaries;
   }
 
   /** The memory that the cache takes. */

@@ -12,7 +12,7 @@ import net.jpountz.lz4.LZ4SafeDecompressor;
 import org.jspecify.annotations.Nullable;
 
 /** The compression of a table's SSTables, and of archived commit logs. */
-public enum BlockCompression {
+public enum BlockCompression implements BlockCompressor {
   NONE(0) {
     @Override
     public int compress(byte[] content, int length, ByteWriter out) {
@@ -112,6 +112,11 @@ public enum BlockCompression {
           case ZSTD -> 1 << 15; // a block of 128 KiB takes at least four bytes
         };
     return contentBytes >= 0 && contentBytes <= greatestRatio * storedBytes;
+  }
+
+  @Override
+  public void store(ByteWriter content, ByteWriter out) {
+    StoredBlock.append(out, content.bytes(), content.length(), this);
   }
 
   /** Appends the compressed content and returns its length in bytes. */

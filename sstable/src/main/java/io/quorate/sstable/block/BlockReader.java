@@ -1,13 +1,10 @@
 package io.quorate.sstable.block;
 
 import io.quorate.environment.CorruptFileException;
-import io.quorate.environment.FileSystem.StoredFile;
 import io.quorate.sstable.row.ByteWriter;
-import io.quorate.sstable.row.Partitioner;
 import java.io.EOFException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.file.Path;
 
 /**
  * Reads single data blocks. Each thread reuses the arrays for the stored and for the packed block.
@@ -33,23 +30,17 @@ public final class BlockReader {
    * @param unpacks whether a packed block is made searchable
    */
   public static void read(
-      Path path,
-      StoredFile file,
-      long position,
-      int length,
-      Partitioner partitioner,
-      ByteWriter block,
-      boolean unpacks)
+      BlockFile file, long position, int length, ByteWriter block, boolean unpacks)
       throws IOException {
-    StoredBlock.checkExtent(path, file, position, length);
+    StoredBlock.checkExtent(file.path(), file.file(), position, length);
     BlockReader reader = OF_THREAD.get();
     try {
       reader.stored.clear();
       reader.stored.reserve(length);
-      file.readFully(ByteBuffer.wrap(reader.stored.bytes(), 0, length), position);
-      reader.open(path, position, length, partitioner, block, unpacks);
+      file.file().readFully(ByteBuffer.wrap(reader.stored.bytes(), 0, length), position);
+      reader.open(file, position, length, block, unpacks);
     } catch (EOFException e) {
-      throw new CorruptFileException(path, "the file ends within the block at " + position);
+      throw new CorruptFileException(file.path(), "the file ends within the block at " + position);
     } finally {
       if (reader.arrayBytes() > KEPT_BYTES) {
         OF_THREAD.remove();
@@ -68,46 +59,40 @@ public final class BlockReader {
 
   /**
    * Like {@link #read}, but does not wait for the disk. Returns false if the operating system does
-   * not have the block in memory.
+   * not have the block in memory, or the dictionary of the file is not in its cache.
    */
   public static boolean readFromPageCache(
-      Path path,
-      StoredFile file,
-      long position,
-      int length,
-      Partitioner partitioner,
-      ByteWriter block,
-      boolean unpacks)
+      BlockFile file, long position, int length, ByteWriter block, boolean unpacks)
       throws IOException {
     if (length > MOST_SHARD_BYTES || length < StoredBlock.TRAILER_BYTES) {
+      return false;
+    }
+    StoredDictionary dictionary = file.dictionary();
+    if (dictionary != null && !dictionary.isCached()) {
       return false;
     }
     BlockReader reader = OF_THREAD.get();
     reader.stored.clear();
     reader.stored.reserve(length);
-    if (!file.readCached(reader.stored.bytes(), length, position)
+    if (!file.file().readCached(reader.stored.bytes(), length, position)
         || StoredBlock.contentLength(reader.stored.bytes(), 0, length) > MOST_SHARD_BYTES) {
       return false;
     }
-    reader.open(path, position, length, partitioner, block, unpacks);
+    reader.open(file, position, length, block, unpacks);
     return true;
   }
 
-  private void open(
-      Path path,
-      long position,
-      int length,
-      Partitioner partitioner,
-      ByteWriter block,
-      boolean unpacks)
+  private void open(BlockFile file, long position, int length, ByteWriter block, boolean unpacks)
       throws IOException {
     ByteWriter content = unpacks ? packed : block;
-    StoredBlock.content(path, position, stored.bytes(), 0, length, content);
+    StoredBlock.content(
+        file.path(), position, stored.bytes(), 0, length, file.dictionary(), content);
     if (!unpacks) {
       return;
     }
     if (BlockUnpacker.isPacked(packed.bytes())) {
-      new BlockUnpacker(partitioner).unpack(path, packed.bytes(), packed.length(), block);
+      new BlockUnpacker(file.partitioner())
+          .unpack(file.path(), packed.bytes(), packed.length(), block);
     } else { // a block of postings
       block.clear();
       block.put(packed.bytes(), 0, packed.length());

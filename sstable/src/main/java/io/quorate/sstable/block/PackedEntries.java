@@ -36,7 +36,10 @@ public final class PackedEntries {
 
   public int valueLength;
 
-  private int partitionLength;
+  /** The control byte of the entry. */
+  int control;
+
+  int partitionLength;
 
   /** The first 16 bytes of the value. */
   private long valueStart;
@@ -116,9 +119,9 @@ public final class PackedEntries {
     if (!in.hasRemaining()) {
       return false;
     }
-    int control = in.readByte();
+    control = in.readByte();
     if ((control & BlockPacker.PARTITION) != 0) {
-      readPartition(control, computesToken);
+      readPartition(computesToken);
     } else {
       readRow();
     }
@@ -138,7 +141,7 @@ public final class PackedEntries {
     return true;
   }
 
-  private void readPartition(int control, boolean computesToken) {
+  private void readPartition(boolean computesToken) {
     long tokenBefore = keyLength == 0 ? 0 : ByteReader.longAt(key, 0);
     int lengthBefore = partitionLength;
     boolean ownToken = (control & BlockPacker.TOKEN) != 0;

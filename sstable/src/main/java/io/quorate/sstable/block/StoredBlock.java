@@ -9,19 +9,23 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The form in which all blocks of an SSTable are stored.
  *
  * <pre>
- * StoredBlock := content | contentLength u32 | compression u8 (0 none, 1 LZ4, 2 zstd) | crc32c u32
+ * StoredBlock := content | contentLength u32 | compression u8 | crc32c u32
+ *   compression: 0 none, 1 LZ4, 2 Zstandard, 3 strong ({@link StrongCompressor})
  * </pre>
  *
  * <p>The content is compressed when that saves at least an eighth. {@code contentLength} is the
- * length before compression. The checksum covers everything before it.
+ * length of the bytes that LZ4 or Zstandard got. The checksum covers everything before it.
  */
 public final class StoredBlock {
   public static final int TRAILER_BYTES = 9;
+
+  static final int STRONG = 3;
 
   /** Greater than the content of every block that is written. */
   private static final int MAX_CONTENT_BYTES = 1 << 30;
@@ -37,62 +41,73 @@ public final class StoredBlock {
     int start = out.length();
     BlockCompression used = wanted;
     if (wanted != BlockCompression.NONE
-        && wanted.compress(content, contentLength, out) >= contentLength - contentLength / 8) {
+        && !isWorthwhile(wanted.compress(content, contentLength, out), contentLength)) {
       out.setLength(start);
       used = BlockCompression.NONE;
     }
     if (used == BlockCompression.NONE) {
       out.put(content, 0, contentLength);
     }
-    out.putInt(contentLength);
-    out.putByte(used.code());
-    CRC32C crc = new CRC32C();
-    crc.update(out.bytes(), start, out.length() - start);
-    out.putInt((int) crc.getValue());
+    end(out, start, contentLength, used.code());
     return out.length() - start;
   }
 
-  /** Verifies a stored block and returns its content. */
-  public static byte[] content(Path file, long position, byte[] stored, int offset, int length)
-      throws IOException {
-    BlockCompression compression = verify(file, position, stored, offset, length);
-    byte[] content = new byte[contentLength(stored, offset, length)];
-    decompress(compression, file, position, stored, offset, length, content, content.length);
-    return content;
+  static boolean isWorthwhile(int compressedLength, int contentLength) {
+    return compressedLength < contentLength - contentLength / 8;
   }
 
-  /** Verifies a stored block and replaces the content of {@code out} by that of the block. */
+  /** Appends the trailer of the block that begins at {@code start}. */
+  static void end(ByteWriter out, int start, int contentLength, int code) {
+    out.putInt(contentLength);
+    out.putByte(code);
+    CRC32C crc = new CRC32C();
+    crc.update(out.bytes(), start, out.length() - start);
+    out.putInt((int) crc.getValue());
+  }
+
+  /**
+   * Verifies a stored block and replaces the content of {@code out} by that of the block.
+   *
+   * @param dictionary that of the file. It is read if the block needs it, and the cache lacks it
+   */
   public static void content(
-      Path file, long position, byte[] stored, int offset, int length, ByteWriter out)
-      throws IOException {
-    BlockCompression compression = verify(file, position, stored, offset, length);
-    int contentLength = contentLength(stored, offset, length);
-    out.clear();
-    out.reserve(contentLength);
-    decompress(compression, file, position, stored, offset, length, out.bytes(), contentLength);
-    out.setLength(contentLength);
-  }
-
-  /** Returns the length of the content before compression, which is not verified yet. */
-  static int contentLength(byte[] stored, int offset, int length) {
-    return ByteReader.intAt(stored, offset + length - TRAILER_BYTES);
-  }
-
-  private static void decompress(
-      BlockCompression compression,
       Path file,
       long position,
       byte[] stored,
       int offset,
       int length,
-      byte[] content,
-      int contentLength)
+      @Nullable StoredDictionary dictionary,
+      ByteWriter out)
       throws IOException {
-    int got =
-        compression.decompress(stored, offset, length - TRAILER_BYTES, content, contentLength);
-    if (got != contentLength) {
+    BlockCompression compression = verify(file, position, stored, offset, length);
+    int contentLength = contentLength(stored, offset, length);
+    int compressedLength = length - TRAILER_BYTES;
+    boolean isRight;
+    if (code(stored, offset, length) == STRONG) {
+      isRight =
+          StrongDecompressor.OF_THREAD
+              .get()
+              .decompress(stored, offset, compressedLength, contentLength, dictionary, out);
+    } else {
+      out.clear();
+      out.reserve(contentLength);
+      out.setLength(contentLength);
+      isRight =
+          compression.decompress(stored, offset, compressedLength, out.bytes(), contentLength)
+              == contentLength;
+    }
+    if (!isRight) {
       throw new CorruptFileException(file, "block at " + position + " does not decompress");
     }
+  }
+
+  private static int code(byte[] stored, int offset, int length) {
+    return stored[offset + length - Integer.BYTES - 1];
+  }
+
+  /** Returns the length of the content before compression, which is not verified yet. */
+  static int contentLength(byte[] stored, int offset, int length) {
+    return ByteReader.intAt(stored, offset + length - TRAILER_BYTES);
   }
 
   /** Verifies the checksum and the trailer of a stored block, and returns its compression. */
@@ -107,8 +122,9 @@ public final class StoredBlock {
       throw new CorruptFileException(file, "checksum of the block at " + position + " is wrong");
     }
     int contentLength = contentLength(stored, offset, length);
+    int code = code(stored, offset, length);
     BlockCompression compression =
-        BlockCompression.ofCode(stored[offset + length - Integer.BYTES - 1]);
+        code == STRONG ? BlockCompression.ZSTD : BlockCompression.ofCode(code);
     boolean plausible =
         compression == BlockCompression.NONE
             ? contentLength == length - TRAILER_BYTES
@@ -132,7 +148,7 @@ public final class StoredBlock {
     }
   }
 
-  /** Reads a block from the file and verifies it. */
+  /** Reads a block that is not a data block from the file, and verifies it. */
   public static byte[] read(Path path, StoredFile file, long position, int length)
       throws IOException {
     checkExtent(path, file, position, length);
@@ -142,6 +158,8 @@ public final class StoredBlock {
     } catch (EOFException e) {
       throw new CorruptFileException(path, "the file ends within the block at " + position);
     }
-    return content(path, position, stored, 0, length);
+    ByteWriter content = new ByteWriter(0);
+    content(path, position, stored, 0, length, null, content);
+    return content.toBytes();
   }
 }

@@ -1,12 +1,16 @@
 package io.quorate.sstable.file;
 
+import io.quorate.environment.Invariant;
 import io.quorate.sstable.block.BlockCompression;
-import io.quorate.sstable.block.StoredBlock;
+import io.quorate.sstable.block.BlockCompressor;
+import io.quorate.sstable.block.CompressionDictionary;
+import io.quorate.sstable.block.StoredDictionary;
 import io.quorate.sstable.row.ByteWriter;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /** Appends stored blocks to a new SSTable, many at a time. Not thread-safe. */
 final class BlockOutput {
@@ -19,6 +23,7 @@ final class BlockOutput {
   private final SSTableSink sink;
   private final ByteWriter waiting = new ByteWriter(WRITE_BYTES + (64 << 10));
   private final Map<String, Extent> sections = new LinkedHashMap<>();
+  private @Nullable CompressionDictionary dictionary;
   private long writtenBytes;
 
   BlockOutput(SSTableSink sink) {
@@ -30,10 +35,17 @@ final class BlockOutput {
     return writtenBytes + waiting.length();
   }
 
-  Extent append(ByteWriter content, BlockCompression compression) throws IOException {
+  Extent append(ByteWriter content, BlockCompressor compressor) throws IOException {
     long position = position();
-    StoredBlock.append(waiting, content.bytes(), content.length(), compression);
+    compressor.store(content, waiting);
     return appended(position);
+  }
+
+  /** Begins the file with a dictionary. {@link #finish} adds its second copy. */
+  void beginWith(CompressionDictionary used) throws IOException {
+    Invariant.check(position() == 0, "the dictionary is the first block");
+    dictionary = used;
+    append(StoredDictionary.copyOf(used), BlockCompression.ZSTD);
   }
 
   /** Appends a stored block of another SSTable as it is. */
@@ -63,10 +75,16 @@ final class BlockOutput {
 
   /** Ends the SSTable with its statistics, the table of contents and the footer. */
   void finish(SSTableStatistics statistics) throws IOException {
+    if (dictionary != null) {
+      Extent copy = append(StoredDictionary.copyOf(dictionary), BlockCompression.ZSTD);
+      appendSection(
+          Sections.DICTIONARY,
+          StoredDictionary.section(dictionary, copy.storedLength(), copy.position()));
+    }
     ByteWriter encoded = new ByteWriter(4 << 10);
     statistics.write(encoded);
     appendSection(Sections.STATISTICS, encoded);
-    Sections.writeEnd(sections, position(), waiting);
+    Sections.writeEnd(sections, position(), statistics.written().isStrong(), waiting);
     write(waiting.length());
   }
 

@@ -4,7 +4,10 @@ import io.quorate.environment.CorruptFileException;
 import io.quorate.environment.FileSystem.StoredFile;
 import io.quorate.sstable.block.BlockCursor;
 import io.quorate.sstable.block.BlockUnpacker;
+import io.quorate.sstable.block.CompressionDictionary;
+import io.quorate.sstable.block.DictionaryCache;
 import io.quorate.sstable.block.StoredBlock;
+import io.quorate.sstable.block.StoredDictionary;
 import io.quorate.sstable.row.ByteReader;
 import io.quorate.sstable.row.ByteWriter;
 import io.quorate.sstable.row.MalformedException;
@@ -21,8 +24,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Finds data blocks without an index. Blocks follow each other without gaps, and each ends with a
  * checksum of all its bytes. So a block ends where the checksum of the bytes since its start is
- * found. Blocks after a damaged block cannot be found. Postings and pages are skipped. Used once,
- * by one thread.
+ * found. Blocks after a damaged block cannot be found. Blocks of other kinds are skipped. Used
+ * once, by one thread.
  */
 final class BlockSearch {
   /** Greater than every block that is written: a block ends with the entry that fills it. */
@@ -37,12 +40,16 @@ final class BlockSearch {
   private final StoredFile file;
   private final long end;
   private final Partitioner partitioner;
+  private final @Nullable StoredDictionary dictionary;
   private final IntConsumer bytesRead;
 
   private final BlockCursor cursor = new BlockCursor();
   private byte[] lastKey = RowKeys.LOWEST;
 
   private boolean complete;
+
+  /** The content of the last found block. */
+  private final ByteWriter found = new ByteWriter(8 << 10);
 
   /** True if the last found block is a data block. */
   private boolean isData;
@@ -57,13 +64,19 @@ final class BlockSearch {
    * @param start the position of a block
    */
   BlockSearch(
-      Path path, StoredFile file, long start, Partitioner partitioner, IntConsumer bytesRead)
+      Path path,
+      StoredFile file,
+      long start,
+      Partitioner partitioner,
+      @Nullable StoredDictionary dictionary,
+      IntConsumer bytesRead)
       throws IOException {
     this.path = path;
     this.file = file;
     this.position = start;
     this.end = file.size();
     this.partitioner = partitioner;
+    this.dictionary = dictionary;
     this.bytesRead = bytesRead;
   }
 
@@ -74,13 +87,24 @@ final class BlockSearch {
     return content;
   }
 
+  /** Returns the dictionary in the first block of the file; null if that is something else. */
+  @Nullable StoredDictionary firstDictionary(DictionaryCache cache) throws IOException {
+    int storedLength = blockLength();
+    CompressionDictionary first =
+        storedLength == 0 ? null : StoredDictionary.in(found.toBytes(), 0);
+    return first == null
+        ? null
+        : new StoredDictionary(
+            path, file, cache, StoredDictionary.section(first, storedLength, 0).toBytes());
+  }
+
   /** Finds the next data block. Returns null after the last one, and at a damaged block. */
   @Nullable Extent next() throws IOException {
     for (int block = blockLength(); block > 0 && !complete; block = blockLength()) {
-      Extent found = new Extent(position, block);
+      Extent place = new Extent(position, block);
       skip(block);
       if (isData) {
-        return found;
+        return place;
       }
     }
     return null;
@@ -130,12 +154,12 @@ final class BlockSearch {
 
   /** Returns whether the bytes are the next block, and notes its kind. */
   private boolean isBlock(int blockBytes) {
-    byte[] content;
     try {
-      content = StoredBlock.content(path, position, bytes, 0, blockBytes);
+      StoredBlock.content(path, position, bytes, 0, blockBytes, dictionary, found);
     } catch (IOException e) {
       return false; // the checksum was right by chance
     }
+    byte[] content = found.toBytes();
     if (content.length == 0) {
       return false;
     }

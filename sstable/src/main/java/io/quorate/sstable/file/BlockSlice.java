@@ -10,6 +10,7 @@ import io.quorate.sstable.row.TokenRange;
 import io.quorate.sstable.row.TokenSet;
 import java.io.IOException;
 import java.util.ArrayDeque;
+import java.util.Objects;
 import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -25,9 +26,9 @@ import org.jspecify.annotations.Nullable;
  * in the slice          nothing   25-34, packed    copied   50-60, packed    nothing
  * </pre>
  *
- * <p>The postings ({@link PostingsSlice}), the codes of vectors ({@link CodesSlice}) and the groups
- * of the filter follow the data. The pages of the index are written anew from their dividers,
- * because the blocks have other positions.
+ * <p>The slice has the dictionary of its SSTable. The postings ({@link PostingsSlice}), the codes
+ * of vectors ({@link CodesSlice}) and the groups of the filter follow the data. The pages of the
+ * index are written anew from their dividers, because the blocks have other positions.
  */
 final class BlockSlice extends SSTableSlice {
   private final SSTable source;
@@ -56,7 +57,8 @@ final class BlockSlice extends SSTableSlice {
   BlockSlice(SSTable source, TokenSet tokens, SSTableSink sink, IntConsumer bytesRead) {
     this.source = source;
     this.tokens = tokens;
-    this.blocks = new BlockStretch(source.path(), source.blocks().file(), bytesRead);
+    this.blocks =
+        new BlockStretch(source.path(), source.blocks().file(), source.dictionary(), bytesRead);
     this.sourceIndex = source.uncachedIndex();
     this.out = new BlockOutput(sink);
     this.index = new IndexWriter(out::appendPage);
@@ -73,7 +75,9 @@ final class BlockSlice extends SSTableSlice {
 
   @Override
   public boolean step() throws IOException {
-    if (nextBlock < sourceIndex.blockCount()) {
+    if (out.position() == 0 && source.dictionary() != null) {
+      out.beginWith(Objects.requireNonNull(source.readDictionary()));
+    } else if (nextBlock < sourceIndex.blockCount()) {
       copyData();
       if (nextBlock == sourceIndex.blockCount()) {
         out.appendSection(Sections.END_OF_DATA, BlockSearch.endOfData());

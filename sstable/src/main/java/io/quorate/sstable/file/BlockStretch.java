@@ -3,6 +3,7 @@ package io.quorate.sstable.file;
 import io.quorate.environment.CorruptFileException;
 import io.quorate.environment.FileSystem.StoredFile;
 import io.quorate.sstable.block.StoredBlock;
+import io.quorate.sstable.block.StoredDictionary;
 import io.quorate.sstable.row.ByteWriter;
 import io.quorate.sstable.row.RowKeys;
 import java.io.EOFException;
@@ -10,6 +11,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.function.IntConsumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reads the stored blocks of an SSTable, many at a time. They are kept until another block is
@@ -20,7 +22,7 @@ final class BlockStretch {
 
   private final Path path;
   private final StoredFile file;
-
+  private final @Nullable StoredDictionary dictionary;
   private final IntConsumer bytesRead;
   private byte[] stored = RowKeys.LOWEST;
   private long storedPosition;
@@ -32,16 +34,17 @@ final class BlockStretch {
   /**
    * @param bytesRead told the size of each read
    */
-  BlockStretch(Path path, StoredFile file, IntConsumer bytesRead) {
+  BlockStretch(
+      Path path, StoredFile file, @Nullable StoredDictionary dictionary, IntConsumer bytesRead) {
     this.path = path;
     this.file = file;
-
+    this.dictionary = dictionary;
     this.bytesRead = bytesRead;
   }
 
   /** Returns a second reader of the same file. */
   BlockStretch another() {
-    return new BlockStretch(path, file, bytesRead);
+    return new BlockStretch(path, file, dictionary, bytesRead);
   }
 
   Path path() {
@@ -51,7 +54,7 @@ final class BlockStretch {
   /** The verified content of a block. The caller may change it; it is valid until the next call. */
   ByteWriter content(long position, int length) throws IOException {
     int offset = load(position, length);
-    StoredBlock.content(path, position, stored, offset, length, content);
+    StoredBlock.content(path, position, stored, offset, length, dictionary, content);
     return content;
   }
 

@@ -86,11 +86,9 @@ final class CachedBlocks implements IndexCursor.Pages {
   private void load(long position, int length, ByteWriter buffer, boolean unpacks)
       throws IOException {
     if (waits) {
-      BlockReader.read(
-          file.path(), file.file(), position, length, file.partitioner(), buffer, unpacks);
+      BlockReader.read(file, position, length, buffer, unpacks);
     } else if (buffers.mayUnpack()
-        && BlockReader.readFromPageCache(
-            file.path(), file.file(), position, length, file.partitioner(), buffer, unpacks)) {
+        && BlockReader.readFromPageCache(file, position, length, buffer, unpacks)) {
       buffers.unpacked(buffer.length());
     } else {
       throw new BlockNotResident();

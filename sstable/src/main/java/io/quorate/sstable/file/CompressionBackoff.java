@@ -1,6 +1,7 @@
 package io.quorate.sstable.file;
 
 import io.quorate.sstable.block.BlockCompression;
+import io.quorate.sstable.block.BlockCompressor;
 import io.quorate.sstable.block.StoredBlock;
 import io.quorate.sstable.row.ByteWriter;
 import java.io.IOException;
@@ -22,7 +23,7 @@ final class CompressionBackoff {
   private int skipsLeft;
 
   /** Appends a data block, compressed if that is worth an attempt. */
-  Extent append(ByteWriter content, BlockCompression wanted, BlockOutput out) throws IOException {
+  Extent append(ByteWriter content, BlockCompressor wanted, BlockOutput out) throws IOException {
     if (skipsLeft > 0) {
       skipsLeft--;
       return out.append(content, BlockCompression.NONE);

@@ -149,7 +149,7 @@ final class PostingSegments {
   /** Reads all pages and blocks of a secondary index from the file, and verifies them. */
   static void verify(Path path, StoredFile file, byte[] root) throws IOException {
     IndexCursor directory = new IndexCursor(root, new UncachedPages(path, file));
-    BlockStretch stored = new BlockStretch(path, file, bytes -> {});
+    BlockStretch stored = new BlockStretch(path, file, null, bytes -> {});
     for (int segment = 0; segment < directory.blockCount(); segment++) {
       directory.moveTo(segment);
       if (directory.storedLength() == 0) {

@@ -8,9 +8,14 @@ import io.quorate.sstable.block.BlockBuffers;
 import io.quorate.sstable.block.BlockCache;
 import io.quorate.sstable.block.BlockFile;
 import io.quorate.sstable.block.BlockNotResident;
+import io.quorate.sstable.block.BlockReader;
+import io.quorate.sstable.block.CompressionDictionary;
+import io.quorate.sstable.block.DictionaryTrainer;
+import io.quorate.sstable.block.StoredDictionary;
 import io.quorate.sstable.index.CandidateSearch;
 import io.quorate.sstable.index.CodeSearch;
 import io.quorate.sstable.index.OrderedSearch;
+import io.quorate.sstable.row.ByteWriter;
 import io.quorate.sstable.row.EntryCursor;
 import io.quorate.sstable.row.MalformedException;
 import io.quorate.sstable.row.Partitioner;
@@ -42,6 +47,9 @@ import org.jspecify.annotations.Nullable;
  * {@link #obsolete}, deleted.
  */
 public final class SSTable {
+  /** A larger block takes long to read, and a dictionary would hardly make it smaller. */
+  private static final int MOST_SAMPLE_BYTES = 64 << 10;
+
   /** Null for an SSTable of {@link #openForeign}. */
   private final @Nullable FileSystem files;
 
@@ -70,7 +78,8 @@ public final class SSTable {
   /** See {@code CompactionCandidate}. Changed together with the manifest of the table. */
   private volatile int level;
 
-  private SSTable(@Nullable FileSystem files, long number, int level, BlockFile blocks)
+  private SSTable(
+      @Nullable FileSystem files, long number, int level, BlockFile blocks, Sections sections)
       throws IOException {
     Path path = blocks.path();
     this.files = files;
@@ -80,7 +89,6 @@ public final class SSTable {
     this.fileBytes = blocks.file().size();
     this.lacksEncryption = files != null && files.lacksEncryption(path);
 
-    Sections sections = Sections.read(path, blocks.file());
     this.statistics = SSTableStatistics.read(sections.content(Sections.STATISTICS));
     this.samples = new TokenSamples(sections.content(Sections.TOKENS), statistics.maxToken());
     this.filter = new BloomFilter(blocks, sections.content(Sections.FILTER), fileBytes);
@@ -139,8 +147,10 @@ public final class SSTable {
     boolean isOpen = false;
     try {
       cached = cache.ofTable(file.size());
-      SSTable table =
-          new SSTable(files, number, level, new BlockFile(path, file, cached, partitioner));
+      Sections sections = Sections.read(path, file);
+      BlockFile blocks =
+          new BlockFile(path, file, cached, partitioner, sections.dictionary(cache.dictionaries()));
+      SSTable table = new SSTable(files, number, level, blocks, sections);
       isOpen = true;
       return table;
     } catch (IllegalArgumentException | IndexOutOfBoundsException e) {
@@ -171,6 +181,10 @@ public final class SSTable {
   }
 
   private void verifyPages() throws IOException {
+    StoredDictionary dictionary = dictionary();
+    if (dictionary != null) {
+      dictionary.verify();
+    }
     filter.verify();
     IndexCursor pages = uncachedIndex();
     for (int block = 0; block < pages.blockCount(); block++) {
@@ -248,9 +262,50 @@ public final class SSTable {
         .seek(cursor(new BlockBuffers()), Long.MIN_VALUE);
   }
 
-  /** Returns whether a new file would have the same settings. */
-  public boolean isWrittenAs(SSTableSettings settings) {
-    return settings.equals(statistics.written());
+  /** Returns whether its data blocks have strong compression. */
+  public boolean isStrong() {
+    return statistics.written().isStrong();
+  }
+
+  /** Returns the dictionary of its strong compression; null if it has none. */
+  public @Nullable StoredDictionary dictionary() {
+    return blocks.dictionary();
+  }
+
+  /** Reads its dictionary from the file; null if it has none. The caller holds a reference. */
+  public @Nullable CompressionDictionary readDictionary() throws IOException {
+    StoredDictionary stored = dictionary();
+    return stored == null ? null : stored.read();
+  }
+
+  /** Returns the number of its data blocks. */
+  public int blockCount() {
+    return IndexPage.endBlock(index);
+  }
+
+  /**
+   * Gives data blocks from all parts of the file to a trainer. The caller holds a reference.
+   *
+   * @param share the wanted share of the blocks, above 0
+   * @param bytesRead told the size of each read
+   */
+  public void sampleBlocks(double share, DictionaryTrainer trainer, IntConsumer bytesRead)
+      throws IOException {
+    IndexCursor pages = uncachedIndex();
+    ByteWriter packed = new ByteWriter(8 << 10);
+    double stride = Math.max(1, 1 / share);
+    for (double block = stride / 2; block < blockCount(); block += stride) {
+      pages.moveTo((int) block);
+      if (pages.storedLength() <= MOST_SAMPLE_BYTES) {
+        BlockReader.read(blocks, pages.position(), pages.storedLength(), packed, false);
+        bytesRead.accept(pages.storedLength());
+        try {
+          trainer.add(packed);
+        } catch (MalformedException | IndexOutOfBoundsException e) {
+          throw new CorruptFileException(path(), e);
+        }
+      }
+    }
   }
 
   /** Returns whether the file is unencrypted although new files are encrypted. */
@@ -336,7 +391,7 @@ public final class SSTable {
   private EntryCursor scan(IntConsumer bytesRead, @Nullable LostTokens lost) {
     return new SSTableScan(
         uncachedIndex(),
-        new BlockStretch(path(), blocks.file(), bytesRead),
+        new BlockStretch(path(), blocks.file(), dictionary(), bytesRead),
         blocks.partitioner(),
         statistics.maxTimestampMicros(),
         lost);

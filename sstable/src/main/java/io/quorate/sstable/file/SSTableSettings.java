@@ -11,20 +11,32 @@ import io.quorate.sstable.row.MalformedException;
  * @param blockBytes target size of a data block before compression
  * @param filterChance share of the partitions missing in an SSTable that its filter lets through, 0
  *     to 1
+ * @param isStrong whether data blocks get strong compression. Then {@code compression} is that of
+ *     the other blocks
  */
-public record SSTableSettings(BlockCompression compression, int blockBytes, double filterChance) {
+public record SSTableSettings(
+    BlockCompression compression, int blockBytes, double filterChance, boolean isStrong) {
+  /** Added to the code of the compression, in SSTables and manifests. */
+  public static final int STRONG = 0x80;
+
+  /** Settings without strong compression. */
+  public SSTableSettings(BlockCompression compression, int blockBytes, double filterChance) {
+    this(compression, blockBytes, filterChance, false);
+  }
 
   void write(ByteWriter out) {
-    out.putByte(compression.code());
+    out.putByte(compression.code() | (isStrong ? STRONG : 0));
     out.putInt(blockBytes);
     out.putLong(Double.doubleToLongBits(filterChance));
   }
 
   static SSTableSettings read(ByteReader in) {
-    BlockCompression compression = BlockCompression.ofCode(in.readByte());
+    int code = in.readByte();
+    BlockCompression compression = BlockCompression.ofCode(code & ~STRONG);
     if (compression == null) {
       throw new MalformedException("its compression is unknown");
     }
-    return new SSTableSettings(compression, in.readInt(), Double.longBitsToDouble(in.readLong()));
+    return new SSTableSettings(
+        compression, in.readInt(), Double.longBitsToDouble(in.readLong()), code >= STRONG);
   }
 }

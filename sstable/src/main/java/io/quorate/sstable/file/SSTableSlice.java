@@ -54,7 +54,7 @@ public abstract sealed class SSTableSlice permits BlockSlice, EntrySlice {
     TokenSet tokens = new TokenSet(present);
     return bytes >= Math.min(source.fileBytes() / LEAST_SHARE, present.size() * leastRangeBytes)
         ? new BlockSlice(source, tokens, sink, bytesRead)
-        : new EntrySlice(source, tokens, indexes, sortBytes, sink, bytesRead);
+        : new EntrySlice(source, tokens, bytes, indexes, sortBytes, sink, bytesRead);
   }
 
   /**

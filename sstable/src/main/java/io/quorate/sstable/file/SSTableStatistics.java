@@ -24,9 +24,10 @@ import java.util.function.LongUnaryOperator;
  *             | minToken i64 | maxToken i64
  *             | contents u8 | columnCount uvarint | columnId uvarint * columnCount
  *             | minRowLength uvarint | minRow | maxRowLength uvarint | maxRow
- *             | compression u8 (0 none, 1 LZ4, 2 Zstandard) | blockBytes u32 | filterChance f64
+ *             | compression u8 | blockBytes u32 | filterChance f64
  *             | {@link DropTimes} | {@link Expiries} | {@link PartitionSizes}
  *             | outlierCount uvarint | {@link Outlier} * outlierCount
+ *   compression: 0 none, 1 LZ4, 2 Zstandard; plus 128 if the data blocks have strong compression
  *   contents: 1 heads, 2 static rows, 4 row deletions, 8 columns of many cells,
  *             16 partition deletions
  * </pre>

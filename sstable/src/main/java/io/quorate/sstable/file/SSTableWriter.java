@@ -2,7 +2,9 @@ package io.quorate.sstable.file;
 
 import io.quorate.environment.Invariant;
 import io.quorate.sstable.block.BlockPacker;
+import io.quorate.sstable.block.CompressionDictionary;
 import io.quorate.sstable.block.KeyStep;
+import io.quorate.sstable.block.StrongCompressor;
 import io.quorate.sstable.index.SecondaryIndex;
 import io.quorate.sstable.index.VectorSpace;
 import io.quorate.sstable.row.Partitioner;
@@ -35,6 +37,9 @@ public final class SSTableWriter {
   private final List<PostingsWriter> postings = new ArrayList<>();
   private final List<CodesWriter> codes = new ArrayList<>();
 
+  /** Null unless the settings ask for it. */
+  private @Nullable StrongCompressor strong;
+
   /** The last block that was written. Its index entry waits for the first key of the next block. */
   private @Nullable Extent lastBlock;
 
@@ -50,6 +55,14 @@ public final class SSTableWriter {
     this.out = new BlockOutput(sink);
     this.index = new IndexWriter(out::appendPage);
     this.filter = new FilterWriter(out, settings.filterChance());
+    this.strong = settings.isStrong() ? new StrongCompressor(null) : null;
+  }
+
+  /** Gives a dictionary to the strong compression. Called before the first entry is added. */
+  public void useDictionary(CompressionDictionary dictionary) throws IOException {
+    Invariant.check(settings.isStrong(), "only strong compression has a dictionary");
+    strong = new StrongCompressor(dictionary);
+    out.beginWith(dictionary);
   }
 
   /**
@@ -124,7 +137,8 @@ public final class SSTableWriter {
   }
 
   private void endBlock() throws IOException {
-    lastBlock = backoff.append(block.finish(), settings.compression(), out);
+    lastBlock =
+        backoff.append(block.finish(), strong == null ? settings.compression() : strong, out);
     block.clear();
   }
 
@@ -133,6 +147,9 @@ public final class SSTableWriter {
     Invariant.check(!isEmpty(), "an SSTable has entries");
     if (!block.isEmpty()) {
       endBlock();
+    }
+    if (strong != null) {
+      strong.close();
     }
     out.appendSection(Sections.END_OF_DATA, BlockSearch.endOfData());
     index.add(Objects.requireNonNull(lastBlock), RowKeys.after(step.key, 0, step.keyLength));

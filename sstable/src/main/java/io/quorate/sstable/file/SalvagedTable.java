@@ -5,10 +5,13 @@ import static java.lang.foreign.ValueLayout.JAVA_BYTE;
 import io.quorate.environment.CorruptFileException;
 import io.quorate.environment.FileSystem;
 import io.quorate.environment.FileSystem.StoredFile;
+import io.quorate.sstable.block.DictionaryCache;
 import io.quorate.sstable.block.NativeMemory;
 import io.quorate.sstable.block.StoredBlock;
+import io.quorate.sstable.block.StoredDictionary;
 import io.quorate.sstable.row.ByteWriter;
 import io.quorate.sstable.row.EntryCursor;
+import io.quorate.sstable.row.MalformedException;
 import io.quorate.sstable.row.Partitioner;
 import io.quorate.sstable.row.RowKeys;
 import io.quorate.sstable.row.StoreKey;
@@ -41,6 +44,7 @@ public final class SalvagedTable implements Closeable {
   private final Partitioner partitioner;
   private final TokenRange tokens;
   private final IntConsumer bytesRead;
+  private @Nullable StoredDictionary dictionary;
 
   /** The pages of the new index. The position of a page is its place in this list. */
   private final List<MemorySegment> pages = new ArrayList<>();
@@ -86,22 +90,34 @@ public final class SalvagedTable implements Closeable {
       FileSystem files,
       Path path,
       Partitioner partitioner,
+      DictionaryCache dictionaries,
       TokenRange tokens,
       IntConsumer bytesRead)
       throws IOException {
     StoredFile file = files.open(path, FileSystem.Mode.READ);
-    Extent root;
+    SalvagedTable table = new SalvagedTable(path, file, partitioner, tokens, bytesRead);
     try {
-      root = Sections.read(path, file).extent(Sections.INDEX);
-    } catch (CorruptFileException e) {
-      root = LOST;
+      table.begin(dictionaries);
     } catch (IOException e) {
-      file.close();
+      table.close();
       throw e;
     }
-    SalvagedTable table = new SalvagedTable(path, file, partitioner, tokens, bytesRead);
-    table.parts.add(new Part(root, Integer.MAX_VALUE, StoreKey.firstOf(tokens.last())));
     return table;
+  }
+
+  /** Finds the root of the old index and the dictionary. */
+  private void begin(DictionaryCache dictionaries) throws IOException {
+    Extent root = LOST;
+    try {
+      Sections sections = Sections.read(path, file);
+      root = sections.extent(Sections.INDEX);
+      dictionary = sections.dictionary(dictionaries);
+    } catch (CorruptFileException | MalformedException e) {
+      dictionary =
+          new BlockSearch(path, file, 0, partitioner, null, bytesRead)
+              .firstDictionary(dictionaries);
+    }
+    parts.add(new Part(root, Integer.MAX_VALUE, StoreKey.firstOf(tokens.last())));
   }
 
   /** Continues to build the new index. Returns true when it is complete. */
@@ -125,8 +141,9 @@ public final class SalvagedTable implements Closeable {
     try {
       page = StoredBlock.read(path, file, part.page().position(), part.page().storedLength());
     } catch (CorruptFileException e) {
-      long start = lastBlock == null ? 0 : lastBlock.end();
-      search = new BlockSearch(path, file, start, partitioner, bytesRead);
+      long dataStart = dictionary == null ? 0 : dictionary.storedLength();
+      long start = lastBlock == null ? dataStart : lastBlock.end();
+      search = new BlockSearch(path, file, start, partitioner, dictionary, bytesRead);
       searchedBlocks = 0;
       return;
     }
@@ -188,7 +205,7 @@ public final class SalvagedTable implements Closeable {
         new IndexCursor(
             index.finish().toBytes(),
             (level, position, length) -> pages.get((int) position).toArray(JAVA_BYTE)),
-        new BlockStretch(path, file, bytesRead),
+        new BlockStretch(path, file, dictionary, bytesRead),
         partitioner,
         Long.MAX_VALUE,
         lost);

@@ -4,7 +4,9 @@ import io.quorate.environment.CorruptFileException;
 import io.quorate.environment.FileSystem.StoredFile;
 import io.quorate.environment.OtherVersionException;
 import io.quorate.sstable.block.BlockCompression;
+import io.quorate.sstable.block.DictionaryCache;
 import io.quorate.sstable.block.StoredBlock;
+import io.quorate.sstable.block.StoredDictionary;
 import io.quorate.sstable.row.ByteReader;
 import io.quorate.sstable.row.ByteWriter;
 import io.quorate.sstable.row.MalformedException;
@@ -16,6 +18,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The named sections at the end of an SSTable. Each section is one {@link StoredBlock}. A reader
@@ -37,6 +40,7 @@ final class Sections {
   static final String STATISTICS = "statistics";
   static final String INDEX = "index";
   static final String TOKENS = "tokens";
+  static final String DICTIONARY = "dictionary";
 
   /** The name of a secondary index's section is this prefix and the signature of the index. */
   static final String POSTINGS = "postings/";
@@ -50,6 +54,10 @@ final class Sections {
   private static final long MAGIC = 0x5155_4F52_4154_4553L;
 
   private static final int VERSION = 5;
+
+  /** The version of a file with strong compression, which Quorate 0.1.0 cannot read. */
+  private static final int STRONG_VERSION = 6;
+
   private static final int VERSION_OFFSET = 12;
   private static final int CRC_OFFSET = 16;
 
@@ -67,7 +75,8 @@ final class Sections {
    *
    * @param position the position in the file of the next byte of {@code out}
    */
-  static void writeEnd(Map<String, Extent> extents, long position, ByteWriter out) {
+  static void writeEnd(
+      Map<String, Extent> extents, long position, boolean isStrong, ByteWriter out) {
     ByteWriter contents = new ByteWriter(256);
     extents.forEach((name, extent) -> {
       byte[] encoded = name.getBytes(StandardCharsets.UTF_8);
@@ -80,7 +89,7 @@ final class Sections {
     int footer = out.length();
     out.putLong(position);
     out.putInt(length);
-    out.putShort(VERSION);
+    out.putShort(isStrong ? STRONG_VERSION : VERSION);
     out.putShort(0);
     out.putInt(footerCrc(out.bytes(), footer));
     out.putLong(MAGIC);
@@ -130,8 +139,8 @@ final class Sections {
       throw new CorruptFileException(path, "checksum of the footer is wrong");
     }
     int version = ByteReader.unsignedShortAt(footer, VERSION_OFFSET);
-    if (version != VERSION) {
-      throw new OtherVersionException(path, version, VERSION);
+    if (version != VERSION && version != STRONG_VERSION) {
+      throw new OtherVersionException(path, version, STRONG_VERSION);
     }
     return footer;
   }
@@ -147,6 +156,13 @@ final class Sections {
       throw new CorruptFileException(path, "it has no section '" + name + "'");
     }
     return extent;
+  }
+
+  /** Returns the dictionary of the file, without reading it; null if there is none. */
+  @Nullable StoredDictionary dictionary(DictionaryCache cache) throws IOException {
+    return extents.containsKey(DICTIONARY)
+        ? new StoredDictionary(path, file, cache, content(DICTIONARY))
+        : null;
   }
 
   /** Reads and verifies a section. */

@@ -25,6 +25,7 @@ import io.quorate.sstable.table.TableManifest;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -506,6 +507,10 @@ public final class Compaction {
         why = "tombstones";
         plans = alone(table, tables, settings.tombstones());
       }
+      if (plans.isEmpty()) {
+        why = "strong compression";
+        plans = toCompress(table, tables);
+      }
       for (CompactionPlan plan : plans) {
         if (plan.isMove()) {
           move(table, tables, plan);
@@ -540,6 +545,17 @@ public final class Compaction {
     return queue(table).worthAlone(tables, rule, received(table), clock.wallSeconds()).stream()
         .map(sstable -> rewriting(table, List.of(sstable)))
         .toList();
+  }
+
+  /** One at a time, and only beside no other job of the table, because this work can wait. */
+  private List<CompactionPlan> toCompress(Table table, List<SSTable> tables) {
+    long now = clock.wallSeconds();
+    return tables.stream()
+        .filter(sstable ->
+            queue(table).isIdle() && options.strong().isDue(sstable, table.settings(), now))
+        .min(Comparator.comparingLong(SSTable::fileBytes))
+        .map(sstable -> List.of(rewriting(table, List.of(sstable))))
+        .orElse(List.of());
   }
 
   /** Returns the tombstones of a table that can be purged in all partitions. */

@@ -9,9 +9,15 @@ package io.quorate.sstable.maintenance;
  * @param maxSpaceShare share of the free disk space that all of them may use, above 0, up to 1
  * @param stepEntries number of entries after which a compaction pauses for other work
  * @param isAutomatic whether compactions begin when they are due. Requested work runs in any case
+ * @param strong decides which SSTables get strong compression
  */
 public record CompactionOptions(
-    int threads, long bytesPerSecond, double maxSpaceShare, int stepEntries, boolean isAutomatic) {
+    int threads,
+    long bytesPerSecond,
+    double maxSpaceShare,
+    int stepEntries,
+    boolean isAutomatic,
+    StrongCompression strong) {
   public static final CompactionOptions DEFAULT =
       new CompactionOptions(1, 64L << 20, 0.8, 16 << 10);
 
@@ -27,6 +33,15 @@ public record CompactionOptions(
   /** Creates options with automatic compactions. */
   public CompactionOptions(
       int threads, long bytesPerSecond, double maxSpaceShare, int stepEntries) {
-    this(threads, bytesPerSecond, maxSpaceShare, stepEntries, true);
+    this(threads, bytesPerSecond, maxSpaceShare, stepEntries, true, StrongCompression.DEFAULT);
+  }
+
+  public CompactionOptions withAutomatic(boolean next) {
+    return new CompactionOptions(threads, bytesPerSecond, maxSpaceShare, stepEntries, next, strong);
+  }
+
+  public CompactionOptions with(StrongCompression next) {
+    return new CompactionOptions(
+        threads, bytesPerSecond, maxSpaceShare, stepEntries, isAutomatic, next);
   }
 }

@@ -156,7 +156,7 @@ public final class Maintenance {
         tableId,
         answer,
         (table, sstable) ->
-            !sstable.isWrittenAs(table.settings().sstable())
+            !table.settings().permits(sstable.statistics().written())
                 || sstable.indexes().stream().anyMatch(index -> table.index(index) == null));
   }
 

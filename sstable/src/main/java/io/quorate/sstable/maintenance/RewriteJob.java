@@ -39,6 +39,8 @@ final class RewriteJob extends CompactionJob {
   private final List<SSTable> written = new ArrayList<>();
 
   private final boolean purging;
+  private final boolean isMajor;
+  private final long plannedSeconds;
 
   /** Null if only purged data is left out. */
   private final @Nullable LeftOut leftOut;
@@ -46,6 +48,9 @@ final class RewriteJob extends CompactionJob {
   private PurgeRule.Horizon received = PurgeRule.Horizon.of(Purge.NONE);
   private LongFunction<Purge> purge = token -> Purge.NONE;
   private @Nullable PartitionCopy copy;
+
+  /** All SSTables of the table when the job began. */
+  private List<SSTable> present = List.of();
 
   /**
    * The data that is left out although it was not purged, by the token of its partition.
@@ -108,6 +113,8 @@ final class RewriteJob extends CompactionJob {
     this.files = compaction.files();
     this.parts = new ArrayDeque<>(parts);
     this.purging = purging;
+    this.isMajor = task.kind() == StorageTask.Kind.MAJOR_COMPACTION;
+    this.plannedSeconds = compaction.nowSeconds();
     this.leftOut = leftOut;
   }
 
@@ -129,6 +136,7 @@ final class RewriteJob extends CompactionJob {
    */
   @Override
   void begin(long leastTimestampMicros, List<SSTable> current) {
+    present = current;
     if (purging) {
       List<SSTable> others = new ArrayList<>(current);
       others.removeAll(new HashSet<>(inputs));
@@ -167,6 +175,7 @@ final class RewriteJob extends CompactionJob {
     if (begun == null) {
       List<EntryCursor> sources =
           part.inputs.stream().map(input -> input.scanCursor(this::read)).toList();
+      chooseCompression(part);
       begun =
           new PartitionCopy(
               sources,
@@ -190,6 +199,17 @@ final class RewriteJob extends CompactionJob {
       copy = null;
     }
     return parts.isEmpty();
+  }
+
+  /** An administrator's compaction gives the smallest result, with a new dictionary. */
+  private void chooseCompression(Part part) {
+    long now = compaction.nowSeconds();
+    StrongCompression rules = compaction.maintenance().options().strong();
+    if (isMajor || rules.suits(part.inputs, now)) {
+      long after = isMajor ? plannedSeconds : now - StrongCompression.REUSE_SECONDS;
+      part.out.compressStrongly(
+          () -> rules.dictionary(part.inputs, present, after, now, this::read));
+    }
   }
 
   /** Returns the time up to which values become tombstones; "never" if no value has expired. */

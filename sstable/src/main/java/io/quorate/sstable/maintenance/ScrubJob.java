@@ -128,6 +128,7 @@ final class ScrubJob extends CompactionJob {
     try {
       opened = quarantined ? files.quarantined().open(path, number) : inputs.getFirst();
       opened.verifySections();
+      out.compressLike(opened);
     } catch (CorruptFileException e) {
       releaseOpened();
       salvaged = files.quarantined().openDamaged(path, span(), this::read);

@@ -11,6 +11,8 @@
  *       SSTables, a {@code CleanupJob} removes the rows of other nodes, a {@code VerifyJob} checks
  *       one, and a {@code ScrubJob} recovers the rows of a damaged one. A {@code RestoreWritesJob}
  *       brings back writes that a flush has set aside.
+ *   <li>{@link io.quorate.sstable.maintenance.StrongCompression}: decides which new SSTables get
+ *       it, and finds their dictionary.
  * </ul>
  *
  * <p>Invariants:

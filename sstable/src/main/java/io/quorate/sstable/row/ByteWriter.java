@@ -96,6 +96,17 @@ public final class ByteWriter {
     length = setUvarint(bytes, length, value);
   }
 
+  /** Writes a number as zigzag LEB128: 0, -1, 1, -2 become 0, 1, 2, 3. */
+  public void putVarlong(long value) {
+    reserve(10);
+    long rest = (value << 1) ^ (value >> 63);
+    while (rest >>> 7 != 0) {
+      bytes[length++] = (byte) (rest | 0x80);
+      rest >>>= 7;
+    }
+    bytes[length++] = (byte) rest;
+  }
+
   /** Writes 7 bits a byte, the lowest first. Returns the offset after the number. */
   public static int setUvarint(byte[] bytes, int offset, int value) {
     int at = offset;
@@ -167,7 +178,7 @@ public final class ByteWriter {
    * left one byte free before {@code start}. That is enough for a length below 128, which most are.
    * For a greater length, the bytes are moved.
    */
-  void insertLengthBefore(int start) {
+  public void insertLengthBefore(int start) {
     int contentLength = length - start;
     int lengthBytes = uvarintSize(contentLength);
     if (lengthBytes > 1) {

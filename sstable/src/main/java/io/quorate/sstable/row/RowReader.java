@@ -39,22 +39,22 @@ import java.util.Arrays;
  */
 public final class RowReader extends ByteReader {
   public static final int LIVENESS = 1;
-  static final int LIVENESS_EXPIRES = 2;
-  static final int DELETION = 4;
+  public static final int LIVENESS_EXPIRES = 2;
+  public static final int DELETION = 4;
   static final int HAS_EXPIRING = 8;
   static final int HAS_TOMBSTONES = 16;
-  static final int PIECE = 32;
+  public static final int PIECE = 32;
   static final int SPLIT = 64;
-  static final int ORIGINAL_KEY = 128;
+  public static final int ORIGINAL_KEY = 128;
 
   /** The flags that describe the head. */
   static final int OF_HEAD = LIVENESS | LIVENESS_EXPIRES | DELETION | ORIGINAL_KEY;
 
-  static final int TOMBSTONE = 1;
-  static final int EXPIRING = 2;
-  static final int PATH = 4;
+  public static final int TOMBSTONE = 1;
+  public static final int EXPIRING = 2;
+  public static final int PATH = 4;
   public static final int ROW_TIMESTAMP = 8;
-  static final int COMPLEX_DELETION = 16;
+  public static final int COMPLEX_DELETION = 16;
 
   /** The timestamp of a missing liveness or deletion. */
   public static final long NO_TIMESTAMP = Long.MIN_VALUE;

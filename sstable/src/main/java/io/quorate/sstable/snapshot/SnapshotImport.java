@@ -507,8 +507,9 @@ public final class SnapshotImport {
       oldestMicros = Math.min(oldestMicros, full.minTimestampMicros());
       tableFiles.requireSpace(table, full.memoryBytes());
       List<SSTable> made = Objects.requireNonNull(staged.get(table.id())).sstables();
+      SSTableSeries out = tableFiles.newTables(table);
       if (made.addAll(
-          convert(List.of(full.scanCursor()), table, target.columns(), target.owned(), task))) {
+          convert(List.of(full.scanCursor()), out, target.columns(), target.owned(), task))) {
         flushes++;
         for (long digits = flushes; digits % MERGED_FILES == 0; digits /= MERGED_FILES) {
           merge(made.subList(made.size() - MERGED_FILES, made.size()), task);
@@ -524,7 +525,8 @@ public final class SnapshotImport {
       for (SSTable source : sources) {
         cursors.add(source.scanCursor(bytes -> {}));
       }
-      List<SSTable> merged = convert(cursors, table, null, target.owned(), task);
+      List<SSTable> merged =
+          convert(cursors, tableFiles.newTables(table), null, target.owned(), task);
       last.clear();
       last.addAll(merged);
       tableFiles.discard(sources);
@@ -535,7 +537,10 @@ public final class SnapshotImport {
     Table table = piece.table();
     tableFiles.requireSpace(table, piece.file().bytes());
     List<SSTable> made = Objects.requireNonNull(staged.get(table.id())).sstables();
-    if (piece.isWhole()) {
+    // While an upgrade is not finalized, the release before must be able to read each file.
+    if (piece.isWhole()
+        && (table.settings().allowsStrongCompression()
+            || !statistics(piece).written().isStrong())) {
       made.add(
           tableFiles.adopt(table, path -> copy.download(store, piece.key(), path, piece.file())));
       copiedFiles++;
@@ -550,12 +555,10 @@ public final class SnapshotImport {
   private List<SSTable> rewrite(Piece piece, StorageTask task) throws IOException {
     SSTable source = tableFiles.openElsewhere(store, piece.key());
     try {
+      SSTableSeries out = tableFiles.newTables(piece.table());
+      out.compressLike(source);
       return convert(
-          List.of(source.scanCursor(bytes -> {})),
-          piece.table(),
-          piece.columns(),
-          piece.owned(),
-          task);
+          List.of(source.scanCursor(bytes -> {})), out, piece.columns(), piece.owned(), task);
     } finally {
       source.release();
     }
@@ -564,12 +567,11 @@ public final class SnapshotImport {
   /** Writes the owned rows to new SSTables of a table, with its columns. */
   private List<SSTable> convert(
       List<EntryCursor> rows,
-      Table table,
+      SSTableSeries out,
       @Nullable ColumnMapping columns,
       List<TokenRange> owned,
       StorageTask task)
       throws IOException {
-    SSTableSeries out = tableFiles.newTables(table);
     try {
       PartitionCopy copy =
           new PartitionCopy(

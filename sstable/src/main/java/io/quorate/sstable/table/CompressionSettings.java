@@ -7,9 +7,11 @@ import java.util.Map;
 /**
  * The CQL option {@code compression}.
  *
+ * @param allowsStrong whether lasting SSTables may get strong compression
  * @param blockBytes target size of a data block before compression
  */
-public record CompressionSettings(BlockCompression compression, int blockBytes) {
+public record CompressionSettings(
+    BlockCompression compression, boolean allowsStrong, int blockBytes) {
   private static final int DEFAULT_BLOCK_KIB = 4;
   private static final int MAX_BLOCK_KIB = 1 << 14;
 
@@ -34,12 +36,15 @@ public record CompressionSettings(BlockCompression compression, int blockBytes) 
     // Accepted without effect. A block that shrinks by less than an eighth is stored uncompressed.
     in.whole("compression_level", 3, -(1 << 17), 22);
     in.whole("lz4_high_compressor_level", 9, 1, 17);
-    in.choice("lz4_compressor_type", "fast", "fast", "high");
     in.real("min_compress_ratio", 0, 0, Double.MAX_VALUE);
 
+    // Cassandra's default, if it is spelled out, asks for speed in all SSTables.
+    boolean wantsSpeed = in.choice("lz4_compressor_type", "high", "fast", "high").equals("fast");
+
     in.end();
+    BlockCompression compression = enabled ? compressionOf(compressor) : BlockCompression.NONE;
     return new CompressionSettings(
-        enabled ? compressionOf(compressor) : BlockCompression.NONE, kib << 10);
+        compression, compression != BlockCompression.NONE && !wantsSpeed, kib << 10);
   }
 
   /** The compression for the name of a Cassandra class, or the most similar one. */

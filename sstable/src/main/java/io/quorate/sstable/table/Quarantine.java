@@ -81,7 +81,7 @@ public final class Quarantine {
   /** Opens a quarantined SSTable whose index, filter, statistics or footer is damaged. */
   public SalvagedTable openDamaged(Path aside, TokenRange tokens, IntConsumer bytesRead)
       throws IOException {
-    return SalvagedTable.open(files, aside, partitioner, tokens, bytesRead);
+    return SalvagedTable.open(files, aside, partitioner, cache.dictionaries(), tokens, bytesRead);
   }
 
   /** Renames a file whose readable rows were recovered. */

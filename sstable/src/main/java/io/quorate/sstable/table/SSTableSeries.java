@@ -2,8 +2,10 @@ package io.quorate.sstable.table;
 
 import io.quorate.environment.FileSystem;
 import io.quorate.sstable.block.BlockCache;
+import io.quorate.sstable.block.CompressionDictionary;
 import io.quorate.sstable.file.NewFile;
 import io.quorate.sstable.file.SSTable;
+import io.quorate.sstable.file.SSTableSettings;
 import io.quorate.sstable.file.SSTableWriter;
 import io.quorate.sstable.index.SecondaryIndex;
 import io.quorate.sstable.row.Partitioner;
@@ -41,6 +43,15 @@ public final class SSTableSeries {
   private @Nullable SSTableWriter writer;
   private boolean writesIndexes = true;
 
+  /** Null unless the SSTables get strong compression. */
+  private @Nullable DictionarySource dictionaries;
+
+  /** Finds the dictionary for strong compression, which may take long. */
+  public interface DictionarySource {
+    /** Returns null if the SSTables need none. */
+    @Nullable CompressionDictionary find() throws IOException;
+  }
+
   public SSTableSeries(
       FileSystem files,
       Table table,
@@ -76,6 +87,22 @@ public final class SSTableSeries {
     writesIndexes = false;
   }
 
+  /**
+   * Asks for strong compression, if the table allows it.
+   *
+   * @param source asked once, before the first entry is written
+   */
+  public void compressStrongly(DictionarySource source) {
+    dictionaries = source;
+  }
+
+  /** Asks for the strong compression and the dictionary of an SSTable, if it has them. */
+  public void compressLike(SSTable source) {
+    if (source.isStrong()) {
+      compressStrongly(source::readDictionary);
+    }
+  }
+
   /** Begins a partition. Called before its first entry is added. */
   public void beginPartition(long token) throws IOException {
     boolean crossed = false;
@@ -107,15 +134,25 @@ public final class SSTableSeries {
     if (open == null) {
       number = numbers.getAsLong();
       file = new NewFile(files, table.pathOf(number));
-      open =
-          new SSTableWriter(file, table.settings().sstable(), partitioner, nowSeconds.getAsLong());
+      SSTableSettings settings = table.settings().sstable(dictionaries != null);
+      open = new SSTableWriter(file, settings, partitioner, nowSeconds.getAsLong());
       writer = open;
+      CompressionDictionary dictionary = settings.isStrong() ? dictionary() : null;
+      if (dictionary != null) {
+        open.useDictionary(dictionary);
+      }
       List<SecondaryIndex> indexes = writesIndexes ? table.indexes() : List.of();
       for (SecondaryIndex index : indexes) {
         open.addIndex(index, sortBytes / indexes.size());
       }
     }
     return open;
+  }
+
+  private @Nullable CompressionDictionary dictionary() throws IOException {
+    CompressionDictionary found = Objects.requireNonNull(dictionaries).find();
+    dictionaries = () -> found;
+    return found;
   }
 
   /** Returns the size of the SSTable that is being written. */

@@ -362,9 +362,9 @@ public final class TableFiles {
     }
   }
 
-  /** The memory in bytes that the block cache takes. */
+  /** The memory in bytes that the block cache takes, with the dictionaries. */
   public long cachedBytes() {
-    return cache.memoryBytes();
+    return cache.memoryBytes() + cache.dictionaries().memoryBytes();
   }
 
   /** Closes all SSTables. Called on the admin thread. */

@@ -7,6 +7,7 @@ import io.quorate.sstable.block.BlockCompression;
 import io.quorate.sstable.commitlog.SyncMode;
 import io.quorate.sstable.compaction.CompactionCandidate;
 import io.quorate.sstable.compaction.CompactionSettings;
+import io.quorate.sstable.file.SSTableSettings;
 import io.quorate.sstable.row.ByteReader;
 import io.quorate.sstable.row.ByteWriter;
 import java.io.IOException;
@@ -23,7 +24,7 @@ import java.util.UUID;
  *
  * <pre>
  * body     := tableId 16 bytes
- *           | bloomChance f64 bits i64 | compression u8 (0 none, 1 LZ4, 2 Zstandard)
+ *           | bloomChance f64 bits i64 | compression u8 (0 none, 1 LZ4, 2 Zstandard; 128 strong)
  *           | blockBytes u32 | gcGraceSeconds i64 | durability u8 (0: no commit log, else 1 + SyncMode.code)
  *           | optionCount u32 | (length uvarint | name | length uvarint | value)* of compaction
  *           | generation u32
@@ -55,7 +56,9 @@ public record TableManifest(
     out.putLong(tableId.getMostSignificantBits());
     out.putLong(tableId.getLeastSignificantBits());
     out.putLong(Double.doubleToLongBits(settings.bloomFalsePositiveChance()));
-    out.putByte(settings.compression().code());
+    out.putByte(
+        settings.compression().code()
+            | (settings.allowsStrongCompression() ? SSTableSettings.STRONG : 0));
     out.putInt(settings.blockBytes());
     out.putLong(settings.gcGraceSeconds());
     out.putByte(settings.durableWrites() ? 1 + settings.syncMode().code() : 0);
@@ -108,7 +111,8 @@ public record TableManifest(
   private static TableManifest decode(ByteReader in, Path path) throws CorruptFileException {
     UUID tableId = new UUID(in.readLong(), in.readLong());
     double bloomChance = Double.longBitsToDouble(in.readLong());
-    BlockCompression compression = BlockCompression.ofCode(in.readByte());
+    int code = in.readByte();
+    BlockCompression compression = BlockCompression.ofCode(code & ~SSTableSettings.STRONG);
     if (compression == null) {
       throw new CorruptFileException(path, "its compression is unknown");
     }
@@ -123,6 +127,7 @@ public record TableManifest(
         new TableSettings(
             bloomChance,
             compression,
+            code >= SSTableSettings.STRONG,
             blockBytes,
             gcGraceSeconds,
             durability != 0,

@@ -10,6 +10,8 @@ import io.quorate.sstable.file.SSTableSettings;
  *
  * @param bloomFalsePositiveChance share of the SSTables without a partition that a read of it
  *     searches all the same, 0 to 1
+ * @param allowsStrongCompression whether lasting SSTables get strong compression, in place of
+ *     {@code compression}
  * @param blockBytes target size of a data block before compression
  * @param gcGraceSeconds time for which a tombstone is kept, so that it reaches every replica
  * @param durableWrites whether writes go to the commit log. If not, a crash loses all writes that
@@ -19,6 +21,7 @@ import io.quorate.sstable.file.SSTableSettings;
 public record TableSettings(
     double bloomFalsePositiveChance,
     BlockCompression compression,
+    boolean allowsStrongCompression,
     int blockBytes,
     long gcGraceSeconds,
     boolean durableWrites,
@@ -29,6 +32,7 @@ public record TableSettings(
       new TableSettings(
           0.01,
           BlockCompression.LZ4,
+          false,
           4 << 10,
           864_000,
           true,
@@ -48,15 +52,26 @@ public record TableSettings(
     }
   }
 
-  /** The settings that decide how the table's SSTables are written. */
-  public SSTableSettings sstable() {
-    return new SSTableSettings(compression, blockBytes, bloomFalsePositiveChance);
+  /**
+   * The settings that decide how an SSTable of the table is written.
+   *
+   * @param isLasting whether the SSTable is worth strong compression
+   */
+  public SSTableSettings sstable(boolean isLasting) {
+    return new SSTableSettings(
+        compression, blockBytes, bloomFalsePositiveChance, isLasting && allowsStrongCompression);
+  }
+
+  /** Returns whether a new SSTable of the table could have these settings. */
+  public boolean permits(SSTableSettings written) {
+    return written.equals(sstable(written.isStrong()));
   }
 
   public TableSettings withoutDurableWrites() {
     return new TableSettings(
         bloomFalsePositiveChance,
         compression,
+        allowsStrongCompression,
         blockBytes,
         gcGraceSeconds,
         false,
@@ -68,6 +83,7 @@ public record TableSettings(
     return new TableSettings(
         bloomFalsePositiveChance,
         compression,
+        allowsStrongCompression,
         blockBytes,
         gcGraceSeconds,
         durableWrites,
@@ -79,6 +95,7 @@ public record TableSettings(
     return new TableSettings(
         bloomFalsePositiveChance,
         compression,
+        allowsStrongCompression,
         blockBytes,
         seconds,
         durableWrites,
@@ -90,6 +107,7 @@ public record TableSettings(
     return new TableSettings(
         bloomFalsePositiveChance,
         compression,
+        allowsStrongCompression,
         blockBytes,
         gcGraceSeconds,
         durableWrites,

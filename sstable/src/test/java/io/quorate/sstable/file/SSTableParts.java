@@ -7,6 +7,7 @@ import io.quorate.sstable.row.ByteReader;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 
@@ -40,6 +41,18 @@ public final class SSTableParts {
           };
       new IndexCursor(Sections.read(path, file).content(Sections.INDEX), pages).moveTo(block);
       return Objects.requireNonNull(positions.get(level), "the index has pages on this level");
+    }
+  }
+
+  /** Returns the positions of the two copies of the dictionary; none if the file has none. */
+  public static List<Long> dictionaries(FileSystem files, Path path) throws IOException {
+    try (StoredFile file = files.open(path, FileSystem.Mode.READ)) {
+      Sections sections = Sections.read(path, file);
+      if (!sections.names().contains(Sections.DICTIONARY)) {
+        return List.of();
+      }
+      byte[] section = sections.content(Sections.DICTIONARY);
+      return List.of(0L, ByteReader.longAt(section, section.length - Long.BYTES));
     }
   }
 

@@ -10,6 +10,7 @@ import io.quorate.environment.simulated.SimulatedWorld;
 import io.quorate.sstable.block.BlockBuffers;
 import io.quorate.sstable.block.BlockCache;
 import io.quorate.sstable.block.BlockCompression;
+import io.quorate.sstable.block.CompressionDictionary;
 import io.quorate.sstable.index.CodeSearch;
 import io.quorate.sstable.index.SecondaryIndex;
 import io.quorate.sstable.index.VectorMeasure;
@@ -78,9 +79,19 @@ class SSTableSliceTest {
   }
 
   private SSTable write(BlockCompression compression) throws IOException {
+    return write(compression, false);
+  }
+
+  /** With strong compression, the dictionary is the value of the first entry. */
+  private SSTable write(BlockCompression compression, boolean isStrong) throws IOException {
     NewFile file = newFile();
     SSTableWriter writer =
-        new SSTableWriter(file, new SSTableSettings(compression, 256, 0.01), PARTITIONER, 5);
+        new SSTableWriter(
+            file, new SSTableSettings(compression, 256, 0.01, isStrong), PARTITIONER, 5);
+    if (isStrong) {
+      writer.useDictionary(
+          new CompressionDictionary(Arrays.copyOf(entries.firstEntry().getValue(), 64), 0));
+    }
     for (Map.Entry<byte[], byte[]> entry : entries.entrySet()) {
       byte[] key = entry.getKey();
       writer.add(key, 0, key.length, false, entry.getValue(), 0, entry.getValue().length);
@@ -125,7 +136,7 @@ class SSTableSliceTest {
       for (int count = 1 + random.nextInt(1_500); entries.size() < count; ) {
         add(random.nextLong(-bound, bound), fragments);
       }
-      SSTable table = write(COMPRESSIONS.get(random.nextInt(COMPRESSIONS.size())));
+      SSTable table = write(COMPRESSIONS.get(random.nextInt(COMPRESSIONS.size())), seed % 2 == 0);
       for (int round = 0; round < 3; round++) {
         List<TokenRange> ranges = randomRanges(random);
         entries.keySet().removeIf(key -> !TokenRange.anyContains(ranges, StoreKey.token(key, 0)));

@@ -12,8 +12,10 @@ import io.quorate.sstable.ForwardingFileSystem;
 import io.quorate.sstable.block.BlockBuffers;
 import io.quorate.sstable.block.BlockCache;
 import io.quorate.sstable.block.BlockCompression;
+import io.quorate.sstable.block.BlockFile;
 import io.quorate.sstable.block.BlockNotResident;
 import io.quorate.sstable.block.BlockReader;
+import io.quorate.sstable.block.DictionaryCache;
 import io.quorate.sstable.block.StoredBlock;
 import io.quorate.sstable.row.ByteWriter;
 import io.quorate.sstable.row.EntryCursor;
@@ -100,7 +102,8 @@ class SSTableTest {
         List.of(BlockCompression.NONE, BlockCompression.LZ4, BlockCompression.ZSTD)
             .get(random.nextInt(3)),
         256 << random.nextInt(5),
-        0.01);
+        0.01,
+        random.nextBoolean());
   }
 
   @Test
@@ -207,7 +210,13 @@ class SSTableTest {
     LostTokens lost = new LostTokens();
     BitSet found = new BitSet();
     try (SalvagedTable salvaged =
-        SalvagedTable.open(files, FILE, PARTITIONER, new TokenRange(0, 2L * count), bytes -> {})) {
+        SalvagedTable.open(
+            files,
+            FILE,
+            PARTITIONER,
+            new DictionaryCache(0),
+            new TokenRange(0, 2L * count),
+            bytes -> {})) {
       while (!salvaged.findBlocks(() -> true)) {
         // pauses after each step
       }
@@ -295,7 +304,12 @@ class SSTableTest {
       file.write(stored.buffer(), 0);
       for (boolean unpacks : new boolean[] {true, false}) {
         ByteWriter block = new ByteWriter(16);
-        BlockReader.read(FILE, file, 0, length, PARTITIONER, block, unpacks);
+        BlockReader.read(
+            new BlockFile(FILE, file, new BlockCache(0).ofTable(length), PARTITIONER, null),
+            0,
+            length,
+            block,
+            unpacks);
         assertThat(block.length()).isEqualTo(1 << 20);
         assertThat(BlockReader.keptBytes()).isLessThan(1 << 20);
       }
@@ -317,7 +331,7 @@ class SSTableTest {
       ByteWriter end = new ByteWriter(64);
       int length = StoredBlock.append(end, new byte[50], 50, BlockCompression.NONE);
       all.put("vectors", new Extent(position, length));
-      Sections.writeEnd(all, position + length, end);
+      Sections.writeEnd(all, position + length, false, end);
       file.write(end.buffer(), position);
     }
     readAll(entries);

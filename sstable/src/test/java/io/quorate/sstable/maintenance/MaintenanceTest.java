@@ -102,7 +102,7 @@ class MaintenanceTest {
     maintenance.configure(new CompactionOptions(1, 1 << 10, 0.8, 10));
     flushTables(fixture, 4, 200);
     StorageTask running = last(fixture);
-    maintenance.configure(new CompactionOptions(1, 0, 0.8, 10, false));
+    maintenance.configure(new CompactionOptions(1, 0, 0.8, 10).withAutomatic(false));
     fixture.world.runFor(600 * SECOND);
     assertThat(running.state()).isEqualTo(StorageTask.State.CANCELLED);
     assertThat(maintenance.stats().completed()).isZero();

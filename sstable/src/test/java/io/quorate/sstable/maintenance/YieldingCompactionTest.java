@@ -96,7 +96,7 @@ class YieldingCompactionTest {
     fixture
         .engine
         .maintenance()
-        .configure(new CompactionOptions(1, bytesPerSecond, 0.8, 1, isAutomatic));
+        .configure(new CompactionOptions(1, bytesPerSecond, 0.8, 1).withAutomatic(isAutomatic));
   }
 
   /** Writes an SSTable that overwrites the only row. Its value does not compress. */

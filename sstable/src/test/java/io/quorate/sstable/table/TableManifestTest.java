@@ -29,7 +29,7 @@ class TableManifestTest {
             Map.of("class", "LeveledCompactionStrategy", "sstable_size_in_mb", "12"));
     TableSettings settings =
         new TableSettings(
-            0.2, BlockCompression.ZSTD, 64 << 10, 77, true, SyncMode.PERIODIC, compaction);
+            0.2, BlockCompression.ZSTD, true, 64 << 10, 77, true, SyncMode.PERIODIC, compaction);
     TableManifest manifest =
         new TableManifest(
             new UUID(1, 2),

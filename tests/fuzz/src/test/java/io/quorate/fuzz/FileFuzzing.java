@@ -2,6 +2,7 @@ package io.quorate.fuzz;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.github.luben.zstd.ZstdCompressCtx;
 import io.quorate.environment.DirectoryStore;
 import io.quorate.environment.Environment;
 import io.quorate.environment.FileSystem;
@@ -14,10 +15,14 @@ import io.quorate.node.backup.SavedSchema;
 import io.quorate.protocol.Murmur3;
 import io.quorate.sstable.block.BlockBuffers;
 import io.quorate.sstable.block.BlockCache;
+import io.quorate.sstable.block.BlockUnpacker;
+import io.quorate.sstable.block.DictionaryTrainer;
+import io.quorate.sstable.block.StoredBlock;
 import io.quorate.sstable.commitlog.ArchivePart;
 import io.quorate.sstable.commitlog.CommitLogEvents;
 import io.quorate.sstable.commitlog.CommitLogReplay;
 import io.quorate.sstable.file.SSTable;
+import io.quorate.sstable.row.ByteWriter;
 import io.quorate.sstable.row.EntryCursor;
 import io.quorate.sstable.row.MalformedException;
 import io.quorate.sstable.row.Mutation;
@@ -25,12 +30,14 @@ import io.quorate.sstable.snapshot.Exports;
 import io.quorate.sstable.table.TableManifest;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.UUID;
 import java.util.stream.Stream;
+import java.util.zip.CRC32C;
 
 /** Files of a node, and objects of a backup. */
 public final class FileFuzzing {
@@ -94,6 +101,37 @@ public final class FileFuzzing {
     } finally {
       cache.close();
     }
+  }
+
+  /** Returns the content of blocks with strong compression, after Zstandard. */
+  static List<byte[]> deltaSeeds() throws IOException {
+    List<byte[]> seeds = new ArrayList<>();
+    for (byte[] file : recorded("/data/.*\\.sst").toList()) {
+      Path path = DIRECTORY.resolve("1.sst");
+      SSTable table =
+          SSTable.open(diskWith(path, file), path, 1, 0, new BlockCache(0), Murmur3::token);
+      DictionaryTrainer samples = new DictionaryTrainer(0);
+      table.sampleBlocks(1, samples, _ -> {});
+      table.release();
+      seeds.addAll(samples.samples());
+    }
+    return seeds;
+  }
+
+  /** Zstandard would hide the decoder from the fuzzer. So the input is compressed first. */
+  static void deltas(byte[] input) throws IOException {
+    ByteWriter stored = new ByteWriter(input.length);
+    try (ZstdCompressCtx zstd = new ZstdCompressCtx()) {
+      stored.put(zstd.setMagicless(true).compress(input));
+    }
+    stored.putInt(input.length);
+    stored.putByte(3);
+    CRC32C crc = new CRC32C();
+    crc.update(stored.buffer());
+    stored.putInt((int) crc.getValue());
+    ByteWriter packed = new ByteWriter(0);
+    StoredBlock.content(DIRECTORY, 0, stored.bytes(), 0, stored.length(), null, packed);
+    BlockUnpacker.unpacked(DIRECTORY, packed.bytes(), packed.length(), Murmur3::token);
   }
 
   private static void scan(EntryCursor entries) throws IOException {

@@ -66,6 +66,7 @@ enum FuzzTarget {
       () -> FileFuzzing::sstable,
       IOException.class,
       Refused.class),
+  DELTAS(FileFuzzing::deltaSeeds, () -> FileFuzzing::deltas, IOException.class),
   COMMIT_LOG(
       () -> FileFuzzing.seeds("/data/.*/commitlog-.*\\.log"),
       () -> FileFuzzing::commitLog,

@@ -205,17 +205,25 @@ final class Reports {
     }
     TextTable text =
         new TextTable(
-            "Table", "Memtable", "SSTables", "Disk", "Partitions", "Tombstones", "Compactions");
+            "Table",
+            "Memtable",
+            "SSTables",
+            "Disk",
+            "Ratio",
+            "Partitions",
+            "Tombstones",
+            "Pending");
     List<String> remarks = new ArrayList<>();
     for (TableInfo table : tables) {
       String name = table.keyspace() + "." + table.table();
       TableSize size =
-          Objects.requireNonNullElse(table.size(), new TableSize(0, 0, 0, 0, 0, 0, 0, 0));
+          Objects.requireNonNullElse(table.size(), new TableSize(0, 0, 0, 0, 0, 0, 0, 0, null));
       text.row(
           name,
           Amounts.bytes(size.memtableBytes()),
           size.sstables(),
           Amounts.bytes(size.diskBytes()),
+          compressionRatio(size),
           "~" + size.estimatedPartitions(),
           size.tombstones(),
           size.pendingCompactions());
@@ -228,6 +236,14 @@ final class Reports {
       }
     }
     return text + String.join("", remarks);
+  }
+
+  /** As in Cassandra, a smaller ratio is better. */
+  private static String compressionRatio(TableSize size) {
+    Long uncompressed = size.uncompressedBytes();
+    return uncompressed == null || uncompressed == 0
+        ? "-"
+        : String.format(Locale.ROOT, "%.2f", (double) size.diskBytes() / uncompressed);
   }
 
   static String tasks(List<Task> tasks) {

@@ -85,6 +85,8 @@ function loadTable(tables) {
 function storage(size) {
   return size.sstables === undefined ? note('The table is being created.') : facts([
     ['SSTables', `${count(size.sstables)}, with ${bytes(size.disk_bytes)}`],
+    size.uncompressed_bytes > 0 &&
+      ['Compression ratio', (size.disk_bytes / size.uncompressed_bytes).toFixed(2)],
     ['Partitions', `about ${count(size.estimated_partitions)}`],
     ['Tombstones', count(size.tombstones)],
     ['Pending compactions', count(size.pending_compactions)],
