@@ -94,6 +94,11 @@ public final class StoredDictionary {
     return storedLength;
   }
 
+  /** Returns the position of the second copy in the file. */
+  public long secondPosition() {
+    return secondPosition;
+  }
+
   /** Reads the dictionary from the file. Fails only if both copies are damaged. */
   public CompressionDictionary read() throws IOException {
     try {
