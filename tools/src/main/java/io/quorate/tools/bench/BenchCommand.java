@@ -90,7 +90,7 @@ public final class BenchCommand implements Callable<Integer> {
   @Option(
       names = "--slice-rows",
       paramLabel = "N",
-      description = "rows per slice (default: ${DEFAULT-VALUE})")
+      description = "rows for each request of slice and scan (default: ${DEFAULT-VALUE})")
   private int sliceRows = 100;
 
   @Option(
@@ -311,7 +311,8 @@ public final class BenchCommand implements Callable<Integer> {
     if (prepare) {
       load(session, workload);
     }
-    LoadGenerator.Source source = (number, random) -> session.executeAsync(workload.next(random));
+    LoadGenerator.Source source =
+        (number, random) -> session.executeAsync(workload.next(number, random));
     if (warmupSeconds > 0) {
       LoadGenerator warmup = new LoadGenerator();
       drive(warmup, null, "warming up", warmupSeconds, Long.MAX_VALUE, seed, source);

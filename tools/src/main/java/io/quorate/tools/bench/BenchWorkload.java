@@ -28,6 +28,8 @@ final class BenchWorkload {
     MIXED,
     /** Reads several rows of one partition. */
     SLICE,
+    /** Reads the table of {@link #WRITE} from its start to its end, a range of tokens at a time. */
+    SCAN,
     /** Updates a row with {@code IF EXISTS}. */
     CONDITIONAL,
     /** Adds 1 to a counter. */
@@ -104,6 +106,8 @@ final class BenchWorkload {
     return switch (kind) {
       case SLICE ->
           "SELECT seq, value FROM " + keyspace + ".slices WHERE key = ? LIMIT " + sliceRows;
+      case SCAN ->
+          "SELECT key, value FROM " + keyspace + ".rows WHERE token(key) > ? AND token(key) <= ?";
       case COUNTER -> "SELECT n FROM " + keyspace + ".counters WHERE key = ?";
       case SEARCH ->
           "SELECT key, value FROM "
@@ -163,11 +167,12 @@ final class BenchWorkload {
     };
   }
 
-  /** Returns a random operation. */
-  Statement next(RandomGenerator random) {
+  /** Returns the operation with a number. All but those of a scan are random. */
+  Statement next(long number, RandomGenerator random) {
     long key = keys.next(random);
     return switch (kind) {
       case READ, SLICE -> read(key);
+      case SCAN -> scan(number);
       case WRITE -> write(key, random);
       case MIXED -> random.nextBoolean() ? write(key, random) : read(key);
       case CONDITIONAL -> bind(write, value(random, valueBytes, randomBytes), keyBytes(key));
@@ -187,6 +192,21 @@ final class BenchWorkload {
 
   private Statement read(long key) {
     return bind(read, keyBytes(key)).withPageSize(-1).idempotent();
+  }
+
+  private Statement scan(long number) {
+    long ranges = Math.ceilDiv(keys.count(), sliceRows);
+    long range = number % ranges;
+    return bind(read, boundary(range, ranges), boundary(range + 1, ranges))
+        .withPageSize(-1)
+        .idempotent();
+  }
+
+  /** Returns the token after which one of some equal ranges begins. */
+  static byte[] boundary(long range, long ranges) {
+    long token =
+        range == ranges ? Long.MAX_VALUE : Long.MIN_VALUE + Long.divideUnsigned(-1, ranges) * range;
+    return ByteBuffer.allocate(Long.BYTES).putLong(token).array();
   }
 
   private Statement write(long key, RandomGenerator random) {

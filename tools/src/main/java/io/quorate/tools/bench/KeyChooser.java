@@ -11,6 +11,8 @@ import java.util.random.RandomGenerator;
  * the keys so that hot keys are not adjacent.
  */
 sealed interface KeyChooser {
+  long count();
+
   long next(RandomGenerator random);
 
   /** All keys are equally likely. */

@@ -6,6 +6,7 @@ import io.quorate.tools.Quorate;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -18,6 +19,7 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import org.HdrHistogram.Histogram;
 import org.awaitility.Awaitility;
 import org.jspecify.annotations.Nullable;
@@ -273,5 +275,17 @@ class BenchTest {
             "cannot signal process 99999999: is it running, and does it belong to this user?");
     assertThat(line.execute("bench", "--pause-pid", "0")).isEqualTo(2);
     assertThat(line.execute("bench", "--every", "0")).isEqualTo(2);
+  }
+
+  @Test
+  void theRangesOfAScanCoverTheRingInOrder() {
+    for (int ranges : new int[] {1, 2, 7, 4_000}) {
+      long[] tokens =
+          LongStream.rangeClosed(0, ranges)
+              .map(range -> ByteBuffer.wrap(BenchWorkload.boundary(range, ranges)).getLong())
+              .toArray();
+      assertThat(tokens).startsWith(Long.MIN_VALUE).endsWith(Long.MAX_VALUE);
+      assertThat(tokens).isSorted().doesNotHaveDuplicates();
+    }
   }
 }

@@ -26,7 +26,17 @@ class BenchCommandTest {
 
   @ParameterizedTest
   @ValueSource(
-      strings = {"write", "read", "mixed", "slice", "conditional", "counter", "tagged", "search"})
+      strings = {
+        "write",
+        "read",
+        "mixed",
+        "slice",
+        "scan",
+        "conditional",
+        "counter",
+        "tagged",
+        "search"
+      })
   void everyRequestOfAWorkloadIsAnswered(String workload) {
     String printed =
         bench(workload, "--prepare", "--keys", "20", "--slice-rows", "3", "--requests", "100");
