@@ -119,6 +119,7 @@ final class PartitionSources {
    * @return its rows of the partition; null when they were skipped
    */
   @Nullable PartitionCursor add(SSTable table, EntryCursor entries) throws IOException {
+    entries.confineTo(partition);
     PartitionCursor rows = new PartitionCursor(entries).reset(partition, 0, partition.length);
     SSTableStatistics statistics = table.statistics();
     if (table.mayHaveHead(StoreKey.token(partition, 0))) {

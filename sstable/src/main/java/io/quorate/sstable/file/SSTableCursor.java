@@ -33,6 +33,9 @@ final class SSTableCursor extends EntryCursor {
   /** The second cursor, which reads range tombstones; null until it is needed. */
   private @Nullable SSTableCursor ofRanges;
 
+  /** See {@link #confineTo}; empty if all partitions are wanted. */
+  private byte[] partition = RowKeys.LOWEST;
+
   private int block = -1;
   private boolean open;
 
@@ -59,9 +62,15 @@ final class SSTableCursor extends EntryCursor {
   }
 
   @Override
+  public void confineTo(byte[] wanted) {
+    partition = wanted;
+  }
+
+  @Override
   public RangeTombstones rangeTombstones(byte[] key) {
     if (ofRanges == null) {
       ofRanges = new SSTableCursor(index.root(), blocks.another(), newestMicros);
+      ofRanges.confineTo(partition);
     }
     return new StoredRanges(key, ofRanges);
   }
@@ -166,11 +175,22 @@ final class SSTableCursor extends EntryCursor {
   }
 
   private boolean nextBlock() throws IOException {
-    if (block + 1 == index.blockCount()) {
+    if (block + 1 == index.blockCount() || partitionEndsInBlock()) {
       return false;
     }
     openBlock(block + 1, true);
     return nextInBlock() && stand();
+  }
+
+  /** Asks the index, because a look into the next block may take another read of the disk. */
+  private boolean partitionEndsInBlock() throws IOException {
+    if (partition.length == 0) {
+      return false;
+    }
+    index.moveTo(block);
+    byte[] divider = index.divider();
+    int length = Math.min(divider.length, partition.length);
+    return Arrays.compareUnsigned(divider, 0, length, partition, 0, length) > 0;
   }
 
   @Override

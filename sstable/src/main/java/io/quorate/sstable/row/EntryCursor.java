@@ -36,6 +36,14 @@ public abstract class EntryCursor {
    */
   public abstract RangeTombstones rangeTombstones(byte[] key);
 
+  /**
+   * Promises that only the entries of one partition are wanted. A move forward may then return
+   * false where it would reach a later partition.
+   *
+   * @param partition the partition's part of the {@link StoreKey}
+   */
+  public void confineTo(byte[] partition) {}
+
   /** Returns whether the entry is a row or a piece of one, and not a deletion of several rows. */
   public final boolean isOfRow() {
     return StoreKey.isOfRow(keyBytes, keyOffset, keyLength);
