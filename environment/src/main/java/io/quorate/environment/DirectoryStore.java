@@ -120,7 +120,7 @@ public final class DirectoryStore implements ObjectStore {
 
   @Override
   public StoredFile open(String key) throws IOException {
-    return files.open(path(key), FileSystem.Mode.READ);
+    return files.open(path(key), FileSystem.Mode.READ).forScans();
   }
 
   @Override

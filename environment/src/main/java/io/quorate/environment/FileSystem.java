@@ -113,6 +113,14 @@ public interface FileSystem {
   /** Deletes a file or an empty directory. Fails when it does not exist. */
   void delete(Path path) throws IOException;
 
+  /**
+   * Like {@link #delete}, for a large file that nobody has open. Its space may be freed over the
+   * next seconds, so that reads of other files do not wait. Hard links keep their content.
+   */
+  default void deleteGradually(Path path) throws IOException {
+    delete(path);
+  }
+
   /** Renames a file atomically. An existing file with the new name is replaced. */
   void rename(Path from, Path to) throws IOException;
 
@@ -188,6 +196,15 @@ public interface FileSystem {
      */
     boolean readCached(byte[] target, int length, long position);
 
+    /**
+     * Returns this file for a reader that reads much of it once, in order. Its reads bypass the
+     * page cache if the open files are too large for it. The file must not change any more. Closing
+     * one of the two objects closes both.
+     */
+    default StoredFile forScans() {
+      return this;
+    }
+
     /** Writes all remaining bytes of {@code source}. */
     void write(ByteBuffer source, long position) throws IOException;
 
@@ -202,12 +219,6 @@ public interface FileSystem {
         throws IOException {
       write(blocks, position);
     }
-
-    /**
-     * Starts to write changes to disk, so that the next {@link #sync} has less to wait for. This
-     * gives no guarantee. The next sync reports a failure.
-     */
-    void beginSync();
 
     /** Makes all writes durable. After a failure, the contents since the last sync are unknown. */
     void sync() throws IOException;

@@ -43,8 +43,5 @@ public abstract class ObjectFile implements StoredFile {
   }
 
   @Override
-  public final void beginSync() {}
-
-  @Override
   public void close() throws IOException {}
 }

@@ -86,6 +86,7 @@ final class EngineShard {
   private final SyncMode syncMode;
   private final ReadEffort readEffort;
   private final RowSizes rowSizes;
+  private final long blockCacheBytes;
   private final long memoryLimitBytes;
   private final long memtableMaxAgeNanos;
   private final Clock clock;
@@ -133,6 +134,7 @@ final class EngineShard {
     this.syncMode = o.syncMode();
     this.readEffort = o.readEffort();
     this.rowSizes = o.rowSizes();
+    this.blockCacheBytes = o.blockCacheBytes();
     this.memoryLimitBytes = o.memtableBytes() / shards;
     this.memtableMaxAgeNanos = TimeUnit.MILLISECONDS.toNanos(o.memtableMaxAgeMillis());
     this.clock = environment.clock();
@@ -143,6 +145,10 @@ final class EngineShard {
 
   Shard shard() {
     return shard;
+  }
+
+  long blockCacheBytes() {
+    return blockCacheBytes;
   }
 
   /**

@@ -18,6 +18,7 @@ import io.quorate.sstable.row.ReadResult;
 import io.quorate.sstable.row.RowKeys;
 import io.quorate.sstable.row.RowMerger;
 import io.quorate.sstable.row.StoreKey;
+import io.quorate.sstable.row.TokenRange;
 import io.quorate.sstable.table.ReadFailure;
 import io.quorate.sstable.table.TableManifest;
 import io.quorate.sstable.table.Version;
@@ -34,6 +35,9 @@ import org.jspecify.annotations.Nullable;
  * rows are wanted and their blocks are in memory. Otherwise the shard reads a page of the active
  * memtable alone, and a pool thread merges that with the other sources. That page ends at the
  * latest where the page of the memtable ends.
+ *
+ * <p>A scan of a table that is larger than the block cache would replace the rows that are read
+ * often by rows that are read once. So such a scan adds nothing to the caches.
  */
 final class RangeReader {
   private static final byte[] HIGHEST = RowKeys.highest();
@@ -46,6 +50,9 @@ final class RangeReader {
 
   /** Each SSTable needs a few blocks, and the shard keeps their buffers. */
   private static final int MOST_SHARD_TABLES = 32;
+
+  /** A range with less data is no scan. Reading ahead in each SSTable would be a waste. */
+  private static final int LEAST_SCAN_BYTES = 256 << 10;
 
   /** The token and the two lengths, with which a partition is sent to another node. */
   private static final int PARTITION_HEAD_BYTES = Long.BYTES + Short.BYTES + Integer.BYTES;
@@ -135,6 +142,7 @@ final class RangeReader {
     List<EntryCursor> sources = frozenMemtables();
     RangePage collected = collect();
     Shard shard = owner.shard();
+    boolean isScan = isLongScan(tables);
     owner.readOnPool(
         tables,
         collected.sizeBytes(),
@@ -142,7 +150,9 @@ final class RangeReader {
         () -> {
           try {
             BlockBuffers buffers = new BlockBuffers();
-            tables.forEach(table -> sources.add(table.cursor(buffers)));
+            for (SSTable table : tables) {
+              sources.add(isScan ? table.rangeCursor(buffers) : table.cursor(buffers));
+            }
             Page page = new Page(command, sources, collected).read();
             RangePage result = page.result();
             owner.deliver(result.sizeBytes(), () -> complete(result, page));
@@ -152,6 +162,17 @@ final class RangeReader {
             owner.readFailed(memtables.table, null, command.from().token(), bug, answer);
           }
         });
+  }
+
+  private boolean isLongScan(List<SSTable> tables) {
+    long tableBytes =
+        memtables.table.version().tables().stream().mapToLong(SSTable::fileBytes).sum();
+    if (tableBytes <= owner.blockCacheBytes() || command.limits().liveRows() <= MOST_SHARD_ROWS) {
+      return false;
+    }
+    long last = command.endToken();
+    List<TokenRange> range = List.of(new TokenRange(Math.min(command.from().token(), last), last));
+    return tables.stream().mapToLong(table -> table.bytesIn(range)).sum() >= LEAST_SCAN_BYTES;
   }
 
   private void complete(RangePage result, Page page) {

@@ -123,11 +123,6 @@ public class ForwardingFileSystem implements FileSystem {
     }
 
     @Override
-    public void beginSync() {
-      file.beginSync();
-    }
-
-    @Override
     public void sync() throws IOException {
       ForwardingFileSystem.this.sync(path, file);
     }

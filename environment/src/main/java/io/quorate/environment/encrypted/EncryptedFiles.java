@@ -312,6 +312,11 @@ public final class EncryptedFiles implements FileSystem {
   }
 
   @Override
+  public void deleteGradually(Path path) throws IOException {
+    disk.deleteGradually(path);
+  }
+
+  @Override
   public void rename(Path from, Path to) throws IOException {
     disk.rename(from, to);
   }

@@ -33,6 +33,18 @@ final class PageReader extends ReadOnlyFile {
         storedBytes / STORED_PAGE_BYTES * PAGE_BYTES + (inLastPage < 0 ? 1 : inLastPage);
   }
 
+  private PageReader(StoredFile stored, PageReader other) {
+    super(stored);
+    this.key = other.key;
+    this.storedBytes = other.storedBytes;
+    this.sizeBytes = other.sizeBytes;
+  }
+
+  @Override
+  public StoredFile forScans() {
+    return new PageReader(stored.forScans(), this);
+  }
+
   @Override
   public long size() {
     return sizeBytes;

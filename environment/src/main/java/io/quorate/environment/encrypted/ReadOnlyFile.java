@@ -76,11 +76,6 @@ class ReadOnlyFile implements StoredFile {
   }
 
   @Override
-  public void beginSync() {
-    stored.beginSync();
-  }
-
-  @Override
   public void sync() throws IOException {
     stored.sync();
   }

@@ -10,22 +10,37 @@ import java.util.concurrent.FutureTask;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Syncs a file in the background while more is written to it, one sync at a time. The threads are
- * reused. The operating system reports a lost write only once, so a failed sync is remembered until
+ * Syncs a new file in the background while more is written to it, one sync at a time. Otherwise the
+ * operating system would write it in a large burst, for which reads of the disk have to wait. The
+ * threads are reused.
+ *
+ * <p>The operating system reports a lost write only once, so a failed sync is remembered until
  * {@link #await} has reported it. Used by the thread that writes the file.
  */
 final class BackgroundSync {
   private static final Executor THREADS =
       Executors.newCachedThreadPool(Thread.ofPlatform().name("sync-behind").daemon().factory());
 
-  private @Nullable FutureTask<@Nullable Void> begun;
+  /** A sync begins when so much was written since the last one began. */
+  static final int SYNC_BYTES = 1 << 20;
 
-  /** Starts a sync, unless one is running or has failed. */
-  void begin(Background.Part sync) {
+  /** The writer waits if it is so far ahead of the disk. Dirty pages take memory. */
+  static final int MOST_AHEAD_BYTES = 16 << 20;
+
+  private @Nullable FutureTask<@Nullable Void> begun;
+  private long aheadBytes;
+
+  /** Counts a write. Starts a sync if one is due, unless one is running or has failed. */
+  void written(long bytes, Background.Part sync) throws IOException {
+    aheadBytes += bytes;
+    if (aheadBytes >= MOST_AHEAD_BYTES) {
+      awaitBegun();
+    }
     FutureTask<@Nullable Void> before = begun;
-    if (before != null && before.state() != Future.State.SUCCESS) {
+    if (aheadBytes < SYNC_BYTES || (before != null && before.state() != Future.State.SUCCESS)) {
       return;
     }
+    aheadBytes = 0;
     FutureTask<@Nullable Void> next =
         new FutureTask<>(() -> {
           sync.run();
@@ -36,11 +51,16 @@ final class BackgroundSync {
   }
 
   /**
-   * Waits for the sync that was started.
+   * Waits for the sync that was started. The caller then syncs the rest.
    *
    * @throws IOException when it failed; the contents since the last successful sync are unknown
    */
   void await() throws IOException {
+    aheadBytes = 0;
+    awaitBegun();
+  }
+
+  private void awaitBegun() throws IOException {
     FutureTask<@Nullable Void> last = begun;
     if (last == null) {
       return;

@@ -1,9 +1,11 @@
 package io.quorate.environment.real;
 
+import com.sun.management.OperatingSystemMXBean;
 import io.quorate.environment.DiskFullException;
 import io.quorate.environment.FileSystem;
 import java.io.Closeable;
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
@@ -17,6 +19,7 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.Executors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -29,6 +32,10 @@ final class NioFileSystem implements FileSystem {
   private static final int ZEROS_BYTES = 1 << 20;
 
   private final Runnable beforeSync;
+  private final ScanBuffers scans;
+  private final GradualDeletion deletion =
+      new GradualDeletion(
+          Executors.newSingleThreadExecutor(Thread.ofPlatform().name("delete").daemon().factory()));
 
   NioFileSystem() {
     this(() -> {});
@@ -38,13 +45,26 @@ final class NioFileSystem implements FileSystem {
    * @param beforeSync runs in each sync of a file or a directory, and may block
    */
   NioFileSystem(Runnable beforeSync) {
+    this(beforeSync, memoryBytes() - Runtime.getRuntime().maxMemory());
+  }
+
+  /**
+   * @param cacheBytes the memory in which files can be cached
+   */
+  NioFileSystem(Runnable beforeSync, long cacheBytes) {
     this.beforeSync = beforeSync;
+    this.scans = new ScanBuffers(cacheBytes);
+  }
+
+  /** Returns the memory of the machine, or of the container. */
+  private static long memoryBytes() {
+    return ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class).getTotalMemorySize();
   }
 
   @Override
   public StoredFile open(Path path, Mode mode) throws IOException {
-    return new ChannelFile(
-        path,
+    long readableBytes = mode == Mode.READ ? Files.size(path) : 0;
+    FileChannel channel =
         switch (mode) {
           case READ -> FileChannel.open(path, StandardOpenOption.READ);
           case READ_WRITE ->
@@ -58,8 +78,10 @@ final class NioFileSystem implements FileSystem {
                       StandardOpenOption.CREATE_NEW),
                   PrivateFiles.attributes(path, false));
           case DIRECT -> openDirect(path);
-        },
-        mode == Mode.READ ? CachedReads.open(path) : null);
+        };
+    LinuxFile linux = mode == Mode.READ ? LinuxFile.open(path) : null;
+    scans.countOpen(linux == null ? 0 : readableBytes);
+    return new ChannelFile(path, channel, mode, linux, readableBytes);
   }
 
   /** Bypasses the page cache if the file system supports it with blocks of this size. */
@@ -134,6 +156,11 @@ final class NioFileSystem implements FileSystem {
   }
 
   @Override
+  public void deleteGradually(Path path) throws IOException {
+    deletion.delete(path);
+  }
+
+  @Override
   public void rename(Path from, Path to) throws IOException {
     Files.move(from, to, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
   }
@@ -197,21 +224,44 @@ final class NioFileSystem implements FileSystem {
         path + ": " + (failure.getMessage() == null ? failure.toString() : reason), failure);
   }
 
-  private final class ChannelFile implements StoredFile {
+  private class ChannelFile implements StoredFile {
     private final Path path;
     private final FileChannel channel;
-    private final @Nullable CachedReads cached;
+    private final Mode mode;
+    private final @Nullable LinuxFile linux;
+
+    /** The bytes for which the file counts in {@link #scans} while it is open. */
+    private final long readableBytes;
+
     private final BackgroundSync behind = new BackgroundSync();
 
-    ChannelFile(Path path, FileChannel channel, @Nullable CachedReads cached) {
+    ChannelFile(
+        Path path, FileChannel channel, Mode mode, @Nullable LinuxFile linux, long readableBytes) {
       this.path = path;
       this.channel = channel;
-      this.cached = cached;
+      this.mode = mode;
+      this.linux = linux;
+      this.readableBytes = readableBytes;
     }
 
     @Override
     public boolean readCached(byte[] target, int length, long position) {
-      return cached != null && cached.read(target, length, position);
+      return linux != null && linux.readCached(target, length, position);
+    }
+
+    @Override
+    public StoredFile forScans() {
+      LinuxFile direct = linux;
+      if (direct == null) {
+        return this;
+      }
+      return new ChannelFile(path, channel, mode, direct, readableBytes) {
+        @Override
+        public int read(ByteBuffer target, long position) throws IOException {
+          int count = scans.read(direct, target, position);
+          return count > 0 ? count : super.read(target, position);
+        }
+      };
     }
 
     @Override
@@ -230,14 +280,12 @@ final class NioFileSystem implements FileSystem {
         while (source.hasRemaining()) {
           at += channel.write(source, at);
         }
+        if (mode == Mode.CREATE) {
+          behind.written(at - position, () -> channel.force(false));
+        }
       } catch (IOException e) {
         throw named(path, e);
       }
-    }
-
-    @Override
-    public void beginSync() {
-      behind.begin(() -> channel.force(false));
     }
 
     @Override
@@ -299,8 +347,8 @@ final class NioFileSystem implements FileSystem {
 
     @Override
     public void close() throws IOException {
-      if (cached != null) {
-        cached.close();
+      if (linux != null && linux.close()) {
+        scans.countOpen(-readableBytes);
       }
       channel.close();
     }

@@ -22,8 +22,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Background work on daemon threads. Safe for concurrent use. */
 final class ThreadedBackground implements Background {
+  /** A few scans that wait for the disk must leave threads for the reads of single rows. */
   private static final int POOL_THREADS =
-      Math.max(4, 2 * Runtime.getRuntime().availableProcessors());
+      Math.max(8, 2 * Runtime.getRuntime().availableProcessors());
 
   private final Consumer<Throwable> onFailure;
   private final List<SerialThread> serialThreads = new CopyOnWriteArrayList<>();

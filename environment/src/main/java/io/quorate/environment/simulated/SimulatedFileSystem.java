@@ -55,6 +55,7 @@ public final class SimulatedFileSystem implements FileSystem {
   private @Nullable String lyingAbout;
   private int generation;
   private long syncCount;
+  private long readCount;
   private Runnable onSync = () -> {};
   private long writtenBytes;
   private Runnable powerLost = () -> {};
@@ -127,6 +128,11 @@ public final class SimulatedFileSystem implements FileSystem {
   /** The number of file syncs since the start. */
   public long syncCount() {
     return syncCount;
+  }
+
+  /** The number of reads of files since the start, also from the page cache. */
+  public long readCount() {
+    return readCount;
   }
 
   /** The number of bytes that were written to files since the start. */
@@ -515,6 +521,7 @@ public final class SimulatedFileSystem implements FileSystem {
     public int read(ByteBuffer target, long position) throws IOException {
       usable();
       check(Operation.READ, name);
+      readCount++;
       return inode.current.read(target, position);
     }
 
@@ -550,10 +557,6 @@ public final class SimulatedFileSystem implements FileSystem {
       changing();
       record(write);
     }
-
-    /** Does nothing, since it gives no guarantee. */
-    @Override
-    public void beginSync() {}
 
     @Override
     public void sync() throws IOException {

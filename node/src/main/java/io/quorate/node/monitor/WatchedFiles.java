@@ -133,6 +133,11 @@ public final class WatchedFiles implements FileSystem {
   }
 
   @Override
+  public void deleteGradually(Path path) throws IOException {
+    run(Operation.DELETE, () -> files.deleteGradually(path));
+  }
+
+  @Override
   public void rename(Path from, Path to) throws IOException {
     run(Operation.RENAME, () -> files.rename(from, to));
   }
@@ -192,8 +197,8 @@ public final class WatchedFiles implements FileSystem {
     }
 
     @Override
-    public void beginSync() {
-      file.beginSync();
+    public StoredFile forScans() {
+      return new WatchedFile(file.forScans());
     }
 
     @Override

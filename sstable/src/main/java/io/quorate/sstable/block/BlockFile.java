@@ -15,4 +15,10 @@ public record BlockFile(
     StoredFile file,
     BlockCache.OfTable cached,
     Partitioner partitioner,
-    @Nullable StoredDictionary dictionary) {}
+    @Nullable StoredDictionary dictionary) {
+
+  /** See {@link StoredFile#forScans}. */
+  public BlockFile forScans() {
+    return new BlockFile(path, file.forScans(), cached, partitioner, dictionary);
+  }
+}

@@ -37,7 +37,7 @@ final class BlockStretch {
   BlockStretch(
       Path path, StoredFile file, @Nullable StoredDictionary dictionary, IntConsumer bytesRead) {
     this.path = path;
-    this.file = file;
+    this.file = file.forScans();
     this.dictionary = dictionary;
     this.bytesRead = bytesRead;
   }

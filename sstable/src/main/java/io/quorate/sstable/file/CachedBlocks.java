@@ -16,6 +16,7 @@ final class CachedBlocks implements IndexCursor.Pages {
   private final BlockFile file;
   private final BlockBuffers buffers;
   private final boolean waits;
+  private final boolean isScan;
   private @Nullable ByteWriter block;
   private @Nullable ByteWriter page;
 
@@ -24,9 +25,19 @@ final class CachedBlocks implements IndexCursor.Pages {
    *     throws {@link BlockNotResident}
    */
   CachedBlocks(BlockFile file, BlockBuffers buffers, boolean waits) {
+    this(file, buffers, waits, false);
+  }
+
+  private CachedBlocks(BlockFile file, BlockBuffers buffers, boolean waits, boolean isScan) {
     this.file = file;
     this.buffers = buffers;
     this.waits = waits;
+    this.isScan = isScan;
+  }
+
+  /** Returns a reader that waits, and adds only the upper levels of the index to the cache. */
+  static CachedBlocks forScan(BlockFile file, BlockBuffers buffers) {
+    return new CachedBlocks(file.forScans(), buffers, true, true);
   }
 
   BlockFile file() {
@@ -35,7 +46,7 @@ final class CachedBlocks implements IndexCursor.Pages {
 
   @Override
   public CachedBlocks another() {
-    return new CachedBlocks(file, buffers, waits);
+    return new CachedBlocks(file, buffers, waits, isScan);
   }
 
   /**
@@ -52,7 +63,7 @@ final class CachedBlocks implements IndexCursor.Pages {
     }
     ByteWriter buffer = block;
     if (!file.cached().find(position, buffer)) {
-      boolean isAdmitted = file.cached().admits();
+      boolean isAdmitted = !isScan && file.cached().admits();
       load(position, storedLength, buffer, isAdmitted || !mayBePacked);
       if (isAdmitted) {
         file.cached().put(position, buffer.bytes(), buffer.length());
@@ -63,24 +74,35 @@ final class CachedBlocks implements IndexCursor.Pages {
 
   @Override
   public byte[] page(int level, long position, int storedLength) throws IOException {
-    return page(position, storedLength);
+    return page(position, storedLength, pageBuffer(), !isScan || level > 0);
   }
 
   /** Returns an array that begins with a page of an index or a filter, until the next call. */
   byte[] page(long position, int storedLength) throws IOException {
-    if (page == null) {
-      page = buffers.next();
-    }
-    return page(position, storedLength, page);
+    return page(position, storedLength, pageBuffer());
   }
 
   /** Reads a page into a buffer, and returns the array of the buffer. */
   byte[] page(long position, int storedLength, ByteWriter buffer) throws IOException {
+    return page(position, storedLength, buffer, true);
+  }
+
+  private byte[] page(long position, int storedLength, ByteWriter buffer, boolean isAdmitted)
+      throws IOException {
     if (!file.cached().find(position, buffer)) {
       load(position, storedLength, buffer, false);
-      file.cached().putPage(position, buffer.bytes(), buffer.length());
+      if (isAdmitted) {
+        file.cached().putPage(position, buffer.bytes(), buffer.length());
+      }
     }
     return buffer.bytes();
+  }
+
+  private ByteWriter pageBuffer() {
+    if (page == null) {
+      page = buffers.next();
+    }
+    return page;
   }
 
   private void load(long position, int length, ByteWriter buffer, boolean unpacks)

@@ -13,9 +13,6 @@ import java.util.Objects;
  * background thread; not thread-safe.
  */
 public final class NewFile implements SSTableSink {
-  /** The disk begins to write each time this much was added, so that the final sync is short. */
-  private static final int SYNC_BYTES = 4 << 20;
-
   private final FileSystem files;
   private final Path path;
   private final Path temporary;
@@ -37,9 +34,6 @@ public final class NewFile implements SSTableSink {
     long before = sizeBytes;
     sizeBytes += bytes.remaining();
     file.write(bytes, before);
-    if (before / SYNC_BYTES < sizeBytes / SYNC_BYTES) {
-      file.beginSync();
-    }
   }
 
   /** Syncs the file and gives it its final name. */

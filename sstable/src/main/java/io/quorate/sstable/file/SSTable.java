@@ -369,6 +369,15 @@ public final class SSTable {
   }
 
   /**
+   * Like {@link #cursor}, for a page of a long range of tokens. It uses the blocks that are in the
+   * cache, but adds none.
+   */
+  public EntryCursor rangeCursor(BlockBuffers buffers) {
+    return new SSTableCursor(
+        index, CachedBlocks.forScan(blocks, buffers), statistics.maxTimestampMicros());
+  }
+
+  /**
    * A cursor for a scan of the whole SSTable. It reads many blocks at once and bypasses the cache.
    *
    * @param bytesRead told the size of each read
@@ -518,7 +527,7 @@ public final class SSTable {
       blocks.cached().close();
       blocks.file().close();
       if (obsolete) {
-        Objects.requireNonNull(files).delete(path());
+        Objects.requireNonNull(files).deleteGradually(path());
       }
     }
   }

@@ -46,7 +46,7 @@ final class CheckedCopy {
   }
 
   Source file(Path path) {
-    return () -> files.open(path, FileSystem.Mode.READ);
+    return () -> files.open(path, FileSystem.Mode.READ).forScans();
   }
 
   /** The CRC-32C of a whole file. */

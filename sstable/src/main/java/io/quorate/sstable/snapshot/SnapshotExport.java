@@ -85,7 +85,7 @@ public final class SnapshotExport {
 
   /** Opens a file of the snapshot on this node. */
   public StoredFile open(SavedTable table, DataFile file) throws IOException {
-    return files.open(path(table, file.fileName()), FileSystem.Mode.READ);
+    return files.open(path(table, file.fileName()), FileSystem.Mode.READ).forScans();
   }
 
   /**

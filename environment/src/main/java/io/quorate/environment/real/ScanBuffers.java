@@ -1,0 +1,89 @@
+package io.quorate.environment.real;
+
+import java.nio.ByteBuffer;
+import java.util.LinkedHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps scans out of the page cache, while the open files are too large for it. A scan would
+ * otherwise push out the pages that are read often. Safe for concurrent use.
+ *
+ * <p>Scans read pieces of files by direct I/O into a few buffers, which replace the read-ahead of
+ * the operating system. The buffers belong to no scan. So the next page of a query finds the pieces
+ * at which the last page has ended, in each of its SSTables. The buffer that was not used for the
+ * longest time gets the next piece.
+ */
+final class ScanBuffers {
+  static final int PIECE_BYTES = 256 << 10;
+
+  private static final int LEAST_BUFFERS = 32;
+  private static final int MOST_BUFFERS = 256;
+
+  /** The buffers take one part in so many of the memory. */
+  private static final int MEMORY_PARTS = 32;
+
+  private record Piece(LinuxFile file, long position) {}
+
+  /** Guarded by its own lock, which is held during a read of the disk. */
+  private static final class Buffer {
+    private final LinuxFile.Target target = new LinuxFile.Target(PIECE_BYTES);
+    private @Nullable Piece content;
+    private int length;
+
+    synchronized int read(Piece piece, int offset, ByteBuffer to) {
+      if (!piece.equals(content)) {
+        length = piece.file().readDirect(target, piece.position());
+        content = piece;
+      }
+      int count = Math.clamp(length - offset, 0, to.remaining());
+      to.put(target.bytes.asSlice(offset, count).asByteBuffer());
+      return count;
+    }
+  }
+
+  private final long memoryBytes;
+  private final int mostBuffers;
+  private final AtomicLong openBytes = new AtomicLong();
+
+  /** In the order of their last use. Guarded by this. */
+  private final LinkedHashMap<Piece, Buffer> buffers = new LinkedHashMap<>(16, 0.75f, true);
+
+  /**
+   * @param memoryBytes the memory in which files can be cached
+   */
+  ScanBuffers(long memoryBytes) {
+    this.memoryBytes = memoryBytes;
+    this.mostBuffers =
+        Math.clamp(memoryBytes / MEMORY_PARTS / PIECE_BYTES, LEAST_BUFFERS, MOST_BUFFERS);
+  }
+
+  /** Counts the size of a file that was opened for reading; negative when it was closed. */
+  void countOpen(long bytes) {
+    openBytes.addAndGet(bytes);
+  }
+
+  /**
+   * Reads bytes of a file that does not change.
+   *
+   * @return their number. It is 0 if an ordinary read has to do the work: while the files fit into
+   *     memory, at the end of the file, and after an error
+   */
+  int read(LinuxFile file, ByteBuffer target, long position) {
+    if (openBytes.get() <= memoryBytes) {
+      return 0;
+    }
+    int offset = (int) (position % PIECE_BYTES);
+    Piece piece = new Piece(file, position - offset);
+    return bufferFor(piece).read(piece, offset, target);
+  }
+
+  private synchronized Buffer bufferFor(Piece piece) {
+    Buffer buffer = buffers.get(piece);
+    if (buffer == null) {
+      buffer = buffers.size() < mostBuffers ? new Buffer() : buffers.pollFirstEntry().getValue();
+      buffers.put(piece, buffer);
+    }
+    return buffer;
+  }
+}
