@@ -154,5 +154,6 @@ public final class Quarantine {
   public void deleteWrites(Table table, long number) throws IOException {
     writes.remove(number);
     files.delete(pathOfWrites(table, number));
+    files.syncDirectory(directory); // otherwise a power loss leaves a file that nothing deletes
   }
 }
