@@ -201,7 +201,7 @@ public final class EngineStatus {
         });
   }
 
-  private static TableStats stats(Table table, long memtableBytes) {
+  private TableStats stats(Table table, long memtableBytes) {
     Version version = table.version();
     List<SSTable> open = version.tables();
     return new TableStats(
@@ -211,7 +211,7 @@ public final class EngineStatus {
         open.stream().mapToLong(SSTable::fileBytes).sum(),
         open.stream().mapToLong(sstable -> sstable.statistics().dataBytes()).sum(),
         open.stream().mapToLong(SSTable::falsePositives).sum(),
-        Compaction.countDue(table, open),
+        Compaction.countDue(table, open, files.lastSpace()),
         open.stream().mapToLong(sstable -> sstable.statistics().partitionCount()).sum(),
         open.stream().mapToLong(sstable -> sstable.statistics().tombstoneCount()).sum());
   }

@@ -181,13 +181,13 @@ public final class StorageEngine {
 
   /** Starts the background work. */
   private void start(Shards threads) {
+    snapshots.recover(); // first, so that compaction knows the SSTables that they pin
     for (Table table : files.tables().values()) {
       // A compaction would leave out the secondary indexes until useIndexes is called.
       if (table.version().tables().stream().allMatch(sstable -> sstable.indexes().isEmpty())) {
         compaction.consider(table);
       }
     }
-    snapshots.recover();
     threads.all().forEach(shard -> shard.execute(shards.get(shard.index())::begin));
     commitLog.release();
   }

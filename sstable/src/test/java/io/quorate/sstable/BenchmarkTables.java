@@ -52,7 +52,7 @@ final class BenchmarkTables {
         files,
         table,
         () -> 1_000_000,
-        () -> 0,
+        0,
         new BlockCache(0),
         BenchmarkRows.PARTITIONER,
         0,

@@ -63,6 +63,9 @@ final class CrashingEngine {
    */
   private final boolean damaging;
 
+  /** True if the disk seems tiny, and 80 % full or worse. Merges then work in stages, and stop. */
+  private final boolean isNearlyFull;
+
   int failedReads;
   int damagedDictionaries;
   CountedEvents events = new CountedEvents();
@@ -89,6 +92,11 @@ final class CrashingEngine {
     this.prepare = prepare;
     this.world = new SimulatedWorld(seed);
     this.host = world.addHost("node", 1 + random.nextInt(3));
+    this.isNearlyFull = seed % 4 == 3;
+    if (isNearlyFull) {
+      long bytes = (256L << 10) << random.nextInt(4);
+      host.disk().pretendSpace("/tables/", bytes, () -> bytes / (random.nextInt(16) > 0 ? 5 : 999));
+    }
     this.options = randomOptions.engine(false);
     this.environment = bootedEnvironment();
     this.engine = opened();
@@ -184,10 +192,16 @@ final class CrashingEngine {
       return false;
     }
     assertThat(answer.isOpen()).as(name + ": it was answered").isFalse();
-    if (!damaging) {
+    if (!mayHaveFailed(answer)) {
       answer.value();
     }
     return true;
+  }
+
+  private boolean mayHaveFailed(RecordedAnswer<?, IOException> answer) {
+    String noRoom = ".*(bytes are needed|No space left).*";
+    return answer.hasFailed()
+        && (damaging || (isNearlyFull && answer.failure().getMessage().matches(noRoom)));
   }
 
   /** Waits for an action, or continues while it runs. */
@@ -207,7 +221,7 @@ final class CrashingEngine {
     if (!isUp()) {
       return false;
     }
-    if (damaging && answer.hasFailed()) {
+    if (mayHaveFailed(answer)) {
       return false;
     }
     // A snapshot does not have files that were quarantined before, and its manifest says so.

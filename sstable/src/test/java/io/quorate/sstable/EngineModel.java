@@ -383,6 +383,8 @@ final class EngineModel {
     } else if (!tested.isUp()) {
       restartUnchecked();
       truncate();
+    } else if (!damaging) {
+      truncate(); // the disk was full, maybe after a part of the import
     }
   }
 

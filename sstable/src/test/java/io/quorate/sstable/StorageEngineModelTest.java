@@ -91,7 +91,7 @@ class StorageEngineModelTest {
   @Tag("seeded")
   void encryptedFilesKeepAllGuarantees() throws IOException {
     int failedReads = 0;
-    for (long seed : Seeds.of(3)) {
+    for (long seed : Seeds.of(6)) {
       failedReads += hold(seed, setting(seed).on(encrypted(seed))).failedReads();
     }
     assertThat(failedReads).as("damage was met").isPositive();

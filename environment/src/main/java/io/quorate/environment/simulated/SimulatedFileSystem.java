@@ -17,6 +17,7 @@ import java.util.NavigableSet;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -51,6 +52,7 @@ public final class SimulatedFileSystem implements FileSystem {
   private boolean readOnly;
 
   private long capacityBytes = Long.MAX_VALUE;
+  private @Nullable Space pretended;
   private long operationsUntilPowerLoss = -1;
   private @Nullable String lyingAbout;
   private int generation;
@@ -83,6 +85,16 @@ public final class SimulatedFileSystem implements FileSystem {
   public void capacity(long bytes) {
     capacityBytes = bytes;
   }
+
+  /**
+   * Reports another size and free space for the paths that contain {@code part}. No write fails
+   * because of it. So a few rows are enough for the rules of a nearly full disk.
+   */
+  public void pretendSpace(String part, long totalBytes, LongSupplier usableBytes) {
+    pretended = new Space(part, totalBytes, usableBytes);
+  }
+
+  private record Space(String part, long totalBytes, LongSupplier usableBytes) {}
 
   /** An operation that fails on paths which contain {@code part}. */
   private record Fault(Operation operation, String part) {}
@@ -401,11 +413,17 @@ public final class SimulatedFileSystem implements FileSystem {
 
   @Override
   public long usableBytes(Path path) {
+    if (pretended != null && path.toString().contains(pretended.part)) {
+      return pretended.usableBytes.getAsLong();
+    }
     return capacityBytes == Long.MAX_VALUE ? 1L << 40 : Math.max(0, capacityBytes - usedBytes());
   }
 
   @Override
   public long totalBytes(Path path) {
+    if (pretended != null && path.toString().contains(pretended.part)) {
+      return pretended.totalBytes;
+    }
     return Math.min(capacityBytes, 1L << 40);
   }
 

@@ -3,12 +3,14 @@ package io.quorate.sstable.compaction;
 /**
  * An SSTable, described for a {@link CompactionStrategy}.
  *
+ * @param run the same number for all fragments of a {@link Run}
  * @param level level in {@link Leveled}; 0 with other strategies
  * @param partitions number of partitions
  * @param busy whether it is being compacted
  */
 public record CompactionCandidate(
     long number,
+    long run,
     long bytes,
     long minToken,
     long maxToken,
@@ -21,8 +23,8 @@ public record CompactionCandidate(
     return minToken <= toToken && maxToken >= fromToken;
   }
 
-  CompactionCandidate asBusy() {
+  public CompactionCandidate asBusy() {
     return new CompactionCandidate(
-        number, bytes, minToken, maxToken, maxTimestampMicros, partitions, level, true);
+        number, run, bytes, minToken, maxToken, maxTimestampMicros, partitions, level, true);
   }
 }

@@ -1,6 +1,8 @@
 package io.quorate.sstable.compaction;
 
+import java.util.Comparator;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * SSTables to merge, and the way in which the result is divided into new SSTables.
@@ -29,6 +31,24 @@ public record CompactionPlan(
 
   public long inputBytes() {
     return inputs.stream().mapToLong(CompactionCandidate::bytes).sum();
+  }
+
+  /** Returns the number of sorted runs among the inputs. */
+  public int runs() {
+    return Run.of(inputs).size();
+  }
+
+  /** Returns the greatest number of inputs that overlap at one token. */
+  public int depth() {
+    return Overlap.find(inputs).stream().mapToInt(group -> group.deepest().size()).max().orElse(0);
+  }
+
+  /** Returns the plan without its largest run; null if it cannot be made smaller. */
+  public @Nullable CompactionPlan smaller() {
+    List<Run> runs = Run.of(inputs).stream().sorted(Comparator.comparingLong(Run::bytes)).toList();
+    return divisible && runs.size() > 2
+        ? new CompactionPlan(Run.first(runs.size() - 1, runs), level, boundaries, outputBytes, true)
+        : null;
   }
 
   /** Returns whether the plan only moves an SSTable to another level, without rewriting it. */

@@ -20,6 +20,16 @@ public sealed interface CompactionStrategy permits SizeTiered, Leveled, TimeWind
    */
   List<CompactionPlan> all(List<CompactionCandidate> tables);
 
+  /**
+   * Plans for a table that has too much garbage, the most useful first.
+   *
+   * @param merges those plans of {@link #all} whose inputs have too much garbage, in that order
+   */
+  default List<CompactionPlan> reclaiming(
+      List<CompactionCandidate> tables, List<CompactionPlan> merges) {
+    return merges;
+  }
+
   /** The name of the strategy's class, without its package. */
   static String nameOf(Map<String, String> options) {
     String name = options.get("class");

@@ -48,11 +48,11 @@ record Leveled(long tableBytes, int fanout) implements CompactionStrategy {
   /** Merges flushed SSTables, which overlap, with the SSTables of level 1 that they overlap. */
   private @Nullable CompactionPlan fromTop(List<CompactionCandidate> tables) {
     List<CompactionCandidate> flushed = at(0, tables);
-    if (flushed.size() < FLUSHED_TABLES || flushed.stream().anyMatch(CompactionCandidate::busy)) {
+    List<Run> runs = Run.of(flushed);
+    if (runs.size() < FLUSHED_TABLES || flushed.stream().anyMatch(CompactionCandidate::busy)) {
       return null;
     }
-    List<CompactionCandidate> inputs =
-        new ArrayList<>(flushed.subList(0, Math.min(flushed.size(), MOST_FLUSHED_TABLES)));
+    List<CompactionCandidate> inputs = Run.first(MOST_FLUSHED_TABLES, runs);
     if (bytes(inputs) < tableBytes) {
       // Less than one SSTable of the level: merging it with level 1 would rewrite much for little.
       return new CompactionPlan(inputs, 0, List.of(), Long.MAX_VALUE, true);
@@ -63,12 +63,14 @@ record Leveled(long tableBytes, int fanout) implements CompactionStrategy {
   private @Nullable CompactionPlan from(int level, List<CompactionCandidate> tables) {
     List<CompactionCandidate> here = at(level, tables);
     long busyBytes = bytes(here.stream().filter(CompactionCandidate::busy).toList());
-    if (bytes(here) - busyBytes <= limitBytes(level)) {
-      return null;
-    }
+    return bytes(here) - busyBytes <= limitBytes(level) ? null : cheapest(level, tables);
+  }
+
+  /** Merges the SSTable of a level that overlaps least with the next level. */
+  private @Nullable CompactionPlan cheapest(int level, List<CompactionCandidate> tables) {
     CompactionPlan best = null;
     double bestCost = Double.MAX_VALUE;
-    for (CompactionCandidate table : here) {
+    for (CompactionCandidate table : at(level, tables)) {
       CompactionPlan plan = table.busy() ? null : withBelow(List.of(table), level + 1, tables);
       if (plan != null) {
         double cost = (double) plan.inputBytes() / table.bytes();
@@ -113,6 +115,25 @@ record Leveled(long tableBytes, int fanout) implements CompactionStrategy {
     return free.isEmpty()
         ? List.of()
         : List.of(new CompactionPlan(free, level, List.of(), tableBytes, false));
+  }
+
+  /**
+   * Merges SSTables into the next level before their own level is full, from the bottom up. A merge
+   * of all levels would keep the flushed SSTables waiting until its end.
+   */
+  @Override
+  public List<CompactionPlan> reclaiming(
+      List<CompactionCandidate> tables, List<CompactionPlan> merges) {
+    int deepest = tables.stream().mapToInt(CompactionCandidate::level).max().orElse(0);
+    CompactionPlan plan = null;
+    for (int level = deepest - 1; level > 0 && plan == null; level--) {
+      plan = cheapest(level, tables);
+    }
+    List<CompactionCandidate> flushed = Run.first(MOST_FLUSHED_TABLES, Run.of(at(0, tables)));
+    if (plan == null && !flushed.isEmpty()) {
+      plan = withBelow(flushed, 1, tables);
+    }
+    return plan == null ? List.of() : List.of(plan);
   }
 
   private static List<CompactionCandidate> at(int level, List<CompactionCandidate> tables) {

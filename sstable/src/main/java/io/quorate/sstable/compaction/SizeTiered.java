@@ -15,9 +15,8 @@ import java.util.List;
 record SizeTiered(
     int minThreshold, int maxThreshold, double bucketLow, double bucketHigh, long smallBytes)
     implements CompactionStrategy {
-  private static final Comparator<CompactionCandidate> BY_SIZE =
-      Comparator.comparingLong(CompactionCandidate::bytes)
-          .thenComparingLong(CompactionCandidate::number);
+  private static final Comparator<Run> BY_SIZE =
+      Comparator.comparingLong(Run::bytes).thenComparingLong(Run::number);
 
   static SizeTiered read(OptionReader in) {
     int minThreshold = in.whole("min_threshold", 4, 2, 1_000);
@@ -34,9 +33,9 @@ record SizeTiered(
   @Override
   public List<CompactionPlan> due(List<CompactionCandidate> tables) {
     List<CompactionPlan> plans = new ArrayList<>();
-    for (List<CompactionCandidate> tier : tiers(tables)) {
+    for (List<Run> tier : tiers(tables)) {
       if (tier.size() >= minThreshold) {
-        plans.add(CompactionPlan.intoOne(tier.subList(0, Math.min(tier.size(), maxThreshold))));
+        plans.add(CompactionPlan.intoOne(Run.first(maxThreshold, tier)));
       }
     }
     // The smallest SSTables come first: merging them costs least.
@@ -49,14 +48,13 @@ record SizeTiered(
     return free.isEmpty() ? List.of() : List.of(CompactionPlan.intoOne(free));
   }
 
-  /** Divides the SSTables that are not busy into tiers of similar size, ascending. */
-  private List<List<CompactionCandidate>> tiers(List<CompactionCandidate> tables) {
-    List<List<CompactionCandidate>> tiers = new ArrayList<>();
-    List<CompactionCandidate> tier = new ArrayList<>();
+  /** Divides the runs that are not busy into tiers of similar size, ascending. */
+  private List<List<Run>> tiers(List<CompactionCandidate> tables) {
+    List<List<Run>> tiers = new ArrayList<>();
+    List<Run> tier = new ArrayList<>();
     double average = 0;
-    for (CompactionCandidate table :
-        tables.stream().filter(t -> !t.busy()).sorted(BY_SIZE).toList()) {
-      long bytes = table.bytes();
+    for (Run run : Run.of(tables).stream().sorted(BY_SIZE).toList()) {
+      long bytes = run.bytes();
       boolean similar =
           bytes < smallBytes || (bytes >= average * bucketLow && bytes <= average * bucketHigh);
       if (!tier.isEmpty() && !similar) {
@@ -65,7 +63,7 @@ record SizeTiered(
         average = 0;
       }
       average = (average * tier.size() + bytes) / (tier.size() + 1);
-      tier.add(table);
+      tier.add(run);
     }
     if (!tier.isEmpty()) {
       tiers.add(tier);

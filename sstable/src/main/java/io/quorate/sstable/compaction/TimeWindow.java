@@ -43,10 +43,9 @@ record TimeWindow(long window, SizeTiered tiers) implements CompactionStrategy {
       if (number.equals(windows.lastKey())) {
         plans.addAll(tiers.due(inWindow));
       } else {
-        List<CompactionCandidate> free = inWindow.stream().filter(table -> !table.busy()).toList();
-        if (free.size() > 1) {
-          plans.add(
-              CompactionPlan.intoOne(free.subList(0, Math.min(free.size(), tiers.maxThreshold()))));
+        List<Run> runs = Run.of(inWindow);
+        if (runs.size() > 1) {
+          plans.add(CompactionPlan.intoOne(Run.first(tiers.maxThreshold(), runs)));
         }
       }
     });

@@ -3,8 +3,10 @@ package io.quorate.sstable.compaction;
 import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -113,16 +115,25 @@ record Unified(
   @Override
   public List<CompactionPlan> due(List<CompactionCandidate> tables) {
     TreeMap<Integer, List<CompactionCandidate>> levels = new TreeMap<>();
-    for (CompactionCandidate table : tables) {
-      if (!table.busy()) {
-        levels.computeIfAbsent(level(density(table)), l -> new ArrayList<>()).add(table);
+    Map<CompactionCandidate, List<CompactionCandidate>> folded = new HashMap<>();
+    for (Run run : Run.of(tables)) {
+      List<CompactionCandidate> units = run.fragments();
+      if (units.size() > 1 && run.bytes() / units.size() < leastBytes / 2) {
+        // Such small fragments stay together. A result of only some would fall to a lower level.
+        units = List.of(run.asOne());
+        folded.put(units.getFirst(), run.fragments());
       }
+      levels.computeIfAbsent(level(density(run)), l -> new ArrayList<>()).addAll(units);
     }
     List<Due> due = new ArrayList<>();
     levels.forEach((level, inLevel) -> {
       for (Overlap overlap : Overlap.find(inLevel)) {
         if (overlap.deepest().size() >= threshold(level)) {
-          due.add(new Due(overlap.deepest().size(), plan(inputs(overlap, threshold(level)))));
+          List<CompactionCandidate> inputs =
+              inputs(overlap, threshold(level)).stream()
+                  .flatMap(unit -> folded.getOrDefault(unit, List.of(unit)).stream())
+                  .toList();
+          due.add(new Due(overlap.deepest().size(), plan(inputs)));
         }
       }
     });
@@ -135,14 +146,14 @@ record Unified(
    * small table from many nodes. Neighbours are merged, so that the result overlaps few others.
    */
   private List<CompactionPlan> tiny(List<CompactionCandidate> tables) {
-    List<CompactionCandidate> tiny =
-        tables.stream()
-            .filter(table -> !table.busy() && table.bytes() < leastBytes / MANY_TINY)
-            .sorted(Comparator.comparingLong(CompactionCandidate::minToken))
+    List<Run> tiny =
+        Run.of(tables).stream()
+            .filter(run -> run.bytes() < leastBytes / MANY_TINY)
+            .sorted(Comparator.comparingLong(run -> run.fragments().getFirst().minToken()))
             .toList();
     return tiny.size() < MANY_TINY
         ? List.of()
-        : List.of(CompactionPlan.intoOne(tiny.subList(0, Math.clamp(mostTables, 2, MANY_TINY))));
+        : List.of(CompactionPlan.intoOne(Run.first(Math.clamp(mostTables, 2, MANY_TINY), tiny)));
   }
 
   /**
@@ -160,7 +171,7 @@ record Unified(
           case SINGLE -> overlap.nextToDeepest();
           case TRANSITIVE -> overlap.tables();
         };
-    return included.size() <= most
+    return Run.of(included).size() <= most
         ? included
         : overlap.deepest().stream()
             .sorted(Comparator.comparingLong(CompactionCandidate::number))
@@ -180,10 +191,9 @@ record Unified(
     long last = inputs.stream().mapToLong(CompactionCandidate::maxToken).max().orElseThrow();
     long bytes = inputs.stream().mapToLong(CompactionCandidate::bytes).sum();
     long partitions = inputs.stream().mapToLong(CompactionCandidate::partitions).sum();
-    CompactionCandidate merged =
-        new CompactionCandidate(0, bytes, first, last, 0, partitions, 0, false);
+    double density = bytes / share(bytes, partitions, span(first, last));
     return new CompactionPlan(
-        inputs, 0, boundaries(shards(density(merged)), first, last), Long.MAX_VALUE, true);
+        inputs, 0, boundaries(shards(density), first, last), Long.MAX_VALUE, true);
   }
 
   /** W of a level. */
@@ -209,9 +219,19 @@ record Unified(
     return level;
   }
 
-  /** The size that the SSTable would have if it covered the whole token range. */
-  private double density(CompactionCandidate table) {
-    return table.bytes() / share(table);
+  /** The size that the run would have if it covered the whole token range. */
+  private double density(Run run) {
+    long partitions = 0;
+    double between = 0;
+    for (CompactionCandidate fragment : run.fragments()) {
+      partitions += fragment.partitions();
+      between += span(fragment.minToken(), fragment.maxToken());
+    }
+    return run.bytes() / share(run.bytes(), partitions / run.fragments().size(), between);
+  }
+
+  private static double span(long firstToken, long lastToken) {
+    return ((double) lastToken - (double) firstToken) / 0x1.0p64;
   }
 
   /**
@@ -220,13 +240,12 @@ record Unified(
    * Otherwise it is the span of its tokens, a little extended at both ends, and at least a quarter
    * of the part for an SSTable of its size.
    */
-  private double share(CompactionCandidate table) {
-    if (table.bytes() < leastBytes / 4) {
+  private double share(long bytes, long partitions, double between) {
+    if (bytes < leastBytes / 4) {
       return 1;
     }
-    double between = ((double) table.maxToken() - (double) table.minToken()) / 0x1.0p64;
-    double n = Math.max(2, table.partitions());
-    double grown = Math.max(1, (double) table.bytes() / targetBytes);
+    double n = Math.max(2, partitions);
+    double grown = Math.max(1, (double) bytes / targetBytes);
     double least = 1 / (4.0 * baseShards * grown * grown);
     return Math.min(1, Math.max(least, between * (n + 1) / (n - 1)));
   }

@@ -9,6 +9,9 @@
  *       io.quorate.sstable.compaction.CompactionCandidate}s and returns {@link
  *       io.quorate.sstable.compaction.CompactionPlan}s. There are four: {@code Unified} (the
  *       default), {@code SizeTiered}, {@code Leveled} and {@code TimeWindow}.
+ *   <li>{@code Run}: the fragments of one merge, which count as one SSTable.
+ *   <li>{@link io.quorate.sstable.compaction.DiskSpace}: the garbage that a table may have, and the
+ *       size of fragments, on a disk that is more or less full.
  *   <li>{@code Overlap}: groups of SSTables whose token ranges overlap.
  *   <li>{@link io.quorate.sstable.compaction.TombstoneRule}: decides whether an SSTable is
  *       rewritten alone, for the tombstones in it that can be purged.

@@ -243,6 +243,29 @@ public final class SSTable {
     return Math.round(fileBytes * ranges.stream().mapToDouble(this::shareOf).sum());
   }
 
+  /**
+   * Returns a key just above the entries of the block that lies at a share of the data, 0 to 1. The
+   * caller holds a reference.
+   */
+  public byte[] keyAbove(double share, BlockBuffers buffers) throws IOException {
+    IndexCursor pages = new IndexCursor(index, new CachedBlocks(blocks, buffers, true));
+    int high = pages.blockCount() - 1;
+    pages.moveTo(high);
+    double position = share * (pages.position() + pages.storedLength());
+    int low = 0;
+    while (low < high) {
+      int middle = (low + high + 1) >>> 1;
+      pages.moveTo(middle);
+      if (pages.position() <= position) {
+        low = middle;
+      } else {
+        high = middle - 1;
+      }
+    }
+    pages.moveTo(low);
+    return pages.divider();
+  }
+
   /** Returns a range that has all tokens of the SSTable. */
   public TokenRange tokens() {
     return new TokenRange(statistics.minToken(), statistics.maxToken());

@@ -76,9 +76,7 @@ final class CleanupJob extends CompactionJob {
 
   @Override
   void complete() throws IOException {
-    List<SSTable> added = List.copyOf(written);
-    written.clear();
-    writtenBytes = files.replace(table, generation, inputs, added);
+    replace(files, inputs, written);
   }
 
   @Override
@@ -92,6 +90,13 @@ final class CleanupJob extends CompactionJob {
 
   @Override
   long spaceBytes() {
-    return inputs.stream().mapToLong(input -> input.bytesIn(owned)).sum();
+    long pinnedBytes =
+        inputs.stream().filter(files.pinned()::contains).mapToLong(this::ownedBytes).sum();
+    return inputs.stream().mapToLong(this::ownedBytes).sum()
+        + files.lastSpace().marginBytes(pinnedBytes);
+  }
+
+  private long ownedBytes(SSTable input) {
+    return input.bytesIn(owned);
   }
 }

@@ -10,6 +10,7 @@ import io.quorate.sstable.compaction.CompactionCandidate;
 import io.quorate.sstable.compaction.CompactionPlan;
 import io.quorate.sstable.compaction.CompactionSettings;
 import io.quorate.sstable.compaction.CompactionStrategy;
+import io.quorate.sstable.compaction.DiskSpace;
 import io.quorate.sstable.compaction.TombstoneRule;
 import io.quorate.sstable.file.SSTable;
 import io.quorate.sstable.row.Purge;
@@ -49,10 +50,10 @@ import org.jspecify.annotations.Nullable;
  * <p>One thread decides, and others do the work. Each runs one job in steps of a few milliseconds.
  * Between two steps a job can be cancelled. It also waits when it has read faster than the {@link
  * Throughput} allows, which is less while a shard is busy with requests. A failed job changes
- * nothing. Its table is then left alone for a time that doubles with each failure. If a job meets a
- * bug, or the process ends during it several times, its files are set aside ({@link Attempts}).
- * They are still read, and compactions of the other files keep the tombstones that may cover their
- * data.
+ * nothing, but the {@linkplain Stage stages} that it has completed stay. Its table is then left
+ * alone for a time that doubles with each failure. If a job meets a bug, or the process ends during
+ * it several times, its files are set aside ({@link Attempts}). They are still read, and
+ * compactions of the other files keep the tombstones that may cover their data.
  *
  * <p>All methods run on the deciding thread, except {@link #consider}, {@link #request} and {@link
  * #stop}, and those that say otherwise.
@@ -63,6 +64,9 @@ public final class Compaction {
 
   /** A shorter pause is not worth a timer. The next pause includes it. */
   private static final long SHORTEST_PAUSE_NANOS = 1_000_000;
+
+  /** The reason for the merges of the {@link GarbageRule}. */
+  private static final String GARBAGE = "overwritten or deleted rows";
 
   private final Environment environment;
   private final Clock clock;
@@ -97,10 +101,17 @@ public final class Compaction {
 
   private long pendingBytes;
 
-  /** Number of inputs of the due compactions, running or waiting. */
+  /** Number of sorted runs that the due compactions merge, running or waiting. */
   private int dueSSTables;
 
   private final List<Running> running = new ArrayList<>();
+
+  /** The running jobs that are between two stages, and have no thread. */
+  private final ArrayDeque<Running> parked = new ArrayDeque<>();
+
+  /** True if a parked job gets the next thread. Parked jobs and new ones take turns. */
+  private boolean isTurnOfParked;
+
   private final List<Stop> stops = new ArrayList<>();
 
   private volatile int runningCount;
@@ -159,12 +170,12 @@ public final class Compaction {
   /**
    * Counts the compactions that are due for some SSTables of a table. May be called on any thread.
    */
-  public static int countDue(Table table, List<SSTable> sstables) {
+  public static int countDue(Table table, List<SSTable> sstables, DiskSpace disk) {
     return table
         .settings()
         .compaction()
         .strategy()
-        .due(CompactionQueue.candidates(sstables, Set.of()))
+        .due(CompactionQueue.candidates(sstables, Set.of(), disk))
         .size();
   }
 
@@ -272,6 +283,14 @@ public final class Compaction {
     thread.execute(() -> considerNow(table));
   }
 
+  /** Checks the tables again that were checked before. May be called on any thread. */
+  public void considerAll() {
+    thread.execute(() ->
+        files.tables().values().stream()
+            .filter(table -> queues.containsKey(table) && queue(table).isCheckPlanned())
+            .forEach(this::considerNow));
+  }
+
   private void considerNow(Table table) {
     if (!stopped && !queue(table).isClosed()) {
       planCheck(table);
@@ -334,12 +353,19 @@ public final class Compaction {
     List<CompactionPlan> waiting = waiting(table);
     queue.counted(clock.nanos() - beginNanos);
     // Compactions that wait for disk space would not begin earlier with a higher throughput.
-    List<CompactionPlan> startable = queue.isOpen() ? waiting : List.of();
-    int sstables = startable.stream().mapToInt(plan -> plan.inputs().size()).sum();
-    for (Running each : running) {
-      sstables += each.request == null && each.job.table == table ? each.job.inputs.size() : 0;
-    }
+    List<CompactionPlan> startable = queue.isOpen() && !queue.isShortOfSpace ? waiting : List.of();
+    int sstables = startable.stream().mapToInt(CompactionPlan::runs).sum();
     long bytes = startable.stream().mapToLong(CompactionPlan::inputBytes).sum();
+    for (Running each : running) {
+      if (each.request == null && each.job.table == table) {
+        sstables += CompactionQueue.runCount(each.job.inputs, files.lastSpace());
+      }
+    }
+    long tableBytes = CompactionJob.bytes(table.version().tables());
+    if (isReclaiming(table) && queue.garbage.isBehind(tableBytes, files.lastSpace())) {
+      sstables += Throughput.URGENT_SSTABLES;
+      bytes += tableBytes;
+    }
     dueSSTables += sstables - queue.dueSSTables;
     pendingDue += waiting.size() - queue.due;
     pendingBytes += bytes - queue.dueBytes;
@@ -360,7 +386,8 @@ public final class Compaction {
     if (!settings.enabled() || queue(table).isClosed()) {
       return List.of();
     }
-    List<CompactionCandidate> candidates = queue(table).candidates(compactable(table));
+    List<CompactionCandidate> candidates =
+        queue(table).candidates(compactable(table), files.lastSpace());
     return settings.strategy().due(candidates.stream().filter(c -> !c.busy()).toList());
   }
 
@@ -394,6 +421,7 @@ public final class Compaction {
         }
       }
       stops.add(new Stop(each -> table == null || each.job.table == table, then));
+      endCancelled();
       endStops();
     });
   }
@@ -409,8 +437,16 @@ public final class Compaction {
           .filter(each -> each.task.kind() == kind)
           .forEach(each -> each.task.cancel());
       stops.add(new Stop(each -> each.task.kind() == kind && each.task.isCancelled(), then));
+      endCancelled();
       endStops();
     });
+  }
+
+  /** Ends the parked jobs that were cancelled, so that nothing waits for their turn. */
+  private void endCancelled() {
+    List<Running> cancelled = parked.stream().filter(each -> each.job.isCancelled()).toList();
+    parked.removeAll(cancelled);
+    cancelled.forEach(each -> ended(each, true));
   }
 
   private void endStops() {
@@ -453,17 +489,34 @@ public final class Compaction {
       threads++;
     }
     while (!stopped && hasFreeThread()) {
-      Running next = ready.isEmpty() ? nextDue() : ready.remove();
-      if (next == null) {
+      boolean resumes = isTurnOfParked ? !parked.isEmpty() : parked.size() > options.threads();
+      Running next = resumes ? null : nextNew();
+      isTurnOfParked = next != null;
+      if (next != null) {
+        begin(next);
+        planCount(next.job.table);
+      } else if (!parked.isEmpty()) {
+        resume(parked.remove());
+      } else {
         return;
       }
-      begin(next, idle.remove());
-      planCount(next.job.table);
     }
   }
 
   private boolean hasFreeThread() {
-    return !idle.isEmpty() && running.size() < options.threads();
+    return !idle.isEmpty() && running.size() - parked.size() < options.threads();
+  }
+
+  /**
+   * The next requested job, or else a due one. A job waits for the space of its request's others.
+   */
+  private @Nullable Running nextNew() {
+    Running asked = ready.peek();
+    boolean begins =
+        asked != null
+            && (running.stream().noneMatch(each -> each.request == asked.request)
+                || asked.job.spaceBytes() <= usableBytes(asked.job.table));
+    return begins ? ready.remove() : nextDue();
   }
 
   /** The most urgent due job of the next table; null when nothing is due. */
@@ -473,68 +526,97 @@ public final class Compaction {
     }
     for (Table table : List.copyOf(considered)) {
       considered.remove(table);
-      Due due = due(table);
+      StorageTask task = new StorageTask(StorageTask.Kind.COMPACTION, table.id());
+      Due due = due(table, task);
       if (due != null) {
         considered.add(table);
-        StorageTask task = new StorageTask(StorageTask.Kind.COMPACTION, table.id());
-        CompactionJob job =
-            maintenance.merges(table, table.version().tables(), List.of(due.plan), task).getFirst();
-        task.begin(due.plan.inputBytes());
+        task.begin(due.job.inputBytes());
         events.taskBegan(task);
-        return new Running(job, task, due.why, clock.nanos(), null);
+        return new Running(due.job, task, due.why, clock.nanos(), null);
       }
     }
     return null;
   }
 
-  /** A due plan and the reason for it. */
-  private record Due(String why, CompactionPlan plan) {}
+  /** A due job and the reason for it. */
+  private record Due(String why, CompactionJob job) {}
 
-  private @Nullable Due due(Table table) {
+  private @Nullable Due due(Table table, StorageTask task) {
     CompactionSettings settings = table.settings().compaction();
     CompactionPlan postponed = null;
     boolean moved = true;
     while (moved && settings.enabled() && queue(table).isOpen()) {
       moved = false;
       List<SSTable> tables = compactable(table);
+      if (tables.isEmpty()) {
+        return null;
+      }
+      Merges merges = merges(table, tables);
       List<SSTable> expired = queue(table).expired(tables, received(table));
       if (!expired.isEmpty()) {
-        return new Due("everything has expired", rewriting(table, expired));
+        return new Due("everything has expired", merges.whole(rewriting(table, expired), task));
       }
+      List<CompactionPlan> reclaiming = isReclaiming(table) ? List.of() : merges.reclaiming();
       String why = "due";
-      List<CompactionPlan> plans = settings.strategy().due(queue(table).candidates(tables));
+      List<CompactionPlan> plans = settings.strategy().due(merges.candidates());
       if (plans.isEmpty()) {
         why = "tombstones";
         plans = alone(table, tables, settings.tombstones());
       }
-      if (plans.isEmpty()) {
-        why = "strong compression";
-        plans = toCompress(table, tables);
-      }
-      for (CompactionPlan plan : plans) {
+      for (CompactionPlan plan : Stream.concat(reclaiming.stream(), plans.stream()).toList()) {
         if (plan.isMove()) {
-          move(table, tables, plan);
+          move(table, merges.sstable(plan.inputs().getFirst()), plan.level());
           moved = true;
           break;
         }
-        CompactionPlan fitting = fitting(table, plan);
-        if (fitting != null) {
-          return new Due(why, fitting);
+        boolean reclaims = reclaiming.contains(plan);
+        CompactionJob job = merges.fitting(plan, !reclaims, task);
+        if (job != null) {
+          return new Due(reclaims ? GARBAGE : why, job);
         }
         postponed = plan;
       }
+      for (CompactionPlan plan : moved ? List.<CompactionPlan>of() : toCompress(table, tables)) {
+        CompactionJob job = merges.inItsRun(plan, task);
+        if (job != null) {
+          return new Due("strong compression", job);
+        }
+      }
     }
     if (postponed != null) {
-      events.compactionPostponed(table.directory(), postponed.inputBytes(), usableBytes(table));
-      pause(table, REST_NANOS);
+      postpone(table, postponed.inputBytes());
     }
     return null;
+  }
+
+  Merges merges(Table table, List<SSTable> tables) {
+    return new Merges(this, events, table, tables, usableBytes(table));
+  }
+
+  private boolean isReclaiming(Table table) {
+    return running.stream().anyMatch(each -> each.job.table == table && each.why.equals(GARBAGE));
+  }
+
+  /** Reports that a merge waits for disk space, and checks the table again after a while. */
+  private void postpone(Table table, long inputBytes) {
+    CompactionQueue queue = queue(table);
+    if (!queue.isShortOfSpace) {
+      queue.isShortOfSpace = true;
+      events.compactionPostponed(table.directory(), inputBytes, usableBytes(table));
+      planCount(table);
+      later(
+          REST_NANOS,
+          () -> {
+            queue.isShortOfSpace = false;
+            considerNow(table);
+          });
+    }
   }
 
   /** A plan that merges SSTables into one on the same level. */
   private CompactionPlan rewriting(Table table, List<SSTable> sstables) {
     return new CompactionPlan(
-        queue(table).candidates(sstables),
+        queue(table).candidates(sstables, files.lastSpace()),
         sstables.getFirst().level(),
         List.of(),
         Long.MAX_VALUE,
@@ -550,9 +632,11 @@ public final class Compaction {
   /** One at a time, and only beside no other job of the table, because this work can wait. */
   private List<CompactionPlan> toCompress(Table table, List<SSTable> tables) {
     long now = clock.wallSeconds();
+    boolean isHalfFull = files.lastSpace().isHalfFullWith(0);
     return tables.stream()
         .filter(sstable ->
             queue(table).isIdle() && options.strong().isDue(sstable, table.settings(), now))
+        .filter(sstable -> !(isHalfFull && files.pinned().contains(sstable)))
         .min(Comparator.comparingLong(SSTable::fileBytes))
         .map(sstable -> List.of(rewriting(table, List.of(sstable))))
         .orElse(List.of());
@@ -563,42 +647,19 @@ public final class Compaction {
     return horizon(table).everywhere();
   }
 
-  private void move(Table table, List<SSTable> tables, CompactionPlan plan) {
-    long number = plan.inputs().getFirst().number();
+  private void move(Table table, SSTable sstable, int level) {
     try {
-      for (SSTable sstable : tables) {
-        if (sstable.number() == number) {
-          table.move(sstable, plan.level());
-        }
-      }
+      table.move(sstable, level);
     } catch (IOException e) {
       events.backgroundWorkFailed("moving a table of " + table.directory(), e);
       pause(table, queue(table).backoff.nextNanos());
     }
   }
 
-  /** A plan that fits into the free disk space: the given one, a smaller one, or null. */
-  private @Nullable CompactionPlan fitting(Table table, CompactionPlan plan) {
-    long usable = usableBytes(table);
-    List<CompactionCandidate> inputs = new ArrayList<>(plan.inputs());
-    long bytes = plan.inputBytes();
-    inputs.sort((a, b) -> Long.compare(a.bytes(), b.bytes()));
-    while (bytes > usable && plan.divisible() && inputs.size() > 2) {
-      bytes -= inputs.removeLast().bytes();
-    }
-    if (bytes > usable) {
-      return null;
-    }
-    return inputs.size() == plan.inputs().size()
-        ? plan
-        : new CompactionPlan(
-            inputs, plan.level(), plan.boundaries(), plan.outputBytes(), plan.divisible());
-  }
-
   /** Disk space that a further job may use. */
   private long usableBytes(Table table) {
     try {
-      long free = files.usableBytes(table.directory());
+      long free = files.space(table).freeBytes();
       long taken = 0;
       for (Running each : running) {
         taken += each.job.spaceBytes();
@@ -621,29 +682,56 @@ public final class Compaction {
         });
   }
 
-  private void begin(Running work, Executor worker) {
+  private void begin(Running work) {
     CompactionJob job = work.job;
     long usable = work.request == null ? Long.MAX_VALUE : usableBytes(job.table);
-    queue(job.table).began(job.inputs);
+    queue(job.table).began(job);
     running.add(work);
     runningCount = running.size();
-    if (job.spaceBytes() > usable) {
-      IOException noSpace =
-          new IOException(
-              String.format(
-                  "%d bytes are needed to rewrite SSTables, and only %d may be used",
-                  job.spaceBytes(), Math.max(0, usable)));
-      job.fail(noSpace);
-      ended(work, worker, false);
-      return;
+    if (job.spaceBytes() > Math.max(0, usable)) {
+      refuse(work, job.spaceBytes(), usable);
+    } else {
+      beginStage(work);
     }
+  }
+
+  /** Continues a parked job, if the disk still has room for it. */
+  private void resume(Running work) {
+    CompactionJob job = work.job;
+    long needed = job.nextStage();
+    long usable = usableBytes(job.table) + job.spaceBytes();
+    if (needed <= usable) {
+      beginStage(work);
+    } else if (work.request == null) {
+      postpone(job.table, job.inputBytes());
+      ended(work, false);
+    } else {
+      refuse(work, needed, usable);
+    }
+  }
+
+  private void refuse(Running work, long neededBytes, long usableBytes) {
+    boolean isPinned = files.pinned().bytesOf(work.job.inputs) > 0;
+    work.job.fail(
+        new IOException(
+            String.format(
+                "%d bytes are needed to rewrite SSTables, and only %d may be used%s",
+                neededBytes,
+                Math.max(0, usableBytes),
+                isPinned ? "; snapshots keep the old files ('nodetool listsnapshots')" : "")));
+    ended(work, false);
+  }
+
+  private void beginStage(Running work) {
+    CompactionJob job = work.job;
     if (job.fileNumbers().stream().anyMatch(this::isSetAside)) {
       job.fail(
           new IOException(
               describe(job, job.fileNumbers()) + " are set aside; 'nodetool info' says why"));
-      ended(work, worker, false);
+      ended(work, false);
       return;
     }
+    Executor worker = idle.remove();
     job.prepare();
     // The memtables first: data that is flushed in between is then seen twice, and never missed.
     AtomicLong leastMicros = new AtomicLong(Long.MAX_VALUE);
@@ -658,7 +746,7 @@ public final class Compaction {
                   job.fileNumbers()
                       .forEach(number -> files.attempts().begin(Attempts.ofFile(number)));
                   List<SSTable> retained = job.table.retainAll();
-                  if (new HashSet<>(retained).containsAll(job.inputs)) {
+                  if (new HashSet<>(retained).containsAll(job.reading)) {
                     job.begin(leastMicros.get(), retained);
                     step(work, worker, retained);
                   } else {
@@ -675,10 +763,7 @@ public final class Compaction {
     try {
       over = job.isCancelled() || stepOrSetAside(job);
       if (over && !job.isCancelled()) {
-        job.complete();
-        completed.incrementAndGet();
-        writtenBytes.addAndGet(job.writtenBytes);
-        history.add(job, work.task, clock.wallMicros(), clock.nanos() - work.sinceNanos);
+        complete(work);
       }
     } catch (IOException e) {
       over = true;
@@ -693,6 +778,17 @@ public final class Compaction {
     } else {
       pauseBetweenSteps(
           job.isUrgent() ? 0 : bytes, () -> worker.execute(() -> step(work, worker, retained)));
+    }
+  }
+
+  private void complete(Running work) throws IOException {
+    CompactionJob job = work.job;
+    long bytesBefore = job.writtenBytes;
+    job.complete();
+    writtenBytes.addAndGet(job.writtenBytes - bytesBefore);
+    if (!job.hasNextStage()) {
+      completed.incrementAndGet();
+      history.add(job, work.task, clock.wallMicros(), clock.nanos() - work.sinceNanos);
     }
   }
 
@@ -725,7 +821,7 @@ public final class Compaction {
     }
   }
 
-  /** Ends a job, on the job's thread. */
+  /** Ends a job or one of its stages, on the job's thread. */
   private void end(Running work, Executor worker, List<SSTable> retained) {
     CompactionJob job = work.job;
     boolean cancelled = job.isCancelled() && job.failure() == null;
@@ -741,16 +837,26 @@ public final class Compaction {
     if (job.failure() instanceof CorruptFileException corrupt) {
       files.quarantine(job.table, corrupt);
     }
-    thread.execute(() -> ended(work, worker, cancelled));
+    // The next decision waits until the replaced SSTables are deleted, so that it sees their space.
+    files.retire(List.of(), () -> thread.execute(() -> stageEnded(work, worker, cancelled)));
   }
 
-  private void ended(Running work, Executor worker, boolean cancelled) {
+  private void stageEnded(Running work, Executor worker, boolean cancelled) {
+    idle.add(worker);
+    if (work.job.hasNextStage() && !work.job.isCancelled()) {
+      parked.add(work);
+      schedule();
+    } else {
+      ended(work, cancelled || work.job.hasNextStage());
+    }
+  }
+
+  private void ended(Running work, boolean cancelled) {
     Table table = work.job.table;
     CompactionQueue queue = queue(table);
     running.remove(work);
     runningCount = running.size();
-    idle.add(worker);
-    queue.ended(work.job.inputs);
+    queue.ended(work.job);
     if (table.settings().compaction().logsAll()) {
       events.compactionEnded(table.directory(), account(work, cancelled));
     }

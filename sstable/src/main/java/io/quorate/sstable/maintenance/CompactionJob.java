@@ -4,15 +4,18 @@ import io.quorate.environment.Background;
 import io.quorate.sstable.file.SSTable;
 import io.quorate.sstable.table.StorageTask;
 import io.quorate.sstable.table.Table;
+import io.quorate.sstable.table.TableFiles;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A job on some SSTables of a table, done in steps. One step runs at a time, on a background
- * thread; not thread-safe.
+ * thread; not thread-safe. A large merge takes effect in {@linkplain Stage stages}, and each of
+ * them is prepared, begun and completed like a job.
  */
 abstract class CompactionJob {
   /** A step ends after it has read this much, or after a number of entries. */
@@ -33,7 +36,13 @@ abstract class CompactionJob {
   /** The generation of the table when the job was made. */
   final int generation;
 
-  /** Size of the SSTables that have replaced the inputs. Set by {@link #complete}. */
+  /** The inputs that the present stage reads. */
+  List<SSTable> reading;
+
+  /** The SSTables that the job has given to the table. Safe for concurrent use. */
+  final List<SSTable> outputs = new CopyOnWriteArrayList<>();
+
+  /** Size of the SSTables that have replaced inputs. Raised by {@link #complete}. */
   long writtenBytes;
 
   private final StorageTask task;
@@ -49,6 +58,7 @@ abstract class CompactionJob {
   CompactionJob(Table table, List<SSTable> inputs, StorageTask task) {
     this.table = table;
     this.inputs = inputs;
+    this.reading = inputs;
     this.generation = table.generation();
     this.task = task;
   }
@@ -75,9 +85,9 @@ abstract class CompactionJob {
     return groups;
   }
 
-  /** Returns the numbers of the files that the job reads. */
+  /** Returns the numbers of the files that the present stage reads. */
   List<Long> fileNumbers() {
-    return inputs.stream().map(SSTable::number).toList();
+    return reading.stream().map(SSTable::number).toList();
   }
 
   /** Returns the numbers of the files that the present step reads. */
@@ -106,6 +116,27 @@ abstract class CompactionJob {
   /** Makes the result of all steps take effect at once. */
   abstract void complete() throws IOException;
 
+  /** Replaces inputs by new SSTables, and empties their list. Returns whether it has succeeded. */
+  final boolean replace(TableFiles files, List<SSTable> old, List<SSTable> written)
+      throws IOException {
+    List<SSTable> added = List.copyOf(written);
+    written.clear();
+    outputs.addAll(added);
+    boolean isReplaced = files.replace(table, generation, old, added);
+    writtenBytes += isReplaced ? bytes(added) : 0;
+    return isReplaced;
+  }
+
+  /** Returns whether the present stage has taken effect, and another one follows. */
+  boolean hasNextStage() {
+    return false;
+  }
+
+  /** Moves to the next stage. Returns the disk space without which it must not begin. */
+  long nextStage() {
+    throw new IllegalStateException("the job has one stage");
+  }
+
   /**
    * Returns whether reads are refused until this job ends. Then its bytes do not count against the
    * throughput limit.
@@ -131,13 +162,17 @@ abstract class CompactionJob {
   /** Undoes the steps and closes all files. */
   abstract void abandon() throws IOException;
 
-  /** Upper estimate of the disk space for new SSTables; 0 when there are none. */
+  /** Estimates the most disk space that the rest of the job needs at once; 0 if it only reads. */
   long spaceBytes() {
     return inputBytes();
   }
 
   final long inputBytes() {
-    return inputs.stream().mapToLong(SSTable::fileBytes).sum();
+    return bytes(inputs);
+  }
+
+  static long bytes(List<SSTable> sstables) {
+    return sstables.stream().mapToLong(SSTable::fileBytes).sum();
   }
 
   /** Runs a step, which offers its core to other threads unless {@code threads} is null. */

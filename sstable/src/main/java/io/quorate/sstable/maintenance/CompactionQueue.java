@@ -3,6 +3,7 @@ package io.quorate.sstable.maintenance;
 import io.quorate.environment.Backoff;
 import io.quorate.environment.Randomness;
 import io.quorate.sstable.compaction.CompactionCandidate;
+import io.quorate.sstable.compaction.DiskSpace;
 import io.quorate.sstable.compaction.TombstoneRule;
 import io.quorate.sstable.file.SSTable;
 import io.quorate.sstable.file.SSTableStatistics;
@@ -12,8 +13,10 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.EnumSet;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -30,7 +33,11 @@ final class CompactionQueue {
   /** Greatest number of fully expired SSTables in one compaction. */
   private static final int MOST_EXPIRED = 32;
 
-  private final Set<SSTable> busy = new HashSet<>();
+  private final List<CompactionJob> running = new ArrayList<>();
+  final GarbageRule garbage = new GarbageRule();
+
+  /** True for a while after a due compaction has not found enough disk space. */
+  boolean isShortOfSpace;
 
   /** True if it is time to search for fully expired SSTables. */
   private boolean expiredDue = true;
@@ -57,7 +64,6 @@ final class CompactionQueue {
   private boolean isCountPlanned;
   private long countNanos;
 
-  private int running;
   private int pauses;
   private boolean closed;
 
@@ -68,18 +74,26 @@ final class CompactionQueue {
     backoff = new Backoff(random, 1_000, 500_000);
   }
 
-  void began(List<SSTable> inputs) {
-    busy.addAll(inputs);
-    running++;
+  void began(CompactionJob job) {
+    running.add(job);
   }
 
-  void ended(List<SSTable> inputs) {
-    inputs.forEach(busy::remove);
-    running--;
+  void ended(CompactionJob job) {
+    running.remove(job);
+  }
+
+  /** The inputs of the running jobs, and the fragments of the runs that they are writing. */
+  private Set<SSTable> busy() {
+    Set<SSTable> busy = new HashSet<>();
+    for (CompactionJob job : running) {
+      busy.addAll(job.inputs);
+      busy.addAll(job.outputs);
+    }
+    return busy;
   }
 
   boolean isIdle() {
-    return running == 0 && current == null;
+    return running.isEmpty() && current == null;
   }
 
   /** Returns whether a due compaction may begin. */
@@ -109,6 +123,10 @@ final class CompactionQueue {
     return ++nextCheck;
   }
 
+  boolean isCheckPlanned() {
+    return nextCheck > 0;
+  }
+
   /** Returns whether a check whose time has come is the one that was planned last. */
   boolean beginCheck(int number) {
     if (closed || number != nextCheck) {
@@ -116,6 +134,7 @@ final class CompactionQueue {
     }
     checkNanos = 0;
     expiredDue = true;
+    garbage.check();
     return true;
   }
 
@@ -153,6 +172,7 @@ final class CompactionQueue {
     if (!expiredDue) {
       return List.of();
     }
+    Set<SSTable> busy = busy();
     List<SSTable> expired = new ArrayList<>();
     List<SSTableStatistics> others = new ArrayList<>();
     for (SSTable table : tables) {
@@ -177,6 +197,7 @@ final class CompactionQueue {
    */
   List<SSTable> worthAlone(
       List<SSTable> tables, TombstoneRule rule, Purge received, long nowSeconds) {
+    Set<SSTable> busy = busy();
     TreeMap<Double, SSTable> worth = new TreeMap<>(Comparator.reverseOrder());
     List<SSTableStatistics> all = tables.stream().map(SSTable::statistics).toList();
     for (SSTable table : tables) {
@@ -190,17 +211,20 @@ final class CompactionQueue {
   }
 
   /** Describes SSTables for the strategies. */
-  List<CompactionCandidate> candidates(List<SSTable> tables) {
-    return candidates(tables, busy);
+  List<CompactionCandidate> candidates(List<SSTable> tables, DiskSpace disk) {
+    return candidates(tables, busy(), disk);
   }
 
-  static List<CompactionCandidate> candidates(List<SSTable> tables, Set<SSTable> busy) {
+  static List<CompactionCandidate> candidates(
+      List<SSTable> tables, Set<SSTable> busy, DiskSpace disk) {
+    Map<SSTable, Long> runs = runs(tables, disk);
     List<CompactionCandidate> candidates = new ArrayList<>(tables.size());
     for (SSTable table : tables) {
       SSTableStatistics statistics = table.statistics();
       candidates.add(
           new CompactionCandidate(
               table.number(),
+              runs.getOrDefault(table, table.number()),
               table.fileBytes(),
               statistics.minToken(),
               statistics.maxToken(),
@@ -210,5 +234,42 @@ final class CompactionQueue {
               busy.contains(table)));
     }
     return candidates;
+  }
+
+  static int runCount(List<SSTable> tables, DiskSpace disk) {
+    Map<SSTable, Long> runs = runs(tables, disk);
+    return tables.size() - runs.size() + new HashSet<>(runs.values()).size();
+  }
+
+  /**
+   * Gives each fragment the number of the first SSTable of its sorted run. The fragments of a run
+   * have the same time of writing, do not overlap, and are not tiny together. Other SSTables can
+   * meet these conditions by chance, which only changes the time at which they are merged.
+   */
+  private static Map<SSTable, Long> runs(List<SSTable> tables, DiskSpace disk) {
+    Map<Long, List<SSTable>> bySecond = new TreeMap<>();
+    for (SSTable table : tables) {
+      long second = table.statistics().dropTimes().writtenSeconds();
+      bySecond.computeIfAbsent(second, _ -> new ArrayList<>()).add(table);
+    }
+    Map<SSTable, Long> runs = new HashMap<>();
+    for (List<SSTable> together : bySecond.values()) {
+      if (together.size() > 1 && CompactionJob.bytes(together) >= disk.leastFragmentBytes() / 2) {
+        together.sort(Comparator.comparingLong(table -> table.statistics().minToken()));
+        // The last fragments of the runs so far. Those of one job have numbers close to each other.
+        List<SSTable> ends = new ArrayList<>();
+        for (SSTable table : together) {
+          SSTable before =
+              ends.stream()
+                  .filter(end -> end.tokens().last() < table.tokens().first())
+                  .min(Comparator.comparingLong(end -> Math.abs(end.number() - table.number())))
+                  .orElse(table);
+          runs.put(table, runs.getOrDefault(before, table.number()));
+          ends.remove(before);
+          ends.add(table);
+        }
+      }
+    }
+    return runs;
   }
 }

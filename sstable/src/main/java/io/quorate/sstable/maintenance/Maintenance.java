@@ -2,7 +2,6 @@ package io.quorate.sstable.maintenance;
 
 import io.quorate.environment.Answer;
 import io.quorate.environment.Done;
-import io.quorate.sstable.compaction.CompactionPlan;
 import io.quorate.sstable.compaction.CompactionStrategy;
 import io.quorate.sstable.file.SSTable;
 import io.quorate.sstable.row.Purge;
@@ -20,10 +19,8 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
@@ -78,8 +75,10 @@ public final class Maintenance {
           resumeAttempts(table);
           List<SSTable> tables = table.version().tables();
           CompactionStrategy strategy = table.settings().compaction().strategy();
-          return merges(
-              table, tables, strategy.all(compaction.queue(table).candidates(tables)), task);
+          Merges merges = compaction.merges(table, tables);
+          return strategy.all(merges.candidates()).stream()
+              .<CompactionJob>map(plan -> merges.requested(plan, task))
+              .toList();
         });
   }
 
@@ -90,23 +89,6 @@ public final class Maintenance {
         .version()
         .listed()
         .forEach(file -> files.attempts().resume(Attempts.ofFile(file.number())));
-  }
-
-  /** Returns a job for each plan. */
-  List<CompactionJob> merges(
-      Table table, List<SSTable> tables, List<CompactionPlan> plans, StorageTask task) {
-    Map<Long, SSTable> byNumber = new HashMap<>();
-    tables.forEach(sstable -> byNumber.put(sstable.number(), sstable));
-    List<CompactionJob> jobs = new ArrayList<>();
-    for (CompactionPlan plan : plans) {
-      List<SSTable> inputs =
-          plan.inputs().stream()
-              .map(input -> byNumber.get(input.number()))
-              .filter(Objects::nonNull) // it may have been quarantined since the plan was made
-              .toList();
-      jobs.add(RewriteJob.merging(compaction, table, inputs, plan, task));
-    }
-    return jobs;
   }
 
   /**

@@ -1,5 +1,6 @@
 package io.quorate.sstable.maintenance;
 
+import io.quorate.sstable.block.CompressionDictionary;
 import io.quorate.sstable.compaction.CompactionPlan;
 import io.quorate.sstable.file.SSTable;
 import io.quorate.sstable.row.EntryCursor;
@@ -29,6 +30,9 @@ import org.jspecify.annotations.Nullable;
  * verified when it is read, so that damage is not copied.
  */
 final class RewriteJob extends CompactionJob {
+  /** The share by which a {@link GarbageSample} may be too high. */
+  private static final double SAMPLE_ERROR = 0.02;
+
   private final Compaction compaction;
   private final TableFiles files;
 
@@ -38,9 +42,20 @@ final class RewriteJob extends CompactionJob {
   /** The new SSTables of the other parts, until the table has them. */
   private final List<SSTable> written = new ArrayList<>();
 
+  /** The inputs that {@link #written} replaces. */
+  private final List<SSTable> replaced = new ArrayList<>();
+
+  /** True for a merge. Each of its parts is a stage; other jobs have only one stage. */
   private final boolean purging;
+
   private final boolean isMajor;
   private final long plannedSeconds;
+
+  /** The expected size of the result, as a share of the inputs. */
+  private double keptShare = 1;
+
+  private volatile long spaceBytes;
+  private boolean hasNextStage;
 
   /** Null if only purged data is left out. */
   private final @Nullable LeftOut leftOut;
@@ -49,7 +64,10 @@ final class RewriteJob extends CompactionJob {
   private LongFunction<Purge> purge = token -> Purge.NONE;
   private @Nullable PartitionCopy copy;
 
-  /** All SSTables of the table when the job began. */
+  /** Gives the dictionary of an earlier stage; null until one has needed it. */
+  private SSTableSeries.@Nullable DictionarySource mergeDictionary;
+
+  /** All SSTables of the table when the stage began. */
   private List<SSTable> present = List.of();
 
   /**
@@ -60,18 +78,35 @@ final class RewriteJob extends CompactionJob {
   record LeftOut(LongFunction<Purge> old, @Nullable LongFunction<List<Slice>> rows) {}
 
   /** SSTables that are merged, and the writer of the result. */
-  private record Part(List<SSTable> inputs, SSTableSeries out) {}
+  private record Part(Stage stage, SSTableSeries out) {}
 
-  /** Merges SSTables, and purges tombstones. The candidates of the plan stand for the inputs. */
+  /**
+   * Merges SSTables, and purges tombstones.
+   *
+   * @param stages the inputs of the plan, divided
+   * @param fragmentBytes the size at which the result is cut, unless the plan cuts it earlier
+   * @param writtenSeconds the time that marks the run of the result
+   */
   static RewriteJob merging(
       Compaction compaction,
       Table table,
-      List<SSTable> inputs,
+      List<Stage> stages,
       CompactionPlan plan,
+      long fragmentBytes,
+      long writtenSeconds,
       StorageTask task) {
-    SSTableSeries out =
-        compaction.files().newTables(table, plan.level(), plan.boundaries(), plan.outputBytes());
-    return new RewriteJob(compaction, table, List.of(new Part(inputs, out)), true, null, task);
+    TableFiles files = compaction.files();
+    List<Part> parts = new ArrayList<>();
+    for (Stage stage : stages) {
+      long bytes = Math.min(plan.outputBytes(), stage.outputBytes(fragmentBytes));
+      parts.add(
+          new Part(
+              stage,
+              files.newTables(table, plan.level(), plan.boundaries(), bytes, writtenSeconds)));
+    }
+    RewriteJob job = new RewriteJob(compaction, table, parts, true, null, task);
+    job.reading = stages.getFirst().inputs();
+    return job;
   }
 
   /**
@@ -89,9 +124,8 @@ final class RewriteJob extends CompactionJob {
     for (List<SSTable> group : groups(compaction, inputs)) {
       List<Part> parts = new ArrayList<>();
       for (SSTable input : group) {
-        SSTableSeries out =
-            compaction.files().newTables(table, input.level(), List.of(), Long.MAX_VALUE);
-        parts.add(new Part(List.of(input), out));
+        SSTableSeries out = compaction.files().newTables(table, input);
+        parts.add(new Part(Stage.whole(List.of(input)), out));
       }
       jobs.add(new RewriteJob(compaction, table, parts, false, leftOut, task));
     }
@@ -108,7 +142,7 @@ final class RewriteJob extends CompactionJob {
       boolean purging,
       @Nullable LeftOut leftOut,
       StorageTask task) {
-    super(table, parts.stream().flatMap(part -> part.inputs.stream()).toList(), task);
+    super(table, parts.stream().flatMap(part -> part.stage.replaced().stream()).toList(), task);
     this.compaction = compaction;
     this.files = compaction.files();
     this.parts = new ArrayDeque<>(parts);
@@ -116,11 +150,55 @@ final class RewriteJob extends CompactionJob {
     this.isMajor = task.kind() == StorageTask.Kind.MAJOR_COMPACTION;
     this.plannedSeconds = compaction.nowSeconds();
     this.leftOut = leftOut;
+    this.spaceBytes = peakBytes();
+  }
+
+  /** Lowers the estimate of the disk space, because a share of the inputs is garbage. */
+  void expectGarbage(double share) {
+    keptShare = Math.min(1, 1 - share + SAMPLE_ERROR);
+    spaceBytes = peakBytes();
+  }
+
+  @Override
+  long spaceBytes() {
+    return spaceBytes;
+  }
+
+  /** Adds up the new SSTables, less the inputs that earlier stages have freed. */
+  private long peakBytes() {
+    long peak = 0;
+    long taken = 0;
+    for (Part part : parts) {
+      List<SSTable> old = part.stage.replaced();
+      taken += (long) (part.stage.bytes() * keptShare);
+      peak = Math.max(peak, taken);
+      taken -= purging ? bytes(old) - files.pinned().bytesOf(old) : 0;
+    }
+    return peak + (isUrgent() ? 0 : files.lastSpace().marginBytes(pinnedBytes()));
+  }
+
+  private long pinnedBytes() {
+    return parts.stream().mapToLong(part -> files.pinned().bytesOf(part.stage.replaced())).sum();
+  }
+
+  @Override
+  boolean hasNextStage() {
+    return hasNextStage;
+  }
+
+  /** A snapshot may have pinned the remaining inputs since the merge began. */
+  @Override
+  long nextStage() {
+    hasNextStage = false;
+    Stage stage = parts.element().stage;
+    reading = stage.inputs();
+    spaceBytes = peakBytes();
+    return pinnedBytes() > 0 ? spaceBytes : (long) (stage.bytes() * keptShare);
   }
 
   @Override
   List<Long> currentFileNumbers() {
-    return parts.element().inputs.stream().map(SSTable::number).toList();
+    return parts.element().stage.inputs().stream().map(SSTable::number).toList();
   }
 
   @Override
@@ -132,18 +210,19 @@ final class RewriteJob extends CompactionJob {
 
   /**
    * Selects the tombstones of a token that are purged. Every replica must have received them
-   * ({@link PurgeRule}), and they must be older than all data outside the job ({@link PurgeLimit}).
+   * ({@link PurgeRule}), and they must be older than all data that stays after this stage ({@link
+   * PurgeLimit}).
    */
   @Override
   void begin(long leastTimestampMicros, List<SSTable> current) {
     present = current;
     if (purging) {
       List<SSTable> others = new ArrayList<>(current);
-      others.removeAll(new HashSet<>(inputs));
+      others.removeAll(new HashSet<>(parts.element().stage.replaced()));
       Version version = table.version();
       PurgeLimit purgeLimit = compaction.purgeLimit();
       long oldestSeconds =
-          inputs.stream()
+          reading.stream()
               .mapToLong(input -> input.statistics().minLocalSeconds())
               .min()
               .orElse(Long.MAX_VALUE);
@@ -174,7 +253,7 @@ final class RewriteJob extends CompactionJob {
     PartitionCopy begun = copy;
     if (begun == null) {
       List<EntryCursor> sources =
-          part.inputs.stream().map(input -> input.scanCursor(this::read)).toList();
+          part.stage.inputs().stream().map(input -> input.scanCursor(this::read)).toList();
       chooseCompression(part);
       begun =
           new PartitionCopy(
@@ -185,6 +264,7 @@ final class RewriteJob extends CompactionJob {
               token -> true,
               leftOut != null);
       begun.leaveOutRows(leftOut == null ? null : leftOut.rows);
+      begun.limitTo(part.stage.tokens());
       copy = begun;
     }
     boolean isCopied;
@@ -195,20 +275,26 @@ final class RewriteJob extends CompactionJob {
     }
     if (isCopied) {
       written.addAll(part.out.finish());
-      parts.remove();
+      replaced.addAll(parts.remove().stage.replaced());
       copy = null;
     }
-    return parts.isEmpty();
+    return isCopied && (purging || parts.isEmpty());
   }
 
   /** An administrator's compaction gives the smallest result, with a new dictionary. */
   private void chooseCompression(Part part) {
     long now = compaction.nowSeconds();
     StrongCompression rules = compaction.maintenance().options().strong();
-    if (isMajor || rules.suits(part.inputs, now)) {
+    List<SSTable> sources = part.stage.inputs();
+    if (mergeDictionary != null) {
+      part.out.compressStrongly(mergeDictionary);
+    } else if (isMajor || rules.suits(sources, now)) {
       long after = isMajor ? plannedSeconds : now - StrongCompression.REUSE_SECONDS;
-      part.out.compressStrongly(
-          () -> rules.dictionary(part.inputs, present, after, now, this::read));
+      part.out.compressStrongly(() -> {
+        CompressionDictionary found = rules.dictionary(sources, present, after, now, this::read);
+        mergeDictionary = purging ? () -> found : null;
+        return found;
+      });
     }
   }
 
@@ -216,15 +302,15 @@ final class RewriteJob extends CompactionJob {
   private long expirySeconds(Part part) {
     long now = compaction.nowSeconds();
     boolean mayHaveExpired =
-        part.inputs.stream().anyMatch(input -> input.statistics().minLocalSeconds() <= now);
+        part.stage.inputs().stream().anyMatch(input -> input.statistics().minLocalSeconds() <= now);
     return purging && mayHaveExpired ? now : RowMerger.NEVER_SECONDS;
   }
 
   @Override
   void complete() throws IOException {
-    List<SSTable> added = List.copyOf(written);
-    written.clear();
-    writtenBytes = files.replace(table, generation, inputs, added);
+    // Later stages delete inputs with rows of this one, so none may follow if it had no effect.
+    hasNextStage = replace(files, List.copyOf(replaced), written) && !parts.isEmpty();
+    replaced.clear();
   }
 
   @Override

@@ -51,7 +51,6 @@ final class ScrubJob extends CompactionJob {
       long number,
       Path path,
       List<TokenRange> tokens,
-      int level,
       StorageTask task) {
     super(table, inputs, task);
     this.files = files;
@@ -59,7 +58,7 @@ final class ScrubJob extends CompactionJob {
     this.path = path;
     this.tokens = tokens;
     this.quarantined = inputs.isEmpty();
-    this.out = files.newTables(table, level, List.of(), Long.MAX_VALUE);
+    this.out = quarantined ? files.newTables(table) : files.newTables(table, inputs.getFirst());
   }
 
   static ScrubJob of(TableFiles files, Table table, SSTable sstable, StorageTask task) {
@@ -70,7 +69,6 @@ final class ScrubJob extends CompactionJob {
         sstable.number(),
         sstable.path(),
         List.of(TokenRange.ALL),
-        sstable.level(),
         task);
   }
 
@@ -85,7 +83,7 @@ final class ScrubJob extends CompactionJob {
       Path aside,
       List<TokenRange> tokens,
       StorageTask task) {
-    return new ScrubJob(files, table, List.of(), number, aside, tokens, 0, task);
+    return new ScrubJob(files, table, List.of(), number, aside, tokens, task);
   }
 
   @Override

@@ -32,7 +32,7 @@ final class Throughput {
   private static final double USUAL_SSTABLES = 8;
 
   /** The backlog at which yielding ends, because each further SSTable slows down reads. */
-  private static final double URGENT_SSTABLES = 32;
+  static final int URGENT_SSTABLES = 32;
 
   /**
    * If the waiting work would take longer than this, the limit rises in proportion. A large

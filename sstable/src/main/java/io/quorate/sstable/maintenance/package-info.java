@@ -13,14 +13,18 @@
  *       brings back writes that a flush has set aside.
  *   <li>{@link io.quorate.sstable.maintenance.StrongCompression}: decides which new SSTables get
  *       it, and finds their dictionary.
+ *   <li>{@code Merges}: fits the merges of a table to the disk. The {@code GarbageRule} makes them
+ *       due when a {@code GarbageSample} finds too many overwritten rows. A large merge takes
+ *       effect one {@code Stage} after the other.
  * </ul>
  *
  * <p>Invariants:
  *
  * <ul>
- *   <li>A job that fails or is cancelled changes nothing.
- *   <li>A tombstone is purged only if no memtable and no other SSTable may have data that it
- *       covers.
+ *   <li>A job that fails or is cancelled changes nothing, except by the stages that it has
+ *       completed.
+ *   <li>A tombstone is purged only if no memtable, and no SSTable that stays in the table, may have
+ *       data that it covers.
  * </ul>
  *
  * <p>Threads: one thread decides on compactions, and worker threads run the jobs.

@@ -75,7 +75,7 @@ public final class PartitionMerger {
   }
 
   /** Limits the number of further rows that {@link #next} and {@link #previous} read. */
-  void limitVisits(int rows) {
+  public void limitVisits(int rows) {
     visitLimit = (int) Math.min((long) visitedRows + rows, Integer.MAX_VALUE);
   }
 

@@ -181,6 +181,10 @@ public final class Snapshots {
         if (!entries.contains(SnapshotManifest.FILE_NAME)
             && (entries.isEmpty() || entries.contains(UNFINISHED))) {
           remove(name);
+        } else {
+          for (String entry : entries) {
+            tableFiles.pinned().pin(name, files.list(directory.resolve(name).resolve(entry)));
+          }
         }
       }
     } catch (IOException e) {
@@ -333,6 +337,9 @@ public final class Snapshots {
       files.open(target.resolve(UNFINISHED), FileSystem.Mode.CREATE).close();
       files.syncDirectory(target);
       for (Kept one : kept) {
+        tableFiles
+            .pinned()
+            .pin(request.name(), one.sstables().stream().map(SSTable::toString).toList());
         link(one, target.resolve(one.table().id().toString()));
       }
       task.begin(
@@ -606,6 +613,9 @@ public final class Snapshots {
         files.delete(unfinished);
       }
       files.delete(snapshot);
+    }
+    if (tableFiles.pinned().unpin(name)) {
+      compaction.considerAll();
     }
   }
 

@@ -14,7 +14,9 @@ import io.quorate.sstable.row.RowMerger;
 import io.quorate.sstable.row.RowPieces;
 import io.quorate.sstable.row.RowReader;
 import io.quorate.sstable.row.Slice;
+import io.quorate.sstable.row.StoreKey;
 import io.quorate.sstable.row.StoredRanges;
+import io.quorate.sstable.row.TokenRange;
 import java.io.IOException;
 import java.util.List;
 import java.util.function.BooleanSupplier;
@@ -48,6 +50,7 @@ public final class PartitionCopy {
 
   private @Nullable ColumnMapping columns;
   private @Nullable LongFunction<List<Slice>> unwanted;
+  private TokenRange tokens = TokenRange.ALL;
   private boolean begun;
   private Step step = Step.NEXT_PARTITION;
   private int partitionLength;
@@ -115,6 +118,11 @@ public final class PartitionCopy {
     unwanted = slices;
   }
 
+  /** Copies only the partitions of a range. The sources are not read outside of it. */
+  public void limitTo(TokenRange range) {
+    tokens = range;
+  }
+
   /**
    * Continues the copy.
    *
@@ -124,12 +132,13 @@ public final class PartitionCopy {
   public boolean copy(BooleanSupplier pause) throws IOException {
     if (!begun) {
       begun = true;
-      walk.seek(RowKeys.LOWEST);
+      walk.seek(
+          tokens.first() == Long.MIN_VALUE ? RowKeys.LOWEST : StoreKey.firstOf(tokens.first()));
     }
     do {
       switch (step) {
         case NEXT_PARTITION -> {
-          if (!walk.next()) {
+          if (!walk.next() || walk.token() > tokens.last()) {
             return true;
           }
           if (keeps.test(walk.token())) {

@@ -25,7 +25,7 @@ public final class SSTableSeries {
   private final FileSystem files;
   private final Table table;
   private final LongSupplier numbers;
-  private final LongSupplier nowSeconds;
+  private final long writtenSeconds;
   private final BlockCache cache;
   private final Partitioner partitioner;
   private final int level;
@@ -56,7 +56,7 @@ public final class SSTableSeries {
       FileSystem files,
       Table table,
       LongSupplier numbers,
-      LongSupplier nowSeconds,
+      long writtenSeconds,
       BlockCache cache,
       Partitioner partitioner,
       int level,
@@ -68,7 +68,7 @@ public final class SSTableSeries {
     this.files = files;
     this.table = table;
     this.numbers = numbers;
-    this.nowSeconds = nowSeconds;
+    this.writtenSeconds = writtenSeconds;
     this.cache = cache;
     this.partitioner = partitioner;
     this.level = level;
@@ -135,7 +135,7 @@ public final class SSTableSeries {
       number = numbers.getAsLong();
       file = new NewFile(files, table.pathOf(number));
       SSTableSettings settings = table.settings().sstable(dictionaries != null);
-      open = new SSTableWriter(file, settings, partitioner, nowSeconds.getAsLong());
+      open = new SSTableWriter(file, settings, partitioner, writtenSeconds);
       writer = open;
       CompressionDictionary dictionary = settings.isStrong() ? dictionary() : null;
       if (dictionary != null) {

@@ -29,11 +29,11 @@ public interface StorageEvents extends CommitLogEvents {
   }
 
   /** A due compaction waits, because it needs more disk space than it may use. */
-  default void compactionPostponed(Path table, long neededBytes, long usableBytes) {
+  default void compactionPostponed(Path table, long inputBytes, long usableBytes) {
     LOG.warn(
-        "compacting {} waits: it needs {} bytes of disk and may use {}",
+        "compacting {} waits for disk space: it would merge {} bytes, and may use {}",
         table,
-        neededBytes,
+        inputBytes,
         usableBytes);
   }
 

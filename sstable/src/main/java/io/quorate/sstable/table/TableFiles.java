@@ -7,6 +7,7 @@ import io.quorate.environment.Environment;
 import io.quorate.environment.FileSystem;
 import io.quorate.environment.ObjectStore;
 import io.quorate.sstable.block.BlockCache;
+import io.quorate.sstable.compaction.DiskSpace;
 import io.quorate.sstable.file.NewFile;
 import io.quorate.sstable.file.SSTable;
 import io.quorate.sstable.file.SSTableSink;
@@ -51,6 +52,8 @@ public final class TableFiles {
   private final Attempts attempts;
   private final BugReports bugs;
   private final Map<UUID, Table> tables = new ConcurrentSkipListMap<>();
+  private final PinnedFiles pinned = new PinnedFiles();
+  private volatile DiskSpace lastSpace;
   private volatile boolean isClosed;
 
   /**
@@ -88,6 +91,7 @@ public final class TableFiles {
     this.sortBytes = Math.min(limits.memtableBytes() / 8, MAX_SORT_BYTES);
     this.truncations = Truncations.load(files, directory);
     this.arrivals = Arrivals.load(files, directory);
+    this.lastSpace = new DiskSpace(usableBytes(directory), files.totalBytes(directory));
     this.cache = new BlockCache(limits.blockCacheBytes());
     this.quarantine = new Quarantine(files, directory.resolve("quarantine"), cache, partitioner);
     this.adminThread = environment.background().serial("storage-admin");
@@ -157,6 +161,10 @@ public final class TableFiles {
     return bugs;
   }
 
+  public PinnedFiles pinned() {
+    return pinned;
+  }
+
   // ---- new SSTables ----
 
   /** Gives numbers to new SSTables. */
@@ -172,13 +180,17 @@ public final class TableFiles {
   /**
    * Opens a writer for new SSTables of a table. The caller adds them to the table when they are
    * complete.
+   *
+   * @param writtenSeconds the wall time in their statistics. The fragments of a sorted run are
+   *     recognised by having the same time
    */
-  public SSTableSeries newTables(Table table, int level, List<Long> boundaries, long outputBytes) {
+  public SSTableSeries newTables(
+      Table table, int level, List<Long> boundaries, long outputBytes, long writtenSeconds) {
     return new SSTableSeries(
         files,
         table,
         numbers::next,
-        environment.clock()::wallSeconds,
+        writtenSeconds,
         cache,
         partitioner,
         level,
@@ -188,9 +200,15 @@ public final class TableFiles {
         rowSizes.entryBytes());
   }
 
+  /** Opens a writer for one SSTable that takes the place of another, in its level and run. */
+  public SSTableSeries newTables(Table table, SSTable replaced) {
+    long writtenSeconds = replaced.statistics().dropTimes().writtenSeconds();
+    return newTables(table, replaced.level(), List.of(), Long.MAX_VALUE, writtenSeconds);
+  }
+
   /** Opens a writer for one SSTable on level 0. */
   public SSTableSeries newTables(Table table) {
-    return newTables(table, 0, List.of(), Long.MAX_VALUE);
+    return newTables(table, 0, List.of(), Long.MAX_VALUE, environment.clock().wallSeconds());
   }
 
   /**
@@ -260,6 +278,19 @@ public final class TableFiles {
     return Math.max(0, files.usableBytes(path) - reservedDiskBytes);
   }
 
+  /** Asks for the space on the disk of a table. Blocks. */
+  public DiskSpace space(Table table) throws IOException {
+    Path path = table.directory();
+    DiskSpace space = new DiskSpace(usableBytes(path), files.totalBytes(path));
+    lastSpace = space;
+    return space;
+  }
+
+  /** Returns the last result of {@link #space}. */
+  public DiskSpace lastSpace() {
+    return lastSpace;
+  }
+
   /** Fails unless new files of the table may take so many bytes. */
   public void requireSpace(Table table, long bytes) throws IOException {
     long free = usableBytes(table.directory());
@@ -305,16 +336,16 @@ public final class TableFiles {
    * truncated, dropped or quarantined in the meantime, the new ones are deleted instead.
    *
    * @param generation the generation of the table when the new SSTables were begun
-   * @return the size of the SSTables that the table has got
+   * @return whether the table has got the new SSTables
    */
-  public long replace(Table table, int generation, List<SSTable> old, List<SSTable> added)
+  public boolean replace(Table table, int generation, List<SSTable> old, List<SSTable> added)
       throws IOException {
     if (!table.replace(generation, old, added)) {
       discard(added);
-      return 0;
+      return false;
     }
     retire(old);
-    return added.stream().mapToLong(SSTable::fileBytes).sum();
+    return true;
   }
 
   /** Deletes SSTables that no manifest has listed. */

@@ -228,7 +228,8 @@ class CompactionStrategyTest {
     List<Long> before = List.of();
     for (long bytes = MIB; bytes < 1L << 44; bytes *= 2) {
       CompactionCandidate table =
-          new CompactionCandidate(1, bytes, Long.MIN_VALUE, Long.MAX_VALUE, 0, 1_000_000, 0, false);
+          new CompactionCandidate(
+              1, 1, bytes, Long.MIN_VALUE, Long.MAX_VALUE, 0, 1_000_000, 0, false);
       List<Long> cuts = unified.all(List.of(table)).getFirst().boundaries();
       assertThat(cuts).containsAll(before);
       before = cuts;
@@ -290,7 +291,8 @@ class CompactionStrategyTest {
     long[][] ranges = {{0, 9}, {5, 19}, {15, 29}, {25, 39}};
     for (long[] range : ranges) {
       tables.add(
-          new CompactionCandidate(tables.size() + 1, 100, range[0], range[1], 0, 5, 0, false));
+          new CompactionCandidate(
+              tables.size() + 1, tables.size() + 1, 100, range[0], range[1], 0, 5, 0, false));
     }
     return new CompactionSettings(options)
         .strategy().due(tables).getFirst().inputs().stream()

@@ -47,6 +47,7 @@ final class SimulatedCompaction {
     long partitions = Math.max(1, ((long) bytes) / PARTITION_BYTES);
     tables.add(
         new CompactionCandidate(
+            nextNumber,
             nextNumber++,
             Math.max(1, (long) bytes),
             minToken,

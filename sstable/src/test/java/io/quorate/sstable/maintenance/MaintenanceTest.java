@@ -174,38 +174,25 @@ class MaintenanceTest {
 
     fixture.engine.maintenance().configure(CompactionOptions.DEFAULT);
     fixture.world.runFor(120 * SECOND);
-    assertThat(fixture.stats(TABLE).tableCount()).as("once there is space").isEqualTo(1);
+    assertThat(fixture.engine.maintenance().stats().completed())
+        .as("once there is space")
+        .isEqualTo(1);
     checkRows(fixture, 3, 200);
   }
 
   @Test
   void aCompactionThatNeedsTooMuchSpaceIsReduced() throws IOException {
     EngineFixture fixture = tiered();
-    // Without a commit log, whose segments would change the free space.
-    CompactionSettings compaction =
-        new CompactionSettings(Map.of("class", "SizeTieredCompactionStrategy"));
-    TableSettings unlogged =
-        TableSettings.DEFAULT.withCompaction(compaction).withoutDurableWrites();
-    fixture.succeed(done -> fixture.engine.alterTable(TABLE, unlogged, done));
     CompactionOptions half = new CompactionOptions(1, 0, 0.5, 1_000);
     fixture.engine.maintenance().configure(half);
     flushTables(fixture, 3, 200);
     long one = fixture.stats(TABLE).diskBytes() / 3;
-    // Half of the free space is enough for three SSTables, but not for four.
-    long taken = fixture.files("/data").stream().mapToLong(file -> size(fixture, file)).sum();
-    fixture.host.disk().capacity(taken + 8 * one);
+    // Half of the free space is enough for two SSTables, but not for four.
+    fixture.host.disk().pretendSpace("/tables/", 1 << 30, () -> 5 * one);
     flushTables(fixture, 1, 200);
     fixture.world.runFor(10 * SECOND);
     assertThat(fixture.stats(TABLE).tableCount()).isBetween(2, 3);
     checkRows(fixture, 3, 200);
-  }
-
-  private static long size(EngineFixture fixture, Path file) {
-    try {
-      return fixture.host.disk().size(file);
-    } catch (IOException e) {
-      throw new AssertionError(e);
-    }
   }
 
   @Test

@@ -1,0 +1,112 @@
+package io.quorate.sstable.maintenance;
+
+import io.quorate.sstable.compaction.CompactionCandidate;
+import io.quorate.sstable.compaction.CompactionPlan;
+import io.quorate.sstable.compaction.CompactionStrategy;
+import io.quorate.sstable.compaction.DiskSpace;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * Limits the space amplification of one table. If the table has more garbage than the {@link
+ * DiskSpace} allows, its SSTables are merged although its strategy would wait. A table that only
+ * gets new rows has no garbage, so this rule never rewrites it. Owned by the compaction thread.
+ */
+final class GarbageRule {
+  /** A merge reads at most this number of SSTables at once. The strategy first reduces more. */
+  private static final int MOST_DEPTH = 64;
+
+  /** A table counts as overwritten once it had this much garbage for each live byte. */
+  private static final double OVERWRITTEN = 0.03;
+
+  /** Merges are behind when the garbage exceeds its limit by this factor. */
+  private static final double BEHIND = 1.25;
+
+  /** The numbers of the SSTables that the last estimate has seen. */
+  private final Set<Long> sampled = new HashSet<>();
+
+  /** The results of the last estimate. */
+  private double garbageBytes;
+
+  private double liveBytes;
+
+  private boolean isCheckDue;
+  private boolean isOverwritten;
+
+  /** Estimates the share of garbage in the inputs of a plan; see {@link GarbageSample}. */
+  interface Sampler {
+    double share(CompactionPlan plan, long rows);
+  }
+
+  private record Estimate(CompactionPlan plan, double share) {}
+
+  /** Lets any new SSTable cause an estimate. A few tombstones can cover much data. */
+  void check() {
+    isCheckDue = true;
+  }
+
+  boolean isOverwritten() {
+    return isOverwritten;
+  }
+
+  /** Returns whether the garbage grows faster than it is removed, on a disk that is half full. */
+  boolean isBehind(long tableBytes, DiskSpace disk) {
+    return isExceeded(disk)
+        && disk.isHalfFullWith(0)
+        && tableBytes > liveBytes * (1 + BEHIND * disk.allowedGarbage());
+  }
+
+  private boolean isExceeded(DiskSpace disk) {
+    return garbageBytes > Math.max(disk.negligibleBytes(), disk.allowedGarbage() * liveBytes);
+  }
+
+  /** Returns the merges that bring the garbage below its limit, the most useful first. */
+  List<CompactionPlan> due(
+      CompactionStrategy strategy,
+      List<CompactionCandidate> tables,
+      DiskSpace disk,
+      Sampler sampler) {
+    long tableBytes = tables.stream().mapToLong(CompactionCandidate::bytes).sum();
+    if (tableBytes <= disk.negligibleBytes() || !isEstimateDue(tables, tableBytes, disk)) {
+      return List.of();
+    }
+    isCheckDue = false;
+    sampled.clear();
+    tables.stream().filter(table -> !table.busy()).forEach(table -> sampled.add(table.number()));
+    garbageBytes = 0;
+    List<Estimate> estimates = new ArrayList<>();
+    for (CompactionPlan plan : strategy.all(tables)) {
+      int depth = plan.depth();
+      if (depth > 1 && depth <= MOST_DEPTH) {
+        double share = sampler.share(plan, GarbageSample.ROWS * plan.inputBytes() / tableBytes);
+        estimates.add(new Estimate(plan, share));
+        garbageBytes += share * plan.inputBytes();
+      }
+    }
+    liveBytes = tableBytes - garbageBytes;
+    isOverwritten |= garbageBytes > OVERWRITTEN * liveBytes;
+    if (!isExceeded(disk)) {
+      return List.of();
+    }
+    return strategy.reclaiming(
+        tables,
+        estimates.stream()
+            .filter(each -> each.share > disk.allowedGarbage() * (1 - each.share))
+            .sorted(Comparator.comparingDouble(Estimate::share).reversed())
+            .map(Estimate::plan)
+            .toList());
+  }
+
+  /** An estimate takes some hundred reads. It is repeated when the garbage may have grown much. */
+  private boolean isEstimateDue(List<CompactionCandidate> tables, long tableBytes, DiskSpace disk) {
+    long newBytes =
+        tables.stream()
+            .filter(table -> !table.busy() && !sampled.contains(table.number()))
+            .mapToLong(CompactionCandidate::bytes)
+            .sum();
+    return isExceeded(disk) || newBytes > (isCheckDue ? 0 : tableBytes * disk.allowedGarbage() / 8);
+  }
+}

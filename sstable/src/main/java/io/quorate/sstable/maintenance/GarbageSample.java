@@ -1,0 +1,126 @@
+package io.quorate.sstable.maintenance;
+
+import io.quorate.sstable.block.BlockBuffers;
+import io.quorate.sstable.file.SSTable;
+import io.quorate.sstable.row.EntryCursor;
+import io.quorate.sstable.row.PartitionCursor;
+import io.quorate.sstable.row.PartitionMerger;
+import io.quorate.sstable.row.Purge;
+import io.quorate.sstable.row.RowKeys;
+import io.quorate.sstable.row.RowMerger;
+import io.quorate.sstable.row.StoreKey;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+
+/**
+ * Estimates the share of some SSTables that a merge would leave out, because it was overwritten or
+ * deleted. It picks rows evenly over all bytes, and merges the versions of each. Filters alone
+ * would not do: they know only partitions, and would take new rows of a time series for overwrites.
+ *
+ * <p>Example: of 100 picked rows, 60 have one version, and 40 have two versions of the same size.
+ * Half of the bytes of these 40 is left out, so the estimate is 0.2.
+ *
+ * <p>Blocks. The caller holds references to the SSTables. Not thread-safe.
+ */
+final class GarbageSample {
+  /** With this number of rows, the estimate is wrong by about 0.02. */
+  static final int ROWS = 256;
+
+  private static final int LEAST_ROWS = 8;
+
+  /** Fewer rows are picked if their versions are larger than this together. */
+  private static final long MOST_BYTES = 32 << 20;
+
+  /** Of a larger row, only the first cells are compared. */
+  private static final int ROW_BYTES = 256 << 10;
+
+  /** The multiples of this number lie evenly between whole numbers, however many are taken. */
+  private static final double GOLDEN_RATIO = 0.618_033_988_749_895;
+
+  private final List<SSTable> sstables;
+  private final BlockBuffers buffers = new BlockBuffers();
+  private final PartitionMerger merger = new PartitionMerger();
+  private long readBytes;
+
+  private GarbageSample(List<SSTable> sstables) {
+    this.sstables = sstables;
+  }
+
+  /** Returns the estimate, 0 to 1, from about a number of rows. */
+  static double share(List<SSTable> sstables, long rows) throws IOException {
+    long entries = sstables.stream().mapToLong(each -> each.statistics().entryCount()).sum();
+    return new GarbageSample(sstables).share(Math.min(rows, entries));
+  }
+
+  private double share(long rows) throws IOException {
+    long bytes = CompactionJob.bytes(sstables);
+    double garbage = 0;
+    int picked = 0;
+    for (; picked < LEAST_ROWS || (picked < rows && readBytes < MOST_BYTES); picked++) {
+      long position = (long) (bytes * ((0.5 + picked * GOLDEN_RATIO) % 1));
+      int index = 0;
+      while (position >= sstables.get(index).fileBytes()) {
+        position -= sstables.get(index++).fileBytes();
+      }
+      SSTable sstable = sstables.get(index);
+      byte[] above = sstable.keyAbove((double) position / sstable.fileBytes(), buffers.reuse());
+      EntryCursor entry = sstable.cursor(buffers);
+      if (entry.seekBefore(above, above.length) && entry.isOfRow()) {
+        int from = entry.keyOffset();
+        garbage += shareOfRow(Arrays.copyOfRange(entry.keyBytes(), from, from + entry.rowLength()));
+      }
+    }
+    return garbage / picked;
+  }
+
+  /** Returns the share of a row's versions that a merge leaves out. */
+  private double shareOfRow(byte[] key) throws IOException {
+    List<SSTable> sources = new ArrayList<>();
+    for (SSTable sstable : sstables) {
+      if (sstable.mayContain(StoreKey.token(key, 0), buffers.reuse(), true)) {
+        sources.add(sstable);
+      }
+    }
+    if (sources.size() < 2) {
+      return 0;
+    }
+    // The versions may be compressed differently. The merged row is priced like the cheapest one.
+    double storedBytes = 0;
+    double leastRatio = Double.MAX_VALUE;
+    for (SSTable source : sources) {
+      int bytes = mergedBytes(key, List.of(source));
+      double ratio = (double) source.fileBytes() / source.statistics().dataBytes();
+      storedBytes += bytes * ratio;
+      leastRatio = bytes > 0 ? Math.min(leastRatio, ratio) : leastRatio;
+    }
+    return storedBytes == 0
+        ? 0
+        : Math.max(0, 1 - mergedBytes(key, sources) * leastRatio / storedBytes);
+  }
+
+  /** Returns the size of a row with its key, merged from some SSTables; 0 if nothing is left. */
+  private int mergedBytes(byte[] key, List<SSTable> sources) throws IOException {
+    int partitionLength = StoreKey.partitionLength(key, 0);
+    buffers.reuse();
+    merger.begin(RowMerger.NEVER_SECONDS, Purge.NONE);
+    for (SSTable source : sources) {
+      PartitionCursor rows = new PartitionCursor(source.cursor(buffers));
+      rows.reset(key, 0, partitionLength).addDeletionsTo(merger);
+      merger.addRows(rows);
+    }
+    merger.mergeDeletions();
+    merger.divideRows(ROW_BYTES);
+    merger.limitVisits(1);
+    byte[] row = Arrays.copyOfRange(key, partitionLength, key.length);
+    merger.seekAtOrAfter(row);
+    if (!merger.next()) {
+      return 0;
+    }
+    readBytes += merger.row().length();
+    boolean isFound =
+        RowKeys.compare(row, merger.keyBytes(), merger.keyOffset(), merger.keyLength()) == 0;
+    return isFound ? key.length + merger.row().length() : 0;
+  }
+}
