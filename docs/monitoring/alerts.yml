@@ -285,7 +285,7 @@ groups:
           description: >-
             Read the errors in the log of the node, and replace the disk if they go on.
       - alert: QuorateDiskSpaceLow
-        expr: quorate_disk_usable_share < 0.2
+        expr: quorate_disk_usable_share < 0.1
         for: 10m
         labels: {severity: warning}
         annotations:

@@ -22,7 +22,7 @@ tests:
       - {series: 'quorate_raft_failed{instance="a"}', values: '0x10 1x120'}
       - {series: 'quorate_writes_refused{instance="full"}', values: '0x10 1x120'}
       - {series: 'quorate_commitlog_poisoned{instance="broken"}', values: '0x10 1x120'}
-      - {series: 'quorate_disk_usable_share{instance="full"}', values: '0.5x10 0.1x120'}
+      - {series: 'quorate_disk_usable_share{instance="full"}', values: '0.5x10 0.05x120'}
       - {series: 'quorate_corruptions_total{instance="broken"}', values: '0x10 1x120'}
       - {series: 'quorate_compactions_pending{instance="a"}', values: '0x10 3x120'}
       - {series: 'quorate_snapshot_age_seconds{instance="a"}', values: '3600x10 200000x120'}

@@ -246,6 +246,7 @@ final class StatusApi {
             hints.stored(), hints.delivered(), hints.refused(), hints.expired(), hints.pending()),
         space.usableBytes(),
         space.totalBytes(),
+        parts.watch().fullInSeconds(),
         problems.ofThisNode().stream().map(Problem::what).toList());
   }
 

@@ -40,6 +40,7 @@ public interface NodeAnswers {
       HintCounts hints,
       long diskUsableBytes,
       long diskTotalBytes,
+      @Nullable Long diskFullInSeconds,
       List<String> problems) {}
 
   record HintCounts(long stored, long delivered, long refused, long expired, long pending) {}

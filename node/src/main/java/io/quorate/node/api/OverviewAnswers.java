@@ -95,7 +95,11 @@ public interface OverviewAnswers {
 
   record Reported(@Inline NodeLoad load, int problems, int tasks, long metadataLag) {}
 
-  /** The load is the size of the SSTables. The connections are those of CQL clients. */
+  /**
+   * The load is the size of the SSTables. The connections are those of CQL clients.
+   *
+   * @param diskFullInSeconds null if the use of the disk does not grow
+   */
   record NodeLoad(
       String version,
       double requestsPerSecond,
@@ -106,7 +110,8 @@ public interface OverviewAnswers {
       long memtableBytes,
       int connections,
       long diskUsableBytes,
-      long diskTotalBytes) {}
+      long diskTotalBytes,
+      @Nullable Long diskFullInSeconds) {}
 
   /** The percentiles are 0 if there were no requests. */
   record Latency(double perSecond, long p50Micros, long p99Micros) {}

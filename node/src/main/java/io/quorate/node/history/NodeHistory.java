@@ -155,6 +155,11 @@ public final class NodeHistory {
     return metrics.series(period, untilMillis);
   }
 
+  /** Returns the result of the {@link DiskForecast}. */
+  public synchronized @Nullable Long secondsUntilDiskIsFull(long nowMillis) {
+    return DiskForecast.secondsUntilFull(metrics, nowMillis);
+  }
+
   /** Returns events, the newest one first. */
   public synchronized List<Event> events(EventFilter filter) {
     return events.select(filter);

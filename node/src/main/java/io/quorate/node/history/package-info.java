@@ -4,6 +4,7 @@
  * <ul>
  *   <li>{@link io.quorate.node.history.NodeHistory}: the history of this node, and its files.
  *   <li>{@code MetricLog}: the samples of each {@code Metric}, in the steps of each {@code Period}.
+ *   <li>{@code DiskForecast}: predicts from them when the disk will be full.
  *   <li>{@code RecentEvents}: the last events of each {@code EventKind}. An {@code EventFilter}
  *       selects some of them.
  *   <li>{@code MetricSum}, {@code EventUnion}: combine the answers of several nodes.

@@ -115,9 +115,9 @@ public final class Checklist {
         "compaction is paused, so reads become slower and no space is freed",
         "Run 'nodetool settings set auto_compaction true', and correct quorate.yaml if it has the key.");
     addIf(
-        diskBytes > 0 && tableBytes > diskBytes / 2,
+        diskBytes > 0 && tableBytes > diskBytes * 0.85,
         "disk-size",
-        "the SSTables fill more than half of the disk, and compaction needs free space",
+        "the SSTables fill more than 85 % of the disk, and compaction needs free space",
         "Use larger disks, or add nodes.");
   }
 

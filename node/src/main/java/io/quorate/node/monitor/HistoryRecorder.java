@@ -147,6 +147,7 @@ public final class HistoryRecorder {
     // The middle of the step that has just ended, even if the timer is a little early or late.
     long atMillis = nowMillis() - Period.SAMPLE_MILLIS / 2;
     history.addSample(atMillis, metric -> value(metric, load, newlyCompacted, cores));
+    parts.watch().forecast(history.secondsUntilDiskIsFull(atMillis));
     lastTotals = load.to();
     lastCompactedBytes = compactedBytes;
     if (node.life().isNormal()) {

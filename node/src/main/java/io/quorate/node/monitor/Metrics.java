@@ -20,6 +20,7 @@ import io.quorate.sstable.StorageMetrics;
 import io.quorate.sstable.maintenance.CompactionStats;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.ToDoubleFunction;
@@ -306,6 +307,12 @@ public final class Metrics {
         "quorate.disk.usable.share",
         "Free share of the disk of the data directory, 0 to 1",
         _ -> parts.watch().space().usableShare());
+    gauge(
+        "quorate.disk.full.in.seconds",
+        "Predicted time until the disk of the data directory is full; NaN if its use does not grow",
+        _ ->
+            Objects.<Number>requireNonNullElse(parts.watch().fullInSeconds(), Double.NaN)
+                .doubleValue());
     counter(
         "quorate.corruptions",
         "Damaged SSTables and parts of the commit log found",

@@ -45,7 +45,7 @@ public final class ProblemWatch {
   private static final long LONG_COMPACTION_NANOS = TimeUnit.HOURS.toNanos(1);
   private static final long OLD_HINT_MILLIS = TimeUnit.HOURS.toMillis(1);
   private static final long FUTURE_MICROS = TimeUnit.HOURS.toMicros(1);
-  private static final double LITTLE_SPACE = 0.2;
+  private static final double LITTLE_SPACE = 0.1;
 
   /** More tables with one kind of problem would hide the other problems. */
   private static final int MAX_NAMED_TABLES = 10;
@@ -275,7 +275,7 @@ public final class ProblemWatch {
         .forEach(problems::add);
     problems.addAll(recent);
     if (parts.watch().space().usableShare() < LITTLE_SPACE) {
-      problems.add(Alert.DISK_SPACE_LOW.because("less than a fifth of the disk is free"));
+      problems.add(Alert.DISK_SPACE_LOW.because("less than a tenth of the disk is free"));
     }
     if (!node.life().isDraining()) {
       // A node that was drained does not follow the state of the others.

@@ -8,6 +8,7 @@ import io.quorate.node.api.TaskAnswers.Work;
 import io.quorate.node.state.Problem;
 import io.quorate.raft.PeerId;
 import java.util.List;
+import java.util.Objects;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
@@ -72,7 +73,10 @@ public record ReportedMetrics(
     for (Latency latency : List.of(load.reads(), load.writes())) {
       requireAmounts(latency.perSecond(), latency.p50Micros(), latency.p99Micros());
     }
-    requireAmounts(load.memtableBytes(), load.connections());
+    requireAmounts(
+        load.memtableBytes(),
+        load.connections(),
+        Objects.requireNonNullElse(load.diskFullInSeconds(), 0L));
     hints.forEach(each -> requireAmounts(each.hints(), each.bytes(), each.oldestSeconds()));
     tasks.forEach(task -> requireAmounts(task.doneBytes(), task.totalBytes()));
     if (problems.stream().anyMatch(problem -> problem.what().isEmpty())) {

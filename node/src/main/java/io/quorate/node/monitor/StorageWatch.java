@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -34,6 +35,7 @@ public final class StorageWatch {
   private volatile Space space = new Space(0, 0);
   private volatile double residentBytes = Double.NaN;
   private volatile long newestSnapshotMillis;
+  private volatile @Nullable Long fullInSeconds;
 
   /**
    * The space on the disk of the data directory.
@@ -116,6 +118,15 @@ public final class StorageWatch {
 
   public Space space() {
     return space;
+  }
+
+  void forecast(@Nullable Long seconds) {
+    fullInSeconds = seconds;
+  }
+
+  /** Returns the predicted time until the disk is full; null if its use does not grow. */
+  public @Nullable Long fullInSeconds() {
+    return fullInSeconds;
   }
 
   /** Returns the memory of this process that is in RAM; NaN while unknown. */

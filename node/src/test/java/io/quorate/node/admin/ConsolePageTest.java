@@ -43,7 +43,8 @@ class ConsolePageTest {
          "role": "data", "state": "UP", "requests_per_second": 1234.5, "errors_per_second": 0,
          "reads": {"per_second": 1, "p50_micros": 300, "p99_micros": 4000},
          "writes": {"per_second": 0, "p50_micros": 0, "p99_micros": 0}, "load_bytes": 1048576,
-         "disk_usable_bytes": 3, "disk_total_bytes": 4, "metadata_lag": 0},
+         "disk_usable_bytes": 3, "disk_total_bytes": 4, "disk_full_in_seconds": 259200,
+         "metadata_lag": 0},
          {"host_id": "b", "address": "10.0.0.2:7000", "datacenter": "far", "rack": "r",
          "role": "data", "state": "DOWN"}],
        "tables": [{"keyspace": "shop", "table": "<b>orders</b>", "disk_bytes": 5, "memtable_bytes": 0,
@@ -144,6 +145,8 @@ class ConsolePageTest {
       assertThat(browser.texts("img, b")).isEmpty();
       browser.open(url + "#tables");
       browser.awaitText("shop.<b>orders</b>");
+      browser.open(url + "#nodes");
+      browser.awaitText("Disk full in", "3 days");
       browser.open(url + "#tasks");
       browser.awaitText("compaction of shop.carts");
       assertThat(browser.texts("tbody tr")).as("two equal tasks").hasSize(2);

@@ -38,9 +38,9 @@ class ChecklistTest {
 
   @Test
   void theTablesMayFillHalfOfTheDisk() {
-    assertThat(problems("", 501, 1_000)).contains("disk-size");
-    assertThat(problems("", 500, 1_000)).doesNotContain("disk-size");
-    assertThat(problems("", 501, 0)).as("a disk of unknown size").doesNotContain("disk-size");
+    assertThat(problems("", 851, 1_000)).contains("disk-size");
+    assertThat(problems("", 850, 1_000)).doesNotContain("disk-size");
+    assertThat(problems("", 851, 0)).as("a disk of unknown size").doesNotContain("disk-size");
   }
 
   @Test

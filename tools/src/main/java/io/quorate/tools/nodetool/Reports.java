@@ -117,9 +117,13 @@ final class Reports {
             hints.delivered(),
             hints.refused(),
             hints.expired()));
+    Long fullInSeconds = info.diskFullInSeconds();
     lines.add(
         "Data disk",
-        Amounts.bytes(info.diskUsableBytes()) + " free of " + Amounts.bytes(info.diskTotalBytes()));
+        Amounts.bytes(info.diskUsableBytes())
+            + " free of "
+            + Amounts.bytes(info.diskTotalBytes())
+            + (fullInSeconds == null ? "" : "; full in about " + Amounts.duration(fullInSeconds)));
     List<String> problems = info.problems();
     lines.add("Health", problems.isEmpty() ? "no problems" : "problems:");
     return lines + lines("  ", problems);

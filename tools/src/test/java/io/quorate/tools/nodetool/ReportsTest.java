@@ -196,11 +196,11 @@ class ReportsTest {
     String sick =
         """
         {"epoch": 7, "nodes": [], "problems": ["writes are refused: the disk is full"],
-         "disk_usable_bytes": 1024, "disk_total_bytes": 1048576,
+         "disk_usable_bytes": 1024, "disk_total_bytes": 1048576, "disk_full_in_seconds": 90000,
          "answers": [{"problems": ["writes are refused: the disk is full"]}]}
         """;
     assertThat(Reports.info(PartialAnswer.of(InfoAnswer.class, sick)))
-        .contains("Data disk           1.00 KiB free of 1.00 MiB\n")
+        .contains("Data disk           1.00 KiB free of 1.00 MiB; full in about 1d 01h\n")
         .endsWith("Health              problems:\n  writes are refused: the disk is full\n");
     assertThat(StatusReport.of(PartialAnswer.of(ClusterStatus.class, sick)))
         .endsWith("problems of the contacted node:\n  writes are refused: the disk is full\n");

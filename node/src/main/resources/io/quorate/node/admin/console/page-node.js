@@ -4,7 +4,9 @@ import {h} from './dom.js';
 import {bytes, count, host, latency, percent, plural, rate} from './format.js';
 import {askHistory} from './history.js';
 import {historySections, periodChoice, periodOf} from './page-history.js';
-import {answered, facts, hasMetrics, link, nodeState, note, pageHead, section} from './parts.js';
+import {
+  answered, diskFullIn, facts, hasMetrics, link, nodeState, note, pageHead, section,
+} from './parts.js';
 import {problemList} from './problems.js';
 
 export async function nodePage(overview, parameters) {
@@ -43,5 +45,6 @@ function load(node) {
     ['Clients', link('clients', own, plural(node.connections, 'connection'))],
     ['Tasks', link('tasks', own, `${count(node.tasks)} running or waiting`)],
     ['Disk', `${bytes(node.load_bytes)} of SSTables, ${bytes(node.disk_usable_bytes)} free`],
+    ['Disk full', diskFullIn(node) ? ['in about ', diskFullIn(node)] : 'no growth that would fill it'],
   ]);
 }

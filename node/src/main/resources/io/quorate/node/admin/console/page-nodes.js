@@ -3,7 +3,8 @@
 import {h} from './dom.js';
 import {NONE, bytes, count, host, latency, percent, rate} from './format.js';
 import {
-  bad, hasMetrics, link, nodeState, note, numberColumn, section, sortedNodes, table, textColumn,
+  bad, diskFullIn, hasMetrics, link, nodeState, note, numberColumn, section, sortedNodes, table,
+  textColumn,
 } from './parts.js';
 
 const name = textColumn('Node', node =>
@@ -34,6 +35,8 @@ export function nodesPage(overview) {
       metric('Memtables', node => bytes(node.memtable_bytes)),
       metric('Disk used', node =>
         node.disk_total_bytes ? percent(1 - node.disk_usable_bytes / node.disk_total_bytes) : NONE),
-    ]), note('“Owns” is the share of the rows in its data centre, before replication.')),
+      metric('Disk full in', node => diskFullIn(node) ?? NONE),
+    ]), note('“Owns” is the share of the rows in its data centre, before replication. '
+      + '“Disk full in” extrapolates the last day, and is empty while the use does not grow.')),
   ];
 }

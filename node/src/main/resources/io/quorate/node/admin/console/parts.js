@@ -1,7 +1,7 @@
 // The parts that several pages use.
 
 import {h} from './dom.js';
-import {host, plural, sentence, some, words} from './format.js';
+import {duration, host, plural, sentence, some, words} from './format.js';
 
 const MAX_ROWS = 1000;
 const addressOrder = new Intl.Collator('en', {numeric: true});
@@ -95,4 +95,11 @@ export function choice(label, name, options, chosen) {
 export function nodeChoice(overview, parameters, label = 'Node') {
   const nodes = sortedNodes(overview.nodes).map(node => [node.address, host(node.address)]);
   return choice(label, 'node', [['', 'All nodes'], ...nodes], parameters.get('node') ?? '');
+}
+
+/** The time until the disk of a node is full, marked if it is less than a week; null if never. */
+export function diskFullIn(node) {
+  const seconds = node.disk_full_in_seconds ?? null;
+  if (seconds === null) return null;
+  return seconds < 7 * 86400 ? bad(duration(seconds)) : duration(seconds);
 }
