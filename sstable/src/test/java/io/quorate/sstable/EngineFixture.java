@@ -24,6 +24,7 @@ import io.quorate.sstable.row.RowSizes;
 import io.quorate.sstable.row.TokenRange;
 import io.quorate.sstable.snapshot.SnapshotManifest;
 import io.quorate.sstable.snapshot.Snapshots;
+import io.quorate.sstable.table.PurgeLimit;
 import io.quorate.sstable.table.PurgeRule;
 import io.quorate.sstable.table.ReadFailure;
 import io.quorate.sstable.table.TableSettings;
@@ -95,6 +96,10 @@ public final class EngineFixture {
 
   private PurgeRule.Horizon horizon(UUID table, TableSettings settings, long nowSeconds) {
     return purgeRule.horizon(table, settings, nowSeconds);
+  }
+
+  public void breakPurgeLimit(PurgeLimit wrong) {
+    engine.breakPurgeLimit(wrong);
   }
 
   public void createTable(UUID id, TableSettings settings) {

@@ -695,12 +695,17 @@ public final class Compaction {
     }
   }
 
-  /** Continues a parked job, if the disk still has room for it. */
+  /**
+   * Continues a parked job, if the disk still has room for it. A due merge also ends early for a
+   * request, which might otherwise wait for hours.
+   */
   private void resume(Running work) {
     CompactionJob job = work.job;
     long needed = job.nextStage();
     long usable = usableBytes(job.table) + job.spaceBytes();
-    if (needed <= usable) {
+    if (work.request == null && !queue(job.table).waiting.isEmpty()) {
+      ended(work, false);
+    } else if (needed <= usable) {
       beginStage(work);
     } else if (work.request == null) {
       postpone(job.table, job.inputBytes());

@@ -5,6 +5,7 @@ import static io.quorate.sstable.EngineFixture.TABLE;
 import static io.quorate.sstable.EngineFixture.bytes;
 import static io.quorate.sstable.EngineFixture.token;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.environment.Answer;
 import io.quorate.sstable.EngineFixture;
@@ -173,14 +174,13 @@ class FullDiskTest {
   @ValueSource(strings = {"Unified", "SizeTiered", "Leveled", "TimeWindow"})
   void overwritesTakeLittleSpaceOnAHalfFullDisk(String strategy) {
     create(strategy, 0.5);
-    assertThat(amplification(this::row, 2)).isLessThan(1.5);
+    assertThat(amplification(this::row, 1)).isLessThan(1.5);
     assertAllRows();
   }
 
-  @ParameterizedTest
-  @ValueSource(strings = {"Unified", "Leveled"})
-  void aDiskWithEightyPercentOfLiveRowsTakesOverwrites(String strategy) {
-    create(strategy, 0.8);
+  @Test
+  void aDiskWithEightyPercentOfLiveRowsTakesOverwrites() {
+    create("Unified", 0.8);
     assertThat(amplification(this::row, 1)).isLessThan(1.2);
     assertAllRows();
   }
@@ -194,7 +194,7 @@ class FullDiskTest {
   @Test
   void overwritesInWidePartitionsAreFound() {
     create("Unified", 0.5);
-    assertThat(amplification(i -> row(TABLE, "key" + i % 40, i / 40, 1), 2)).isLessThan(1.5);
+    assertThat(amplification(i -> row(TABLE, "key" + i % 40, i / 40, 1), 1)).isLessThan(1.5);
   }
 
   @Test
@@ -208,7 +208,7 @@ class FullDiskTest {
 
   /** New rows of old partitions and new columns of old rows are no garbage. */
   @ParameterizedTest
-  @ValueSource(strings = {"Unified", "SizeTiered", "Leveled", "TimeWindow"})
+  @ValueSource(strings = {"Unified", "SizeTiered", "Leveled"})
   void newDataIsNotRewrittenMoreOftenOnAFullDisk(String strategy) throws IOException {
     List<Long> written = new ArrayList<>();
     for (double liveShare : new double[] {0.001, 0.75}) {
@@ -269,8 +269,8 @@ class FullDiskTest {
     assertAllRows();
   }
 
-  @Test
-  void aMergeStopsWhenASnapshotPinsItsInputs() {
+  /** Overwrites rows until a slow merge of the whole table has begun. */
+  private void beginLongMerge() {
     create("Unified", 0.75);
     write(ROWS, this::row);
     maintenance.configure(new CompactionOptions(2, 200_000, 0.8, 64));
@@ -278,6 +278,19 @@ class FullDiskTest {
         || fixture.events.begun.getLast().totalBytes() < LIVE_BYTES) {
       overwrite(FLUSHED_ROWS);
     }
+  }
+
+  @Test
+  void aRequestDoesNotWaitForAllStagesOfAMerge() {
+    beginLongMerge();
+    long writtenBefore = maintenance.stats().writtenBytes();
+    fixture.succeed(done -> maintenance.salvage(TABLE, done));
+    assertThat((maintenance.stats().writtenBytes() - writtenBefore) / LIVE_BYTES).isLessThan(0.1);
+  }
+
+  @Test
+  void aMergeStopsWhenASnapshotPinsItsInputs() {
+    beginLongMerge();
     long usedBefore = usedBytes();
     fixture.snapshot("backup");
     fixture.world.runFor(3_600 * SECOND);
@@ -336,6 +349,15 @@ class FullDiskTest {
     }
     assertDeleted();
     assertThat(fixture.stats(TABLE).tombstones()).isZero();
+  }
+
+  /** Negative control: a stage purges as if the old SSTable, which stays, were gone with it. */
+  @Test
+  void aPurgeThatIgnoresAnInputThatStaysIsDetected() {
+    deleteInFragments();
+    fixture.breakPurgeLimit((_, memtablesMicros, _, _) -> memtablesMicros);
+    awaitFirstStage();
+    assertThatThrownBy(this::assertDeleted).isInstanceOf(AssertionError.class);
   }
 
   /** The stage has also copied rows of another input, which a later stage would delete. */

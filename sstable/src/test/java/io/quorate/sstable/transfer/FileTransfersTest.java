@@ -310,6 +310,18 @@ class FileTransfersTest {
     assertThat(source.files(".sst")).isEmpty();
   }
 
+  /** The slices are made while they are sent. */
+  @Test
+  void aSourceNeedsNoRoomForTheFilesThatItSends() {
+    compact(source);
+    source.host.disk().capacity(0);
+    List<TokenRange> half = List.of(new TokenRange(0, Long.MAX_VALUE));
+
+    new Part(half).copy();
+
+    assertReceiverHas(half);
+  }
+
   @Test
   void aSourceWithAFullDiskSendsRows() {
     source.host.disk().capacity(0);
