@@ -47,7 +47,7 @@ public enum Scenario {
   public Recipe recipe(long seed) {
     Draw draw = new Draw(seed, SimulatedWorld.stream(seed, name()));
     return switch (this) {
-      case CHANGING -> changing(draw);
+      case CHANGING -> changing(draw.fullDisks());
       case STEADY ->
           draw.add(COMMON_FAULTS)
               .add(Setting.HOT_REGISTERS, Fault.LOSSY_LINKS)
@@ -56,7 +56,7 @@ public enum Scenario {
           draw.add(COMMON_FAULTS)
               .add(Workload.CAUSAL_READS, Fault.LOSSY_LINKS, Fault.ONE_JOIN)
               .recipe(20, 0, 1 + draw.below(2));
-      case DELETES -> deletes(draw);
+      case DELETES -> deletes(draw.fullDisks());
       case QUERIES -> queries(draw.add(Workload.QUERIES));
       case VIEWS -> queries(draw.add(Workload.VIEWS));
       case SEARCHES -> queries(draw.add(Workload.SEARCHES));
@@ -120,7 +120,8 @@ public enum Scenario {
    * rare, because most queries need a quorum in every token range.
    */
   private static Recipe queries(Draw draw) {
-    return draw.add(COMMON_FAULTS)
+    return draw.fullDisks()
+        .add(COMMON_FAULTS)
         .add(Fault.UNRELIABLE_LINKS, Fault.MISSED_WRITES, Fault.FLUSHES)
         .percent(50, Setting.NO_HINTS, Setting.ROUNDS, Setting.NO_READ_REPAIR, Fault.SLOW_DISKS)
         .percent(67, Fault.LOST_DISKS)
@@ -215,6 +216,11 @@ public enum Scenario {
     Draw add(Ingredient... all) {
       chosen = plus(all);
       return this;
+    }
+
+    /** Gives every fourth seed nearly full disks. */
+    Draw fullDisks() {
+      return seed % 4 == 3 ? add(Setting.FULL_DISKS) : this;
     }
 
     Draw either(Ingredient one, Ingredient other) {

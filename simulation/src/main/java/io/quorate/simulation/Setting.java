@@ -6,6 +6,7 @@ import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.node.config.OwnershipPolicy;
 import io.quorate.node.config.VoterPolicy;
 import io.quorate.simulation.cluster.SimulatedCluster;
+import io.quorate.sstable.EngineOptions;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -59,6 +60,8 @@ public enum Setting implements Ingredient {
   YOUNG_MEMTABLES,
   /** Memtables are not flushed because of their age. */
   OLD_MEMTABLES,
+  /** Compaction sees a small disk that is 80 % full. It merges early, and in stages. */
+  FULL_DISKS,
   /** The tables of queries, views and searches have no read repair. */
   NO_READ_REPAIR,
   /** The keyspace of the deleted rows has {@code durable_writes = false}. */
@@ -117,8 +120,14 @@ public enum Setting implements Ingredient {
       case NO_HINTS -> cluster.setHintWindow(1);
       case YOUNG_MEMTABLES -> cluster.setMemtableMaxAge(2_000L * cluster.timeFactor());
       case OLD_MEMTABLES -> cluster.setMemtableMaxAge(1_000_000);
+      case FULL_DISKS -> shrinkDisks(cluster, (4L << 20) << random.nextInt(3));
       default -> {} // the run, its workloads and its faults ask for the other settings
     }
+  }
+
+  private static void shrinkDisks(SimulatedCluster cluster, long bytes) {
+    long usableBytes = EngineOptions.DEFAULT.reservedDiskBytes() + bytes / 5;
+    cluster.beforeStart(host -> host.disk().pretendSpace("/tables/", bytes, () -> usableBytes));
   }
 
   private static void encrypt(SimulatedCluster cluster, byte[] key) {

@@ -78,6 +78,7 @@ record PlantedMistake(String name, Trial trial, List<Edit> edits) {
             RegionMistakes.ALL,
             RareCasesTest.mistakes(),
             OldProposalsTest.mistakes(),
+            StagedMergeTest.mistakes(),
             AbsentNodesTest.mistakes(),
             DistantStreamingTest.mistakes(),
             SharedRegistersTest.mistakes(),
