@@ -48,7 +48,9 @@ class StagedMergeTest {
             "stages.DELETES_AN_INPUT_TOO_EARLY",
             trial.withSymptom("is lost"),
             new Edit(
-                "sstable.maintenance.Stage", "input.tokens().last() <= tokens.last()", "true")));
+                "sstable.maintenance.MergeStage",
+                "input.tokens().last() <= tokens.last()",
+                "true")));
   }
 
   /** One old SSTable has all rows. Eight newer ones delete the odd rows of their tokens. */

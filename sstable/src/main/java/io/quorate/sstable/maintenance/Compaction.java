@@ -50,9 +50,9 @@ import org.jspecify.annotations.Nullable;
  * <p>One thread decides, and others do the work. Each runs one job in steps of a few milliseconds.
  * Between two steps a job can be cancelled. It also waits when it has read faster than the {@link
  * Throughput} allows, which is less while a shard is busy with requests. A failed job changes
- * nothing, but the {@linkplain Stage stages} that it has completed stay. Its table is then left
- * alone for a time that doubles with each failure. If a job meets a bug, or the process ends during
- * it several times, its files are set aside ({@link Attempts}). They are still read, and
+ * nothing, but the {@linkplain MergeStage stages} that it has completed stay. Its table is then
+ * left alone for a time that doubles with each failure. If a job meets a bug, or the process ends
+ * during it several times, its files are set aside ({@link Attempts}). They are still read, and
  * compactions of the other files keep the tombstones that may cover their data.
  *
  * <p>All methods run on the deciding thread, except {@link #consider}, {@link #request} and {@link

@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A job on some SSTables of a table, done in steps. One step runs at a time, on a background
- * thread; not thread-safe. A large merge takes effect in {@linkplain Stage stages}, and each of
- * them is prepared, begun and completed like a job.
+ * thread; not thread-safe. A large merge takes effect in {@linkplain MergeStage stages}, and each
+ * of them is prepared, begun and completed like a job.
  */
 abstract class CompactionJob {
   /** A step ends after it has read this much, or after a number of entries. */

@@ -60,7 +60,8 @@ final class GarbageRule {
   }
 
   private boolean isExceeded(DiskSpace disk) {
-    return garbageBytes > Math.max(disk.negligibleBytes(), disk.allowedGarbage() * liveBytes);
+    return garbageBytes > disk.negligibleBytes()
+        && garbageBytes > disk.allowedGarbage() * liveBytes;
   }
 
   /** Returns the merges that bring the garbage below its limit, the most useful first. */

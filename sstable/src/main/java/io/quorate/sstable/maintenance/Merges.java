@@ -107,25 +107,25 @@ final class Merges {
 
   /** Returns a job in one stage, for inputs that leave little or nothing. */
   RewriteJob whole(CompactionPlan plan, StorageTask task) {
-    return job(List.of(Stage.whole(inputs(plan))), plan, compaction.nowSeconds(), task);
+    return job(List.of(MergeStage.whole(inputs(plan))), plan, compaction.nowSeconds(), task);
   }
 
   /** Returns a job for one SSTable, whose result stays in its run; null if it does not fit. */
   @Nullable RewriteJob inItsRun(CompactionPlan plan, StorageTask task) {
     List<SSTable> only = inputs(plan);
     long writtenSeconds = only.getFirst().statistics().dropTimes().writtenSeconds();
-    RewriteJob job = job(List.of(Stage.whole(only)), plan, writtenSeconds, task);
+    RewriteJob job = job(List.of(MergeStage.whole(only)), plan, writtenSeconds, task);
     return job.spaceBytes() <= usableBytes ? job : null;
   }
 
   private RewriteJob job(
-      List<Stage> stages, CompactionPlan plan, long writtenSeconds, StorageTask task) {
+      List<MergeStage> stages, CompactionPlan plan, long writtenSeconds, StorageTask task) {
     return RewriteJob.merging(
         compaction, table, stages, plan, fragmentBytes(), writtenSeconds, task);
   }
 
   private RewriteJob job(CompactionPlan plan, long stageBytes, StorageTask task) {
-    List<Stage> stages = Stage.divide(inputs(plan), stageBytes);
+    List<MergeStage> stages = MergeStage.divide(inputs(plan), stageBytes);
     RewriteJob job = job(stages, plan, compaction.nowSeconds(), task);
     if (job.spaceBytes() > usableBytes / 2 && plan.depth() > 1) {
       job.expectGarbage(garbageShare(job.inputs, GarbageSample.ROWS));

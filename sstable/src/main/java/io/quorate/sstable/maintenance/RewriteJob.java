@@ -78,7 +78,7 @@ final class RewriteJob extends CompactionJob {
   record LeftOut(LongFunction<Purge> old, @Nullable LongFunction<List<Slice>> rows) {}
 
   /** SSTables that are merged, and the writer of the result. */
-  private record Part(Stage stage, SSTableSeries out) {}
+  private record Part(MergeStage stage, SSTableSeries out) {}
 
   /**
    * Merges SSTables, and purges tombstones.
@@ -90,14 +90,14 @@ final class RewriteJob extends CompactionJob {
   static RewriteJob merging(
       Compaction compaction,
       Table table,
-      List<Stage> stages,
+      List<MergeStage> stages,
       CompactionPlan plan,
       long fragmentBytes,
       long writtenSeconds,
       StorageTask task) {
     TableFiles files = compaction.files();
     List<Part> parts = new ArrayList<>();
-    for (Stage stage : stages) {
+    for (MergeStage stage : stages) {
       long bytes = Math.min(plan.outputBytes(), stage.outputBytes(fragmentBytes));
       parts.add(
           new Part(
@@ -125,7 +125,7 @@ final class RewriteJob extends CompactionJob {
       List<Part> parts = new ArrayList<>();
       for (SSTable input : group) {
         SSTableSeries out = compaction.files().newTables(table, input);
-        parts.add(new Part(Stage.whole(List.of(input)), out));
+        parts.add(new Part(MergeStage.whole(List.of(input)), out));
       }
       jobs.add(new RewriteJob(compaction, table, parts, false, leftOut, task));
     }
@@ -190,7 +190,7 @@ final class RewriteJob extends CompactionJob {
   @Override
   long nextStage() {
     hasNextStage = false;
-    Stage stage = parts.element().stage;
+    MergeStage stage = parts.element().stage;
     reading = stage.inputs();
     spaceBytes = peakBytes();
     return pinnedBytes() > 0 ? spaceBytes : (long) (stage.bytes() * keptShare);

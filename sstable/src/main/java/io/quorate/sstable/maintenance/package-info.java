@@ -15,7 +15,7 @@
  *       it, and finds their dictionary.
  *   <li>{@code Merges}: fits the merges of a table to the disk. The {@code GarbageRule} makes them
  *       due when a {@code GarbageSample} finds too many overwritten rows. A large merge takes
- *       effect one {@code Stage} after the other.
+ *       effect one {@code MergeStage} after the other.
  * </ul>
  *
  * <p>Invariants:

@@ -27,15 +27,15 @@ import java.util.List;
  * @param replaced the inputs that no later stage reads
  * @param bytes the estimated size of the inputs within the tokens
  */
-record Stage(TokenRange tokens, List<SSTable> inputs, List<SSTable> replaced, long bytes) {
+record MergeStage(TokenRange tokens, List<SSTable> inputs, List<SSTable> replaced, long bytes) {
 
   /** Returns the only stage of a merge that is not divided. */
-  static Stage whole(List<SSTable> inputs) {
-    return new Stage(TokenRange.ALL, inputs, inputs, CompactionJob.bytes(inputs));
+  static MergeStage whole(List<SSTable> inputs) {
+    return new MergeStage(TokenRange.ALL, inputs, inputs, CompactionJob.bytes(inputs));
   }
 
   /** Divides a merge into stages of about a size. A stage ends where an input ends. */
-  static List<Stage> divide(List<SSTable> inputs, long stageBytes) {
+  static List<MergeStage> divide(List<SSTable> inputs, long stageBytes) {
     if (CompactionJob.bytes(inputs) <= stageBytes) {
       return List.of(whole(inputs));
     }
@@ -47,7 +47,7 @@ record Stage(TokenRange tokens, List<SSTable> inputs, List<SSTable> replaced, lo
         bytesUpTo[i] += bytesUpTo(input, ends[i]);
       }
     }
-    List<Stage> stages = new ArrayList<>();
+    List<MergeStage> stages = new ArrayList<>();
     long first = Long.MIN_VALUE;
     long doneBytes = 0;
     for (int i = 0; i < ends.length; i++) {
@@ -72,11 +72,11 @@ record Stage(TokenRange tokens, List<SSTable> inputs, List<SSTable> replaced, lo
     return input.bytesIn(List.of(new TokenRange(Long.MIN_VALUE, token)));
   }
 
-  private static Stage of(List<SSTable> all, TokenRange tokens, long bytes) {
+  private static MergeStage of(List<SSTable> all, TokenRange tokens, long bytes) {
     List<SSTable> inputs = all.stream().filter(input -> input.spans(List.of(tokens))).toList();
     List<SSTable> replaced =
         inputs.stream().filter(input -> input.tokens().last() <= tokens.last()).toList();
-    return new Stage(tokens, inputs, replaced, bytes);
+    return new MergeStage(tokens, inputs, replaced, bytes);
   }
 
   /** Returns the size at which the result is cut, so that its fragments are about equally large. */
