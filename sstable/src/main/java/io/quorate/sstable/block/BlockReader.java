@@ -59,7 +59,7 @@ public final class BlockReader {
 
   /**
    * Like {@link #read}, but does not wait for the disk. Returns false if the operating system does
-   * not have the block in memory, or the dictionary of the file is not in its cache.
+   * not have the block in memory, or if the block needs a dictionary that is not cached.
    */
   public static boolean readFromPageCache(
       BlockFile file, long position, int length, ByteWriter block, boolean unpacks)
@@ -67,15 +67,17 @@ public final class BlockReader {
     if (length > MOST_SHARD_BYTES || length < StoredBlock.TRAILER_BYTES) {
       return false;
     }
-    StoredDictionary dictionary = file.dictionary();
-    if (dictionary != null && !dictionary.isCached()) {
-      return false;
-    }
     BlockReader reader = OF_THREAD.get();
     reader.stored.clear();
     reader.stored.reserve(length);
     if (!file.file().readCached(reader.stored.bytes(), length, position)
         || StoredBlock.contentLength(reader.stored.bytes(), 0, length) > MOST_SHARD_BYTES) {
+      return false;
+    }
+    StoredDictionary dictionary = file.dictionary();
+    if (dictionary != null
+        && StoredBlock.code(reader.stored.bytes(), 0, length) == StoredBlock.STRONG
+        && !dictionary.isCached()) {
       return false;
     }
     reader.open(file, position, length, block, unpacks);

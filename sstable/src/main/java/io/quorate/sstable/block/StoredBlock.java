@@ -101,7 +101,8 @@ public final class StoredBlock {
     }
   }
 
-  private static int code(byte[] stored, int offset, int length) {
+  /** Returns the code of the compression, which is not verified yet. */
+  static int code(byte[] stored, int offset, int length) {
     return stored[offset + length - Integer.BYTES - 1];
   }
 
