@@ -170,6 +170,9 @@ final class RangeReader {
     if (tableBytes <= owner.blockCacheBytes() || command.limits().liveRows() <= MOST_SHARD_ROWS) {
       return false;
     }
+    if (command.from().key().length > 0) {
+      return true; // an earlier page was full
+    }
     long last = command.endToken();
     List<TokenRange> range = List.of(new TokenRange(Math.min(command.from().token(), last), last));
     return tables.stream().mapToLong(table -> table.bytesIn(range)).sum() >= LEAST_SCAN_BYTES;

@@ -42,6 +42,19 @@ class LargeTableTest {
     assertThat(readsOfHotRowsAfterScans(Integer.MAX_VALUE)).isZero();
   }
 
+  @Test
+  void theShortLastPageOfAScanAddsNothingToTheCache() {
+    write(LARGE_ROWS);
+    long last = Long.MAX_VALUE - Long.MAX_VALUE / 50;
+    RangePosition resumed = RangePosition.afterPartition(last, EngineFixture.bytes("key"));
+    ReadLimits limits = ReadLimits.all(0);
+    int rows = page(resumed, limits).liveRows();
+    long before = fixture.host.disk().readCount();
+    page(resumed, limits);
+    assertThat(rows).isPositive();
+    assertThat(fixture.host.disk().readCount() - before).isGreaterThanOrEqualTo(rows);
+  }
+
   /** The negative control: reads of a few rows count as ordinary reads. */
   @Test
   void manyShortRangesReplaceTheHotRows() {
@@ -89,14 +102,19 @@ class LargeTableTest {
     ReadLimits limits = ReadLimits.all(0).withLiveRows(pageRows);
     int rows = 0;
     for (RangePosition from = RangePosition.startOf(Long.MIN_VALUE); from != null; ) {
-      RangeCommand command = new RangeCommand(TABLE, from, Long.MAX_VALUE, limits, 10, 1 << 20);
-      RecordedAnswer<RangePage, ReadFailure> page = new RecordedAnswer<>();
-      fixture.environment.shards().get(0).execute(() -> fixture.engine.readRange(command, page));
-      fixture.world.runUntil(() -> !page.isOpen(), 60_000_000_000L);
-      rows += page.value().liveRows();
-      from = page.value().resume();
+      RangePage page = page(from, limits);
+      rows += page.liveRows();
+      from = page.resume();
     }
     assertThat(rows).isEqualTo(expectedRows);
     return fixture.host.disk().readCount() - before;
+  }
+
+  private RangePage page(RangePosition from, ReadLimits limits) {
+    RangeCommand command = new RangeCommand(TABLE, from, Long.MAX_VALUE, limits, 10, 1 << 20);
+    RecordedAnswer<RangePage, ReadFailure> page = new RecordedAnswer<>();
+    fixture.environment.shards().get(0).execute(() -> fixture.engine.readRange(command, page));
+    fixture.world.runUntil(() -> !page.isOpen(), 60_000_000_000L);
+    return page.value();
   }
 }
