@@ -80,6 +80,9 @@ final class ConditionalUpdates {
       return;
     }
     ConditionalStatement statement = new ConditionalStatement(statements, values, context, key);
+    if (context.shedsLoad(statement.table(), context.coordinator().token(key), 0)) {
+      return;
+    }
     context.largeData().checkPartition(statement.table(), key, context);
     UUID requestId = context.parameters().requestId();
     context
@@ -175,7 +178,8 @@ final class ConditionalUpdates {
     } else if (parts.size() > 1 || !parts.getFirst().scans().isEmpty()) {
       answer.weighs(PARTITION_WEIGHT * parts.size());
       context.coordinator().transact(id, requestId != null, transaction, serial, request, outcome);
-    } else {
+    } else if (!context.shedsLoad(
+        parts.getFirst().table(), context.coordinator().token(parts.getFirst().key()), 0)) {
       context
           .coordinator()
           .decide(

@@ -5,17 +5,25 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.cql.request.RequestKind;
 import io.quorate.cql.request.ResponseReceiver;
 import io.quorate.protocol.ConsistencyLevel;
+import io.quorate.protocol.ErrorCode;
 import io.quorate.protocol.QueryParameters;
 import io.quorate.protocol.Request;
 import io.quorate.protocol.Response;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** If this breaks, the latencies of different kinds of requests are mixed in one metric. */
 class RequestKindTest {
   private final Cql cql = new Cql();
+
+  private boolean isHot;
+  private @Nullable Response last;
 
   @BeforeEach
   void createTables() {
@@ -43,7 +51,13 @@ class RequestKindTest {
               }
 
               @Override
+              public boolean mayUse(UUID table, long token, int writtenBytes) {
+                return !isHot;
+              }
+
+              @Override
               public void accept(Response response) {
+                last = response;
                 to.accept(response);
               }
             }));
@@ -58,6 +72,29 @@ class RequestKindTest {
     assertThat(kinds("UPDATE counts SET n = n + 1 WHERE k = 1")).containsExactly("COUNTER QUORUM");
     assertThat(kinds("UPDATE t SET v = 2 WHERE k = 1 IF v = 1"))
         .containsExactly("CONDITIONAL SERIAL");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "SELECT * FROM t WHERE k = 1",
+        "INSERT INTO t (k, v) VALUES (1, 1)",
+        "BEGIN BATCH INSERT INTO t (k) VALUES (1); UPDATE t SET v = 1 WHERE k = 1; APPLY BATCH",
+        "UPDATE counts SET n = n + 1 WHERE k = 1",
+        "INSERT INTO t (k, v) VALUES (1, 1) IF NOT EXISTS",
+        "BEGIN TRANSACTION INSERT INTO t (k, v) VALUES (1, 1); COMMIT TRANSACTION"
+      })
+  void aRequestForAHotPartitionIsRefusedAndChangesNothing(String text) {
+    cql.finalizeUpgrade();
+    isHot = true;
+    kinds(text);
+    Response.Failure refusal = (Response.Failure) last;
+    assertThat(refusal.code()).isEqualTo(ErrorCode.OVERLOADED);
+    assertThat(refusal.message()).containsPattern("This partition of \\w+\\.(t|counts) gets more");
+    for (String table : List.of("t", "counts")) {
+      kinds("SELECT * FROM " + table);
+      assertThat(((Response.Rows) last).rowsLength()).isZero();
+    }
   }
 
   @Test

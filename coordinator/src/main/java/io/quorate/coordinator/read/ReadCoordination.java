@@ -345,26 +345,34 @@ public final class ReadCoordination extends TimeoutWheel.Entry {
     }
   }
 
-  private void refused(Contact contact, String why) {
+  private void refused(Contact contact, ReplicaRefusal refusal) {
     if (done) {
       return;
     }
-    trace.refused(contact.replica, why);
+    trace.refused(contact.replica, refusal.why());
     contact.refused = true;
     ask(true);
-    failWithout(why);
+    failWithout(refusal);
   }
 
   /** Fails the read if the level cannot be reached without the replicas that refused. */
-  private void failWithout(String why) {
+  private void failWithout(ReplicaRefusal last) {
     if (done || quorum.isReachedBy(contacted(contact -> !contact.refused))) {
       return;
     }
     int refusals = contacted(contact -> contact.refused).size();
     finish();
     fail(
-        RequestFailure.readFailure(
-            quorum.level(), answers(), quorum.required(), refusals, rows() != null, why));
+        last.isOverload()
+            ? RequestFailure.overloaded(
+                "A replica of " + read.table() + " is overloaded: " + last.why())
+            : RequestFailure.readFailure(
+                quorum.level(),
+                answers(),
+                quorum.required(),
+                refusals,
+                rows() != null,
+                last.why()));
   }
 
   private int answers() {
@@ -486,7 +494,7 @@ public final class ReadCoordination extends TimeoutWheel.Entry {
     done = false;
     replicas.internode().timeouts().enter(this, deadlineNanos);
     ask(true);
-    failWithout(refusal.why());
+    failWithout(new ReplicaRefusal(refusal.why()));
     evaluate();
   }
 
@@ -634,7 +642,7 @@ public final class ReadCoordination extends TimeoutWheel.Entry {
 
     @Override
     public void failed(ReplicaRefusal refusal) {
-      ReadCoordination.this.refused(this, refusal.why());
+      ReadCoordination.this.refused(this, refusal);
     }
 
     private final class Response extends Internode.Pending {
@@ -647,7 +655,11 @@ public final class ReadCoordination extends TimeoutWheel.Entry {
       @Override
       public void responded(Status status, ByteBuf payload) throws MalformedPayload {
         if (status != Status.OK) {
-          failed(new ReplicaRefusal(Internode.text(payload)));
+          ReplicaRefusal.Kind kind =
+              status == Status.OVERLOADED
+                  ? ReplicaRefusal.Kind.OVERLOADED
+                  : ReplicaRefusal.Kind.FAILED;
+          failed(new ReplicaRefusal(kind, Internode.text(payload)));
           return;
         }
         long now = replicas.nowNanos();

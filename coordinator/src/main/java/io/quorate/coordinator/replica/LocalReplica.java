@@ -51,6 +51,10 @@ public final class LocalReplica {
   private static final ReplicaRefusal OUTDATED =
       new ReplicaRefusal("it gains these rows, and has not yet removed their outdated copies");
 
+  private static final ReplicaRefusal TOO_MANY_LARGE_READS =
+      new ReplicaRefusal(
+          ReplicaRefusal.Kind.OVERLOADED, "this partition gets too many large reads at once");
+
   private final Shards shards;
   private final StorageEngine engine;
   private final MemoryBudget.Account memory;
@@ -58,6 +62,9 @@ public final class LocalReplica {
   private final ReadBarrier barrier;
   private final GainGuard guard;
   private final ScanReducer.Factory reducers;
+
+  /** One for each shard, by index. */
+  private final List<ReadTurns> turns;
 
   /**
    * @param memory accounts for rows that are in transit from the owning shard to the calling one
@@ -75,6 +82,7 @@ public final class LocalReplica {
     this.shards = shards;
     this.engine = engine;
     this.memory = memory;
+    this.turns = shards.all().stream().map(ReadTurns::new).toList();
   }
 
   public StorageEngine engine() {
@@ -204,6 +212,13 @@ public final class LocalReplica {
   }
 
   private void readEngine(ReadCommand command, Answer<ReadResult, ReplicaRefusal> answer) {
+    ReadTurns ofShard = turns.get(shards.owner(command.token()).index());
+    if (ofShard.mustWait(command.token())) {
+      if (!ofShard.await(command.token(), () -> readEngine(command, answer))) {
+        answer.failed(TOO_MANY_LARGE_READS);
+      }
+      return;
+    }
     Predicate<PartitionRows> isOutdated = guard.outdatedIn(command.tableId());
     Answer<ReadResult, ReplicaRefusal> guarded =
         isOutdated == null
@@ -213,7 +228,7 @@ public final class LocalReplica {
                     isOutdated.test(
                         new PartitionRows(command.token(), command.key(), rows.fragment())),
                 answer);
-    engine.read(command, new EngineAnswer(guarded));
+    engine.read(command, new EngineAnswer(ofShard, command.token(), guarded));
   }
 
   private static <T> Answer<T, ReplicaRefusal> refusingIf(
@@ -229,10 +244,12 @@ public final class LocalReplica {
         answer::failed);
   }
 
-  private record EngineAnswer(Answer<ReadResult, ReplicaRefusal> answer)
+  private record EngineAnswer(
+      ReadTurns turns, long token, Answer<ReadResult, ReplicaRefusal> answer)
       implements Answer<ReadResult, ReadFailure> {
     @Override
     public void succeeded(ReadResult result) {
+      turns.served(token, result.sizeBytes());
       answer.succeeded(result);
     }
 

@@ -368,7 +368,7 @@ public final class ReplicaService {
 
     @Override
     public void failed(ReplicaRefusal refusal) {
-      reply.failed(refusal.why());
+      reply.refused(refusal.isOverload() ? Status.OVERLOADED : Status.FAILED, refusal.why());
     }
   }
 

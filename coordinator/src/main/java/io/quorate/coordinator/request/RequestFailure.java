@@ -18,6 +18,9 @@ import java.util.Map;
 public record RequestFailure(
     ErrorCode code, String message, ErrorDetails details, boolean hasNoEffect) {
 
+  private static final String NO_MEMORY =
+      "This node has no memory for the rows of this answer now: ask for smaller pages, or later";
+
   /** Too few replicas are alive. Nothing was sent. */
   public static RequestFailure unavailable(ConsistencyLevel level, int required, int alive) {
     return unavailable(cannotAchieve(level), level, required, alive);
@@ -124,10 +127,23 @@ public record RequestFailure(
     return new RequestFailure(ErrorCode.OVERLOADED, message, new ErrorDetails.None(), true);
   }
 
+  /** A partition has more requests than its replicas can answer in time. Nothing was changed. */
+  public static RequestFailure hotPartition(String table) {
+    return overloaded(
+        "This partition of "
+            + table
+            + " gets more requests than its replicas can answer in time: send fewer at once, or"
+            + " spread its rows over several partitions");
+  }
+
   /** The memory budget has no room for the rows of a read. */
   public static RequestFailure noMemory() {
-    return overloaded(
-        "This node has no memory for the rows of this answer now: ask for smaller pages, or later");
+    return overloaded(NO_MEMORY);
+  }
+
+  /** Returns whether a response is that of {@link #noMemory}. */
+  public static boolean isNoMemory(Response.Failure response) {
+    return response.message().equals(NO_MEMORY);
   }
 
   public static RequestFailure invalid(String message) {

@@ -75,6 +75,9 @@ public final class Reads {
       scan(plan, context, knownMetadata, client);
       return;
     }
+    if (keys.size() == 1 && context.shedsLoad(plan.table(), keys.getFirst().token(), 0)) {
+      return;
+    }
     long deadlineNanos = context.deadlineNanos(timeouts.get().readMillis());
     Shard here = shards.currentOrFirst();
     if (keys.size() != 1

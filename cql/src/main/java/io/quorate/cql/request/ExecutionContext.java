@@ -3,6 +3,7 @@ package io.quorate.cql.request;
 import io.quorate.coordinator.request.CausalSession;
 import io.quorate.coordinator.request.Coordinator;
 import io.quorate.coordinator.request.RequestContext;
+import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.cql.functions.ScalarFunction;
 import io.quorate.cql.functions.TimeUuids;
 import io.quorate.environment.Clock;
@@ -306,6 +307,21 @@ public final class ExecutionContext implements ScalarFunction.Context {
       throw RequestException.invalid(
           request + " cannot have a " + CausalContext.KEY + ". Send the statement without it");
     }
+  }
+
+  /**
+   * Refuses a request for one partition if that partition is overloaded. Throws no exception,
+   * because a refusal must cost little.
+   *
+   * @param writtenBytes the size of the mutation; 0 if there is none yet
+   * @return true if the request was refused, and has its response
+   */
+  public boolean shedsLoad(TableMetadata table, long token, int writtenBytes) {
+    if (receiver.mayUse(table.id(), token, writtenBytes)) {
+      return false;
+    }
+    receiver.accept(RequestFailure.hotPartition(table.toString()).response());
+    return true;
   }
 
   /** Adds a warning to the response. */

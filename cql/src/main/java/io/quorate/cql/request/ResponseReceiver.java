@@ -5,6 +5,7 @@ import io.quorate.environment.Clock;
 import io.quorate.protocol.CausalContext;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.Response;
+import java.util.UUID;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -34,6 +35,17 @@ public interface ResponseReceiver extends Consumer<Response> {
    * takes fewer of these. Called on the shard that received the request.
    */
   default void weighs(int requests) {}
+
+  /**
+   * Called before a request for one partition is executed. Called on the shard that received the
+   * request.
+   *
+   * @param writtenBytes the size of its mutation; 0 if it has none yet
+   * @return false if the partition has more requests than its replicas can answer in time
+   */
+  default boolean mayUse(UUID table, long token, int writtenBytes) {
+    return true;
+  }
 
   /**
    * Called when a long statement is planned. Its plan counts as memory of the connection until the

@@ -13,6 +13,7 @@ import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.Response;
 import io.quorate.sstable.row.FragmentWriter;
+import io.quorate.sstable.row.Mutation;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -121,6 +122,9 @@ public final class Writes {
     }
     List<TableMutation> merged = BatchMerge.byPartition(mutations);
     answer.begins(merged.size() > 1 ? RequestKind.BATCH : RequestKind.WRITE, level);
+    if (shedsLoad(merged, context)) {
+      return;
+    }
     long deadlineNanos = context.deadlineNanos(timeouts.get().writeMillis());
     if (merged.isEmpty()) {
       answer.accept(Response.VoidResult.INSTANCE);
@@ -146,12 +150,23 @@ public final class Writes {
     ConsistencyLevel level = context.parameters().consistency();
     answer.begins(RequestKind.COUNTER, level);
     context.refuseCausality("An update of counters");
+    if (shedsLoad(mutations, context)) {
+      return;
+    }
     context
         .coordinator()
         .writeCounters(
             BatchMerge.withoutDeletedIncrements(mutations, context.work()),
             context.request(level, context.deadlineNanos(timeouts.get().writeMillis())),
             new WriteAnswer(answer));
+  }
+
+  private static boolean shedsLoad(List<TableMutation> mutations, ExecutionContext context) {
+    if (mutations.size() != 1) {
+      return false;
+    }
+    Mutation only = Mutation.of(mutations.getFirst().mutation());
+    return context.shedsLoad(mutations.getFirst().table(), only.token(), only.sizeBytes());
   }
 
   private record WriteAnswer(Consumer<Response> answer) implements Answer<Done, RequestFailure> {

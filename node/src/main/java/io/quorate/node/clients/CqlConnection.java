@@ -4,6 +4,7 @@ import static io.quorate.node.config.RequestLimits.SMALL_BYTES;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.PooledByteBufAllocator;
+import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.coordinator.tracing.Trace;
 import io.quorate.coordinator.tracing.TraceRecord;
 import io.quorate.cql.request.ExecutedStatement;
@@ -353,7 +354,8 @@ final class CqlConnection implements Handler {
         turnMessages % MESSAGES_BETWEEN_LOOKS == 0 || envelope.body().length > QUICK_MESSAGE_BYTES;
     if (looks && (turnMessages >= TURN_MESSAGES || clock.nanos() - turnBeganNanos > TURN_NANOS)) {
       isTurnOver = true;
-      connection.shard().afterCurrentBatch(nextTurn);
+      // The shard reads its sockets before it runs a timer, but not before it runs a task.
+      connection.shard().schedule(0, nextTurn);
     }
   }
 
@@ -542,6 +544,12 @@ final class CqlConnection implements Handler {
     private int weight = 1;
     private boolean isAnswered;
 
+    /** The limit that has taken this request; null if there is none. */
+    private @Nullable PartitionLimit partition;
+
+    private int weightInPartition;
+    private long takenNanos;
+
     /** Null unless the request is a transaction. */
     private @Nullable ConsistencyLevel transactionLevel;
 
@@ -566,6 +574,36 @@ final class CqlConnection implements Handler {
     public void weighs(int requests) {
       gate.started(requests - weight);
       weight = requests;
+    }
+
+    @Override
+    public boolean mayUse(UUID table, long token, int writtenBytes) {
+      if (partition != null) {
+        return true; // the request is tried again with newer metadata
+      }
+      takenNanos = startNanos(clock);
+      PartitionLimit limit = gate.limitOf(table, token, takenNanos);
+      if (limit == null) {
+        return true;
+      }
+      weightInPartition = PartitionLimit.weight(writtenBytes);
+      if (!limit.take(weightInPartition)) {
+        stats.refusedForHotPartition();
+        return false;
+      }
+      partition = limit;
+      if (limit.inFlight() > LoadGate.COUNTED_OF_PARTITION) {
+        weighs(0);
+      }
+      return true;
+    }
+
+    private void leavePartition(Response response, long nowNanos, boolean wasRefused) {
+      if (partition != null && response instanceof Response.Failure) {
+        partition.failed(weightInPartition, nowNanos, wasRefused);
+      } else if (partition != null) {
+        partition.succeeded(weightInPartition, takenNanos, nowNanos, gate.partitionTargetNanos());
+      }
     }
 
     /** Returns the error for rows that find no memory. OVERLOADED says that nothing was changed. */
@@ -669,19 +707,22 @@ final class CqlConnection implements Handler {
     }
     int rowsBytes = response instanceof Response.Rows rows ? rows.rowsLength() : 0;
     answerBytes = Math.max(rowsBytes, answerBytes + (rowsBytes - answerBytes) / 8);
-    boolean isRefusal =
-        response instanceof Response.Failure failure && failure.code() == ErrorCode.OVERLOADED;
+    boolean lacksMemory =
+        response instanceof Response.Failure failure && RequestFailure.isNoMemory(failure);
     if (rowsBytes > SMALL_BYTES && heldBytes() + rowsBytes > memory.limitBytes()) {
       response = request.withoutRows();
-      isRefusal = true;
+      lacksMemory = true;
     }
-    gate.ended(request.weight, isRefusal);
-    if (isRefusal) {
+    boolean isRefusal =
+        response instanceof Response.Failure failure && failure.code() == ErrorCode.OVERLOADED;
+    gate.ended(request.weight, isRefusal || lacksMemory);
+    if (lacksMemory) {
       // More requests were started than there is memory for.
       answerBytes = Math.min(2 * answerBytes, limitBytes);
     }
     long nowNanos = clock.nanos();
     long nanos = nowNanos - request.sinceNanos;
+    request.leavePartition(response, nowNanos, isRefusal && !lacksMemory);
     request.kindStats.answered(nanos, response);
     request.countStatement(nowNanos, response);
     if (slowQueries.isSlow(nanos)) {

@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Queue;
+import java.util.UUID;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
@@ -37,6 +38,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A transaction over several partitions counts as many requests. If its steps are slow, other
  * nodes take its coordinator for dead and recover it, which is still more work.
+ *
+ * <p>A hot partition has a limit of its own ({@link PartitionLimit}). Only a few of its requests
+ * count as in flight here, so it does not close the gate for other partitions.
  *
  * <p>A node that waits, for a disk or for another node, is not overloaded: its timers are on time.
  * Then only their memory limits the requests in flight.
@@ -70,6 +74,15 @@ final class LoadGate {
   private static final int MANY_REQUESTS = 500;
 
   private static final long LONGEST_NANOS = 2_000_000_000;
+
+  /** So many requests in flight for one partition count towards the limit of their shard. */
+  static final int COUNTED_OF_PARTITION = 32;
+
+  /** The target for a partition while this node is not overloaded. Its replicas may be distant. */
+  private static final long PARTITION_TARGET_NANOS = 250_000_000;
+
+  /** The number of {@link PartitionLimit}s of a shard; a power of two. */
+  private static final int PARTITION_LIMITS = 256;
 
   private final Clock clock;
   private final List<OfShard> shards = new ArrayList<>();
@@ -122,6 +135,7 @@ final class LoadGate {
     private int calmInARow;
     private boolean overloaded;
     private final Queue<Resting> resting = new ArrayDeque<>();
+    private final @Nullable PartitionLimit[] partitions = new PartitionLimit[PARTITION_LIMITS];
 
     private OfShard(Shard shard, ShardStats stats) {
       this.shard = shard;
@@ -131,6 +145,22 @@ final class LoadGate {
     /** Returns whether a new request is to be refused. */
     boolean isClosed() {
       return inFlight >= limit && overloadedShards.get() > 0;
+    }
+
+    /** Returns the limit of a partition; null if another partition uses its place. */
+    @Nullable PartitionLimit limitOf(UUID table, long token, long nowNanos) {
+      int place = (Long.hashCode(token) ^ table.hashCode()) & (PARTITION_LIMITS - 1);
+      PartitionLimit partition = partitions[place];
+      if (partition == null) {
+        partition = new PartitionLimit();
+        partitions[place] = partition;
+      }
+      return partition.claim(table, token, nowNanos) ? partition : null;
+    }
+
+    /** Returns the time within which the requests for one partition should be answered. */
+    long partitionTargetNanos() {
+      return overloadedShards.get() > 0 ? TARGET_NANOS : PARTITION_TARGET_NANOS;
     }
 
     /** Calls a connection whose request was refused when it may be read again. */
@@ -148,12 +178,12 @@ final class LoadGate {
     }
 
     /**
-     * @param wasRefused whether the request ended for want of memory, and so says nothing about the
-     *     rate at which requests are answered
+     * @param wasRefused whether the request was refused after its start, and so says nothing about
+     *     the rate at which requests are answered
      */
     void ended(int weight, boolean wasRefused) {
       inFlight -= weight;
-      answeredInWindow += wasRefused ? 0 : weight;
+      answeredInWindow += wasRefused ? 0 : Math.max(1, weight);
     }
 
     private void startLooking() {

@@ -24,6 +24,7 @@ import io.quorate.protocol.Request;
 import io.quorate.protocol.Response;
 import java.net.InetSocketAddress;
 import java.util.Objects;
+import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -139,6 +140,11 @@ public final class Queries {
       @Override
       public void weighs(int requests) {
         answer.weighs(requests);
+      }
+
+      @Override
+      public boolean mayUse(UUID table, long token, int writtenBytes) {
+        return answer.mayUse(table, token, writtenBytes);
       }
 
       @Override

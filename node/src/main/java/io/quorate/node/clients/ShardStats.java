@@ -25,6 +25,7 @@ public final class ShardStats {
   private final RequestStats otherRequests = new RequestStats("");
   private final StatementStats statements = new StatementStats();
   private final ShardCounters delays = new ShardCounters(2);
+  private final ShardCounters hotRefusals = new ShardCounters(1);
 
   public ShardStats() {
     for (RequestKind kind : RequestKind.values()) {
@@ -71,6 +72,15 @@ public final class ShardStats {
   public void timerRan(long nanos) {
     delays.add(DELAYS, 1);
     delays.add(DELAY_NANOS, Math.max(0, nanos));
+  }
+
+  void refusedForHotPartition() {
+    hotRefusals.add(0, 1);
+  }
+
+  /** Returns the number of requests that a {@link PartitionLimit} has refused. */
+  public long hotPartitionRefusals() {
+    return hotRefusals.get(0);
   }
 
   /** Returns the number of timers. */

@@ -61,7 +61,17 @@ final class RequestMetrics implements MultiCollector {
     }
     requests.add(
         Labels.of("kind", "other"), shards.stream().map(ShardStats::otherRequests).toList());
-    return MetricSnapshots.of(requests.durations.build(), requests.errors.build(), delays());
+    return MetricSnapshots.of(
+        requests.durations.build(), requests.errors.build(), hotPartitionRefusals(), delays());
+  }
+
+  private CounterSnapshot hotPartitionRefusals() {
+    long refusals = shards.stream().mapToLong(ShardStats::hotPartitionRefusals).sum();
+    return CounterSnapshot.builder()
+        .name("quorate_hot_partition_refusals")
+        .help("Requests refused, because their partition had too many in flight")
+        .dataPoint(CounterDataPointSnapshot.builder().value((double) refusals).build())
+        .build();
   }
 
   /** The series of client requests. */

@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
+import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.coordinator.tracing.Tracing;
 import io.quorate.cql.request.Guardrails;
+import io.quorate.cql.request.ResponseReceiver;
 import io.quorate.environment.Clock;
 import io.quorate.environment.Endpoint;
 import io.quorate.environment.MemoryBudget;
@@ -34,6 +36,7 @@ import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
@@ -51,7 +54,8 @@ class CqlConnectionTest {
   private final ByteBuf written = Unpooled.buffer();
   private boolean isClosed;
   private final Queue<Runnable> afterBatch = new ArrayDeque<>();
-  private final Queue<Consumer<Response>> unanswered = new ArrayDeque<>();
+  private final Queue<Runnable> afterInput = new ArrayDeque<>();
+  private final Queue<ResponseReceiver> unanswered = new ArrayDeque<>();
   private final ShardStats stats = new ShardStats();
   private long nowNanos;
   private final Clock clock =
@@ -94,6 +98,8 @@ class CqlConnectionTest {
   }
 
   private void runAfterBatch() {
+    afterBatch.addAll(afterInput);
+    afterInput.clear();
     for (int count = afterBatch.size(); count > 0; count--) {
       afterBatch.remove().run();
     }
@@ -121,6 +127,48 @@ class CqlConnectionTest {
     }
     assertThat(turns).isEqualTo(2);
     assertThat(unanswered).as("all have begun").hasSize(3 * TURN_MESSAGES - 1 - 10);
+  }
+
+  /** A shard reads no socket while it has tasks, so the next turn must not be a task. */
+  @Test
+  void theNextTurnWaitsUntilTheShardHasReadItsSockets() throws IOException {
+    open((request, answer) -> unanswered.add(answer))
+        .received(queries(3 * TURN_MESSAGES - 1, "SELECT 1"));
+    int started = unanswered.size();
+    while (!afterBatch.isEmpty()) {
+      afterBatch.remove().run();
+    }
+    assertThat(unanswered).hasSize(started);
+  }
+
+  @Test
+  void aHotPartitionIsRefusedWhileOthersOfTheSameConnectionAreServed() throws IOException {
+    UUID table = new UUID(1, 2);
+    List<String> refused = new ArrayList<>();
+    CqlServer.Session session =
+        (request, answer) -> {
+          String key = ((Request.Query) request).query();
+          if (answer.mayUse(table, key.length(), 1 << 20)) {
+            unanswered.add(answer);
+          } else {
+            refused.add(key);
+            answer.accept(RequestFailure.hotPartition("ks.t").response());
+          }
+        };
+    CqlConnection connection = open(session);
+    int taken = PartitionLimit.MOST_REQUESTS / PartitionLimit.weight(1 << 20);
+    connection.received(queries(taken + 100, "hot"));
+    connection.received(queries(100, "other"));
+    while (!reading) {
+      runAfterBatch();
+    }
+    assertThat(refused).hasSize(100).containsOnly("hot");
+    assertThat(unanswered).hasSize(taken + 100);
+    assertThat(stats.hotPartitionRefusals()).isEqualTo(100);
+
+    unanswered.remove().accept(Response.VoidResult.INSTANCE);
+    connection.received(queries(1, "hot"));
+    assertThat(refused).as("an answer makes room").hasSize(100);
   }
 
   @Test
@@ -423,8 +471,9 @@ class CqlConnectionTest {
 
     @Override
     public Timer schedule(long delayNanos, Runnable task) {
-      scheduled.add(task);
-      return () -> scheduled.remove(task);
+      Collection<Runnable> timers = delayNanos == 0 ? afterInput : scheduled;
+      timers.add(task);
+      return () -> timers.remove(task);
     }
 
     @Override
