@@ -11,15 +11,19 @@ import java.nio.ByteOrder;
  * dimension: the sign of the point minus the centre. With two factors, it gives an estimate of the
  * distance to a query, and of the error of that estimate (Gao and Long, RaBitQ, SIGMOD 2024).
  *
+ * <p>A short point has a second bit for each dimension, which halves the error. It is the sign of
+ * what remains after a step of one standard deviation towards zero. So the two bits stand for -3,
+ * -1, 1 or 3. Otherwise a search would have to read hundreds of rows.
+ *
  * <pre>
  * list   := 04 | width u24 | count u32 | centre f32 * width | record * count | key * count
- * record := code, width / 8 bytes | factor f32 | squared length f32 | offset f32 | key end u32
+ * record := code | factor f32 | squared length f32 | offset f32 | key end u32
+ * code   := first bits, width / 8 bytes | second bits, width / 8 bytes if the width is 128
  * </pre>
  *
  * <p>Numbers are little-endian. The squared length is that of the point minus the centre. The
- * factor is the squared length divided by the sum of the absolute values. The offset is the product
- * of the centre and the code, in which a bit stands for 1 or -1. Keys are counted from the start of
- * the first key.
+ * factor is the squared length divided by the product of the code and that difference. The offset
+ * is the product of the centre and the code. Keys are counted from the start of the first key.
  *
  * <p>A list does not change, unless the array from which it was {@linkplain #read read} does.
  */
@@ -34,6 +38,9 @@ public final class CodeList {
 
   private static final int HEADER_BYTES = 8;
   private static final int TAIL_BYTES = 16;
+
+  /** The greatest width with two bits for each dimension. */
+  private static final int SHORT_WIDTH = 128;
 
   final float[] centre;
   final byte[] records;
@@ -55,7 +62,11 @@ public final class CodeList {
   }
 
   private static int recordBytes(int width) {
-    return width / Byte.SIZE + TAIL_BYTES;
+    return bitsPerDimension(width) * width / Byte.SIZE + TAIL_BYTES;
+  }
+
+  static int bitsPerDimension(int width) {
+    return width <= SHORT_WIDTH ? 2 : 1;
   }
 
   /** Returns the list at the start of a block whose checksum was verified. */
@@ -130,26 +141,40 @@ public final class CodeList {
     /** Adds a point, and returns the square of its distance to the centre. */
     public float add(float[] point, byte[] key, int keyOffset, int keyLength) {
       int at = beginRecord();
-      float squares = 0;
-      float absolutes = 0;
+      float squares = VectorSpace.squaredDistance(point, centre);
+      float step = 0;
+      float product = 0;
       float offset = 0;
-      for (int word = 0; word < centre.length; word += Long.SIZE, at += Long.BYTES) {
-        long negative = 0;
-        for (int bit = 0; bit < Long.SIZE; bit++) {
-          float value = point[word + bit] - centre[word + bit];
-          int sign = Float.floatToRawIntBits(value) & Integer.MIN_VALUE;
-          negative |= (long) (sign >>> 31) << bit;
-          offset += Float.intBitsToFloat(Float.floatToRawIntBits(centre[word + bit]) ^ sign);
-          squares += value * value;
-          absolutes += Math.abs(value);
+      for (int round = 0; round < bitsPerDimension(centre.length); round++) {
+        product *= 2;
+        offset *= 2;
+        for (int word = 0; word < centre.length; word += Long.SIZE, at += Long.BYTES) {
+          long negative = 0;
+          for (int bit = 0; bit < Long.SIZE; bit++) {
+            float value = point[word + bit] - centre[word + bit];
+            int sign = signOf(value - flipped(step, signOf(value)));
+            negative |= (long) (sign >>> 31) << bit;
+            offset += flipped(centre[word + bit], sign);
+            product += flipped(value, sign);
+          }
+          LONGS.set(records.bytes(), at, ~negative);
         }
-        LONGS.set(records.bytes(), at, ~negative);
+        step = (float) Math.sqrt(squares / centre.length);
       }
-      INTS.set(records.bytes(), at, Float.floatToIntBits(absolutes == 0 ? 0 : squares / absolutes));
+      INTS.set(records.bytes(), at, Float.floatToIntBits(product == 0 ? 0 : squares / product));
       INTS.set(records.bytes(), at + Float.BYTES, Float.floatToIntBits(squares));
       INTS.set(records.bytes(), at + 2 * Float.BYTES, Float.floatToIntBits(offset));
       endRecord(key, keyOffset, keyLength);
       return squares;
+    }
+
+    private static int signOf(float value) {
+      return Float.floatToRawIntBits(value) & Integer.MIN_VALUE;
+    }
+
+    /** Returns a value, or its negative if the sign bit is set. Needs no branch. */
+    private static float flipped(float value, int sign) {
+      return Float.intBitsToFloat(Float.floatToRawIntBits(value) ^ sign);
     }
 
     /** Adds a code of a list with the same centre, with another key or the same. */

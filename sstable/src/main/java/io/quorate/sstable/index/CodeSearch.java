@@ -108,7 +108,10 @@ public final class CodeSearch {
   private final PriorityQueue<Found> best = new PriorityQueue<>();
   private final List<Directory> directories = new ArrayList<>();
 
-  /** For each list: the closeness of its centre, as an int that sorts, and its number. */
+  /**
+   * For each unread list: the closeness of its centre, as an int that sorts, and its number. A
+   * max-heap once {@link #isOrdered}: most searches read too few lists to pay for a sort.
+   */
   private long[] order = new long[0];
 
   /** For each list, by number: its directory and its position there. */
@@ -200,7 +203,11 @@ public final class CodeSearch {
       order = Arrays.copyOf(order, 2 * (unread + count));
       places = Arrays.copyOf(places, order.length);
     }
-    float[] estimates = estimator.estimate(directory, ERRORS);
+    // The greatest products may be those of long vectors around a centre with a small one. The
+    // error grows with the length of the centre, so that of one bit is kept as a margin for them.
+    boolean isProduct = space.measure() == VectorMeasure.DOT_PRODUCT;
+    float errors = isProduct ? ERRORS * CodeList.bitsPerDimension(space.width()) : ERRORS;
+    float[] estimates = estimator.estimate(directory, errors);
     for (int number = 0; number < count; number++, unread++) {
       order[unread] = ((long) sortable(estimates[number]) << Integer.SIZE) | unread;
       places[unread] = ((long) directories.size() << Integer.SIZE) | number;
@@ -291,11 +298,15 @@ public final class CodeSearch {
         }
       } else if (!isOrdered) {
         isOrdered = true;
-        Arrays.sort(order, 0, unread);
+        for (int i = unread / 2 - 1; i >= 0; i--) {
+          siftDown(i, order[i]);
+        }
       } else if (unread == 0 || hasSettled()) {
         return true;
       } else {
-        long place = places[(int) order[--unread]];
+        long place = places[(int) order[0]];
+        unread--;
+        siftDown(0, order[unread]);
         Directory directory = directories.get((int) (place >>> Integer.SIZE));
         CodeList list =
             directory.lists.read(directory.addresses, (int) place * directory.addressBytes);
@@ -307,10 +318,23 @@ public final class CodeSearch {
     return isAbandoned;
   }
 
+  /** Puts an entry into the heap of lists, at a free position or below it. */
+  private void siftDown(int free, long entry) {
+    int at = free;
+    for (int child = 2 * at + 1; child < unread; at = child, child = 2 * at + 1) {
+      child += child + 1 < unread && order[child + 1] > order[child] ? 1 : 0;
+      if (order[child] <= entry) {
+        break;
+      }
+      order[at] = order[child];
+    }
+    order[at] = entry;
+  }
+
   private boolean hasSettled() {
     if (scannedCodes < Math.max(nextLook, (long) MIN_CODES_PER_KEPT * keptCount)
         || best.size() <= keptCount / KEPT_PER_BEST
-        || order[unread - 1] >> Integer.SIZE > sortable(nearestCentre)) {
+        || order[0] >> Integer.SIZE > sortable(nearestCentre)) {
       return false;
     }
     nextLook = scannedCodes + scannedCodes / 8;

@@ -23,6 +23,11 @@ final class Estimator {
   /** The same for the error that rounding adds. */
   private static final float ROUNDING_ERROR = 0.11f;
 
+  /** The two errors for codes with two bits, whose factors are less than half as large. */
+  private static final float TWO_BIT_ERROR = 0.65f;
+
+  private static final float TWO_BIT_ROUNDING_ERROR = 0.2f;
+
   /**
    * A query is rounded once for all lists. If a centre is nearer to it than the origin by this
    * factor, that is too rough. Then the query minus the centre is rounded for that list.
@@ -30,6 +35,7 @@ final class Estimator {
   private static final float NEAR = 4;
 
   private final boolean isProduct;
+  private final int bits;
   private final float[] difference;
   private final Rounded query;
   private final Rounded nearQuery;
@@ -38,6 +44,7 @@ final class Estimator {
 
   Estimator(float[] point, boolean isProduct) {
     this.isProduct = isProduct;
+    this.bits = CodeList.bitsPerDimension(point.length);
     this.difference = new float[point.length];
     this.query = new Rounded(point.length);
     this.nearQuery = new Rounded(point.length);
@@ -73,7 +80,9 @@ final class Estimator {
       rounded = nearQuery;
       rounded.set(difference);
     }
-    float variance = ERROR * ERROR * squares + ROUNDING_ERROR * ROUNDING_ERROR * rounded.squares;
+    float ofCode = bits == 1 ? ERROR : TWO_BIT_ERROR;
+    float ofRounding = bits == 1 ? ROUNDING_ERROR : TWO_BIT_ROUNDING_ERROR;
+    float variance = ofCode * ofCode * squares + ofRounding * ofRounding * rounded.squares;
     if (estimates.length < count) {
       estimates = new float[2 * count];
     }
@@ -100,32 +109,42 @@ final class Estimator {
     byte[] records = list.records;
     long[] planes = rounded.planes;
     float step = rounded.step;
-    // A level l stands for (l - 7.5) * step, and a bit b for 2b - 1.
-    float constant = step * (MAX_LEVEL / 2f * point.length - rounded.sumOfLevels) + error;
+    // A level l stands for (l - 7.5) * step, and a bit b for 2b - 1. A first bit counts twice.
+    float constant =
+        ((1 << bits) - 1) * step * (MAX_LEVEL / 2f * point.length - rounded.sumOfLevels) + error;
     float ofSquares = isProduct ? 0 : -0.5f;
     float ofOffset = isProduct || rounded == nearQuery ? 0 : -1;
     for (int next = 0; next < count; next++) {
       int at = list.recordsOffset + (numbers == null ? next : numbers[next]) * list.recordBytes;
-      int weighted = 0;
-      int ones = 0;
-      for (int i = 0; i < planes.length; i += PLANES, at += Long.BYTES) {
-        long code = (long) CodeList.LONGS.get(records, at);
-        ones += Long.bitCount(code);
-        weighted +=
-            Long.bitCount(code & planes[i])
-                + 2 * Long.bitCount(code & planes[i + 1])
-                + 4 * Long.bitCount(code & planes[i + 2])
-                + 8 * Long.bitCount(code & planes[i + 3]);
+      int sum = product(records, at, planes);
+      at += point.length / Byte.SIZE;
+      if (bits == 2) {
+        sum = 2 * sum + product(records, at, planes);
+        at += point.length / Byte.SIZE;
       }
       float product =
-          step * (2 * weighted - MAX_LEVEL * ones)
-              + constant
-              + CodeList.floatAt(records, at + 2 * Float.BYTES) * ofOffset;
+          step * sum + constant + CodeList.floatAt(records, at + 2 * Float.BYTES) * ofOffset;
       estimates[next] =
           ofCentre
               + CodeList.floatAt(records, at) * product
               + CodeList.floatAt(records, at + Float.BYTES) * ofSquares;
     }
+  }
+
+  /** Returns the sum of 2l - 15 for the levels l of the dimensions whose bit is set. */
+  private static int product(byte[] records, int offset, long[] planes) {
+    int weighted = 0;
+    int ones = 0;
+    for (int i = 0, at = offset; i < planes.length; i += PLANES, at += Long.BYTES) {
+      long code = (long) CodeList.LONGS.get(records, at);
+      ones += Long.bitCount(code);
+      weighted +=
+          Long.bitCount(code & planes[i])
+              + 2 * Long.bitCount(code & planes[i + 1])
+              + 4 * Long.bitCount(code & planes[i + 2])
+              + 8 * Long.bitCount(code & planes[i + 3]);
+    }
+    return 2 * weighted - MAX_LEVEL * ones;
   }
 
   /** A point with 16 levels in each dimension. */
