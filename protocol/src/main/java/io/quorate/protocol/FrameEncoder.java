@@ -1,8 +1,11 @@
 package io.quorate.protocol;
 
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
 import io.quorate.protocol.types.BigEndian;
 import io.quorate.protocol.types.ByteSink;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.UUID;
@@ -24,6 +27,14 @@ public final class FrameEncoder {
   /** The end of the timeout of a conditional update in version 5: its type and its contentions. */
   private static final byte[] CAS_TIMEOUT_END = {'C', 'A', 'S', 0, 0};
 
+  /** From this size on, rows are not copied before the flush. */
+  private static final int LARGE_ROWS_BYTES = 16 << 10;
+
+  /** A result of which {@link #pending} has only the head, from {@code start} to {@code end}. */
+  private record LargeResult(int start, int end, Response.Rows rows) {}
+
+  private final List<LargeResult> largeResults = new ArrayList<>(0);
+  private int largeRowsBytes;
   private ByteSink pending = new ByteSink(1 << 10);
   private ByteSink block = new ByteSink();
 
@@ -49,7 +60,7 @@ public final class FrameEncoder {
   }
 
   public int pendingBytes() {
-    return pending.length();
+    return pending.length() + largeRowsBytes;
   }
 
   /** Adds a response without a trace id. */
@@ -90,6 +101,12 @@ public final class FrameEncoder {
         (traceId != null ? Envelope.FLAG_TRACING : 0)
             | (warnings.isEmpty() ? 0 : Envelope.FLAG_WARNING)
             | (payload == null ? 0 : Envelope.FLAG_CUSTOM_PAYLOAD);
+    Response.Rows large =
+        compression == null
+                && response instanceof Response.Rows rows
+                && rows.rowsLength() >= LARGE_ROWS_BYTES
+            ? rows
+            : null;
     header(version.number() | Envelope.RESPONSE_BIT, flags, stream, response.opcode());
     try {
       if (traceId != null) {
@@ -101,12 +118,23 @@ public final class FrameEncoder {
       if (payload != null) {
         payload.write(pending);
       }
-      ResponseCodec.encode(response, version, pending);
+      if (large == null) {
+        ResponseCodec.encode(response, version, pending);
+      } else {
+        ResponseCodec.encodeHead(large, version, pending);
+      }
     } catch (RuntimeException e) {
       pending.truncate(start); // a part of a message would make all later ones unreadable
       throw e;
     }
-    complete(version, start);
+    if (large == null) {
+      complete(version, start);
+    } else {
+      int headBytes = pending.length() - start - Envelope.HEADER_BYTES;
+      pending.overwriteInt(start + 5, headBytes + large.rowsLength());
+      largeResults.add(new LargeResult(start, pending.length(), large));
+      largeRowsBytes += large.rowsLength();
+    }
   }
 
   /**
@@ -160,22 +188,50 @@ public final class FrameEncoder {
 
   /** Writes all pending messages. */
   public void flush(ByteBuf out) {
-    byte[] bytes = pending.array();
-    int end = pending.length();
-    int at = segmentsFrom < 0 ? end : segmentsFrom;
-    out.writeBytes(bytes, 0, at);
-    while (at < end) {
-      at = nextSegments(bytes, at, end, out);
+    int written = 0;
+    for (int i = 0; i < largeResults.size(); i++) {
+      LargeResult result = largeResults.get(i);
+      writePending(written, result.start(), out);
+      write(result, out);
+      written = result.end();
     }
+    writePending(written, pending.length(), out);
+    largeResults.clear();
+    largeRowsBytes = 0;
     if (segmentsFrom > 0) {
       segmentsFrom = 0;
     }
-    if (bytes.length > MAX_KEPT_BYTES) {
+    if (pending.array().length > MAX_KEPT_BYTES) {
       pending = new ByteSink(1 << 10);
       block = new ByteSink();
     } else {
       pending.clear();
     }
+  }
+
+  private void writePending(int start, int end, ByteBuf out) {
+    int at = segmentsFrom < 0 ? end : Math.min(Math.max(segmentsFrom, start), end);
+    out.writeBytes(pending.array(), start, at - start);
+    while (at < end) {
+      at = nextSegments(pending.array(), at, end, out);
+    }
+  }
+
+  private void write(LargeResult result, ByteBuf out) {
+    List<ByteBuffer> parts = new ArrayList<>(result.rows().parts());
+    parts.add(0, ByteBuffer.wrap(pending.array(), result.start(), result.end() - result.start()));
+    ByteBuf envelope = Unpooled.wrappedBuffer(parts.toArray(new ByteBuffer[0]));
+    if (segmentsFrom < 0 || segmentsFrom > result.start()) {
+      out.writeBytes(envelope);
+    }
+    boolean isWhole = envelope.readableBytes() <= Segment.MAX_PAYLOAD_BYTES;
+    while (envelope.isReadable()) {
+      int length = Math.min(envelope.readableBytes(), Segment.MAX_PAYLOAD_BYTES);
+      segmentHeader(Segment.plainHeader(length, isWhole), Segment.PLAIN_HEADER_BYTES, out);
+      out.writeBytes(envelope, length);
+      out.writeIntLE(Segment.crc32(out.nioBuffer(out.writerIndex() - length, length)));
+    }
+    envelope.release();
   }
 
   /** Writes a segment with as many envelopes as fit, or several segments for a large envelope. */

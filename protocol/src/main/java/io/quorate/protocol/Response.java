@@ -1,6 +1,8 @@
 package io.quorate.protocol;
 
+import io.quorate.protocol.types.ByteSink;
 import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -95,7 +97,9 @@ public sealed interface Response {
    * @param sendMetadata whether the columns are sent too
    * @param metadataChanged whether a new metadata id is sent (version 5)
    * @param pagingState the state for requesting the next page, or null on the last one
-   * @param rows the encoded rows in the first {@code rowsLength} bytes
+   * @param parts the encoded rows, in buffers on the heap that nobody changes. A large value can be
+   *     a part of its own, so that it is not copied
+   * @param rowsLength the total length of the parts
    */
   @SuppressWarnings("ArrayRecordComponent") // messages are never compared
   record Rows(
@@ -104,9 +108,44 @@ public sealed interface Response {
       boolean metadataChanged,
       byte @Nullable [] pagingState,
       int rowCount,
-      byte[] rows,
+      List<ByteBuffer> parts,
       int rowsLength)
-      implements Result {}
+      implements Result {
+    /** Creates a result whose rows are the first {@code rowsLength} bytes of an array. */
+    public Rows(
+        ResultMetadata metadata,
+        boolean sendMetadata,
+        boolean metadataChanged,
+        byte @Nullable [] pagingState,
+        int rowCount,
+        byte[] rows,
+        int rowsLength) {
+      this(
+          metadata,
+          sendMetadata,
+          metadataChanged,
+          pagingState,
+          rowCount,
+          List.of(ByteBuffer.wrap(rows, 0, rowsLength)),
+          rowsLength);
+    }
+
+    /** Returns an array that begins with the encoded rows. Several parts are copied. */
+    public byte[] rows() {
+      if (parts.size() == 1 && parts.get(0).position() == 0) {
+        return parts.get(0).array();
+      }
+      ByteSink joined = new ByteSink(rowsLength);
+      writeRows(joined);
+      return joined.array();
+    }
+
+    void writeRows(ByteSink out) {
+      for (int i = 0; i < parts.size(); i++) {
+        out.write(parts.get(i).array(), parts.get(i).position(), parts.get(i).remaining());
+      }
+    }
+  }
 
   record SetKeyspace(String keyspace) implements Result {}
 

@@ -155,7 +155,8 @@ public final class ResponseCodec {
   /** Appends the encoded message, without a trace id and warnings. */
   static void encode(Response response, ProtocolVersion version, ByteSink out) {
     if (response instanceof Response.Rows rows) {
-      encodeRows(rows, version, out);
+      encodeHead(rows, version, out);
+      rows.writeRows(out);
     } else if (response instanceof Response.VoidResult) {
       out.writeInt(VOID);
     } else if (response instanceof Response.Failure error) {
@@ -181,7 +182,8 @@ public final class ResponseCodec {
     }
   }
 
-  private static void encodeRows(Response.Rows rows, ProtocolVersion version, ByteSink out) {
+  /** Appends a result up to its first row. */
+  static void encodeHead(Response.Rows rows, ProtocolVersion version, ByteSink out) {
     ResultMetadata metadata = rows.metadata();
     byte[] pagingState = rows.pagingState();
     boolean changed = rows.metadataChanged() && version == ProtocolVersion.V5;
@@ -202,7 +204,6 @@ public final class ResponseCodec {
       metadata.writeSpecs(out);
     }
     out.writeInt(rows.rowCount());
-    out.write(rows.rows(), 0, rows.rowsLength());
   }
 
   private static void encodePrepared(

@@ -1,5 +1,6 @@
 package io.quorate.protocol;
 
+import java.nio.ByteBuffer;
 import java.util.zip.CRC32;
 
 /**
@@ -66,6 +67,14 @@ final class Segment {
       }
     }
     return crc;
+  }
+
+  /** Like the method below, for a payload in a buffer. */
+  static int crc32(ByteBuffer payload) {
+    CRC32 crc = new CRC32();
+    crc.update(CRC32_START);
+    crc.update(payload);
+    return (int) crc.getValue();
   }
 
   /** The checksum of a payload in its transferred form. */

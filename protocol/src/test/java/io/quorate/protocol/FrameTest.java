@@ -7,7 +7,9 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.quorate.protocol.types.CqlType.Scalar;
 import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import java.util.UUID;
@@ -65,6 +67,54 @@ class FrameTest {
       }
       assertThat(received).as("round %d of seed %d", round, SEED).isEqualTo(sent);
       assertThat(streams).containsExactly(0, 1, 2, 3, 4);
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"V4, false, false", "V4, false, true", "V5, true, false", "V5, true, true"})
+  void rowsInSeveralPartsArriveWholeBetweenOtherAnswers(
+      ProtocolVersion version, boolean segments, boolean compressed) {
+    Random random = new Random(SEED);
+    FrameEncoder encoder = new FrameEncoder();
+    FrameDecoder decoder = new FrameDecoder(FrameDecoder.Receives.RESPONSES);
+    if (segments) {
+      encoder.useSegments();
+      decoder.expectSegments();
+    }
+    if (compressed) {
+      encoder.useCompression(Compression.lz4());
+      decoder.expectCompression(Compression.lz4());
+    }
+    List<byte[]> sent = new ArrayList<>();
+    ByteBuf wire = Unpooled.buffer();
+    for (int stream = 0; stream < 100; stream++) {
+      byte[] rows = new byte[random.nextInt(random.nextBoolean() ? 300_000 : 900)];
+      random.nextBytes(rows);
+      int cut = random.nextInt(rows.length + 1);
+      List<ByteBuffer> parts =
+          List.of(ByteBuffer.wrap(rows, 0, cut), ByteBuffer.wrap(rows, cut, rows.length - cut));
+      int before = encoder.pendingBytes();
+      encoder.add(
+          version,
+          stream,
+          new Response.Rows(ResultMetadata.EMPTY, true, false, null, 1, parts, rows.length));
+      assertThat(encoder.pendingBytes() - before).isGreaterThan(rows.length);
+      sent.add(rows);
+      if (random.nextInt(4) == 0) {
+        encoder.flush(wire);
+      }
+    }
+    encoder.flush(wire);
+    assertThat(encoder.pendingBytes()).isZero();
+
+    List<Envelope> received = new ArrayList<>();
+    decoder.decode(wire, received::add);
+    assertThat(received).hasSameSizeAs(sent);
+    int headBytes = 16; // kind, flags, and the numbers of columns and rows
+    for (int stream = 0; stream < sent.size(); stream++) {
+      byte[] body = received.get(stream).body();
+      assertThat(received.get(stream).stream()).isEqualTo(stream);
+      assertThat(Arrays.copyOfRange(body, headBytes, body.length)).isEqualTo(sent.get(stream));
     }
   }
 

@@ -5,6 +5,8 @@ import io.quorate.protocol.Response;
 import io.quorate.protocol.ResultMetadata;
 import io.quorate.protocol.types.ByteSink;
 import io.quorate.protocol.types.JavaValues;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -16,6 +18,14 @@ public class ResultRows {
 
   private final ByteSink rows = new ByteSink(0);
   private int count;
+
+  /** The large values, each after the part of {@link #rows} that comes before it. */
+  private List<ByteBuffer> parts = List.of();
+
+  /** The length of the first part of {@link #rows}, which is in {@link #parts}. */
+  private int partedBytes;
+
+  private int largeValueBytes;
 
   /** The answer with the given rows. They have a Java value for each column; more are ignored. */
   public static Response.Rows of(
@@ -46,15 +56,34 @@ public class ResultRows {
   }
 
   public final int sizeBytes() {
-    return rows.length();
+    return rows.length() + largeValueBytes;
   }
 
   public final void add(List<ColumnValue> columns, RowBuffer row) {
     for (int i = 0; i < columns.size(); i++) {
-      columns.get(i).write(row, rows);
+      ByteBuffer large =
+          columns.get(i) instanceof ColumnValue.Plain plain ? row.largeValue(plain.slot()) : null;
+      if (large == null) {
+        columns.get(i).write(row, rows);
+      } else {
+        addLarge(large);
+      }
       account();
     }
     count++;
+  }
+
+  private void addLarge(ByteBuffer value) {
+    rows.writeInt(value.remaining());
+    parts = parts.isEmpty() ? new ArrayList<>() : parts;
+    parts.add(lastPart());
+    parts.add(value);
+    partedBytes = rows.length();
+    largeValueBytes += value.remaining();
+  }
+
+  private ByteBuffer lastPart() {
+    return ByteBuffer.wrap(rows.array(), partedBytes, rows.length() - partedBytes);
   }
 
   /**
@@ -72,7 +101,10 @@ public class ResultRows {
 
   /** Appends the encoded rows. */
   public final void writeTo(ByteSink out) {
-    out.write(rows.array(), 0, rows.length());
+    for (ByteBuffer part : parts) {
+      out.write(part.array(), part.position(), part.remaining());
+    }
+    out.write(rows.array(), partedBytes, rows.length() - partedBytes);
   }
 
   /** Returns the response, which takes over the collected bytes. */
@@ -81,7 +113,11 @@ public class ResultRows {
       boolean sendMetadata,
       boolean metadataChanged,
       byte @Nullable [] pagingState) {
+    List<ByteBuffer> all =
+        parts.isEmpty()
+            ? List.of(lastPart())
+            : Stream.concat(parts.stream(), Stream.of(lastPart())).toList();
     return new Response.Rows(
-        metadata, sendMetadata, metadataChanged, pagingState, count, rows.array(), rows.length());
+        metadata, sendMetadata, metadataChanged, pagingState, count, all, sizeBytes());
   }
 }

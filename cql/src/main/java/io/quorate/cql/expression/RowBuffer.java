@@ -4,6 +4,7 @@ import io.quorate.cql.request.ExecutionContext;
 import io.quorate.cql.request.Work;
 import io.quorate.metadata.schema.ColumnMetadata;
 import io.quorate.protocol.types.ByteSink;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -18,6 +19,9 @@ import org.jspecify.annotations.Nullable;
  * all rows; owned by its execution.
  */
 public final class RowBuffer {
+  /** From this size on, a result may refer to a value instead of copying it. */
+  public static final int LARGE_VALUE_BYTES = 16 << 10;
+
   private static final byte[] NOTHING = {};
 
   private final byte[][] bytes;
@@ -30,6 +34,9 @@ public final class RowBuffer {
 
   /** The cells of each value that has several, by slot. Only if the statement needs them. */
   private @Nullable Map<Integer, List<CellTime.@Nullable Cell>> cells;
+
+  /** The fragment from which the row comes. It does not change. */
+  byte[] fragment = NOTHING;
 
   public long token;
   final long nowSeconds;
@@ -110,6 +117,18 @@ public final class RowBuffer {
     return lengths[slot] < 0
         ? null
         : Arrays.copyOfRange(bytes[slot], offsets[slot], offsets[slot] + lengths[slot]);
+  }
+
+  /**
+   * Returns a value without a copy if it is most of a large fragment; otherwise null. A smaller
+   * value would keep much more memory alive than its own size.
+   */
+  @SuppressWarnings("ReferenceEquality") // other arrays may be reused for the next row
+  @Nullable ByteBuffer largeValue(int slot) {
+    int length = lengths[slot];
+    return length >= LARGE_VALUE_BYTES && bytes[slot] == fragment && length > fragment.length / 2
+        ? ByteBuffer.wrap(fragment, offsets[slot], length)
+        : null;
   }
 
   /** Appends the value in the format of a result. */

@@ -73,6 +73,7 @@ public final class RowSource {
   /** Starts a partition, and fills the slots of its key columns and static columns. */
   public void begin(long token, byte[] key, byte[] fragmentBytes, boolean reversed) {
     row.token = token;
+    row.fragment = fragmentBytes;
     ValueSlot component = new ValueSlot();
     for (int slot = 0; slot < columns.size(); slot++) {
       ColumnMetadata column = columns.get(slot);

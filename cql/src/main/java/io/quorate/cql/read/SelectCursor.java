@@ -174,7 +174,8 @@ abstract class SelectCursor {
       }
       endPartition(reached, isLimited);
     } else {
-      if (everyRowCounts()) {
+      boolean isLargeRow = source.rowCount() == 1 && fragment.length > RowBuffer.LARGE_VALUE_BYTES;
+      if (everyRowCounts() && !isLargeRow) {
         rows.expect(fragment.length + key.length);
       }
       addRows(reached, isLimited);

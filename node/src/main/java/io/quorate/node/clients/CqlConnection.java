@@ -839,7 +839,9 @@ final class CqlConnection implements Handler {
   private void flush() {
     flushScheduled = false;
     if (!closed && !encoder.isEmpty()) {
-      ByteBuf out = PooledByteBufAllocator.DEFAULT.ioBuffer(encoder.pendingBytes() + 64);
+      int bytes = encoder.pendingBytes();
+      // With room for the headers and checksums of the segments.
+      ByteBuf out = PooledByteBufAllocator.DEFAULT.ioBuffer(bytes + bytes / 512 + 64);
       encoder.flush(out);
       connection.write(out);
       if (isPaused && !isTurnOver) {
