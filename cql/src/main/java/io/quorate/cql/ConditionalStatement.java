@@ -242,17 +242,15 @@ final class ConditionalStatement implements SerialStatement {
    */
   ConditionalResult result(Outcome outcome, boolean isBatch) {
     ResultForm.refuseResult(outcome);
-    List<Part> onRows = parts.stream().filter(part -> part.plan().conditions().areOnRow()).toList();
-    // A batch may have read other rows, which it only writes.
-    ReadLimits rows = rowsOf(onRows, 0); // the proposer has removed expired values
-    List<ModificationPlan> plans = parts.stream().map(Part::plan).toList();
+    byte[] found = null;
+    if (!outcome.applied()) {
+      List<Part> onRows =
+          parts.stream().filter(part -> part.plan().conditions().areOnRow()).toList();
+      // A batch may have read other rows, which it only writes.
+      ReadLimits rows = rowsOf(onRows, 0); // the proposer has removed expired values
+      found = new FragmentMerger().begin().add(outcome.rows().fragment()).merge(rows).fragment();
+    }
     return new ConditionalResult(
-        plans,
-        isBatch,
-        key,
-        context,
-        outcome.applied()
-            ? null
-            : new FragmentMerger().begin().add(outcome.rows().fragment()).merge(rows).fragment());
+        parts.stream().map(Part::plan).toList(), isBatch, key, context, found);
   }
 }

@@ -29,7 +29,9 @@ public final class ResultMetadata {
   private final List<ColumnSpec> columns;
   private final boolean isOneTable;
   private final byte[] encodedSpecs;
-  private final Md5 id;
+
+  /** Null until it is needed; most results of conditional updates never send it. */
+  private volatile @Nullable Md5 id;
 
   public ResultMetadata(List<ColumnSpec> columns) {
     this(columns, null);
@@ -57,7 +59,7 @@ public final class ResultMetadata {
       TypeCode.encode(column.type(), out);
     }
     this.encodedSpecs = out.toByteArray();
-    this.id = id != null ? id : Md5.of(encodedSpecs, 0, encodedSpecs.length);
+    this.id = id;
   }
 
   public List<ColumnSpec> columns() {
@@ -69,7 +71,12 @@ public final class ResultMetadata {
    * read from a server keeps the server's id.
    */
   public Md5 id() {
-    return id;
+    Md5 known = id;
+    if (known == null) {
+      known = Md5.of(encodedSpecs, 0, encodedSpecs.length);
+      id = known;
+    }
+    return known;
   }
 
   int flags() {

@@ -113,7 +113,11 @@ class MessageTest {
     List<Response> back = new ArrayList<>();
     new FrameDecoder(FrameDecoder.Receives.RESPONSES)
         .decode(wire.duplicate(), envelope -> back.add(ResponseCodec.decode(envelope, COLUMNS)));
-    assertThat(back.get(0)).usingRecursiveComparison().isEqualTo(response);
+    assertThat(back.get(0))
+        .usingRecursiveComparison()
+        // The id is computed when it is asked for.
+        .withEqualsForType((a, b) -> a.equals(b) && a.id().equals(b.id()), ResultMetadata.class)
+        .isEqualTo(response);
     return DRIVER.decode(wire).message;
   }
 

@@ -18,6 +18,8 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.UUID;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
@@ -133,12 +135,11 @@ public final class RegisterRows {
 
   /** Returns the slices of the outcomes of some statements. */
   static List<Slice> outcomes(byte[] register, List<UUID> statements) {
-    return statements.stream()
-        .distinct()
-        .map(statement -> outcomeKey(register, statement))
-        .sorted(Arrays::compareUnsigned)
-        .map(Slice::ofRow)
-        .toList();
+    SortedSet<byte[]> keys = new TreeSet<>(Arrays::compareUnsigned);
+    statements.forEach(statement -> keys.add(outcomeKey(register, statement)));
+    List<Slice> slices = new ArrayList<>(keys.size());
+    keys.forEach(key -> slices.add(Slice.ofRow(key)));
+    return slices;
   }
 
   /**
