@@ -51,6 +51,17 @@ public record CompactionPlan(
         : null;
   }
 
+  /**
+   * Returns the plan for the SSTables that begin at a token or later. Returns this plan if they do
+   * not overlap, or if its result must replace all SSTables that it meets on a level.
+   */
+  public CompactionPlan from(long token) {
+    List<CompactionCandidate> later =
+        inputs.stream().filter(input -> input.minToken() >= token).toList();
+    CompactionPlan rest = new CompactionPlan(later, level, boundaries, outputBytes, divisible);
+    return divisible && rest.depth() > 1 ? rest : this;
+  }
+
   /** Returns whether the plan only moves an SSTable to another level, without rewriting it. */
   public boolean isMove() {
     return inputs.size() == 1 && inputs.getFirst().level() != level;

@@ -207,6 +207,10 @@ public final class SSTable {
     return blocks.path();
   }
 
+  public String fileName() {
+    return String.valueOf(path().getFileName());
+  }
+
   public long fileBytes() {
     return fileBytes;
   }
@@ -562,6 +566,6 @@ public final class SSTable {
 
   @Override
   public String toString() {
-    return String.valueOf(path().getFileName());
+    return fileName();
   }
 }

@@ -65,9 +65,6 @@ public final class Compaction {
   /** A shorter pause is not worth a timer. The next pause includes it. */
   private static final long SHORTEST_PAUSE_NANOS = 1_000_000;
 
-  /** The reason for the merges of the {@link GarbageRule}. */
-  private static final String GARBAGE = "overwritten or deleted rows";
-
   private final Environment environment;
   private final Clock clock;
   private final TableFiles files;
@@ -362,7 +359,7 @@ public final class Compaction {
       }
     }
     long tableBytes = CompactionJob.bytes(table.version().tables());
-    if (isReclaiming(table) && queue.garbage.isBehind(tableBytes, files.lastSpace())) {
+    if (queue.reclaiming != null && queue.garbage.isBehind(tableBytes, files.lastSpace())) {
       sstables += Throughput.URGENT_SSTABLES;
       bytes += tableBytes;
     }
@@ -489,8 +486,7 @@ public final class Compaction {
       threads++;
     }
     while (!stopped && hasFreeThread()) {
-      boolean resumes = isTurnOfParked ? !parked.isEmpty() : parked.size() > options.threads();
-      Running next = resumes ? null : nextNew();
+      Running next = mayBeginNew() ? nextNew() : null;
       isTurnOfParked = next != null;
       if (next != null) {
         begin(next);
@@ -503,12 +499,20 @@ public final class Compaction {
     }
   }
 
+  /**
+   * New and parked jobs take turns. Each parked job holds disk space, so their number is limited.
+   */
+  private boolean mayBeginNew() {
+    return parked.size() <= (isTurnOfParked ? 0 : options.threads());
+  }
+
   private boolean hasFreeThread() {
     return !idle.isEmpty() && running.size() - parked.size() < options.threads();
   }
 
   /**
-   * The next requested job, or else a due one. A job waits for the space of its request's others.
+   * The next requested job, or else a due one. A job waits while other jobs of its request use the
+   * space that it needs.
    */
   private @Nullable Running nextNew() {
     Running asked = ready.peek();
@@ -543,44 +547,50 @@ public final class Compaction {
 
   private @Nullable Due due(Table table, StorageTask task) {
     CompactionSettings settings = table.settings().compaction();
+    if (!settings.enabled() || !queue(table).isOpen()) {
+      return null;
+    }
+    List<SSTable> tables = compactable(table);
+    if (tables.isEmpty()) {
+      return null;
+    }
+    Merges merges = merges(table, tables);
+    List<SSTable> expired = queue(table).expired(tables, received(table));
+    if (!expired.isEmpty()) {
+      return new Due(
+          "everything has expired", merges.jobInOneStage(rewriting(table, expired), task));
+    }
+
+    List<CompactionPlan> reclaiming =
+        queue(table).reclaiming == null ? merges.reclaiming() : List.of();
+    String why = "due";
+    List<CompactionPlan> plans = settings.strategy().due(merges.candidates());
+    if (plans.isEmpty()) {
+      why = "tombstones";
+      plans = alone(table, tables, settings.tombstones());
+    }
     CompactionPlan postponed = null;
-    boolean moved = true;
-    while (moved && settings.enabled() && queue(table).isOpen()) {
-      moved = false;
-      List<SSTable> tables = compactable(table);
-      if (tables.isEmpty()) {
+    for (CompactionPlan plan : Stream.concat(reclaiming.stream(), plans.stream()).toList()) {
+      if (plan.isMove()) {
+        move(table, merges.sstable(plan.inputs().getFirst()), plan.level());
+        consider(table); // hundreds of moves may follow, so other work comes first
         return null;
       }
-      Merges merges = merges(table, tables);
-      List<SSTable> expired = queue(table).expired(tables, received(table));
-      if (!expired.isEmpty()) {
-        return new Due("everything has expired", merges.whole(rewriting(table, expired), task));
+      boolean reclaims = reclaiming.contains(plan);
+      CompactionJob job = merges.jobThatFits(plan, reclaims, task);
+      if (job != null && reclaims) {
+        queue(table).reclaiming = job;
       }
-      List<CompactionPlan> reclaiming = isReclaiming(table) ? List.of() : merges.reclaiming();
-      String why = "due";
-      List<CompactionPlan> plans = settings.strategy().due(merges.candidates());
-      if (plans.isEmpty()) {
-        why = "tombstones";
-        plans = alone(table, tables, settings.tombstones());
+      if (job != null) {
+        return new Due(reclaims ? "garbage" : why, job);
       }
-      for (CompactionPlan plan : Stream.concat(reclaiming.stream(), plans.stream()).toList()) {
-        if (plan.isMove()) {
-          move(table, merges.sstable(plan.inputs().getFirst()), plan.level());
-          moved = true;
-          break;
-        }
-        boolean reclaims = reclaiming.contains(plan);
-        CompactionJob job = merges.fitting(plan, !reclaims, task);
-        if (job != null) {
-          return new Due(reclaims ? GARBAGE : why, job);
-        }
-        postponed = plan;
-      }
-      for (CompactionPlan plan : moved ? List.<CompactionPlan>of() : toCompress(table, tables)) {
-        CompactionJob job = merges.inItsRun(plan, task);
-        if (job != null) {
-          return new Due("strong compression", job);
-        }
+      postponed = plan;
+    }
+
+    for (CompactionPlan plan : toCompress(table, tables)) {
+      CompactionJob job = merges.jobWithinRun(plan, task);
+      if (job != null) {
+        return new Due("strong compression", job);
       }
     }
     if (postponed != null) {
@@ -591,10 +601,6 @@ public final class Compaction {
 
   Merges merges(Table table, List<SSTable> tables) {
     return new Merges(this, events, table, tables, usableBytes(table));
-  }
-
-  private boolean isReclaiming(Table table) {
-    return running.stream().anyMatch(each -> each.job.table == table && each.why.equals(GARBAGE));
   }
 
   /** Reports that a merge waits for disk space, and checks the table again after a while. */
@@ -701,14 +707,17 @@ public final class Compaction {
    */
   private void resume(Running work) {
     CompactionJob job = work.job;
-    long needed = job.nextStage();
+    job.nextStage();
+    long needed = job.leastSpaceBytes();
     long usable = usableBytes(job.table) + job.spaceBytes();
     if (work.request == null && !queue(job.table).waiting.isEmpty()) {
+      job.endEarly("a request for its table waits");
       ended(work, false);
     } else if (needed <= usable) {
       beginStage(work);
     } else if (work.request == null) {
       postpone(job.table, job.inputBytes());
+      job.endEarly("the disk has too little room");
       ended(work, false);
     } else {
       refuse(work, needed, usable);
@@ -898,6 +907,8 @@ public final class Compaction {
       result = "failed: " + failure.getMessage();
     } else if (cancelled) {
       result = "was cancelled";
+    } else if (work.job.earlyEnd() != null) {
+      result += " and " + work.job.earlyEnd();
     }
     long millis = TimeUnit.NANOSECONDS.toMillis(clock.nanos() - work.sinceNanos);
     return work.why + ": " + String.join(", ", inputs) + "; " + result + " in " + millis + " ms";
@@ -915,6 +926,8 @@ public final class Compaction {
     } else if (cancelled) {
       work.task.end(StorageTask.State.CANCELLED, null);
       pause(table, REST_NANOS);
+    } else if (work.job.earlyEnd() != null) {
+      work.task.end(StorageTask.State.CANCELLED, work.job.earlyEnd());
     } else {
       work.task.end(StorageTask.State.DONE, null);
       queue(table).backoff.reset();

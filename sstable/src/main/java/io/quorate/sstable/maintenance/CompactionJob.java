@@ -54,6 +54,7 @@ abstract class CompactionJob {
   private @Nullable Background yieldsTo;
 
   private @Nullable IOException failure;
+  private @Nullable String earlyEnd;
 
   CompactionJob(Table table, List<SSTable> inputs, StorageTask task) {
     this.table = table;
@@ -132,9 +133,29 @@ abstract class CompactionJob {
     return false;
   }
 
-  /** Moves to the next stage. Returns the disk space without which it must not begin. */
-  long nextStage() {
+  /** Moves to the next stage. */
+  void nextStage() {
     throw new IllegalStateException("the job has one stage");
+  }
+
+  /** Returns the disk space without which the present stage must not begin. */
+  long leastSpaceBytes() {
+    return spaceBytes();
+  }
+
+  /** Returns the first token that the job has not finished; the least one if it is complete. */
+  long firstTokenLeft() {
+    return Long.MIN_VALUE;
+  }
+
+  /** Notes why the remaining stages are given up. */
+  final void endEarly(String reason) {
+    earlyEnd = "stopped between two stages, because " + reason;
+  }
+
+  /** Says why the job was given up; null if it was not. */
+  final @Nullable String earlyEnd() {
+    return earlyEnd;
   }
 
   /**

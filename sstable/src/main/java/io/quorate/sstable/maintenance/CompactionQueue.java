@@ -52,6 +52,9 @@ final class CompactionQueue {
   final ArrayDeque<MaintenanceRequest> waiting = new ArrayDeque<>();
   @Nullable MaintenanceRequest current;
 
+  /** The running merge of garbage. A table has at most one. */
+  @Nullable CompactionJob reclaiming;
+
   /** Number of due compactions that waited at the last count, and the bytes that they read. */
   int due;
 
@@ -79,6 +82,10 @@ final class CompactionQueue {
   }
 
   void ended(CompactionJob job) {
+    if (job.equals(reclaiming)) {
+      reclaiming = null;
+      garbage.resumeAt(job.firstTokenLeft());
+    }
     running.remove(job);
   }
 
@@ -134,7 +141,7 @@ final class CompactionQueue {
     }
     checkNanos = 0;
     expiredDue = true;
-    garbage.check();
+    garbage.requestEstimate();
     return true;
   }
 

@@ -6,9 +6,9 @@ import io.quorate.sstable.compaction.CompactionStrategy;
 import io.quorate.sstable.compaction.DiskSpace;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * Limits the space amplification of one table. If the table has more garbage than the {@link
@@ -17,7 +17,7 @@ import java.util.Set;
  */
 final class GarbageRule {
   /** A merge reads at most this number of SSTables at once. The strategy first reduces more. */
-  private static final int MOST_DEPTH = 64;
+  static final int MOST_DEPTH = 64;
 
   /** A table counts as overwritten once it had this much garbage for each live byte. */
   private static final double OVERWRITTEN = 0.03;
@@ -26,12 +26,16 @@ final class GarbageRule {
   private static final double BEHIND = 1.25;
 
   /** The numbers of the SSTables that the last estimate has seen. */
-  private final Set<Long> sampled = new HashSet<>();
+  private Set<Long> sampled = Set.of();
 
   /** The results of the last estimate. */
   private double garbageBytes;
 
   private double liveBytes;
+  private List<Estimate> estimates = List.of();
+
+  /** The token at which the last merge of garbage has stopped. */
+  private long resumeToken = Long.MIN_VALUE;
 
   private boolean isCheckDue;
   private boolean isOverwritten;
@@ -44,8 +48,16 @@ final class GarbageRule {
   private record Estimate(CompactionPlan plan, double share) {}
 
   /** Lets any new SSTable cause an estimate. A few tombstones can cover much data. */
-  void check() {
+  void requestEstimate() {
     isCheckDue = true;
+  }
+
+  /**
+   * Lets the next merge begin at a token. If backups often interrupt the merges of a large table,
+   * they would otherwise never reach its last tokens.
+   */
+  void resumeAt(long token) {
+    resumeToken = token;
   }
 
   boolean isOverwritten() {
@@ -71,14 +83,38 @@ final class GarbageRule {
       DiskSpace disk,
       Sampler sampler) {
     long tableBytes = tables.stream().mapToLong(CompactionCandidate::bytes).sum();
-    if (tableBytes <= disk.negligibleBytes() || !isEstimateDue(tables, tableBytes, disk)) {
+    if (tableBytes <= disk.negligibleBytes()) {
       return List.of();
     }
+    if (isEstimateDue(tables, tableBytes, disk)) {
+      estimate(strategy, tables, tableBytes, sampler);
+    }
+    if (!isExceeded(disk)) {
+      return List.of();
+    }
+    return strategy.reclaiming(
+        tables,
+        estimates.stream()
+            .filter(each -> isWorthwhile(each.share, disk))
+            .sorted(Comparator.comparingDouble(Estimate::share).reversed())
+            .map(each -> each.plan.from(resumeToken))
+            .toList());
+  }
+
+  /** Returns whether SSTables with a share of garbage are above the limit. */
+  static boolean isWorthwhile(double share, DiskSpace disk) {
+    return share > disk.allowedGarbage() * (1 - share);
+  }
+
+  private void estimate(
+      CompactionStrategy strategy,
+      List<CompactionCandidate> tables,
+      long tableBytes,
+      Sampler sampler) {
     isCheckDue = false;
-    sampled.clear();
-    tables.stream().filter(table -> !table.busy()).forEach(table -> sampled.add(table.number()));
+    sampled = freeNumbers(tables);
     garbageBytes = 0;
-    List<Estimate> estimates = new ArrayList<>();
+    estimates = new ArrayList<>();
     for (CompactionPlan plan : strategy.all(tables)) {
       int depth = plan.depth();
       if (depth > 1 && depth <= MOST_DEPTH) {
@@ -89,25 +125,25 @@ final class GarbageRule {
     }
     liveBytes = tableBytes - garbageBytes;
     isOverwritten |= garbageBytes > OVERWRITTEN * liveBytes;
-    if (!isExceeded(disk)) {
-      return List.of();
-    }
-    return strategy.reclaiming(
-        tables,
-        estimates.stream()
-            .filter(each -> each.share > disk.allowedGarbage() * (1 - each.share))
-            .sorted(Comparator.comparingDouble(Estimate::share).reversed())
-            .map(Estimate::plan)
-            .toList());
+  }
+
+  private static Set<Long> freeNumbers(List<CompactionCandidate> tables) {
+    return tables.stream()
+        .filter(table -> !table.busy())
+        .map(CompactionCandidate::number)
+        .collect(Collectors.toSet());
   }
 
   /** An estimate takes some hundred reads. It is repeated when the garbage may have grown much. */
   private boolean isEstimateDue(List<CompactionCandidate> tables, long tableBytes, DiskSpace disk) {
+    if (isExceeded(disk)) {
+      return !sampled.equals(freeNumbers(tables)); // the plans must be those of the present files
+    }
     long newBytes =
         tables.stream()
             .filter(table -> !table.busy() && !sampled.contains(table.number()))
             .mapToLong(CompactionCandidate::bytes)
             .sum();
-    return isExceeded(disk) || newBytes > (isCheckDue ? 0 : tableBytes * disk.allowedGarbage() / 8);
+    return newBytes > (isCheckDue ? 0 : tableBytes * disk.allowedGarbage() / 8);
   }
 }

@@ -8,11 +8,13 @@ import io.quorate.sstable.row.PartitionMerger;
 import io.quorate.sstable.row.Purge;
 import io.quorate.sstable.row.RowKeys;
 import io.quorate.sstable.row.RowMerger;
+import io.quorate.sstable.row.RowReader;
 import io.quorate.sstable.row.StoreKey;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Estimates the share of some SSTables that a merge would leave out, because it was overwritten or
@@ -22,7 +24,7 @@ import java.util.List;
  * <p>Example: of 100 picked rows, 60 have one version, and 40 have two versions of the same size.
  * Half of the bytes of these 40 is left out, so the estimate is 0.2.
  *
- * <p>Blocks. The caller holds references to the SSTables. Not thread-safe.
+ * <p>Reads from the disk. The caller holds references to the SSTables. Not thread-safe.
  */
 final class GarbageSample {
   /** With this number of rows, the estimate is wrong by about 0.02. */
@@ -86,22 +88,50 @@ final class GarbageSample {
     if (sources.size() < 2) {
       return 0;
     }
+    // Of a large row, only the first part is merged. Each version counts up to the end of that
+    // part.
+    byte[] merged = merge(key, sources);
+    RowReader end = merged.length > 0 && merger.hasNextPart() ? lastCell(merged) : null;
+
     // The versions may be compressed differently. The merged row is priced like the cheapest one.
     double storedBytes = 0;
     double leastRatio = Double.MAX_VALUE;
     for (SSTable source : sources) {
-      int bytes = mergedBytes(key, List.of(source));
+      int bytes = bytes(key, merge(key, List.of(source)), end);
       double ratio = (double) source.fileBytes() / source.statistics().dataBytes();
       storedBytes += bytes * ratio;
       leastRatio = bytes > 0 ? Math.min(leastRatio, ratio) : leastRatio;
     }
     return storedBytes == 0
         ? 0
-        : Math.max(0, 1 - mergedBytes(key, sources) * leastRatio / storedBytes);
+        : Math.max(0, 1 - bytes(key, merged, end) * leastRatio / storedBytes);
   }
 
-  /** Returns the size of a row with its key, merged from some SSTables; 0 if nothing is left. */
-  private int mergedBytes(byte[] key, List<SSTable> sources) throws IOException {
+  private static @Nullable RowReader lastCell(byte[] body) {
+    RowReader cells = new RowReader().reset(body, 0, body.length);
+    while (cells.nextCell()) {
+      if (!cells.hasRemaining()) {
+        return cells;
+      }
+    }
+    return null;
+  }
+
+  /** Returns the size of a row with its key, up to a cell if one is given. */
+  private static int bytes(byte[] key, byte[] body, @Nullable RowReader end) {
+    if (body.length == 0 || end == null) {
+      return body.length == 0 ? 0 : key.length + body.length;
+    }
+    RowReader cells = new RowReader().reset(body, 0, body.length);
+    int length = cells.position();
+    while (cells.nextCell() && RowReader.compareCells(cells, end) <= 0) {
+      length = cells.position();
+    }
+    return key.length + length;
+  }
+
+  /** Returns the body of a row, merged from some SSTables; empty if nothing is left. */
+  private byte[] merge(byte[] key, List<SSTable> sources) throws IOException {
     int partitionLength = StoreKey.partitionLength(key, 0);
     buffers.reuse();
     merger.begin(RowMerger.NEVER_SECONDS, Purge.NONE);
@@ -116,11 +146,13 @@ final class GarbageSample {
     byte[] row = Arrays.copyOfRange(key, partitionLength, key.length);
     merger.seekAtOrAfter(row);
     if (!merger.next()) {
-      return 0;
+      return new byte[0];
     }
-    readBytes += merger.row().length();
+    RowMerger body = merger.row();
+    readBytes += body.length();
     boolean isFound =
         RowKeys.compare(row, merger.keyBytes(), merger.keyOffset(), merger.keyLength()) == 0;
-    return isFound ? key.length + merger.row().length() : 0;
+    return Arrays.copyOfRange(
+        body.bytes(), body.offset(), body.offset() + (isFound ? body.length() : 0));
   }
 }

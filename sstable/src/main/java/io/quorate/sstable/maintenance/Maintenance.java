@@ -77,7 +77,7 @@ public final class Maintenance {
           CompactionStrategy strategy = table.settings().compaction().strategy();
           Merges merges = compaction.merges(table, tables);
           return strategy.all(merges.candidates()).stream()
-              .<CompactionJob>map(plan -> merges.requested(plan, task))
+              .<CompactionJob>map(plan -> merges.jobForRequest(plan, task))
               .toList();
         });
   }

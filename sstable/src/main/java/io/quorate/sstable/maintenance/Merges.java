@@ -86,12 +86,21 @@ final class Merges {
 
   /**
    * Returns a job that fits into the free space, for a plan or a smaller one; null if none fits.
+   *
+   * @param reclaims whether the job is for garbage. Then a smaller plan must have enough of it, too
    */
-  @Nullable RewriteJob fitting(CompactionPlan plan, boolean mayShrink, StorageTask task) {
-    for (CompactionPlan tried = plan; tried != null; tried = mayShrink ? tried.smaller() : null) {
-      RewriteJob job = job(tried, fragmentBytes(), task);
+  @Nullable RewriteJob jobThatFits(CompactionPlan plan, boolean reclaims, StorageTask task) {
+    RewriteJob job = sampledJob(plan, fragmentBytes(), task);
+    if (job.spaceBytes() <= usableBytes) {
+      return job;
+    }
+    for (CompactionPlan part = plan.smaller(); part != null; part = part.smaller()) {
+      job = job(part, fragmentBytes(), task);
       if (job.spaceBytes() <= usableBytes) {
-        return job;
+        return !reclaims
+                || GarbageRule.isWorthwhile(garbageShare(job.inputs, GarbageSample.ROWS), disk)
+            ? job
+            : null;
       }
     }
     return null;
@@ -101,17 +110,17 @@ final class Merges {
    * Returns the job for a plan of an administrator. Its stages are as large as the disk easily
    * allows, because a merge in one stage purges more tombstones.
    */
-  RewriteJob requested(CompactionPlan plan, StorageTask task) {
-    return job(plan, Math.max(fragmentBytes(), usableBytes / 4), task);
+  RewriteJob jobForRequest(CompactionPlan plan, StorageTask task) {
+    return sampledJob(plan, Math.max(fragmentBytes(), usableBytes / 4), task);
   }
 
   /** Returns a job in one stage, for inputs that leave little or nothing. */
-  RewriteJob whole(CompactionPlan plan, StorageTask task) {
+  RewriteJob jobInOneStage(CompactionPlan plan, StorageTask task) {
     return job(List.of(MergeStage.whole(inputs(plan))), plan, compaction.nowSeconds(), task);
   }
 
   /** Returns a job for one SSTable, whose result stays in its run; null if it does not fit. */
-  @Nullable RewriteJob inItsRun(CompactionPlan plan, StorageTask task) {
+  @Nullable RewriteJob jobWithinRun(CompactionPlan plan, StorageTask task) {
     List<SSTable> only = inputs(plan);
     long writtenSeconds = only.getFirst().statistics().dropTimes().writtenSeconds();
     RewriteJob job = job(List.of(MergeStage.whole(only)), plan, writtenSeconds, task);
@@ -125,10 +134,17 @@ final class Merges {
   }
 
   private RewriteJob job(CompactionPlan plan, long stageBytes, StorageTask task) {
-    List<MergeStage> stages = MergeStage.divide(inputs(plan), stageBytes);
-    RewriteJob job = job(stages, plan, compaction.nowSeconds(), task);
-    if (job.spaceBytes() > usableBytes / 2 && plan.depth() > 1) {
-      job.expectGarbage(garbageShare(job.inputs, GarbageSample.ROWS));
+    return job(MergeStage.divide(inputs(plan), stageBytes), plan, compaction.nowSeconds(), task);
+  }
+
+  /** If the room is short, a sample tells how much smaller than its inputs the result will be. */
+  private RewriteJob sampledJob(CompactionPlan plan, long stageBytes, StorageTask task) {
+    RewriteJob job = job(plan, stageBytes, task);
+    if (usableBytes > 0 && job.spaceBytes() > usableBytes / 2) {
+      int depth = plan.depth();
+      if (depth > 1 && depth <= GarbageRule.MOST_DEPTH) {
+        job.expectGarbage(garbageShare(job.inputs, GarbageSample.ROWS));
+      }
     }
     return job;
   }

@@ -3,6 +3,7 @@ package io.quorate.sstable.maintenance;
 import io.quorate.sstable.block.CompressionDictionary;
 import io.quorate.sstable.compaction.CompactionPlan;
 import io.quorate.sstable.file.SSTable;
+import io.quorate.sstable.file.SSTableStatistics;
 import io.quorate.sstable.row.EntryCursor;
 import io.quorate.sstable.row.Purge;
 import io.quorate.sstable.row.RowMerger;
@@ -46,7 +47,7 @@ final class RewriteJob extends CompactionJob {
   private final List<SSTable> replaced = new ArrayList<>();
 
   /** True for a merge. Each of its parts is a stage; other jobs have only one stage. */
-  private final boolean purging;
+  private final boolean isMerge;
 
   private final boolean isMajor;
   private final long plannedSeconds;
@@ -133,20 +134,21 @@ final class RewriteJob extends CompactionJob {
   }
 
   /**
-   * @param purging whether expired values become tombstones and tombstones are purged
+   * @param isMerge whether the parts are stages, in which expired values become tombstones and
+   *     tombstones are purged
    */
   private RewriteJob(
       Compaction compaction,
       Table table,
       List<Part> parts,
-      boolean purging,
+      boolean isMerge,
       @Nullable LeftOut leftOut,
       StorageTask task) {
     super(table, parts.stream().flatMap(part -> part.stage.replaced().stream()).toList(), task);
     this.compaction = compaction;
     this.files = compaction.files();
     this.parts = new ArrayDeque<>(parts);
-    this.purging = purging;
+    this.isMerge = isMerge;
     this.isMajor = task.kind() == StorageTask.Kind.MAJOR_COMPACTION;
     this.plannedSeconds = compaction.nowSeconds();
     this.leftOut = leftOut;
@@ -170,9 +172,9 @@ final class RewriteJob extends CompactionJob {
     long taken = 0;
     for (Part part : parts) {
       List<SSTable> old = part.stage.replaced();
-      taken += (long) (part.stage.bytes() * keptShare);
+      taken += expectedBytes(part.stage);
       peak = Math.max(peak, taken);
-      taken -= purging ? bytes(old) - files.pinned().bytesOf(old) : 0;
+      taken -= isMerge ? bytes(old) - files.pinned().bytesOf(old) : 0;
     }
     return peak + (isUrgent() ? 0 : files.lastSpace().marginBytes(pinnedBytes()));
   }
@@ -186,14 +188,36 @@ final class RewriteJob extends CompactionJob {
     return hasNextStage;
   }
 
-  /** A snapshot may have pinned the remaining inputs since the merge began. */
   @Override
-  long nextStage() {
+  void nextStage() {
     hasNextStage = false;
-    MergeStage stage = parts.element().stage;
-    reading = stage.inputs();
+    reading = parts.element().stage.inputs();
     spaceBytes = peakBytes();
-    return pinnedBytes() > 0 ? spaceBytes : (long) (stage.bytes() * keptShare);
+  }
+
+  /** The rest of the merge has found room before, unless a snapshot has pinned its inputs since. */
+  @Override
+  long leastSpaceBytes() {
+    return pinnedBytes() > 0 ? spaceBytes : expectedBytes(parts.element().stage);
+  }
+
+  @Override
+  long firstTokenLeft() {
+    return parts.isEmpty() ? Long.MIN_VALUE : parts.element().stage.tokens().first();
+  }
+
+  /**
+   * Estimates the size of a stage's result. It grows if the table has a weaker compression now than
+   * the inputs, at most to the size before compression.
+   */
+  private long expectedBytes(MergeStage stage) {
+    double grownBytes = 0;
+    for (SSTable input : stage.inputs()) {
+      SSTableStatistics statistics = input.statistics();
+      boolean grows = table.settings().isWeakerThan(statistics.written());
+      grownBytes += Math.max(input.fileBytes(), grows ? statistics.dataBytes() : 0);
+    }
+    return (long) (stage.bytes() * keptShare * grownBytes / Math.max(1, bytes(stage.inputs())));
   }
 
   @Override
@@ -203,7 +227,7 @@ final class RewriteJob extends CompactionJob {
 
   @Override
   void prepare() {
-    if (purging) {
+    if (isMerge) {
       received = compaction.horizon(table);
     }
   }
@@ -216,7 +240,7 @@ final class RewriteJob extends CompactionJob {
   @Override
   void begin(long leastTimestampMicros, List<SSTable> current) {
     present = current;
-    if (purging) {
+    if (isMerge) {
       List<SSTable> others = new ArrayList<>(current);
       others.removeAll(new HashSet<>(parts.element().stage.replaced()));
       Version version = table.version();
@@ -278,7 +302,7 @@ final class RewriteJob extends CompactionJob {
       replaced.addAll(parts.remove().stage.replaced());
       copy = null;
     }
-    return isCopied && (purging || parts.isEmpty());
+    return isCopied && (isMerge || parts.isEmpty());
   }
 
   /** An administrator's compaction gives the smallest result, with a new dictionary. */
@@ -292,7 +316,7 @@ final class RewriteJob extends CompactionJob {
       long after = isMajor ? plannedSeconds : now - StrongCompression.REUSE_SECONDS;
       part.out.compressStrongly(() -> {
         CompressionDictionary found = rules.dictionary(sources, present, after, now, this::read);
-        mergeDictionary = purging ? () -> found : null;
+        mergeDictionary = isMerge ? () -> found : null;
         return found;
       });
     }
@@ -303,7 +327,7 @@ final class RewriteJob extends CompactionJob {
     long now = compaction.nowSeconds();
     boolean mayHaveExpired =
         part.stage.inputs().stream().anyMatch(input -> input.statistics().minLocalSeconds() <= now);
-    return purging && mayHaveExpired ? now : RowMerger.NEVER_SECONDS;
+    return isMerge && mayHaveExpired ? now : RowMerger.NEVER_SECONDS;
   }
 
   @Override

@@ -376,7 +376,7 @@ public final class RowReader extends ByteReader {
   }
 
   /** Compares the columns and paths of two readers' current cells. */
-  static int compareCells(RowReader left, RowReader right) {
+  public static int compareCells(RowReader left, RowReader right) {
     if (left.columnId != right.columnId) {
       return Integer.compare(left.columnId, right.columnId);
     }

@@ -339,7 +339,7 @@ public final class Snapshots {
       for (Kept one : kept) {
         tableFiles
             .pinned()
-            .pin(request.name(), one.sstables().stream().map(SSTable::toString).toList());
+            .pin(request.name(), one.sstables().stream().map(SSTable::fileName).toList());
         link(one, target.resolve(one.table().id().toString()));
       }
       task.begin(

@@ -27,7 +27,7 @@ public final class PinnedFiles {
   }
 
   public boolean contains(SSTable sstable) {
-    return snapshots.values().stream().anyMatch(names -> names.contains(sstable.toString()));
+    return snapshots.values().stream().anyMatch(names -> names.contains(sstable.fileName()));
   }
 
   /** Returns the size of the pinned ones among some SSTables. */

@@ -62,6 +62,12 @@ public record TableSettings(
         compression, blockBytes, bloomFalsePositiveChance, isLasting && allowsStrongCompression);
   }
 
+  /** Returns whether the rows of an SSTable would take more space if they were written again. */
+  public boolean isWeakerThan(SSTableSettings written) {
+    return (written.isStrong() && !allowsStrongCompression)
+        || (!written.isStrong() && compression.code() < written.compression().code());
+  }
+
   /** Returns whether a new SSTable of the table could have these settings. */
   public boolean permits(SSTableSettings written) {
     return written.equals(sstable(written.isStrong()));

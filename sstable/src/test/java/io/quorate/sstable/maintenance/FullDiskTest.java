@@ -299,6 +299,59 @@ class FullDiskTest {
     assertAllRows();
   }
 
+  @Test
+  void mergesThatBackupsInterruptReachAllTokens() {
+    beginLongMerge();
+    List<Path> old = fixture.files("/tables/");
+    for (int backup = 0; backup < 12; backup++) {
+      fixture.snapshot("backup");
+      fixture.world.runFor(10 * SECOND);
+      fixture.<String>run(done -> fixture.engine.snapshots().clear("backup", done)).value();
+      flush(IntStream.range(0, FLUSHED_ROWS).mapToObj(_ -> row(random.nextInt(ROWS))).toList());
+      fixture.world.runFor(15 * SECOND);
+    }
+    assertThat(fixture.events.begun).anyMatch(task -> ("" + task.outcome()).contains("stopped"));
+    assertThat(fixture.files("/tables/")).filteredOn(old::contains).hasSizeLessThan(old.size() / 4);
+    assertAllRows();
+  }
+
+  @Test
+  void aMergeThatWouldUndoTheCompressionMustFitAsAWhole() {
+    create("SizeTiered", 3);
+    TableSettings plain = settings("SizeTiered", true, 4_096);
+    TableSettings compressed =
+        new TableSettings(
+            0.01,
+            BlockCompression.LZ4,
+            true,
+            4_096,
+            0,
+            false,
+            SyncMode.DEFAULT,
+            plain.compaction());
+    fixture.succeed(done -> fixture.engine.alterTable(TABLE, compressed, done));
+    write(ROWS, this::row);
+    fixture.succeed(done -> fixture.engine.alterTable(TABLE, plain, done));
+
+    assertThat(fixture.fail(done -> maintenance.compact(TABLE, done)))
+        .hasMessageContaining("bytes are needed");
+    assertThat(usedBytes()).isLessThan(diskBytes / 4);
+  }
+
+  /** Each version has 400 kB, of which a sample sees only a part. */
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void largeRowsAreGarbageOnlyIfTheirCellsAreOverwritten(boolean overwrites) {
+    create("Unified", 0.5);
+    fixture.host.disk().pretendSpace("/tables/", 1 << 30, () -> 400 << 20);
+    for (int version = 0; version < 2; version++) {
+      int first = overwrites ? 0 : version;
+      flush(IntStream.range(0, 100).mapToObj(i -> row(TABLE, "k", 0, first + 2 * i)).toList());
+    }
+    watchCompaction();
+    assertThat(maintenance.stats().completed()).isEqualTo(overwrites ? 1 : 0);
+  }
+
   /** Writes fragments with the tombstones of all rows, which are in one older SSTable. */
   private void deleteInFragments() {
     create("SizeTiered", 0.3);

@@ -45,6 +45,6 @@ function load(node) {
     ['Clients', link('clients', own, plural(node.connections, 'connection'))],
     ['Tasks', link('tasks', own, `${count(node.tasks)} running or waiting`)],
     ['Disk', `${bytes(node.load_bytes)} of SSTables, ${bytes(node.disk_usable_bytes)} free`],
-    ['Disk full', diskFullIn(node) ? ['in about ', diskFullIn(node)] : 'no growth that would fill it'],
+    ['Disk full', diskFullIn(node) ? ['in about ', diskFullIn(node)] : 'no forecast'],
   ]);
 }
