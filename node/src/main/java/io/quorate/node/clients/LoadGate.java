@@ -81,6 +81,12 @@ final class LoadGate {
   /** The target for a partition while this node is not overloaded. Its replicas may be distant. */
   private static final long PARTITION_TARGET_NANOS = 250_000_000;
 
+  /**
+   * The target for a partition while this node is overloaded. A read waits in the queue of a shard
+   * once, but a conditional update of another partition waits there many times.
+   */
+  private static final long BUSY_PARTITION_TARGET_NANOS = 20_000_000;
+
   /** The number of {@link PartitionLimit}s of a shard; a power of two. */
   private static final int PARTITION_LIMITS = 256;
 
@@ -160,7 +166,7 @@ final class LoadGate {
 
     /** Returns the time within which the requests for one partition should be answered. */
     long partitionTargetNanos() {
-      return overloadedShards.get() > 0 ? TARGET_NANOS : PARTITION_TARGET_NANOS;
+      return overloadedShards.get() > 0 ? BUSY_PARTITION_TARGET_NANOS : PARTITION_TARGET_NANOS;
     }
 
     /** Calls a connection whose request was refused when it may be read again. */
