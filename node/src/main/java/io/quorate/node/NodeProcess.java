@@ -20,6 +20,7 @@ import io.quorate.node.config.NodeConfig;
 import io.quorate.node.config.ReleaseVersion;
 import io.quorate.node.state.Lifecycle;
 import io.quorate.node.state.Problem;
+import io.quorate.sstable.table.CompressionSettings;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.lang.management.ManagementFactory;
@@ -202,11 +203,37 @@ public final class NodeProcess {
     return Files.getFileStore(existing);
   }
 
+  /**
+   * Without this library, the node would stop at its first strong compression. Hardened machines
+   * let no program run from the temporary directory, so the data directory is tried too.
+   */
+  private static void loadZstandard(FileSystem files, Path dataDirectory) {
+    String failure = CompressionSettings.loadZstandard();
+    if (failure != null) {
+      try {
+        files.createDirectories(dataDirectory);
+        System.setProperty("ZstdTempFolder", dataDirectory.toAbsolutePath().toString());
+        failure = CompressionSettings.loadZstandard();
+      } catch (IOException e) {
+        failure = FileFailure.describe(e);
+      }
+    }
+    if (failure != null) {
+      System.err.println(
+          "cannot load the library of Zstandard: "
+              + failure
+              + ". Name a directory from which programs may run:"
+              + " QUORATE_JAVA_OPTS=-Djava.io.tmpdir=DIRECTORY");
+      System.exit(1);
+    }
+  }
+
   private static void run(NodeConfig config) {
     // A node may come back with another address. By default, the JVM keeps the old one for 30 s.
     Security.setProperty("networkaddress.cache.ttl", NAME_CACHE_SECONDS);
     Security.setProperty("networkaddress.cache.negative.ttl", NAME_CACHE_SECONDS);
     RealEnvironment world = new RealEnvironment(config.shards(), NodeProcess::taskFailed);
+    loadZstandard(world.environment().files(), config.dataDirectory());
     Node node =
         new Node(
             impairIfAsked(world.environment()),

@@ -131,6 +131,26 @@ class CompressedClusterTest {
     assertThat(sstables()).noneMatch(SSTable::isStrong);
   }
 
+  /** A start first restores a snapshot of the metadata, which is older than the change. */
+  @Test
+  void aStartDoesNotPutOldSettingsBack() throws IOException {
+    cluster.setSnapshotInterval(20);
+    load();
+    for (int change = 0; change < 20; change++) {
+      execute("ALTER TABLE ks.t WITH comment = '%d'".formatted(change));
+    }
+    execute("INSERT INTO ks.t (k, v) VALUES (0, 'fresh')");
+    execute(
+        "ALTER TABLE ks.t WITH compaction = {'class': 'UnifiedCompactionStrategy', 'enabled': false}");
+    cluster.node(first).engine().flush(table(), Answer.ended(() -> {}));
+    world.runFor(SECONDS.toNanos(10));
+    List<Path> before = sstables().stream().map(SSTable::path).toList();
+
+    restart(first);
+
+    assertThat(sstables()).map(SSTable::path).isEqualTo(before);
+  }
+
   @Test
   void theRowsOfAFileWithoutItsDictionaryComeFromOtherReplicas() throws IOException {
     load();

@@ -25,9 +25,12 @@ import io.quorate.sstable.table.Version;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -53,6 +56,9 @@ final class RangeReader {
 
   /** A range with less data is no scan. Reading ahead in each SSTable would be a waste. */
   private static final int LEAST_SCAN_BYTES = 256 << 10;
+
+  /** A page reads ahead in at most so many SSTables. All scans of a node share few buffers. */
+  private static final int MOST_SCANNED_TABLES = 16;
 
   /** The token and the two lengths, with which a partition is sent to another node. */
   private static final int PARTITION_HEAD_BYTES = Long.BYTES + Short.BYTES + Integer.BYTES;
@@ -142,7 +148,7 @@ final class RangeReader {
     List<EntryCursor> sources = frozenMemtables();
     RangePage collected = collect();
     Shard shard = owner.shard();
-    boolean isScan = isLongScan(tables);
+    Set<SSTable> scanned = isLongScan(tables) ? largestAtStart(tables) : Set.of();
     owner.readOnPool(
         tables,
         collected.sizeBytes(),
@@ -151,7 +157,8 @@ final class RangeReader {
           try {
             BlockBuffers buffers = new BlockBuffers();
             for (SSTable table : tables) {
-              sources.add(isScan ? table.rangeCursor(buffers) : table.cursor(buffers));
+              sources.add(
+                  scanned.contains(table) ? table.rangeCursor(buffers) : table.cursor(buffers));
             }
             Page page = new Page(command, sources, collected).read();
             RangePage result = page.result();
@@ -176,6 +183,25 @@ final class RangeReader {
     long last = command.endToken();
     List<TokenRange> range = List.of(new TokenRange(Math.min(command.from().token(), last), last));
     return tables.stream().mapToLong(table -> table.bytesIn(range)).sum() >= LEAST_SCAN_BYTES;
+  }
+
+  /**
+   * Returns the SSTables from which a page reads most. Of the others it needs few blocks, often the
+   * same as the last page. Reading ahead in hundreds of them would multiply the work of the disk.
+   */
+  private Set<SSTable> largestAtStart(List<SSTable> tables) {
+    long start = command.from().token();
+    return tables.stream()
+        .sorted(
+            Comparator.<SSTable>comparingLong(table -> Math.max(table.tokens().first(), start))
+                .thenComparingDouble(table -> -density(table)))
+        .limit(MOST_SCANNED_TABLES)
+        .collect(Collectors.toSet());
+  }
+
+  private static double density(SSTable table) {
+    return table.fileBytes()
+        / (1.0 + table.statistics().maxToken() - table.statistics().minToken());
   }
 
   private void complete(RangePage result, Page page) {

@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
  * operating system would write it in a large burst, for which reads of the disk have to wait. The
  * threads are reused.
  *
- * <p>The operating system reports a lost write only once, so a failed sync is remembered until
- * {@link #await} has reported it. Used by the thread that writes the file.
+ * <p>The operating system reports a lost write only once, so a failed sync is remembered, and each
+ * later {@link #await} reports it. Used by the thread that writes the file.
  */
 final class BackgroundSync {
   private static final Executor THREADS =
@@ -24,7 +24,10 @@ final class BackgroundSync {
   /** A sync begins when so much was written since the last one began. */
   static final int SYNC_BYTES = 1 << 20;
 
-  /** The writer waits if it is so far ahead of the disk. Dirty pages take memory. */
+  /**
+   * The writer waits if it has written so much since the running sync began. Dirty pages take
+   * memory.
+   */
   static final int MOST_AHEAD_BYTES = 16 << 20;
 
   private @Nullable FutureTask<@Nullable Void> begun;

@@ -27,7 +27,7 @@ final class GradualDeletion {
   private static final int PAUSE_FACTOR = 3;
 
   /** The files that wait take at most one part in so many of the free space. */
-  private static final int FREE_SPACE_PARTS = 4;
+  private static final int FREE_SPACE_PARTS = 16;
 
   private final Executor thread;
   private final AtomicLong waitingBytes = new AtomicLong();

@@ -70,7 +70,7 @@ public record NodeCore(
     RaftMetadataRing.Preparation preparation =
         config.isWitness()
             ? (next, ready) -> ready.run()
-            : new SchemaFollower(engine, shard, environment.random())::prepare;
+            : new SchemaFollower(engine, shard, environment.random());
     RaftMetadataRing ring = new RaftMetadataRing(environment, shard, preparation);
     NodeSettings settings = new NodeSettings(environment.clock(), config);
     ring.onMetadata(settings::metadataChanged);

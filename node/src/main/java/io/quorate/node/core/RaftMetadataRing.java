@@ -75,6 +75,7 @@ public final class RaftMetadataRing implements MetadataRing, StateMachine {
   private @Nullable StateHash orderedHash;
 
   private boolean preparing;
+  private boolean isRecovered;
 
   /** The indexes of the last log entries in {@code ordered} and in the published metadata. */
   private long orderedIndex;
@@ -97,6 +98,11 @@ public final class RaftMetadataRing implements MetadataRing, StateMachine {
      * @param ready to be called once, on any thread
      */
     void prepare(ClusterMetadata next, Runnable ready);
+
+    /**
+     * Called once on the shard, when all metadata that the node had before its start are published.
+     */
+    default void recovered() {}
   }
 
   /**
@@ -358,6 +364,9 @@ public final class RaftMetadataRing implements MetadataRing, StateMachine {
               preparing = false;
               if (ordered.epoch() > next.epoch()) {
                 prepare();
+              } else if (!isRecovered) {
+                isRecovered = true;
+                preparation.recovered();
               }
             }));
   }

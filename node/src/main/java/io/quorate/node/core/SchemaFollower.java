@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
  * Creates, alters, truncates and drops the tables of the storage engine according to the metadata.
  * Called with each new version before requests can see it. Owned by the first shard.
  */
-final class SchemaFollower {
+final class SchemaFollower implements RaftMetadataRing.Preparation {
   private static final Logger log = LoggerFactory.getLogger(SchemaFollower.class);
 
   private final StorageEngine engine;
@@ -50,7 +50,8 @@ final class SchemaFollower {
    * @param ready called on any thread when new tables can be used and truncated ones are empty;
    *     tables are dropped later
    */
-  void prepare(ClusterMetadata next, Runnable ready) {
+  @Override
+  public void prepare(ClusterMetadata next, Runnable ready) {
     AtomicInteger open = new AtomicInteger(1);
     Runnable oneReady =
         () -> {
@@ -80,6 +81,20 @@ final class SchemaFollower {
   }
 
   /**
+   * Applies the changes of settings that a crash has kept from the manifests. This must not happen
+   * earlier: a start begins with an old snapshot, whose settings might purge tombstones too soon.
+   */
+  @Override
+  public void recovered() {
+    for (KeyspaceMetadata keyspace : known.keyspaces()) {
+      for (TableMetadata table : keyspace.tables().values()) {
+        UUID id = table.id();
+        engine.alterTable(id, settings(known, keyspace, table), logging("altering", id, () -> {}));
+      }
+    }
+  }
+
+  /**
    * Returns whether nothing in the keyspace has changed. Unchanged keyspaces keep their identity,
    * so a change of one table does not require comparing thousands of others.
    */
@@ -99,17 +114,13 @@ final class SchemaFollower {
     long truncatedAt = next.truncatedAt(table);
     if (before == null) {
       open.incrementAndGet();
-      TableSettings settings = settings(next, keyspace, table);
       engine.createTable(
           id,
-          settings,
+          settings(next, keyspace, table),
           truncatedAt,
           Answer.of(
-              // The table may exist since an earlier start that missed a change or the truncation.
-              created -> {
-                engine.alterTable(id, settings, logging("altering", id, () -> {}));
-                useIndexes(table, () -> truncate(id, truncatedAt, oneReady));
-              },
+              // The table may exist since an earlier start that missed the truncation.
+              created -> useIndexes(table, () -> truncate(id, truncatedAt, oneReady)),
               failure -> {
                 createLater(id, failure);
                 oneReady.run();

@@ -38,7 +38,7 @@ public final class BlockReader {
       reader.stored.clear();
       reader.stored.reserve(length);
       file.file().readFully(ByteBuffer.wrap(reader.stored.bytes(), 0, length), position);
-      reader.open(file, position, length, block, unpacks);
+      reader.open(file, position, length, block, unpacks, true);
     } catch (EOFException e) {
       throw new CorruptFileException(file.path(), "the file ends within the block at " + position);
     } finally {
@@ -59,7 +59,9 @@ public final class BlockReader {
 
   /**
    * Like {@link #read}, but does not wait for the disk. Returns false if the operating system does
-   * not have the block in memory, or if the block needs a dictionary that is not cached.
+   * not have the block in memory.
+   *
+   * @throws BlockNotResident if the block needs a dictionary that is not cached
    */
   public static boolean readFromPageCache(
       BlockFile file, long position, int length, ByteWriter block, boolean unpacks)
@@ -74,21 +76,16 @@ public final class BlockReader {
         || StoredBlock.contentLength(reader.stored.bytes(), 0, length) > MOST_SHARD_BYTES) {
       return false;
     }
-    StoredDictionary dictionary = file.dictionary();
-    if (dictionary != null
-        && StoredBlock.code(reader.stored.bytes(), 0, length) == StoredBlock.STRONG
-        && !dictionary.isCached()) {
-      return false;
-    }
-    reader.open(file, position, length, block, unpacks);
+    reader.open(file, position, length, block, unpacks, false);
     return true;
   }
 
-  private void open(BlockFile file, long position, int length, ByteWriter block, boolean unpacks)
+  private void open(
+      BlockFile file, long position, int length, ByteWriter block, boolean unpacks, boolean waits)
       throws IOException {
     ByteWriter content = unpacks ? packed : block;
     StoredBlock.content(
-        file.path(), position, stored.bytes(), 0, length, file.dictionary(), content);
+        file.path(), position, stored.bytes(), 0, length, file.dictionary(), waits, content);
     if (!unpacks) {
       return;
     }

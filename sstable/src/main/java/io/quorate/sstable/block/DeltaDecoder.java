@@ -18,8 +18,8 @@ final class DeltaDecoder {
   /** Zeros before the row key, so that a step can always change eight bytes. */
   private static final int PADDING = Long.BYTES;
 
-  /** No byte of the streams stands for more bytes of the packed block. */
-  private static final int MOST_GROWTH = 32;
+  /** Greater than the streams and the result for each block that gets strong compression. */
+  static final int MOST_BYTES = 16 * StrongCompressor.MOST_BLOCK_BYTES;
 
   /** The streams, and the offset of the next byte of each. */
   private byte[] in = RowKeys.LOWEST;
@@ -50,7 +50,7 @@ final class DeltaDecoder {
     header.over(in, 0, deltas.length());
     int unpackedLength = header.readUvarint();
     int packedLength = header.readUvarint();
-    if (packedLength > (long) MOST_GROWTH * deltas.length()) {
+    if (packedLength > MOST_BYTES) {
       throw new MalformedException("the length of a block is wrong");
     }
     shapes = skipStream(header);

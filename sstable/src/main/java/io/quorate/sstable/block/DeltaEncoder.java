@@ -26,7 +26,8 @@ import java.util.List;
  * micros    each timestamp, less its {@link TimePrediction}
  * seconds   each time of expiry or deletion, less its prediction
  * contents  the key as in a packed block, unless STEP
- *           if ROW: original key, paths and values, with their lengths; else the value, too
+ *           if ROW: original key, paths and values, each with its length
+ *           unless ROW: the whole value, with its length
  * </pre>
  *
  * <p>{@code packedLength} is an upper bound of the decoded size. An entry has STEP if its key is as
@@ -73,7 +74,8 @@ final class DeltaEncoder {
     int packedLength = packed.length();
     while (entries.next()) {
       addEntry();
-      packedLength += (entries.control & BlockPacker.VALUE_SHARED) + 1; // and its length may grow
+      // The decoded value has its shared bytes again, and may need another byte for its length.
+      packedLength += (entries.control & BlockPacker.VALUE_SHARED) + 1;
     }
 
     block.clear();

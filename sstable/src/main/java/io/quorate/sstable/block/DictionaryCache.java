@@ -56,10 +56,6 @@ public final class DictionaryCache {
     this.capacityBytes = Math.max(capacityBytes, LEAST_BYTES);
   }
 
-  boolean contains(UUID id) {
-    return entries.containsKey(id);
-  }
-
   /** Returns an entry that the caller must release, or null if the cache does not have it. */
   @Nullable Entry retain(UUID id) {
     Entry entry = entries.get(id);

@@ -68,7 +68,9 @@ public final class StoredBlock {
   /**
    * Verifies a stored block and replaces the content of {@code out} by that of the block.
    *
-   * @param dictionary that of the file. It is read if the block needs it, and the cache lacks it
+   * @param dictionary that of the file; null if it has none
+   * @param waits whether a dictionary that is not cached is read. If not, {@link BlockNotResident}
+   *     is thrown
    */
   public static void content(
       Path file,
@@ -77,6 +79,7 @@ public final class StoredBlock {
       int offset,
       int length,
       @Nullable StoredDictionary dictionary,
+      boolean waits,
       ByteWriter out)
       throws IOException {
     BlockCompression compression = verify(file, position, stored, offset, length);
@@ -87,7 +90,7 @@ public final class StoredBlock {
       isRight =
           StrongDecompressor.OF_THREAD
               .get()
-              .decompress(stored, offset, compressedLength, contentLength, dictionary, out);
+              .decompress(stored, offset, compressedLength, contentLength, dictionary, waits, out);
     } else {
       out.clear();
       out.reserve(contentLength);
@@ -101,8 +104,7 @@ public final class StoredBlock {
     }
   }
 
-  /** Returns the code of the compression, which is not verified yet. */
-  static int code(byte[] stored, int offset, int length) {
+  private static int code(byte[] stored, int offset, int length) {
     return stored[offset + length - Integer.BYTES - 1];
   }
 
@@ -160,7 +162,7 @@ public final class StoredBlock {
       throw new CorruptFileException(path, "the file ends within the block at " + position);
     }
     ByteWriter content = new ByteWriter(0);
-    content(path, position, stored, 0, length, null, content);
+    content(path, position, stored, 0, length, null, true, content);
     return content.toBytes();
   }
 }

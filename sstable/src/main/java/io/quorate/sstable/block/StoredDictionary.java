@@ -9,6 +9,8 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The dictionary of an open SSTable. It is read when a block needs it, and kept in the {@link
@@ -23,6 +25,8 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  */
 public final class StoredDictionary {
+  private static final Logger LOG = LoggerFactory.getLogger(StoredDictionary.class);
+
   private static final int KIND = 5;
 
   private final Path path;
@@ -99,13 +103,29 @@ public final class StoredDictionary {
     return secondPosition;
   }
 
-  /** Reads the dictionary from the file. Fails only if both copies are damaged. */
+  /** Reads the dictionary for a new SSTable. Fails only if no copy can be used. */
   public CompressionDictionary read() throws IOException {
+    CompressionDictionary found = readAnyCopy();
+    try {
+      new StrongCompressor(found).close();
+    } catch (IllegalStateException e) {
+      throw refused();
+    }
+    return found;
+  }
+
+  private CompressionDictionary readAnyCopy() throws IOException {
     try {
       return readAt(0);
-    } catch (CorruptFileException e) {
-      return readAt(secondPosition);
+    } catch (IOException e) {
+      CompressionDictionary second = readAt(secondPosition);
+      LOG.warn("{} has only one good copy of its dictionary: {}", path, e.getMessage());
+      return second;
     }
+  }
+
+  private CorruptFileException refused() {
+    return new CorruptFileException(path, "Zstandard refuses its dictionary");
   }
 
   /** Fails if any copy is damaged. */
@@ -123,20 +143,23 @@ public final class StoredDictionary {
     return found;
   }
 
-  boolean isCached() {
-    return cache.contains(id);
-  }
-
-  /** Returns the entry of the cache, which the caller must release. May read the file. */
-  DictionaryCache.Entry retain() throws IOException {
+  /**
+   * Returns the entry of the cache, which the caller must release.
+   *
+   * @throws BlockNotResident if the cache lacks it, and {@code waits} is false
+   */
+  DictionaryCache.Entry retain(boolean waits) throws IOException {
     DictionaryCache.Entry cached = cache.retain(id);
     if (cached != null) {
       return cached;
     }
+    if (!waits) {
+      throw new BlockNotResident();
+    }
     try {
-      return cache.add(id, read().bytes());
+      return cache.add(id, readAnyCopy().bytes());
     } catch (IllegalStateException e) {
-      throw new CorruptFileException(path, "Zstandard refuses its dictionary");
+      throw refused();
     }
   }
 }

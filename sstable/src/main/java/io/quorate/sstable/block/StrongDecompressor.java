@@ -22,9 +22,9 @@ final class StrongDecompressor {
   private StrongDecompressor() {}
 
   /**
-   * Replaces the content of {@code packed} by that of a block. Reads the dictionary from its file
-   * if it is not in the cache.
+   * Replaces the content of {@code packed} by that of a block.
    *
+   * @param waits see {@link StoredDictionary#retain}
    * @return false if the bytes are damaged
    */
   boolean decompress(
@@ -33,9 +33,13 @@ final class StrongDecompressor {
       int length,
       int deltasLength,
       @Nullable StoredDictionary dictionary,
+      boolean waits,
       ByteWriter packed)
       throws IOException {
-    DictionaryCache.Entry held = dictionary == null ? null : dictionary.retain();
+    if (deltasLength > DeltaDecoder.MOST_BYTES) {
+      return false;
+    }
+    DictionaryCache.Entry held = dictionary == null ? null : dictionary.retain(waits);
     try {
       context.setMagicless(true);
       if (held != null) {

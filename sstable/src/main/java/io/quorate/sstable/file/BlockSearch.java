@@ -155,7 +155,7 @@ final class BlockSearch {
   /** Returns whether the bytes are the next block, and notes its kind. */
   private boolean isBlock(int blockBytes) {
     try {
-      StoredBlock.content(path, position, bytes, 0, blockBytes, dictionary, found);
+      StoredBlock.content(path, position, bytes, 0, blockBytes, dictionary, true, found);
     } catch (IOException e) {
       return false; // the checksum was right by chance
     }

@@ -54,7 +54,7 @@ final class BlockStretch {
   /** The verified content of a block. The caller may change it; it is valid until the next call. */
   ByteWriter content(long position, int length) throws IOException {
     int offset = load(position, length);
-    StoredBlock.content(path, position, stored, offset, length, dictionary, content);
+    StoredBlock.content(path, position, stored, offset, length, dictionary, true, content);
     return content;
   }
 

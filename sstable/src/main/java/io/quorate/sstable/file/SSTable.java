@@ -131,7 +131,12 @@ public final class SSTable {
    */
   public static SSTable openForeign(StoredFile file, Path name, Partitioner partitioner)
       throws IOException {
-    return open(file, null, name, 0, 0, new BlockCache(0), partitioner);
+    BlockCache cache = new BlockCache(0);
+    try {
+      return open(file, null, name, 0, 0, cache, partitioner);
+    } finally {
+      cache.close(); // its dictionary is freed with the SSTable
+    }
   }
 
   private static SSTable open(

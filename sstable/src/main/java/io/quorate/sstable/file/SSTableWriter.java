@@ -142,15 +142,20 @@ public final class SSTableWriter {
     block.clear();
   }
 
+  /** Frees memory outside the heap. {@link #finish} does this, too. */
+  public void close() {
+    if (strong != null) {
+      strong.close();
+    }
+  }
+
   /** Completes the SSTable. */
   public SSTableStatistics finish() throws IOException {
     Invariant.check(!isEmpty(), "an SSTable has entries");
     if (!block.isEmpty()) {
       endBlock();
     }
-    if (strong != null) {
-      strong.close();
-    }
+    close();
     out.appendSection(Sections.END_OF_DATA, BlockSearch.endOfData());
     index.add(Objects.requireNonNull(lastBlock), RowKeys.after(step.key, 0, step.keyLength));
     for (PostingsWriter ofIndex : postings) {

@@ -120,6 +120,11 @@ public final class SalvagedTable implements Closeable {
     parts.add(new Part(root, Integer.MAX_VALUE, StoreKey.firstOf(tokens.last())));
   }
 
+  /** Returns the dictionary of the file; null if it has none, or none was found. */
+  public @Nullable StoredDictionary dictionary() {
+    return dictionary;
+  }
+
   /** Continues to build the new index. Returns true when it is complete. */
   public boolean findBlocks(BooleanSupplier pause) throws IOException {
     while (!parts.isEmpty()) {

@@ -852,6 +852,7 @@ public final class Compaction {
       files.quarantine(job.table, corrupt);
     }
     // The next decision waits until the replaced SSTables are deleted, so that it sees their space.
+    // The disk may free a small part of it later.
     files.retire(List.of(), () -> thread.execute(() -> stageEnded(work, worker, cancelled)));
   }
 

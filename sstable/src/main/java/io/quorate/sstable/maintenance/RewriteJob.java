@@ -65,8 +65,10 @@ final class RewriteJob extends CompactionJob {
   private LongFunction<Purge> purge = token -> Purge.NONE;
   private @Nullable PartitionCopy copy;
 
-  /** Gives the dictionary of an earlier stage; null until one has needed it. */
-  private SSTableSeries.@Nullable DictionarySource mergeDictionary;
+  /** True when the first strong SSTable of a merge has chosen the dictionary for all others. */
+  private boolean isDictionaryChosen;
+
+  private @Nullable CompressionDictionary dictionary;
 
   /** All SSTables of the table when the stage began. */
   private List<SSTable> present = List.of();
@@ -310,14 +312,14 @@ final class RewriteJob extends CompactionJob {
     long now = compaction.nowSeconds();
     StrongCompression rules = compaction.maintenance().options().strong();
     List<SSTable> sources = part.stage.inputs();
-    if (mergeDictionary != null) {
-      part.out.compressStrongly(mergeDictionary);
-    } else if (isMajor || rules.suits(sources, now)) {
+    if (isDictionaryChosen || isMajor || rules.suits(sources, now)) {
       long after = isMajor ? plannedSeconds : now - StrongCompression.REUSE_SECONDS;
       part.out.compressStrongly(() -> {
-        CompressionDictionary found = rules.dictionary(sources, present, after, now, this::read);
-        mergeDictionary = isMerge ? () -> found : null;
-        return found;
+        if (!isDictionaryChosen) {
+          dictionary = rules.dictionary(sources, present, after, now, this::read);
+          isDictionaryChosen = isMerge;
+        }
+        return dictionary;
       });
     }
   }

@@ -1,6 +1,8 @@
 package io.quorate.sstable.maintenance;
 
 import io.quorate.environment.CorruptFileException;
+import io.quorate.sstable.block.CompressionDictionary;
+import io.quorate.sstable.block.StoredDictionary;
 import io.quorate.sstable.file.LostTokens;
 import io.quorate.sstable.file.SSTable;
 import io.quorate.sstable.file.SSTableStatistics;
@@ -130,6 +132,20 @@ final class ScrubJob extends CompactionJob {
     } catch (CorruptFileException e) {
       releaseOpened();
       salvaged = files.quarantined().openDamaged(path, span(), this::read);
+      StoredDictionary dictionary = salvaged.dictionary();
+      if (dictionary != null) {
+        out.compressStrongly(() -> intact(dictionary));
+      }
+    }
+  }
+
+  /** Returns null if both copies are damaged. Blocks without a dictionary may still be read. */
+  private static @Nullable CompressionDictionary intact(StoredDictionary dictionary)
+      throws IOException {
+    try {
+      return dictionary.read();
+    } catch (CorruptFileException e) {
+      return null;
     }
   }
 

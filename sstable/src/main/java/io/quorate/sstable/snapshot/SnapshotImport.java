@@ -537,7 +537,7 @@ public final class SnapshotImport {
     Table table = piece.table();
     tableFiles.requireSpace(table, piece.file().bytes());
     List<SSTable> made = Objects.requireNonNull(staged.get(table.id())).sstables();
-    // While an upgrade is not finalized, the release before must be able to read each file.
+    // A table may forbid strong compression, for example until an upgrade is finalized.
     if (piece.isWhole()
         && (table.settings().allowsStrongCompression()
             || !statistics(piece).written().isStrong())) {
@@ -557,6 +557,11 @@ public final class SnapshotImport {
     try {
       SSTableSeries out = tableFiles.newTables(piece.table());
       out.compressLike(source);
+      if (piece.table().settings().isWeakerThan(source.statistics().written())) {
+        long ownedBytes = source.bytesIn(piece.owned());
+        double growth = (double) source.statistics().dataBytes() / source.fileBytes();
+        tableFiles.requireSpace(piece.table(), (long) (ownedBytes * growth));
+      }
       return convert(
           List.of(source.scanCursor(bytes -> {})), out, piece.columns(), piece.owned(), task);
     } finally {

@@ -1,8 +1,10 @@
 package io.quorate.sstable.table;
 
+import com.github.luben.zstd.util.Native;
 import io.quorate.sstable.block.BlockCompression;
 import io.quorate.sstable.compaction.OptionReader;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The CQL option {@code compression}.
@@ -38,13 +40,30 @@ public record CompressionSettings(
     in.whole("lz4_high_compressor_level", 9, 1, 17);
     in.real("min_compress_ratio", 0, 0, Double.MAX_VALUE);
 
-    // Cassandra's default, if it is spelled out, asks for speed in all SSTables.
-    boolean wantsSpeed = in.choice("lz4_compressor_type", "high", "fast", "high").equals("fast");
+    // A user who writes "fast" wants LZ4 in all SSTables.
+    boolean wantsSpeed =
+        options.containsKey("lz4_compressor_type")
+            && in.choice("lz4_compressor_type", "fast", "fast", "high").equals("fast");
 
     in.end();
     BlockCompression compression = enabled ? compressionOf(compressor) : BlockCompression.NONE;
     return new CompressionSettings(
         compression, compression != BlockCompression.NONE && !wantsSpeed, kib << 10);
+  }
+
+  /**
+   * Loads the native library of Zstandard, from a copy in the directory that the system property
+   * {@code ZstdTempFolder} names, or else in {@code java.io.tmpdir}.
+   *
+   * @return the reason why that has failed; null if it is loaded
+   */
+  public static @Nullable String loadZstandard() {
+    try {
+      Native.load();
+      return null;
+    } catch (LinkageError e) {
+      return String.valueOf(e.getMessage()).lines().findFirst().orElse("");
+    }
   }
 
   /** The compression for the name of a Cassandra class, or the most similar one. */

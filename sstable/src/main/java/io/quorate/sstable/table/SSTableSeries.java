@@ -90,7 +90,7 @@ public final class SSTableSeries {
   /**
    * Asks for strong compression, if the table allows it.
    *
-   * @param source asked once, before the first entry is written
+   * @param source asked before the first entry of each SSTable
    */
   public void compressStrongly(DictionarySource source) {
     dictionaries = source;
@@ -137,7 +137,8 @@ public final class SSTableSeries {
       SSTableSettings settings = table.settings().sstable(dictionaries != null);
       open = new SSTableWriter(file, settings, partitioner, writtenSeconds);
       writer = open;
-      CompressionDictionary dictionary = settings.isStrong() ? dictionary() : null;
+      CompressionDictionary dictionary =
+          dictionaries != null && settings.isStrong() ? dictionaries.find() : null;
       if (dictionary != null) {
         open.useDictionary(dictionary);
       }
@@ -147,12 +148,6 @@ public final class SSTableSeries {
       }
     }
     return open;
-  }
-
-  private @Nullable CompressionDictionary dictionary() throws IOException {
-    CompressionDictionary found = Objects.requireNonNull(dictionaries).find();
-    dictionaries = () -> found;
-    return found;
   }
 
   /** Returns the size of the SSTable that is being written. */
@@ -180,6 +175,9 @@ public final class SSTableSeries {
 
   /** Deletes all SSTables that {@link #finish} has not returned. */
   public void abandon() throws IOException {
+    if (writer != null) {
+      writer.close();
+    }
     NewFile open = file;
     file = null;
     writer = null;

@@ -3,6 +3,7 @@ package io.quorate.sstable.table;
 import io.quorate.environment.CheckedFile;
 import io.quorate.environment.CorruptFileException;
 import io.quorate.environment.FileSystem;
+import io.quorate.environment.OtherVersionException;
 import io.quorate.sstable.block.BlockCompression;
 import io.quorate.sstable.commitlog.SyncMode;
 import io.quorate.sstable.compaction.CompactionCandidate;
@@ -11,6 +12,7 @@ import io.quorate.sstable.file.SSTableSettings;
 import io.quorate.sstable.row.ByteReader;
 import io.quorate.sstable.row.ByteWriter;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -38,6 +40,10 @@ public record TableManifest(
   public static final String FILE_NAME = "MANIFEST";
   private static final CheckedFile FORMAT =
       new CheckedFile("the manifest of a table", 0x514D_414E, 3);
+
+  /** For a table that allows strong compression. Version 0.1.0 then knows that it is too old. */
+  private static final CheckedFile STRONG_FORMAT =
+      new CheckedFile(FORMAT.content(), FORMAT.magic(), 4);
 
   /**
    * An SSTable of the table.
@@ -79,7 +85,8 @@ public record TableManifest(
       out.putByte(file.level());
       out.putByte(file.quarantined() ? 1 : 0);
     }
-    FORMAT.write(fileSystem, directory.resolve(FILE_NAME), out.buffer());
+    (settings.allowsStrongCompression() ? STRONG_FORMAT : FORMAT)
+        .write(fileSystem, directory.resolve(FILE_NAME), out.buffer());
   }
 
   private static void putText(ByteWriter out, String text) {
@@ -101,8 +108,15 @@ public record TableManifest(
 
   public static TableManifest load(FileSystem fileSystem, Path directory) throws IOException {
     Path path = directory.resolve(FILE_NAME);
+    byte[] bytes = fileSystem.readAll(path);
+    ByteBuffer body;
     try {
-      return decode(ByteReader.of(FORMAT.read(fileSystem, path)), path);
+      body = FORMAT.decode(bytes, path);
+    } catch (OtherVersionException e) {
+      body = STRONG_FORMAT.decode(bytes, path);
+    }
+    try {
+      return decode(ByteReader.of(body), path);
     } catch (IllegalArgumentException e) {
       throw new CorruptFileException(path, e);
     }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.github.luben.zstd.ZstdDecompressCtx;
+import java.util.Objects;
 import java.util.UUID;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -33,8 +34,7 @@ class DictionaryCacheTest {
   void fiveThousandDictionariesStayWithinTheLimitAndKeepTheHotOne() {
     useAndRelease(0);
     for (int number = 1; number <= 5_000; number++) {
-      assertThat(cache.contains(new UUID(0, 0))).isTrue();
-      useAndRelease(0);
+      Objects.requireNonNull(cache.retain(new UUID(0, 0)), "the hot one").release();
       useAndRelease(number);
     }
     assertThat(cache.memoryBytes()).isBetween(CAPACITY_BYTES * 9L / 10, (long) CAPACITY_BYTES);

@@ -42,7 +42,7 @@ public final class BlockLimit {
     int at = 0;
     int read = 0;
     for (int i = 0; at < blocks.length(); i++) {
-      StoredBlock.content(NO_FILE, at, blocks.bytes(), at, blockLengths[i], null, content);
+      StoredBlock.content(NO_FILE, at, blocks.bytes(), at, blockLengths[i], null, true, content);
       at += blockLengths[i];
       read += content.length();
     }

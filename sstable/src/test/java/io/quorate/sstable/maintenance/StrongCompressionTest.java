@@ -246,6 +246,7 @@ class StrongCompressionTest {
     fixture.succeed(done -> fixture.engine.maintenance().scrub(TABLE, done));
 
     assertThat(refused()).isZero();
+    assertThat(diskBytes()).isLessThan(fixture.stats(TABLE).uncompressedBytes() / 2);
   }
 
   @Test

@@ -130,7 +130,7 @@ public final class FileFuzzing {
     crc.update(stored.buffer());
     stored.putInt((int) crc.getValue());
     ByteWriter packed = new ByteWriter(0);
-    StoredBlock.content(DIRECTORY, 0, stored.bytes(), 0, stored.length(), null, packed);
+    StoredBlock.content(DIRECTORY, 0, stored.bytes(), 0, stored.length(), null, true, packed);
     BlockUnpacker.unpacked(DIRECTORY, packed.bytes(), packed.length(), Murmur3::token);
   }
 

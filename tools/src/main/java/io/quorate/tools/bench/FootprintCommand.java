@@ -4,8 +4,8 @@ import io.quorate.tools.bench.SuiteResult.Figure;
 import io.quorate.tools.cli.Amounts;
 import io.quorate.tools.cli.CommandFailed;
 import io.quorate.tools.cli.Pause;
+import java.io.File;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -13,10 +13,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -165,17 +165,21 @@ final class FootprintCommand implements Callable<Integer> {
 
   /** Quorate, Cassandra and ScyllaDB end the name of a table's directory with the table's id. */
   private static long size(Path data, String tableId) {
-    try (Stream<Path> files = Files.walk(data)) {
-      return files
-          .filter(file -> file.getParent() != null && !file.toString().contains("snapshots"))
-          .filter(file ->
-              String.valueOf(file.getParent()).replace("-", "").endsWith(tableId.replace("-", "")))
-          .filter(Files::isRegularFile)
-          .mapToLong(file -> file.toFile().length())
-          .sum();
-    } catch (IOException | UncheckedIOException e) {
-      throw new CommandFailed("cannot list the files in " + data + ": " + e.getMessage(), e);
+    return size(data.toFile(), tableId.replace("-", ""));
+  }
+
+  /** A file that is deleted meanwhile counts as empty. */
+  private static long size(File directory, String digits) {
+    boolean isOfTable = directory.getName().replace("-", "").endsWith(digits);
+    long bytes = 0;
+    for (File entry : Objects.requireNonNullElse(directory.listFiles(), new File[0])) {
+      if (entry.isFile()) {
+        bytes += isOfTable ? entry.length() : 0;
+      } else if (!isOfTable && !entry.getName().equals("snapshots")) {
+        bytes += size(entry, digits);
+      }
     }
+    return bytes;
   }
 
   /** Returns the CPU time of a read on each server. Their first two turns are the warm-up. */
