@@ -148,7 +148,8 @@ final class RangeReader {
     List<EntryCursor> sources = frozenMemtables();
     RangePage collected = collect();
     Shard shard = owner.shard();
-    Set<SSTable> scanned = isLongScan(tables) ? largestAtStart(tables) : Set.of();
+    boolean isScan = isLongScan(tables);
+    Set<SSTable> readAhead = isScan ? largestAtStart(tables) : Set.of();
     owner.readOnPool(
         tables,
         collected.sizeBytes(),
@@ -158,7 +159,9 @@ final class RangeReader {
             BlockBuffers buffers = new BlockBuffers();
             for (SSTable table : tables) {
               sources.add(
-                  scanned.contains(table) ? table.rangeCursor(buffers) : table.cursor(buffers));
+                  isScan
+                      ? table.rangeCursor(buffers, readAhead.contains(table))
+                      : table.cursor(buffers));
             }
             Page page = new Page(command, sources, collected).read();
             RangePage result = page.result();

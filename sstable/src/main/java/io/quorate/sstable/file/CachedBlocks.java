@@ -37,7 +37,7 @@ final class CachedBlocks implements IndexCursor.Pages {
 
   /** Returns a reader that waits, and adds only the upper levels of the index to the cache. */
   static CachedBlocks forScan(BlockFile file, BlockBuffers buffers) {
-    return new CachedBlocks(file.forScans(), buffers, true, true);
+    return new CachedBlocks(file, buffers, true, true);
   }
 
   BlockFile file() {

@@ -403,10 +403,14 @@ public final class SSTable {
   /**
    * Like {@link #cursor}, for a page of a long range of tokens. It uses the blocks that are in the
    * cache, but adds none.
+   *
+   * @param readsAhead whether it reads large pieces, which may bypass the page cache
    */
-  public EntryCursor rangeCursor(BlockBuffers buffers) {
+  public EntryCursor rangeCursor(BlockBuffers buffers, boolean readsAhead) {
     return new SSTableCursor(
-        index, CachedBlocks.forScan(blocks, buffers), statistics.maxTimestampMicros());
+        index,
+        CachedBlocks.forScan(readsAhead ? blocks.forScans() : blocks, buffers),
+        statistics.maxTimestampMicros());
   }
 
   /**
