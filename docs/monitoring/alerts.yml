@@ -50,7 +50,7 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} refuses requests, because it has no time or memory"
+          summary: "{{ $labels.instance }} refuses requests, because it has no time or memory, or a partition is hot"
           description: >-
             Send fewer or smaller requests at once, or add nodes; if only one node is overloaded,
             look for a table or partition that gets most of the requests.

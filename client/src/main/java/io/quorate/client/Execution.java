@@ -343,7 +343,9 @@ final class Execution implements Connection.Callback {
   }
 
   private void refused(Response.Failure failure) {
-    health().refused(failure.code());
+    if (!failure.isOfHotPartition()) {
+      health().refused(failure.code());
+    }
     if (future.isDone()) {
       return; // the second node had the result
     }
@@ -362,6 +364,11 @@ final class Execution implements Connection.Callback {
     } else if (refusesOwnId(failure)) {
       requestId = null;
       send(Objects.requireNonNull(connection));
+    } else if (failure.isOfHotPartition()) {
+      // Another node would send it to the same replicas.
+      RequestError error = new RequestError(failure, traceId);
+      refusal = error;
+      tryLater(error);
     } else if (concernsNode(code)) {
       RequestError error = new RequestError(failure, traceId);
       refusal = error;

@@ -223,7 +223,13 @@ public final class FrameEncoder {
     ByteBuf envelope = Unpooled.wrappedBuffer(parts.toArray(new ByteBuffer[0]));
     if (segmentsFrom < 0 || segmentsFrom > result.start()) {
       out.writeBytes(envelope);
+    } else {
+      writeSegments(envelope, out);
     }
+    envelope.release();
+  }
+
+  private void writeSegments(ByteBuf envelope, ByteBuf out) {
     boolean isWhole = envelope.readableBytes() <= Segment.MAX_PAYLOAD_BYTES;
     while (envelope.isReadable()) {
       int length = Math.min(envelope.readableBytes(), Segment.MAX_PAYLOAD_BYTES);
@@ -231,7 +237,6 @@ public final class FrameEncoder {
       out.writeBytes(envelope, length);
       out.writeIntLE(Segment.crc32(out.nioBuffer(out.writerIndex() - length, length)));
     }
-    envelope.release();
   }
 
   /** Writes a segment with as many envelopes as fit, or several segments for a large envelope. */

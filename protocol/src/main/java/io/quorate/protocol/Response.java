@@ -21,8 +21,16 @@ public sealed interface Response {
 
   /** The request failed, or was not executed completely. */
   record Failure(ErrorCode code, String message, ErrorDetails details) implements Response {
+    /** The start of the message with which Quorate refuses a request for a hot partition. */
+    public static final String HOT_PARTITION = "This partition of ";
+
     public Failure(ErrorCode code, String message) {
       this(code, message, ErrorDetails.None.INSTANCE);
+    }
+
+    /** Returns whether the replicas of one partition are overloaded, and not the node. */
+    public boolean isOfHotPartition() {
+      return code == ErrorCode.OVERLOADED && message.startsWith(HOT_PARTITION);
     }
 
     @Override

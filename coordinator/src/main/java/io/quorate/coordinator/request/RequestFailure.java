@@ -130,7 +130,7 @@ public record RequestFailure(
   /** A partition has more requests than its replicas can answer in time. Nothing was changed. */
   public static RequestFailure hotPartition(String table) {
     return overloaded(
-        "This partition of "
+        Response.Failure.HOT_PARTITION
             + table
             + " gets more requests than its replicas can answer in time: send fewer at once, or"
             + " spread its rows over several partitions");

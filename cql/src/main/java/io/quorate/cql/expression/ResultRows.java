@@ -22,8 +22,8 @@ public class ResultRows {
   /** The large values, each after the part of {@link #rows} that comes before it. */
   private List<ByteBuffer> parts = List.of();
 
-  /** The length of the first part of {@link #rows}, which is in {@link #parts}. */
-  private int partedBytes;
+  /** The number of bytes at the start of {@link #rows} that {@link #parts} has already. */
+  private int bytesInParts;
 
   private int largeValueBytes;
 
@@ -78,12 +78,12 @@ public class ResultRows {
     parts = parts.isEmpty() ? new ArrayList<>() : parts;
     parts.add(lastPart());
     parts.add(value);
-    partedBytes = rows.length();
+    bytesInParts = rows.length();
     largeValueBytes += value.remaining();
   }
 
   private ByteBuffer lastPart() {
-    return ByteBuffer.wrap(rows.array(), partedBytes, rows.length() - partedBytes);
+    return ByteBuffer.wrap(rows.array(), bytesInParts, rows.length() - bytesInParts);
   }
 
   /**
@@ -104,7 +104,7 @@ public class ResultRows {
     for (ByteBuffer part : parts) {
       out.write(part.array(), part.position(), part.remaining());
     }
-    out.write(rows.array(), partedBytes, rows.length() - partedBytes);
+    out.write(rows.array(), bytesInParts, rows.length() - bytesInParts);
   }
 
   /** Returns the response, which takes over the collected bytes. */

@@ -174,6 +174,7 @@ abstract class SelectCursor {
       }
       endPartition(reached, isLimited);
     } else {
+      // Large values are not copied into the rows, so they need no room there.
       boolean isLargeRow = source.rowCount() == 1 && fragment.length > RowBuffer.LARGE_VALUE_BYTES;
       if (everyRowCounts() && !isLargeRow) {
         rows.expect(fragment.length + key.length);

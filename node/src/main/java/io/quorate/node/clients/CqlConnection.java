@@ -550,6 +550,9 @@ final class CqlConnection implements Handler {
     private int weightInPartition;
     private long takenNanos;
 
+    private boolean isCountedInPartition;
+    private RequestKind kind = RequestKind.READ;
+
     /** Null unless the request is a transaction. */
     private @Nullable ConsistencyLevel transactionLevel;
 
@@ -565,7 +568,8 @@ final class CqlConnection implements Handler {
     }
 
     @Override
-    public void begins(RequestKind kind, ConsistencyLevel level) {
+    public void begins(RequestKind begun, ConsistencyLevel level) {
+      kind = begun;
       kindStats = stats.requests(kind, level);
       transactionLevel = kind == RequestKind.TRANSACTION ? level : null;
     }
@@ -582,7 +586,7 @@ final class CqlConnection implements Handler {
         return true; // the request is tried again with newer metadata
       }
       takenNanos = startNanos(clock);
-      PartitionLimit limit = gate.limitOf(table, token, takenNanos);
+      PartitionLimit limit = gate.limitOf(table, token, kind, takenNanos);
       if (limit == null) {
         return true;
       }
@@ -592,17 +596,28 @@ final class CqlConnection implements Handler {
         return false;
       }
       partition = limit;
-      if (limit.inFlight() > LoadGate.COUNTED_OF_PARTITION) {
+      isCountedInPartition = limit.count();
+      if (!isCountedInPartition) {
         weighs(0);
       }
       return true;
     }
 
     private void leavePartition(Response response, long nowNanos, boolean wasRefused) {
-      if (partition != null && response instanceof Response.Failure) {
+      if (partition == null) {
+        return;
+      }
+      if (isCountedInPartition) {
+        partition.uncount();
+      }
+      long targetNanos = gate.partitionTargetNanos();
+      if (!(response instanceof Response.Failure failure)) {
+        partition.succeeded(weightInPartition, takenNanos, nowNanos, targetNanos);
+      } else if (failure.code() == ErrorCode.READ_TIMEOUT
+          || failure.code() == ErrorCode.WRITE_TIMEOUT) {
+        partition.timedOut(weightInPartition, nowNanos, targetNanos);
+      } else {
         partition.failed(weightInPartition, nowNanos, wasRefused);
-      } else if (partition != null) {
-        partition.succeeded(weightInPartition, takenNanos, nowNanos, gate.partitionTargetNanos());
       }
     }
 

@@ -1,5 +1,6 @@
 package io.quorate.node.clients;
 
+import io.quorate.cql.request.RequestKind;
 import io.quorate.environment.Clock;
 import io.quorate.environment.Shard;
 import io.quorate.environment.Timer;
@@ -75,10 +76,7 @@ final class LoadGate {
 
   private static final long LONGEST_NANOS = 2_000_000_000;
 
-  /** So many requests in flight for one partition count towards the limit of their shard. */
-  static final int COUNTED_OF_PARTITION = 32;
-
-  /** The target for a partition while this node is not overloaded. Its replicas may be distant. */
+  /** The time for which requests for a partition may wait while this node is not overloaded. */
   private static final long PARTITION_TARGET_NANOS = 250_000_000;
 
   /**
@@ -153,9 +151,14 @@ final class LoadGate {
       return inFlight >= limit && overloadedShards.get() > 0;
     }
 
-    /** Returns the limit of a partition; null if another partition uses its place. */
-    @Nullable PartitionLimit limitOf(UUID table, long token, long nowNanos) {
-      int place = (Long.hashCode(token) ^ table.hashCode()) & (PARTITION_LIMITS - 1);
+    /**
+     * Returns the limit of a partition; null if another partition uses its place. Each kind of
+     * request has its own, because fast reads would hide a queue of conditional updates.
+     */
+    @Nullable PartitionLimit limitOf(UUID table, long token, RequestKind kind, long nowNanos) {
+      int place =
+          ((Long.hashCode(token) ^ table.hashCode()) + kind.name().hashCode())
+              & (PARTITION_LIMITS - 1);
       PartitionLimit partition = partitions[place];
       if (partition == null) {
         partition = new PartitionLimit();
@@ -164,7 +167,7 @@ final class LoadGate {
       return partition.claim(table, token, nowNanos) ? partition : null;
     }
 
-    /** Returns the time within which the requests for one partition should be answered. */
+    /** Returns the time for which the requests for one partition may wait. */
     long partitionTargetNanos() {
       return overloadedShards.get() > 0 ? BUSY_PARTITION_TARGET_NANOS : PARTITION_TARGET_NANOS;
     }

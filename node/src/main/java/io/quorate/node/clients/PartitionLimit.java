@@ -8,27 +8,31 @@ import org.jspecify.annotations.Nullable;
  * partition would fill the queues of its replicas, and all other requests would wait behind it. The
  * limit follows the time of the answers, so it also protects replicas on other nodes.
  *
- * <p>A window of {@link #WINDOW_NANOS} is slow if even its fastest answer has missed the target
- * (Nichols and Jacobson: Controlling Queue Delay, 2012). After two slow windows in a row, the limit
- * is the number of requests that are answered within the target. Each other window raises it by a
- * quarter. So a burst or a short pause causes no refusal.
+ * <p>A window of {@link #WINDOW_NANOS} is slow if even its fastest answer has waited longer than a
+ * target (Nichols and Jacobson: Controlling Queue Delay, 2012). The wait is the time beyond the
+ * fastest answer that the partition has ever had, so distant replicas and slow syncs do not count.
+ * After two slow windows in a row, the limit is the number of requests that are answered in time. A
+ * window that is not slow raises it by a quarter. So a burst or a short pause causes no refusal.
  *
  * <p>Example: the replicas answer 10,000 requests a second for a partition, and clients send
- * 50,000. With a target of 100 ms, about 1,000 are in flight, and four of five are refused.
+ * 50,000. With a target of 250 ms, about 2,500 are in flight, and four of five are refused.
  *
- * <p>A shard has a fixed number of these objects, and chooses one by the token. Each serves one
- * partition at a time. A hot partition soon finds its object free, and then keeps it. Owned by its
- * shard.
+ * <p>A shard has a fixed number of these objects, and chooses one by the token and the kind of
+ * request. Each serves one partition at a time. A hot partition takes its object when that is free,
+ * and then keeps it. Until then only the {@link LoadGate} limits it. Owned by its shard.
  */
 final class PartitionLimit {
-  /** Slow answers do not lower the limit further, because the replicas may just be distant. */
-  private static final int FEW_REQUESTS = 256;
+  /** Slow answers do not lower the limit further. */
+  private static final int LEAST_WHEN_SLOW = 256;
 
   /** Refusals of replicas do not lower the limit further. */
-  private static final int LEAST_REQUESTS = 32;
+  private static final int LEAST_WHEN_REFUSED = 32;
 
   /** The limit while answers are fast. It bounds the first burst, before any answer is late. */
-  static final int MOST_REQUESTS = 4_096;
+  private static final int MOST_REQUESTS = 4_096;
+
+  /** So many requests in flight count towards the limit of the {@link LoadGate}. */
+  private static final int MOST_COUNTED = 32;
 
   private static final long WINDOW_NANOS = 100_000_000;
   private static final int SLOW_WINDOWS = 2;
@@ -43,11 +47,18 @@ final class PartitionLimit {
 
   private @Nullable UUID table;
   private long token;
+
+  /** The weights of the requests in flight, their number, and the number that the gate counts. */
   private int inFlight;
+
+  private int requests;
+  private int counted;
+
   private int limit = MOST_REQUESTS;
   private long lastEndNanos;
   private long windowBeganNanos;
   private long fastestNanos;
+  private long fastestEverNanos;
   private int answeredInWindow;
   private int slowInARow;
 
@@ -67,57 +78,86 @@ final class PartitionLimit {
       token = wantedToken;
       limit = MOST_REQUESTS;
       slowInARow = 0;
+      fastestEverNanos = Long.MAX_VALUE;
       beginWindow(nowNanos);
       return true;
     }
     return isSame;
   }
 
-  int inFlight() {
-    return inFlight;
-  }
-
-  /** Counts a request as in flight. Returns false instead if it is to be refused. */
+  /**
+   * Counts a request as in flight. Returns false instead if it is to be refused. Until answers are
+   * slow, a large write counts like any request.
+   */
   boolean take(int weight) {
-    if (inFlight >= limit) {
+    if ((limit == MOST_REQUESTS ? requests : inFlight) >= limit) {
       return false;
     }
     inFlight += weight;
+    requests++;
     return true;
+  }
+
+  /** Returns whether the gate counts a new request. If so, {@link #uncount} follows at its end. */
+  boolean count() {
+    boolean counts = counted < MOST_COUNTED;
+    counted += counts ? 1 : 0;
+    return counts;
+  }
+
+  void uncount() {
+    counted--;
   }
 
   /**
    * Ends a request whose time says nothing about the queue, because it has failed.
    *
-   * @param wasRefused whether a replica had no room for it. A query that needs several reads would
-   *     then hardly ever complete, unless fewer queries begin
+   * @param wasRefused whether a replica had no room for it. While replicas refuse many reads, a
+   *     query that needs several of them hardly ever completes. So fewer queries may begin
    */
   void failed(int weight, long nowNanos, boolean wasRefused) {
-    inFlight -= weight;
-    lastEndNanos = nowNanos;
+    end(weight, nowNanos);
     if (wasRefused) {
-      limit = Math.clamp(inFlight / 2, LEAST_REQUESTS, limit);
+      limit = Math.clamp(inFlight / 2, LEAST_WHEN_REFUSED, limit);
     }
   }
 
   /**
-   * @param targetNanos the time within which requests should be answered
+   * @param targetNanos the time for which a request may wait
    */
   void succeeded(int weight, long beganNanos, long nowNanos, long targetNanos) {
-    inFlight -= weight;
-    lastEndNanos = nowNanos;
+    end(weight, nowNanos);
     answeredInWindow += weight;
     fastestNanos = Math.min(fastestNanos, nowNanos - beganNanos);
+    fastestEverNanos = Math.min(fastestEverNanos, fastestNanos);
+    endWindowIfDue(nowNanos, targetNanos);
+  }
+
+  /** Ends a request that has timed out. A window with nothing else is slow. */
+  void timedOut(int weight, long nowNanos, long targetNanos) {
+    end(weight, nowNanos);
+    endWindowIfDue(nowNanos, targetNanos);
+  }
+
+  private void end(int weight, long nowNanos) {
+    inFlight -= weight;
+    requests--;
+    lastEndNanos = nowNanos;
+  }
+
+  private void endWindowIfDue(long nowNanos, long targetNanos) {
     long lengthNanos = nowNanos - windowBeganNanos;
     if (lengthNanos < WINDOW_NANOS) {
       return;
     }
-    if (fastestNanos <= targetNanos) {
+    long allowedNanos = answeredInWindow == 0 ? 0 : fastestEverNanos + targetNanos;
+    int raised = Math.min(limit + limit / 4, MOST_REQUESTS);
+    if (fastestNanos <= allowedNanos) {
       slowInARow = 0;
-      limit = Math.min(limit + limit / 4, MOST_REQUESTS);
+      limit = raised;
     } else if (++slowInARow >= SLOW_WINDOWS) {
-      long inTime = answeredInWindow * targetNanos / lengthNanos;
-      limit = (int) Math.min(limit, Math.max(FEW_REQUESTS, inTime));
+      long inTime = answeredInWindow * allowedNanos / lengthNanos;
+      limit = (int) Math.max(Math.min(raised, LEAST_WHEN_SLOW), Math.min(limit, inTime));
     }
     beginWindow(nowNanos);
   }

@@ -56,7 +56,8 @@ record LoadProblems(Load load, UsedPartitions used, ClusterMetadata metadata) {
     long refused = load.errors(List.of("overloaded"));
     if (refused >= SOME_REQUESTS) {
       problems.add(
-          Alert.OVERLOADED.because("this node refuses requests, because it has no time or memory"));
+          Alert.OVERLOADED.because(
+              "this node refuses requests, because it has no time or memory, or a partition is hot"));
     }
   }
 

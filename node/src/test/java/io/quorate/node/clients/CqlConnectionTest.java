@@ -148,7 +148,7 @@ class CqlConnectionTest {
     CqlServer.Session session =
         (request, answer) -> {
           String key = ((Request.Query) request).query();
-          if (answer.mayUse(table, key.length(), 1 << 20)) {
+          if (answer.mayUse(table, key.length(), 0)) {
             unanswered.add(answer);
           } else {
             refused.add(key);
@@ -156,19 +156,24 @@ class CqlConnectionTest {
           }
         };
     CqlConnection connection = open(session);
-    int taken = PartitionLimit.MOST_REQUESTS / PartitionLimit.weight(1 << 20);
-    connection.received(queries(taken + 100, "hot"));
+    connection.received(queries(101, "hot"));
+    // This halves the limit.
+    unanswered.remove().accept(RequestFailure.overloaded("a replica has no room").response());
+    connection.received(queries(100, "hot"));
     connection.received(queries(100, "other"));
     while (!reading) {
       runAfterBatch();
     }
     assertThat(refused).hasSize(100).containsOnly("hot");
-    assertThat(unanswered).hasSize(taken + 100);
+    assertThat(unanswered).hasSize(200);
     assertThat(stats.hotPartitionRefusals()).isEqualTo(100);
 
-    unanswered.remove().accept(Response.VoidResult.INSTANCE);
+    for (int i = 0; i < 60; i++) {
+      unanswered.remove().accept(Response.VoidResult.INSTANCE);
+    }
     connection.received(queries(1, "hot"));
-    assertThat(refused).as("an answer makes room").hasSize(100);
+    assertThat(unanswered).hasSize(141);
+    assertThat(refused).as("answers make room").hasSize(100);
   }
 
   @Test

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.UUID;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -73,6 +74,58 @@ class PartitionLimitTest {
       assertThat(refused).isZero();
       load(0, 2_000);
     }
+  }
+
+  @Test
+  void aBurstOfLargeWritesIsNotRefused() {
+    limit.claim(TABLE, 7, nowNanos);
+    for (int i = 0; i < 1_000; i++) {
+      assertThat(limit.take(PartitionLimit.weight(128 << 10))).isTrue();
+    }
+  }
+
+  /** Each millisecond, one request is sent, and the one from a second ago is answered. */
+  private void answerAfterASecond(int millis) {
+    refused = 0;
+    for (int milli = 0; milli < millis; milli++, nowNanos += MILLI) {
+      send(1);
+      while (!queue.isEmpty() && nowNanos - queue.element() >= 1_000 * MILLI) {
+        limit.succeeded(1, queue.remove(), nowNanos, 100 * MILLI);
+      }
+    }
+  }
+
+  @Test
+  void aLongRoundTripIsNoQueue() {
+    answerAfterASecond(10_000);
+    assertThat(refused).isZero();
+  }
+
+  @Test
+  void aSlowPartitionRecoversFromARefusal() {
+    load(1, 10);
+    send(2);
+    limit.failed(1, queue.remove(), true);
+    answerAfterASecond(20_000);
+    assertThat(queue.size()).isGreaterThan(200);
+  }
+
+  @Test
+  void timeoutsLowerTheLimit() {
+    send(2_000);
+    for (int i = 0; i < 3; i++) {
+      nowNanos += 200 * MILLI;
+      limit.timedOut(1, nowNanos, 100 * MILLI);
+    }
+    assertThat(limit.take(1)).isFalse();
+  }
+
+  /** Otherwise a hundred busy partitions would keep the gate open. */
+  @Test
+  void theGateCountsSomeRequestsOfABusyPartitionAllTheTime() {
+    assertThat(IntStream.range(0, 100).filter(_ -> limit.count())).hasSize(32);
+    limit.uncount();
+    assertThat(limit.count()).isTrue();
   }
 
   @Test

@@ -145,6 +145,8 @@ public final class CodeList {
       float step = 0;
       float product = 0;
       float offset = 0;
+      // Round 0 stores the sign. Round 1 tells if the size is above the typical one, and counts
+      // half.
       for (int round = 0; round < bitsPerDimension(centre.length); round++) {
         product *= 2;
         offset *= 2;

@@ -204,7 +204,8 @@ public final class CodeSearch {
       places = Arrays.copyOf(places, order.length);
     }
     // The greatest products may be those of long vectors around a centre with a small one. The
-    // error grows with the length of the centre, so that of one bit is kept as a margin for them.
+    // error grows with the length of the centre, so their margin stays as wide as with codes of one
+    // bit.
     boolean isProduct = space.measure() == VectorMeasure.DOT_PRODUCT;
     float errors = isProduct ? ERRORS * CodeList.bitsPerDimension(space.width()) : ERRORS;
     float[] estimates = estimator.estimate(directory, errors);

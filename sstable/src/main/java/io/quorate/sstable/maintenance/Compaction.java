@@ -503,7 +503,7 @@ public final class Compaction {
    * New and parked jobs take turns. Each parked job holds disk space, so their number is limited.
    */
   private boolean mayBeginNew() {
-    return parked.size() <= (isTurnOfParked ? 0 : options.threads());
+    return parked.isEmpty() || (!isTurnOfParked && parked.size() <= options.threads());
   }
 
   private boolean hasFreeThread() {

@@ -205,7 +205,11 @@ final class RewriteJob extends CompactionJob {
 
   @Override
   long firstTokenLeft() {
-    return parts.isEmpty() ? Long.MIN_VALUE : parts.element().stage.tokens().first();
+    if (parts.isEmpty()) {
+      return Long.MIN_VALUE;
+    }
+    long first = inputs.stream().mapToLong(input -> input.tokens().first()).min().orElseThrow();
+    return Math.max(first, parts.element().stage.tokens().first());
   }
 
   /**
