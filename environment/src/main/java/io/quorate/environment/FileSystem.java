@@ -143,7 +143,10 @@ public interface FileSystem {
   /** The free space on the disk that holds the path, in bytes. */
   long usableBytes(Path path) throws IOException;
 
-  /** The total size of the disk that holds the path, in bytes. */
+  /**
+   * The size of the disk that holds the path, in bytes. As in the percentage of {@code df}, the
+   * blocks that are reserved for root do not count.
+   */
   long totalBytes(Path path) throws IOException;
 
   /**

@@ -10,6 +10,7 @@ import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
 import java.nio.channels.OverlappingFileLockException;
+import java.nio.file.FileStore;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -185,7 +186,9 @@ final class NioFileSystem implements FileSystem {
 
   @Override
   public long totalBytes(Path path) throws IOException {
-    return Files.getFileStore(path).getTotalSpace();
+    FileStore disk = Files.getFileStore(path);
+    long reservedBytes = Math.max(0, disk.getUnallocatedSpace() - disk.getUsableSpace());
+    return disk.getTotalSpace() - reservedBytes;
   }
 
   @Override
