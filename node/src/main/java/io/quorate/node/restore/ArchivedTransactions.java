@@ -50,6 +50,7 @@ import java.util.stream.Stream;
  * <p>Used by one thread.
  */
 final class ArchivedTransactions {
+  private final long backupEpoch;
   private final long lastMicros;
   private final Map<UUID, Progress> attempts = new LinkedHashMap<>();
 
@@ -101,9 +102,11 @@ final class ArchivedTransactions {
   }
 
   /**
+   * @param backupEpoch the epoch of the oldest snapshot in the backup
    * @param lastMicros the time of the restore
    */
-  ArchivedTransactions(long lastMicros) {
+  ArchivedTransactions(long backupEpoch, long lastMicros) {
+    this.backupEpoch = backupEpoch;
     this.lastMicros = lastMicros;
   }
 
@@ -234,7 +237,8 @@ final class ArchivedTransactions {
   /** Moves the cuts back until each transaction with a trace before them can be completed. */
   void chooseCuts() {
     attempts.values().forEach(this::traceLaterProposals);
-    List<Progress> recent = attempts.values().stream().filter(each -> each.isRecent).toList();
+    List<Progress> recent =
+        attempts.values().stream().filter(each -> each.isRecent && !isInBackup(each)).toList();
     for (boolean hasMoved = true; hasMoved; ) {
       hasMoved = false;
       for (Progress progress : recent) {
@@ -249,6 +253,15 @@ final class ArchivedTransactions {
         }
       }
     }
+  }
+
+  /**
+   * A transaction from before the pause of the backup is whole in the snapshots. The logs may begin
+   * after its intents, and still have its commit record. No cut would then find these intents.
+   */
+  private boolean isInBackup(Progress progress) {
+    return progress.attempt.epoch() <= backupEpoch
+        && progress.intents.size() < progress.attempt.participants().size();
   }
 
   private void traceLaterProposals(Progress progress) {

@@ -94,7 +94,7 @@ final class ArchivedWrites implements LaterWrites {
     private final Map<Batch, BatchLog.Stored> batches = new LinkedHashMap<>();
     private final boolean hasTransactions = source.hasTransactions();
     private final ArchivedTransactions transactions =
-        new ArchivedTransactions(history.lastMicros());
+        new ArchivedTransactions(source.origin().epoch(), history.lastMicros());
 
     Reading(StorageTask task, boolean skipDamaged, Sink sink) {
       this.task = task;
