@@ -61,6 +61,8 @@ class RoundTripsTest {
 
   @Test
   void aTransactionOnTwoPartitionsTakesThreeAndTwoIfItOnlyReads() {
+    // A repair round changes the metadata, and a request may wait for such a change.
+    regions = new RegionsCluster(3, 2, cluster -> cluster.setRepairInterval(0));
     prepare();
     for (int key = 0; key < 24; key += 4) {
       for (int side = 0; side < 2; side++) {
