@@ -102,7 +102,7 @@ public class ResultRows {
   /** Appends the encoded rows. */
   public final void writeTo(ByteSink out) {
     for (ByteBuffer part : parts) {
-      out.write(part.array(), part.position(), part.remaining());
+      out.write(part.array(), part.arrayOffset() + part.position(), part.remaining());
     }
     out.write(rows.array(), bytesInParts, rows.length() - bytesInParts);
   }
