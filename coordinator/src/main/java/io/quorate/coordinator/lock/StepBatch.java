@@ -252,6 +252,8 @@ public final class StepBatch {
     }
     if (!redeem(stage, input)
         || stage.attempt().isPaused(input.metadata())
+        // A restore takes each attempt from before a pause for a part of the backup.
+        || stage.attempt().epoch() < input.metadata().transactions().fence()
         || Intent.sizeBytes(intents) + stage.intent().sizeBytes() > input.maxListBytes()) {
       return State.ABSENT;
     }

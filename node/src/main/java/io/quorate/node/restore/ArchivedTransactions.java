@@ -20,6 +20,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -50,7 +51,8 @@ import java.util.stream.Stream;
  * <p>Used by one thread.
  */
 final class ArchivedTransactions {
-  private final long backupEpoch;
+  private final Set<UUID> tables;
+  private final long backupFence;
   private final long lastMicros;
   private final Map<UUID, Progress> attempts = new LinkedHashMap<>();
 
@@ -102,11 +104,13 @@ final class ArchivedTransactions {
   }
 
   /**
-   * @param backupEpoch the epoch of the oldest snapshot in the backup
+   * @param tables the restored tables
+   * @param backupFence the fence of transactions at the time of the backup
    * @param lastMicros the time of the restore
    */
-  ArchivedTransactions(long backupEpoch, long lastMicros) {
-    this.backupEpoch = backupEpoch;
+  ArchivedTransactions(Set<UUID> tables, long backupFence, long lastMicros) {
+    this.tables = tables;
+    this.backupFence = backupFence;
     this.lastMicros = lastMicros;
   }
 
@@ -234,8 +238,12 @@ final class ArchivedTransactions {
     }
   }
 
-  /** Moves the cuts back until each transaction with a trace before them can be completed. */
-  void chooseCuts() {
+  /**
+   * Moves the cuts back until each transaction with a trace before them can be completed.
+   *
+   * @return false if that would need a cut before {@link #earliestCut}
+   */
+  boolean chooseCuts() {
     attempts.values().forEach(this::traceLaterProposals);
     List<Progress> recent =
         attempts.values().stream().filter(each -> each.isRecent && !isInBackup(each)).toList();
@@ -253,6 +261,8 @@ final class ArchivedTransactions {
         }
       }
     }
+    return recent.stream()
+        .noneMatch(progress -> isCommittedAtCuts(progress) && !isStaged(progress));
   }
 
   /**
@@ -260,8 +270,7 @@ final class ArchivedTransactions {
    * after its intents, and still have its commit record. No cut would then find these intents.
    */
   private boolean isInBackup(Progress progress) {
-    return progress.attempt.epoch() <= backupEpoch
-        && progress.intents.size() < progress.attempt.participants().size();
+    return progress.attempt.epoch() < backupFence;
   }
 
   private void traceLaterProposals(Progress progress) {
@@ -276,13 +285,21 @@ final class ArchivedTransactions {
             }));
   }
 
+  /** The logs of other tables may have gaps, so their intents do not count. */
   private boolean isStaged(Progress progress) {
-    return progress.stagedMicros.entrySet().stream()
-            .filter(staged -> isRestored(staged.getKey().host(), staged.getValue()))
-            .map(staged -> staged.getKey().partition())
-            .distinct()
-            .count()
-        == progress.attempt.participants().size();
+    Set<Participant> staged =
+        progress.stagedMicros.entrySet().stream()
+            .filter(first -> isRestored(first.getKey().host(), first.getValue()))
+            .map(first -> first.getKey().partition())
+            .collect(Collectors.toSet());
+    return progress.attempt.participants().stream()
+        .allMatch(partition -> staged.contains(partition) || !tables.contains(partition.table()));
+  }
+
+  private boolean isCommittedAtCuts(Progress progress) {
+    return !progress.resolutions.isEmpty()
+        && progress.traceMicros.entrySet().stream()
+            .anyMatch(trace -> isRestored(trace.getKey(), trace.getValue()));
   }
 
   private boolean isRestored(UUID host, long micros) {
@@ -297,10 +314,7 @@ final class ArchivedTransactions {
   /** Returns the writing intents of the committed transactions with a trace before the cuts. */
   List<Intent> committed() {
     return attempts.values().stream()
-        .filter(progress -> !progress.resolutions.isEmpty())
-        .filter(progress ->
-            progress.traceMicros.entrySet().stream()
-                .anyMatch(trace -> isRestored(trace.getKey(), trace.getValue())))
+        .filter(this::isCommittedAtCuts)
         .flatMap(progress -> progress.intents.values().stream())
         .filter(Intent::writes)
         .toList();

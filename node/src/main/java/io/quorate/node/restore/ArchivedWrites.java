@@ -94,7 +94,7 @@ final class ArchivedWrites implements LaterWrites {
     private final Map<Batch, BatchLog.Stored> batches = new LinkedHashMap<>();
     private final boolean hasTransactions = source.hasTransactions();
     private final ArchivedTransactions transactions =
-        new ArchivedTransactions(source.origin().epoch(), history.lastMicros());
+        new ArchivedTransactions(truncations.keySet(), history.backupFence(), history.lastMicros());
 
     Reading(StorageTask task, boolean skipDamaged, Sink sink) {
       this.task = task;
@@ -135,7 +135,13 @@ final class ArchivedWrites implements LaterWrites {
       for (Part part : parts) {
         read(part, afterMicros, history.lastMicros(), this::trace);
       }
-      transactions.chooseCuts();
+      if (!transactions.chooseCuts()) {
+        String problem = "the archive lacks a part of a transaction at this time";
+        if (!skipDamaged) {
+          throw new IOException(problem + ": choose an earlier time");
+        }
+        LOG.warn("{}, so the restored rows may have half of it", problem);
+      }
       for (Part part : parts) {
         read(part, afterMicros, transactions.cut(part.host()), this::deliver);
       }

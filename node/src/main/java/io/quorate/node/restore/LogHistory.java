@@ -52,6 +52,7 @@ final class LogHistory {
   private final RestoreScope scope;
   private final long firstMicros;
   private final long lastMicros;
+  private final long backupFence;
   private final List<Part> parts = new ArrayList<>();
   private final LogCoverage coverage = new LogCoverage();
   private final NavigableMap<Long, Change> changesByEpoch = new TreeMap<>();
@@ -96,6 +97,7 @@ final class LogHistory {
     this.logs = new ArchivedLogs(folder);
     this.scope = scope;
     this.metadata = base;
+    this.backupFence = base.transactions().fence();
     this.firstMicros = Collections.min(beganMicros.values());
     this.lastMicros = lastMicros;
     // Only members count. The folder may also have logs of a cluster that has taken it over.
@@ -112,6 +114,11 @@ final class LogHistory {
     wrongClocks.sort(Comparator.comparingLong(each -> each.times().fromMicros()));
     findMissingSnapshots(beganMicros.keySet());
     follow();
+  }
+
+  /** Returns the epoch at which the last pause of transactions before the backup began. */
+  long backupFence() {
+    return backupFence;
   }
 
   /** The logs cannot make up for the rows from before the backup. */
