@@ -58,6 +58,9 @@ public final class RaftMetadataRing implements MetadataRing, StateMachine {
   /** An operation on the metadata may take as long as this many writes. */
   private static final int PATIENCE_WRITES = 20;
 
+  /** The time limit of an attempt of {@link #awaitRecovery}, and the pause after it. */
+  private static final long RECOVERY_NANOS = 10_000_000_000L;
+
   private final Environment environment;
   private final Shard shard;
   private final List<Consumer<ClusterMetadata>> listeners = new CopyOnWriteArrayList<>();
@@ -75,7 +78,7 @@ public final class RaftMetadataRing implements MetadataRing, StateMachine {
   private @Nullable StateHash orderedHash;
 
   private boolean preparing;
-  private boolean isRecovered;
+  private boolean hasReplayed;
 
   /** The indexes of the last log entries in {@code ordered} and in the published metadata. */
   private long orderedIndex;
@@ -100,7 +103,8 @@ public final class RaftMetadataRing implements MetadataRing, StateMachine {
     void prepare(ClusterMetadata next, Runnable ready);
 
     /**
-     * Called once on the shard, when all metadata that the node had before its start are published.
+     * Called once on the shard, when this node has the newest metadata for the first time after its
+     * start.
      */
     default void recovered() {}
   }
@@ -364,11 +368,19 @@ public final class RaftMetadataRing implements MetadataRing, StateMachine {
               preparing = false;
               if (ordered.epoch() > next.epoch()) {
                 prepare();
-              } else if (!isRecovered) {
-                isRecovered = true;
-                preparation.recovered();
+              } else if (!hasReplayed) {
+                hasReplayed = true;
+                awaitRecovery();
               }
             }));
+  }
+
+  /** The local log may end before changes that this node has applied, so the leader is asked. */
+  private void awaitRecovery() {
+    catchUp(
+        environment.clock().nanos() + RECOVERY_NANOS,
+        preparation::recovered,
+        _ -> shard.schedule(RECOVERY_NANOS, this::awaitRecovery));
   }
 
   /**

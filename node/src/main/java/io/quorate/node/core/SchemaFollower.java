@@ -82,7 +82,7 @@ final class SchemaFollower implements RaftMetadataRing.Preparation {
 
   /**
    * Applies the changes of settings that a crash has kept from the manifests. This must not happen
-   * earlier: a start begins with an old snapshot, whose settings might purge tombstones too soon.
+   * earlier: a start begins with old metadata, whose settings might purge tombstones too soon.
    */
   @Override
   public void recovered() {
