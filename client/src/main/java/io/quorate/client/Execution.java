@@ -343,9 +343,7 @@ final class Execution implements Connection.Callback {
   }
 
   private void refused(Response.Failure failure) {
-    if (!failure.isOfHotPartition()) {
-      health().refused(failure.code());
-    }
+    health().refused(failure);
     if (future.isDone()) {
       return; // the second node had the result
     }
@@ -590,8 +588,10 @@ final class Execution implements Connection.Callback {
         node.health().succeeded();
         succeeded(result, warnings, seen);
       } else if (response instanceof Response.Failure failure) {
-        node.health().refused(failure.code());
-        refused(failure.code());
+        node.health().refused(failure);
+        if (!failure.isOfHotPartition()) {
+          refused(failure.code());
+        }
       }
     }
 

@@ -2,6 +2,7 @@ package io.quorate.client;
 
 import io.netty.channel.EventLoop;
 import io.quorate.protocol.ErrorCode;
+import io.quorate.protocol.Response;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -41,6 +42,16 @@ final class NodeHealth {
 
   void succeeded() {
     breaker.succeeded();
+  }
+
+  /** Notes an error. A hot partition says nothing about the health of the node. */
+  void refused(Response.Failure failure) {
+    if (failure.isOfHotPartition()) {
+      count(failure.code().name());
+      breaker.succeeded();
+    } else {
+      refused(failure.code());
+    }
   }
 
   /** Notes that the node answered with an error. */

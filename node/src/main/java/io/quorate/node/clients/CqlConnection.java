@@ -552,6 +552,7 @@ final class CqlConnection implements Handler {
 
     private boolean isCountedInPartition;
     private RequestKind kind = RequestKind.READ;
+    private ConsistencyLevel consistency = ConsistencyLevel.ONE;
 
     /** Null unless the request is a transaction. */
     private @Nullable ConsistencyLevel transactionLevel;
@@ -570,6 +571,7 @@ final class CqlConnection implements Handler {
     @Override
     public void begins(RequestKind begun, ConsistencyLevel level) {
       kind = begun;
+      consistency = level;
       kindStats = stats.requests(kind, level);
       transactionLevel = kind == RequestKind.TRANSACTION ? level : null;
     }
@@ -586,7 +588,7 @@ final class CqlConnection implements Handler {
         return true; // the request is tried again with newer metadata
       }
       takenNanos = startNanos(clock);
-      PartitionLimit limit = gate.limitOf(table, token, kind, takenNanos);
+      PartitionLimit limit = gate.limitOf(table, token, kind, consistency, takenNanos);
       if (limit == null) {
         return true;
       }

@@ -4,6 +4,7 @@ import io.quorate.cql.request.RequestKind;
 import io.quorate.environment.Clock;
 import io.quorate.environment.Shard;
 import io.quorate.environment.Timer;
+import io.quorate.protocol.ConsistencyLevel;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -153,11 +154,15 @@ final class LoadGate {
 
     /**
      * Returns the limit of a partition; null if another partition uses its place. Each kind of
-     * request has its own, because fast reads would hide a queue of conditional updates.
+     * request has its own, because fast reads would hide a queue of conditional updates. So does
+     * each level, because levels differ in their latency.
      */
-    @Nullable PartitionLimit limitOf(UUID table, long token, RequestKind kind, long nowNanos) {
+    @Nullable PartitionLimit limitOf(
+        UUID table, long token, RequestKind kind, ConsistencyLevel level, long nowNanos) {
       int place =
-          ((Long.hashCode(token) ^ table.hashCode()) + kind.name().hashCode())
+          ((Long.hashCode(token) ^ table.hashCode())
+                  + kind.name().hashCode()
+                  + level.name().hashCode())
               & (PARTITION_LIMITS - 1);
       PartitionLimit partition = partitions[place];
       if (partition == null) {
