@@ -73,7 +73,7 @@ final class GuardedFlush {
 
     void publish() throws IOException {
       if (!table.addFlushed(generation, flushed, setAside)) {
-        files.discard(flushed);
+        discard();
       }
     }
 

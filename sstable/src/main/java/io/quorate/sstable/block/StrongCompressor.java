@@ -14,8 +14,11 @@ public final class StrongCompressor implements BlockCompressor, AutoCloseable {
   /** On text, level 3 takes 5 % more space. Level 6 saves 3 %, for half as much CPU again. */
   static final int LEVEL = 5;
 
-  /** A larger block gets LZ4. The JVM cannot collect garbage while Zstandard works on an array. */
-  static final int MOST_BLOCK_BYTES = 2 << 20;
+  /**
+   * A larger block keeps the compression of its table. The JVM cannot collect garbage while
+   * Zstandard works on an array.
+   */
+  public static final int MOST_BLOCK_BYTES = 2 << 20;
 
   /** Creating a context costs more than compressing a block, so each thread keeps one. */
   private static final ThreadLocal<ZstdCompressCtx> CONTEXT =
@@ -30,10 +33,6 @@ public final class StrongCompressor implements BlockCompressor, AutoCloseable {
 
   @Override
   public void store(ByteWriter packed, ByteWriter out) {
-    if (packed.length() > MOST_BLOCK_BYTES) {
-      BlockCompression.LZ4.store(packed, out);
-      return;
-    }
     int start = out.length();
     ByteWriter deltas = encoder.encode(packed);
     if (StoredBlock.isWorthwhile(compress(deltas.bytes(), deltas.length(), out), packed.length())) {

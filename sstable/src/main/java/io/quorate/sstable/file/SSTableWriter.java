@@ -1,12 +1,14 @@
 package io.quorate.sstable.file;
 
 import io.quorate.environment.Invariant;
+import io.quorate.sstable.block.BlockCompressor;
 import io.quorate.sstable.block.BlockPacker;
 import io.quorate.sstable.block.CompressionDictionary;
 import io.quorate.sstable.block.KeyStep;
 import io.quorate.sstable.block.StrongCompressor;
 import io.quorate.sstable.index.SecondaryIndex;
 import io.quorate.sstable.index.VectorSpace;
+import io.quorate.sstable.row.ByteWriter;
 import io.quorate.sstable.row.Partitioner;
 import io.quorate.sstable.row.RowKeys;
 import io.quorate.sstable.row.StoreKey;
@@ -137,8 +139,12 @@ public final class SSTableWriter {
   }
 
   private void endBlock() throws IOException {
-    lastBlock =
-        backoff.append(block.finish(), strong == null ? settings.compression() : strong, out);
+    ByteWriter packed = block.finish();
+    BlockCompressor compressor =
+        strong == null || packed.length() > StrongCompressor.MOST_BLOCK_BYTES
+            ? settings.compression()
+            : strong;
+    lastBlock = backoff.append(packed, compressor, out);
     block.clear();
   }
 
