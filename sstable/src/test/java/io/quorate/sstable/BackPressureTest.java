@@ -49,7 +49,8 @@ class BackPressureTest {
     return fixture;
   }
 
-  private final String value = "x".repeat(1_000);
+  private String value = "x".repeat(1_000);
+  private int lastKey = Integer.MAX_VALUE;
   private int applied;
   private int refused;
   private int sent;
@@ -69,10 +70,37 @@ class BackPressureTest {
                 assertThat(outcome).isInstanceOf(ApplyOutcome.Overloaded.class);
                 refused++;
               }
-              if (again) {
+              if (again && sent < lastKey) {
                 send(fixture, true);
               }
             }));
+  }
+
+  @Test
+  void aPeriodicLogThatIsBehindSlowsItsWritersDown() throws IOException {
+    EngineOptions roomy =
+        new EngineOptions(
+            SyncMode.PERIODIC,
+            1_000,
+            8 << 20,
+            256 << 20,
+            256 << 20,
+            3_600_000,
+            1 << 20,
+            0,
+            ReadEffort.DEFAULT,
+            RowSizes.DEFAULT);
+    EngineFixture fixture = new EngineFixture(roomy, 1);
+    fixture.createTable(TABLE, TableSettings.DEFAULT);
+    fixture.host.slowDisk(300);
+    value = "x".repeat(1 << 20);
+    lastKey = 70;
+
+    send(fixture, true);
+    fixture.world.runFor(60_000_000_000L);
+
+    assertThat(refused).isZero();
+    assertThat(applied).isEqualTo(lastKey);
   }
 
   private void watchMemory(EngineFixture fixture, long forNanos) {

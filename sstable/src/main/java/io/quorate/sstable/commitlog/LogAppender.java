@@ -171,7 +171,12 @@ public final class LogAppender {
       case PERIODIC -> {
         planHandOver();
         planPeriod();
-        ApplyCallback.call(waiting, callback, ApplyOutcome.APPLIED);
+        if (filling().bytes.length() > maxWaitingBytes / 2) {
+          // The disk is behind. Writers that never wait would go on until they are refused.
+          filling().await(waiting, callback);
+        } else {
+          ApplyCallback.call(waiting, callback, ApplyOutcome.APPLIED);
+        }
       }
     }
   }
