@@ -1,6 +1,7 @@
 package io.quorate.coordinator;
 
 import io.quorate.coordinator.counter.CounterService;
+import io.quorate.coordinator.feed.FeedService;
 import io.quorate.coordinator.index.IndexCondition;
 import io.quorate.coordinator.internode.ClusterClock;
 import io.quorate.coordinator.paxos.SerialService;
@@ -17,6 +18,8 @@ import io.quorate.coordinator.read.VectorLookup;
 import io.quorate.coordinator.read.ViewRead;
 import io.quorate.coordinator.replica.LocalReplica;
 import io.quorate.coordinator.request.CausalSession;
+import io.quorate.coordinator.request.ChangePage;
+import io.quorate.coordinator.request.ChangeRead;
 import io.quorate.coordinator.request.Coordinator;
 import io.quorate.coordinator.request.MetadataRing;
 import io.quorate.coordinator.request.NearestRead;
@@ -68,6 +71,7 @@ public final class RingCoordinator implements Coordinator {
   private final SerialService serial;
   private final TransactionService transactions;
   private final CounterService counters;
+  private final FeedService feeds;
 
   public RingCoordinator(
       Shards shards,
@@ -76,7 +80,8 @@ public final class RingCoordinator implements Coordinator {
       BatchLog batchLog,
       SerialService serial,
       TransactionService transactions,
-      CounterService counters) {
+      CounterService counters,
+      FeedService feeds) {
     this.shards = shards;
     this.timestamps = timestamps;
     this.replicas = replicas;
@@ -86,6 +91,7 @@ public final class RingCoordinator implements Coordinator {
     this.serial = serial;
     this.transactions = transactions;
     this.counters = counters;
+    this.feeds = feeds;
   }
 
   @Override
@@ -459,6 +465,12 @@ public final class RingCoordinator implements Coordinator {
   public void findNearest(
       NearestRead read, RequestContext context, Answer<Neighbours, RequestFailure> answer) {
     VectorLookup.start(replicas, read, context, answer);
+  }
+
+  @Override
+  public void readChanges(
+      ChangeRead read, RequestContext context, Answer<ChangePage, RequestFailure> answer) {
+    feeds.read(read, context, answer);
   }
 
   @Override

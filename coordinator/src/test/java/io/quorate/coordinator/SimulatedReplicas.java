@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.quorate.coordinator.counter.CounterService;
+import io.quorate.coordinator.feed.FeedLog;
+import io.quorate.coordinator.feed.FeedService;
+import io.quorate.coordinator.feed.FeedState;
 import io.quorate.coordinator.internode.ClusterClock;
 import io.quorate.coordinator.internode.Internode;
 import io.quorate.coordinator.internode.ReplicaRefusal;
@@ -225,12 +228,19 @@ public final class SimulatedReplicas {
         await(done -> engine.createTable(table, settings, done));
       }
       PaxosBarrier barrier = new PaxosBarrier(environment.clock(), environment.shards());
+      FeedLog feed =
+          new FeedLog(
+              environment,
+              ring,
+              FeedState.open(environment, Path.of("/data"), engine, FeedState.MARGIN_NANOS),
+              environment.clock()::wallMicros);
       local =
           new LocalReplica(
               environment.shards(),
               engine,
               new MaybeWaiting(barrier),
               new NothingGained(),
+              feed,
               (table, reduction, nowSeconds) -> null,
               memory.open());
       hintDelivery =
@@ -269,7 +279,9 @@ public final class SimulatedReplicas {
               batchLog,
               serial,
               new TransactionService(environment, clock, replicas, serial),
-              new CounterService(environment, generation, clock, replicas, requests));
+              new CounterService(environment, generation, clock, replicas, requests),
+              new FeedService(
+                  environment, replicas, requests, barrier, feed, () -> FeedState.MARGIN_NANOS));
       ForwardedStatements.serve(replicas, requests, serial, SwapStatement::decode);
       environment
           .messaging()

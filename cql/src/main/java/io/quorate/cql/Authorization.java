@@ -72,6 +72,22 @@ final class Authorization {
             .forEach(searched::add);
       }
       checkConditions(access, select.table(), searched);
+      if (select.changes() != null) {
+        checkKeysOfChanges(access, select.table());
+      }
+    }
+  }
+
+  /** A cursor and the bounds of a slice show true keys, and a copy cannot do without them. */
+  private static void checkKeysOfChanges(Access access, TableMetadata table) {
+    for (ColumnMetadata column : table.columns()) {
+      if (column.isPrimaryKey()
+          && column.mask() != null
+          && !Permissions.has(access, UNMASK, table)) {
+        throw RequestException.unauthorized(
+            "User %s has no UNMASK permission on table %s, cannot read changes with masked key column %s"
+                .formatted(access.name(), table, column.name()));
+      }
     }
   }
 

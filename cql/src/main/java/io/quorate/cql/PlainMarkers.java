@@ -20,6 +20,7 @@ final class PlainMarkers {
       case ParsedStatement.Select select ->
           inWhere(select.where())
               + select.orderBy().stream().mapToInt(each -> in(each.near())).sum()
+              + (select.changes() == null ? 0 : in(select.changes().cursor()))
               + in(select.perPartitionLimit())
               + in(select.limit());
       case ParsedStatement.Insert insert -> in(insert.attributes()) + in(insert.values());

@@ -28,6 +28,9 @@ final class PlanText {
   }
 
   private static String of(SelectPlan select) {
+    if (select.changes() != null) {
+      return "reading the changes of " + select.table();
+    }
     if (select.nearest() != null) {
       return "searching " + select.table() + " for the nearest vectors";
     }

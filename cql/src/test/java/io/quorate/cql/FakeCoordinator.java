@@ -3,6 +3,8 @@ package io.quorate.cql;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.coordinator.index.IndexCondition;
+import io.quorate.coordinator.request.ChangePage;
+import io.quorate.coordinator.request.ChangeRead;
 import io.quorate.coordinator.request.Coordinator;
 import io.quorate.coordinator.request.NearestRead;
 import io.quorate.coordinator.request.Neighbours;
@@ -572,6 +574,12 @@ final class FakeCoordinator implements Coordinator, Traces {
   @Override
   public boolean isBuilt(TableMetadata table, SecondaryIndex index) {
     return true;
+  }
+
+  @Override
+  public void readChanges(
+      ChangeRead read, RequestContext context, Answer<ChangePage, RequestFailure> answer) {
+    answer.failed(RequestFailure.invalid("only real nodes have a change feed"));
   }
 
   @Override

@@ -47,6 +47,7 @@ public final class ClusterMetadata {
           ClusterSettings.NONE,
           BackupState.NONE,
           TransactionState.NONE,
+          ChangeFeeds.NONE,
           null);
 
   private final long epoch;
@@ -59,6 +60,7 @@ public final class ClusterMetadata {
   private final ClusterSettings settings;
   private final BackupState backups;
   private final TransactionState transactions;
+  private final ChangeFeeds feeds;
   private final @Nullable Restore restore;
   private final UUID schemaVersion;
 
@@ -92,6 +94,7 @@ public final class ClusterMetadata {
       ClusterSettings settings,
       BackupState backups,
       TransactionState transactions,
+      ChangeFeeds feeds,
       @Nullable Restore restore) {
     this(
         null,
@@ -105,6 +108,7 @@ public final class ClusterMetadata {
         settings,
         backups,
         transactions,
+        feeds,
         restore);
   }
 
@@ -124,12 +128,14 @@ public final class ClusterMetadata {
       ClusterSettings settings,
       BackupState backups,
       TransactionState transactions,
+      ChangeFeeds feeds,
       @Nullable Restore restore) {
     this.repairRounds = repairRounds;
     this.roles = roles;
     this.settings = settings;
     this.backups = backups;
     this.transactions = transactions;
+    this.feeds = feeds;
     this.restore = restore;
     this.features = Collections.unmodifiableSortedSet(features);
     this.epoch = epoch;
@@ -164,6 +170,7 @@ public final class ClusterMetadata {
     ClusterSettings settings = ClusterMetadata.this.settings;
     BackupState backups = ClusterMetadata.this.backups;
     TransactionState transactions = ClusterMetadata.this.transactions;
+    ChangeFeeds feeds = ClusterMetadata.this.feeds;
     @Nullable Restore restore = ClusterMetadata.this.restore;
   }
 
@@ -188,6 +195,7 @@ public final class ClusterMetadata {
         draft.settings,
         draft.backups,
         draft.transactions,
+        draft.feeds,
         draft.restore);
   }
 
@@ -520,6 +528,26 @@ public final class ClusterMetadata {
     return transactions.tables().isEmpty() ? this : with(PauseRules.follow(this), epoch);
   }
 
+  /** Returns the tables that have a change feed. Called for each write. */
+  public ChangeFeeds feeds() {
+    return feeds;
+  }
+
+  /** Lets the change feeds follow a change of the schema, of the features or of the restore. */
+  @SuppressWarnings("ReferenceEquality") // an unchanged part keeps its identity
+  private ChangeOutcome followedByFeeds(ChangeOutcome.Applied applied) {
+    ClusterMetadata next = applied.metadata();
+    if (next.schemaEpoch == schemaEpoch
+        && next.features.size() == features.size()
+        && next.restore == restore) {
+      return applied;
+    }
+    ChangeFeeds after = ChangeFeeds.follow(this, next);
+    return after.equals(next.feeds)
+        ? applied
+        : new ChangeOutcome.Applied(next.at(next.epoch, draft -> draft.feeds = after));
+  }
+
   /** Returns the repair rounds, which decide when tombstones are purged. */
   public RepairRounds repairRounds() {
     return repairRounds;
@@ -527,12 +555,13 @@ public final class ClusterMetadata {
 
   /**
    * Returns the epoch from which on requests must be planned. Replicas refuse older ones: the row
-   * may have other replicas now, a tombstone that deletes it may have been purged, or transactions
-   * may be paused.
+   * may have other replicas now, a tombstone that deletes it may have been purged, transactions may
+   * be paused, or the table may have got a change feed.
    */
   public long fence() {
     return Math.max(
-        Math.max(topology.ownershipEpoch(), repairRounds.fence()), transactions.fence());
+        Math.max(topology.ownershipEpoch(), repairRounds.fence()),
+        Math.max(transactions.fence(), feeds.fence()));
   }
 
   /**
@@ -790,7 +819,8 @@ public final class ClusterMetadata {
 
   /** Applies a change. Deterministic: gives the same result on all members of the metadata ring. */
   public ChangeOutcome apply(MetadataChange change) {
-    return needsPause(change) ? new ChangeOutcome.Conflict() : applyAtOnce(change);
+    ChangeOutcome outcome = needsPause(change) ? new ChangeOutcome.Conflict() : applyAtOnce(change);
+    return outcome instanceof ChangeOutcome.Applied applied ? followedByFeeds(applied) : outcome;
   }
 
   private ChangeOutcome applyAtOnce(MetadataChange change) {

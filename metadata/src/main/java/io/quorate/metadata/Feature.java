@@ -35,6 +35,9 @@ public final class Feature {
   /** SSTables with strong compression, and the manifests that allow it. */
   public static final String STRONG_COMPRESSION = "strong-compression";
 
+  /** The change feeds in the metadata, their entries, and the messages that read these. */
+  public static final String CHANGE_FEED = "change-feed";
+
   /** The features that this build supports. */
   public static final SortedSet<String> KNOWN =
       Collections.unmodifiableSortedSet(
@@ -46,6 +49,7 @@ public final class Feature {
                   TRANSACTIONS,
                   REGIONS,
                   RESTORES,
+                  CHANGE_FEED,
                   STRONG_COMPRESSION)));
 
   private Feature() {}

@@ -1,5 +1,6 @@
 package io.quorate.metadata;
 
+import io.quorate.metadata.schema.TableMetadata;
 import java.util.Collections;
 import java.util.List;
 import java.util.SortedMap;
@@ -122,6 +123,13 @@ public record Restore(
 
   public boolean isRunning() {
     return !awaited.isEmpty();
+  }
+
+  /** Returns whether the restore is running, and may have changed the rows of a table. */
+  boolean changesRowsOf(TableMetadata table) {
+    return isRunning()
+        && step.compareTo(Step.ALTERING) >= 0
+        && plan.tables().contains(order.scope().savedName(table));
   }
 
   /** Returns whether the restore waits for a node in a turn. */

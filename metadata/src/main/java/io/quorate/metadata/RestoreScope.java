@@ -50,6 +50,17 @@ public record RestoreScope(
         && (table == null || table.equals(other.name()));
   }
 
+  /** Returns the name in the backup of the table that a table gets its rows from; else empty. */
+  String savedName(TableMetadata target) {
+    if (newKeyspace == null) {
+      return target.keyspace() + "." + target.name();
+    }
+    boolean isTarget =
+        newKeyspace.equals(target.keyspace())
+            && (newTable == null || newTable.equals(target.name()));
+    return isTarget ? keyspace + "." + (newTable == null ? target.name() : table) : "";
+  }
+
   /** Returns a keyspace with the selected tables only, under the new names. */
   public KeyspaceMetadata renamed(KeyspaceMetadata selected) {
     return newKeyspace == null

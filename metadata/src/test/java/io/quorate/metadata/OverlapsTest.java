@@ -406,6 +406,7 @@ class OverlapsTest {
           ClusterSettings.NONE,
           BackupState.NONE,
           TransactionState.NONE,
+          ChangeFeeds.NONE,
           null);
     }
 

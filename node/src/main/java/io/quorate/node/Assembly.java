@@ -1,5 +1,6 @@
 package io.quorate.node;
 
+import io.quorate.coordinator.feed.FeedState;
 import io.quorate.coordinator.replica.PurgeHorizon;
 import io.quorate.coordinator.stream.StreamPace;
 import io.quorate.environment.Environment;
@@ -62,7 +63,8 @@ final class Assembly {
       PurgeHorizon purgeHorizon,
       StorageWatch watch,
       Tasks tasks,
-      ClosedRound lastRound) {}
+      ClosedRound lastRound,
+      FeedState feed) {}
 
   /** The events of the parts that change the state of the whole node. Called on the first shard. */
   interface Events extends Transitions.Owner, Joining.Listener {
@@ -113,7 +115,7 @@ final class Assembly {
         new RingEvents(events::metadataLogRead, events::ringFailed, events::elected);
     MetadataParts metadata = MetadataParts.of(core, files, opened.identityFile(), ringEvents);
     OutdatedRows outdatedRows = new OutdatedRows(core);
-    DataParts data = DataParts.of(core, files, outdatedRows);
+    DataParts data = DataParts.of(core, files, outdatedRows, opened.feed());
 
     // Clients
     AccessParts access = AccessParts.of(core, opened.superuserPassword());

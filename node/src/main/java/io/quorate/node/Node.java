@@ -2,6 +2,7 @@ package io.quorate.node;
 
 import static io.quorate.node.core.Procedure.steps;
 
+import io.quorate.coordinator.feed.FeedState;
 import io.quorate.coordinator.replica.PurgeHorizon;
 import io.quorate.cql.Rehearsal;
 import io.quorate.environment.Endpoint;
@@ -16,6 +17,7 @@ import io.quorate.node.config.NodeConfig;
 import io.quorate.node.config.ReleaseVersion;
 import io.quorate.node.config.StartupException;
 import io.quorate.node.core.Procedure;
+import io.quorate.node.data.FeedUpkeep;
 import io.quorate.node.history.NodeHistory;
 import io.quorate.node.keys.Encryption;
 import io.quorate.node.keys.KeyReloader;
@@ -153,7 +155,9 @@ public final class Node {
               purgeHorizon,
               watch,
               tasks,
-              lastRound);
+              lastRound,
+              FeedState.open(
+                  environment, data, engine, FeedUpkeep.marginNanos(config.writeTimeoutMillis())));
       NodeHistory history =
           new NodeHistory(Encryption.forData(environment, encryption), data, config.internode());
       Procedure rest =
@@ -208,7 +212,9 @@ public final class Node {
   /** Creates the tables that are not in the schema, one after the other. */
   private static Procedure create(StorageEngine engine, InternalTable table) {
     TableSettings settings =
-        TableSettings.DEFAULT.withGcGraceSeconds(0).withSyncMode(SyncMode.GROUP);
+        table == InternalTable.FEED
+            ? FeedUpkeep.SETTINGS
+            : TableSettings.DEFAULT.withGcGraceSeconds(0).withSyncMode(SyncMode.GROUP);
     return steps()
         .io(answer -> engine.createTable(table.id(), settings, answer))
         .orElse(why -> Procedure.fail("cannot create the internal table " + table + ": " + why));

@@ -24,6 +24,9 @@ public sealed interface Response {
     /** The start of the message with which Quorate refuses a request for a hot partition. */
     public static final String HOT_PARTITION = "This partition of ";
 
+    /** The start of the message after which the consumer of a change feed has to begin again. */
+    public static final String INVALID_CURSOR = "The cursor is no longer valid: ";
+
     public Failure(ErrorCode code, String message) {
       this(code, message, ErrorDetails.None.INSTANCE);
     }

@@ -34,7 +34,8 @@ public enum Verb {
   READ_FILES(33),
   RELEASE_FILES(34),
   FETCHED_RANGES(39),
-  ADMIN_QUESTION(40);
+  ADMIN_QUESTION(40),
+  READ_FEED(41);
 
   private static final @Nullable Verb[] BY_CODE = new Verb[64];
 

@@ -81,6 +81,20 @@ public final class RequestQuorum {
     return new RequestQuorum(this, before);
   }
 
+  /**
+   * Returns a copy for a read that also needs some replicas, and repairs all that answer.
+   *
+   * @param needed replicas that it {@link #mayAsk}
+   */
+  public RequestQuorum including(List<UUID> needed) {
+    return with(SeenReplicas.eachOf(needed, targets()));
+  }
+
+  /** Returns whether a node is a replica that has the rows. */
+  public boolean mayAsk(UUID node) {
+    return (contains(replicas, node) || contains(others, node)) && !lacking.contains(node);
+  }
+
   public static RequestQuorum ofWrite(
       ClusterMetadata metadata,
       String keyspace,
@@ -479,8 +493,11 @@ public final class RequestQuorum {
     return seen != null;
   }
 
-  /** Returns the replicas that have the result. Only for a client with a causal context. */
-  List<UUID> holders() {
+  /**
+   * Returns the replicas that have the result. Only with a causal context, or after {@link
+   * #including}.
+   */
+  public List<UUID> holders() {
     return seen == null ? List.of() : seen.holders();
   }
 

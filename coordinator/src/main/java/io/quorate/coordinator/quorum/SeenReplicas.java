@@ -77,6 +77,17 @@ final class SeenReplicas {
     return new SeenReplicas(needed);
   }
 
+  /** Returns a group for each of some owners, so that a read needs all of them. */
+  static SeenReplicas eachOf(List<UUID> needed, List<NodeInfo> owners) {
+    List<List<NodeInfo>> groups = new ArrayList<>(needed.size());
+    for (NodeInfo owner : owners) {
+      if (needed.contains(owner.hostId())) {
+        groups.add(List.of(owner));
+      }
+    }
+    return new SeenReplicas(groups);
+  }
+
   private static List<NodeInfo> members(SortedSet<UUID> group, List<NodeInfo> owners) {
     return owners.stream().filter(owner -> group.contains(owner.hostId())).toList();
   }

@@ -121,6 +121,15 @@ public final class RangeCoordination {
     start(replicas, read, Set.of(), read.table().options().repairsOnRead(), context, answer);
   }
 
+  /** The same, but the replicas that answer are repaired whatever the table's options say. */
+  public static void startWithRepair(
+      Replicas replicas,
+      RangeRead read,
+      RequestContext context,
+      Answer<RangeRows, RequestFailure> answer) {
+    start(replicas, read, Set.of(), true, context, answer);
+  }
+
   /**
    * Reads rows from all replicas, which repairs them.
    *

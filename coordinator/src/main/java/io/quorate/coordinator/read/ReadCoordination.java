@@ -183,6 +183,16 @@ public final class ReadCoordination extends TimeoutWheel.Entry {
         });
   }
 
+  /** Starts a read with a quorum that the caller has planned. */
+  public static void start(
+      Replicas replicas,
+      PartitionRead read,
+      RequestQuorum quorum,
+      RequestContext context,
+      Answer<ReadResult, RequestFailure> answer) {
+    start(replicas, read, quorum, null, context, answer);
+  }
+
   /**
    * @param own the read that has already begun on this node, when its answer is late or was a
    *     refusal; null if there is none

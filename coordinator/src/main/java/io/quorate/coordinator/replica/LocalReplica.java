@@ -61,6 +61,7 @@ public final class LocalReplica {
 
   private final ReadBarrier barrier;
   private final GainGuard guard;
+  private final ChangeRecorder recorder;
   private final ScanReducer.Factory reducers;
 
   /** One for each shard, by index. */
@@ -74,11 +75,13 @@ public final class LocalReplica {
       StorageEngine engine,
       ReadBarrier barrier,
       GainGuard guard,
+      ChangeRecorder recorder,
       ScanReducer.Factory reducers,
       MemoryBudget.Account memory) {
     this.reducers = reducers;
     this.barrier = barrier;
     this.guard = guard;
+    this.recorder = recorder;
     this.shards = shards;
     this.engine = engine;
     this.memory = memory;
@@ -134,21 +137,38 @@ public final class LocalReplica {
 
   /**
    * Passes a mutation to the storage engine. All mutations of this replica go through this method:
-   * those of clients, hints, repairs, fetched rows and Paxos. Called on the shard that owns the
-   * token.
+   * those of clients, hints, repairs, fetched rows and Paxos. So here they get their entries in the
+   * change feed. Called on the shard that owns the token.
    *
    * @param epoch as for {@link #apply}; {@link Long#MAX_VALUE} for an internal table
    * @param caller the shard on which the callback runs, possibly before this method returns
    */
   public void applyOnOwner(
       Mutation mutation, long epoch, SyncStart start, Shard caller, ApplyCallback callback) {
-    engine.apply(mutation, epoch, start, caller, callback);
+    Mutation entries = recorder.entriesOf(mutation, maxMutationBytes() / 2);
+    if (entries == null) {
+      engine.apply(mutation, epoch, start, caller, callback);
+    } else {
+      engine.applyAtomically(List.of(mutation, entries), epoch, start, caller, callback);
+    }
   }
 
   /** Like the method above, for several mutations of which all or none are applied. */
   public void applyOnOwner(
       List<Mutation> mutations, long epoch, SyncStart start, Shard caller, ApplyCallback callback) {
-    engine.applyAtomically(mutations, epoch, start, caller, callback);
+    int roomBytes = maxMutationBytes(); // a record holds two of the largest mutations
+    for (Mutation mutation : mutations) {
+      roomBytes -= mutation.sizeBytes() / 2;
+    }
+    List<Mutation> record = mutations;
+    for (Mutation mutation : mutations) {
+      Mutation entries = recorder.entriesOf(mutation, roomBytes / mutations.size());
+      if (entries != null) {
+        record = new ArrayList<>(record);
+        record.add(entries);
+      }
+    }
+    engine.applyAtomically(record, epoch, start, caller, callback);
   }
 
   private static void applied(ApplyOutcome outcome, Answer<Done, ReplicaRefusal> answer) {

@@ -171,7 +171,7 @@ public final class ReadCodec {
     out.writeInt(updates.timeoutMillis());
   }
 
-  static AwaitedUpdates readUpdates(ByteBuf in) {
+  public static AwaitedUpdates readUpdates(ByteBuf in) {
     int code = in.readByte();
     AwaitedUpdates.Scope scope =
         switch (code) {

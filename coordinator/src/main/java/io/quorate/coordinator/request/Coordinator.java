@@ -135,6 +135,10 @@ public interface Coordinator extends ClusterView {
   void findNearest(
       NearestRead read, RequestContext context, Answer<Neighbours, RequestFailure> answer);
 
+  /** Reads one page of a table's change feed, at a quorum of this data centre. */
+  void readChanges(
+      ChangeRead read, RequestContext context, Answer<ChangePage, RequestFailure> answer);
+
   /** Removes all rows of a table on all nodes, all of which must be alive. */
   void truncate(TableMetadata table, long deadlineNanos, Answer<Done, RequestFailure> answer);
 

@@ -42,7 +42,7 @@ statement
 
 selectStatement
     : SELECT JSON? DISTINCT? selection FROM tableName
-      (WHERE whereClause)?
+      (WHERE whereClause changesClause? | changesClause (WHERE whereClause)?)?
       (GROUP BY groupBy+=selector (',' groupBy+=selector)*)?
       (ORDER BY ordering (',' ordering)*)?
       (PER PARTITION LIMIT perPartitionLimit=limitValue)?
@@ -50,6 +50,9 @@ selectStatement
       (BYPASS CACHE)?
       usingTimeout?
     ;
+
+// Cassandra has no such clause. The name is NOW.
+changesClause : CHANGES AFTER (IDENTIFIER | term) ;
 
 // The name is ann_options, as in DataStax's Cassandra, or cell_paging, which has no value.
 selectOption : WITH identifier ('=' collectionTerm)? ;
@@ -476,7 +479,8 @@ cassandraKeyword
 
 // Keywords that are plain names in Cassandra 5.0.
 ownKeyword
-    : BETWEEN | BYPASS | CACHE | COMMIT | ELSE | END | EXPLAIN | GENERATED | INDEXES | LET | NODES
+    : AFTER | CHANGES
+    | BETWEEN | BYPASS | CACHE | COMMIT | ELSE | END | EXPLAIN | GENERATED | INDEXES | LET | NODES
     | THEN | TIMEOUT | TRANSACTION
     ;
 
@@ -484,6 +488,7 @@ ownKeyword
 
 ACCESS : 'ACCESS' ;
 ADD : 'ADD' ;
+AFTER : 'AFTER' ;
 AGGREGATE : 'AGGREGATE' ;
 AGGREGATES : 'AGGREGATES' ;
 ALL : 'ALL' ;
@@ -502,6 +507,7 @@ BY : 'BY' ;
 BYPASS : 'BYPASS' ;
 CACHE : 'CACHE' ;
 CAST : 'CAST' ;
+CHANGES : 'CHANGES' ;
 CIDRS : 'CIDRS' ;
 CLUSTER : 'CLUSTER' ;
 CLUSTERING : 'CLUSTERING' ;

@@ -70,8 +70,11 @@ public final class RowSource {
     this.clusteringEnds = new int[slots.clustering().size()];
   }
 
-  /** Starts a partition, and fills the slots of its key columns and static columns. */
-  public void begin(long token, byte[] key, byte[] fragmentBytes, boolean reversed) {
+  /**
+   * Starts a partition whose rows the caller chooses, by {@link #showKey} and {@link #showRow}.
+   * Fills the slots of its key columns.
+   */
+  public void beginPartition(long token, byte[] key, byte[] fragmentBytes) {
     row.token = token;
     row.fragment = fragmentBytes;
     ValueSlot component = new ValueSlot();
@@ -84,14 +87,47 @@ public final class RowSource {
         row.clear(slot);
       }
     }
+    partitionKey = key;
+    fragment.reset(fragmentBytes);
+  }
+
+  /**
+   * Fills the slots of a row's clustering columns, and clears those of all values. Of several forms
+   * of a key, such as 2.5 and 2.50, it always shows the same one: a deleted row has no other.
+   */
+  public void showKey(byte[] rowKey) {
+    for (int slot = 0; slot < columns.size(); slot++) {
+      if (columns.get(slot).kind() != ColumnMetadata.Kind.PARTITION_KEY) {
+        row.clear(slot);
+      }
+    }
+    if (slots.needsClustering() && !RowKey.isStaticRow(rowKey, 0, rowKey.length)) {
+      clusteringValues.clear();
+      RowKey.decode(slots.clustering(), rowKey, 0, rowKey.length, clusteringValues, clusteringEnds);
+      setClustering();
+    }
+  }
+
+  /**
+   * Fills the slots of one row alone, without those of the static row.
+   *
+   * @param at a reader of the partition's fragment
+   * @return false if the row has nothing visible
+   */
+  public boolean showRow(FragmentReader at) {
+    showKey(at.rowKey());
+    return fill(at.bodyOffset(), at.bodyLength(), at.isStaticRow());
+  }
+
+  /** Starts a partition, and fills the slots of its key columns and static columns. */
+  public void begin(long token, byte[] key, byte[] fragmentBytes, boolean reversed) {
+    beginPartition(token, key, fragmentBytes);
     rowCount = 0;
     hasStatic = false;
     hasHiddenRows = false;
-    partitionKey = key;
     boolean isPartial = FragmentReader.hasPartialRows(fragmentBytes);
     partialRows = isPartial ? new BitSet() : null;
     tooLargeRows = isPartial ? new BitSet() : null;
-    fragment.reset(fragmentBytes);
     FragmentReader.Entry entry = fragment.next();
     while (entry != FragmentReader.Entry.END) {
       if (entry == FragmentReader.Entry.ROW) {
@@ -281,6 +317,10 @@ public final class RowSource {
           clusteringValues,
           clusteringEnds);
     }
+    setClustering();
+  }
+
+  private void setClustering() {
     int[] clusteringSlots = slots.clusteringSlots();
     for (int i = 0; i < clusteringSlots.length; i++) {
       if (clusteringSlots[i] != ColumnSlots.NO_SLOT) {

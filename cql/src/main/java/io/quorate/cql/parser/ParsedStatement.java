@@ -28,8 +28,16 @@ public sealed interface ParsedStatement {
       boolean allowFiltering,
       @Nullable Term annOptions,
       boolean pagesCells,
+      @Nullable Changes changes,
       @Nullable Term timeout)
       implements ParsedStatement {}
+
+  /**
+   * The clause {@code CHANGES AFTER}.
+   *
+   * @param cursor null for {@code NOW}
+   */
+  record Changes(@Nullable Term cursor) {}
 
   /**
    * @param near the vector after {@code ANN OF}; null for an order by value

@@ -112,7 +112,18 @@ final class StatementBuilder {
         tree.FILTERING() != null,
         annOptions(tree.selectOption()),
         tree.selectOption() != null && tree.selectOption().collectionTerm() == null,
+        changes(tree.changesClause()),
         timeout(tree.usingTimeout()));
+  }
+
+  private ParsedStatement.@Nullable Changes changes(CqlParser.@Nullable ChangesClauseContext tree) {
+    if (tree == null) {
+      return null;
+    }
+    if (tree.term() == null && !tree.IDENTIFIER().getText().equalsIgnoreCase("now")) {
+      throw SyntaxException.at(tree.getStop(), "CHANGES AFTER needs a cursor, null or NOW");
+    }
+    return new ParsedStatement.Changes(tree.term() == null ? null : terms.term(tree.term()));
   }
 
   private @Nullable Term timeout(CqlParser.@Nullable UsingTimeoutContext tree) {

@@ -54,7 +54,9 @@ public final class Explanation {
     explanation.addFilters();
     explanation.addOrder();
     explanation.addReplicas(keys);
-    explanation.add("consistency", context.parameters().consistency().name());
+    explanation.add(
+        "consistency",
+        plan.changes() == null ? context.parameters().consistency().name() : "LOCAL_QUORUM");
     return ResultRows.of(COLUMNS, explanation.rows.stream(), null);
   }
 
@@ -77,6 +79,9 @@ public final class Explanation {
   private String partitions(int keyCount) {
     if (plan.isByKey()) {
       return keyCount + ", found by the partition key";
+    }
+    if (plan.changes() != null) {
+      return "those that the change feed of each node names";
     }
     if (plan.usesIndex()) {
       return "those that an index finds" + (where.hasTokenRange() ? " in a range of tokens" : "");
@@ -141,7 +146,7 @@ public final class Explanation {
     if (!plan.isByKey()) {
       add(
           "replicas",
-          plan.usesIndex()
+          plan.usesIndex() || plan.changes() != null
               ? "those of many token ranges at once"
               : "those of one token range after the other");
     }

@@ -36,7 +36,10 @@ public final class Reads {
   /** One queue per shard, by index. */
   private final List<ScanQueue> scans;
 
-  /** The same for scans through indexes. Most are short, and must not wait for the long ones. */
+  /**
+   * The same for indexes and change feeds. Most of these reads are short, and must not wait for the
+   * long ones.
+   */
   private final List<ScanQueue> searches;
 
   public Reads(Shards shards, Supplier<Timeouts> timeouts) {
@@ -57,7 +60,8 @@ public final class Reads {
   public void read(
       SelectPlan plan, ExecutionContext context, @Nullable Md5 knownMetadata, ClientState client) {
     ResponseReceiver answer = context.receiver();
-    ConsistencyLevel level = context.parameters().consistency();
+    ConsistencyLevel level =
+        plan.changes() == null ? context.parameters().consistency() : ConsistencyLevel.LOCAL_QUORUM;
     answer.begins(plan.isByKey() ? RequestKind.READ : RequestKind.RANGE, level);
     if (level == ConsistencyLevel.ANY) {
       throw RequestException.invalid("ANY ConsistencyLevel is only supported for writes");
@@ -131,7 +135,7 @@ public final class Reads {
     context.refuseCausality("A read without a partition key");
     long deadlineNanos = context.deadlineNanos(timeouts.get().rangeMillis());
     Shard here = shards.currentOrFirst();
-    (plan.usesIndex() ? searches : scans)
+    (plan.usesIndex() || plan.changes() != null ? searches : scans)
         .get(here.index())
         .add(
             last -> {
@@ -139,8 +143,12 @@ public final class Reads {
               if (trace != null) {
                 trace.add("the scan begins; each shard runs a few at the same time");
               }
-              SelectExecution.start(
-                  here, plan, List.of(), context, deadlineNanos, knownMetadata, last);
+              if (plan.changes() == null) {
+                SelectExecution.start(
+                    here, plan, List.of(), context, deadlineNanos, knownMetadata, last);
+              } else {
+                FeedExecution.start(here, plan, context, deadlineNanos, knownMetadata, last);
+              }
             },
             context.parameters().consistency(),
             deadlineNanos - context.clock().nanos(),

@@ -25,6 +25,7 @@ import org.jspecify.annotations.Nullable;
  *     the rows of several partitions are sorted; 0 without ORDER BY
  * @param nearest null unless the statement is a vector search
  * @param pagesCells whether each page has a part of one row
+ * @param changes null unless the statement reads the change feed
  */
 public record SelectPlan(
     TableMetadata table,
@@ -39,7 +40,8 @@ public record SelectPlan(
     @Nullable Expression limit,
     @Nullable Expression perPartitionLimit,
     @Nullable VectorOrder nearest,
-    boolean pagesCells) {
+    boolean pagesCells,
+    @Nullable FeedQuery changes) {
 
   static final long NO_LIMIT = Long.MAX_VALUE;
 

@@ -27,6 +27,10 @@ public final class SelectPlanner {
       ParsedStatement.Select select,
       ExpressionBuilder expressions,
       boolean isVirtual) {
+    ParsedStatement.Changes changes = select.changes();
+    if (changes != null) {
+      FeedQuery.check(table, select, isVirtual);
+    }
     // The order of the checks decides which of two faults is named. It is that of Cassandra.
     select.orderBy().forEach(ordering -> Schema.column(table, ordering.column()));
     RowBuffer.Layout layout = new RowBuffer.Layout();
@@ -71,12 +75,13 @@ public final class SelectPlanner {
         && IndexChoice.needsFiltering(restrictions, isByKey(table, restrictions))) {
       throw RequestException.invalid(RestrictionAnalyzer.NEEDS_FILTERING);
     }
+    ColumnSlots slots = ColumnSlots.of(table, layout.columns(), layout.keepsCellTimes());
     return new SelectPlan(
         table,
         restrictions,
-        selection,
+        changes == null ? selection : FeedQuery.extended(selection, slots),
         grouping,
-        ColumnSlots.of(table, layout.columns(), layout.keepsCellTimes()),
+        slots,
         filterSlots,
         select.distinct(),
         reversed == null
@@ -92,7 +97,8 @@ public final class SelectPlanner {
                 select.perPartitionLimit(),
                 Schema.spec(table, "[per_partition_limit]", Scalar.INT)),
         nearest,
-        select.pagesCells());
+        select.pagesCells(),
+        changes == null ? null : FeedQuery.of(table, changes, expressions));
   }
 
   static boolean selectsOnlyStatic(Selection selection) {

@@ -28,7 +28,6 @@ final class OptionWarnings {
               TableOptions::allowAutoSnapshot,
               "DROP and TRUNCATE never take a snapshot"),
           new Ignored("caching", TableOptions::caching, "all tables share one cache of blocks"),
-          new Ignored("cdc", TableOptions::cdc, "change data capture is not supported yet"),
           new Ignored("crc_check_chance", TableOptions::crcCheckChance, "each block is verified"),
           new Ignored(
               "incremental_backups",
@@ -52,7 +51,7 @@ final class OptionWarnings {
     return texts;
   }
 
-  /** Adds a warning, such as "The option cdc has no effect: …". */
+  /** Adds a warning, such as "The option caching has no effect: …". */
   void add(String option, String predicate) {
     texts.add(
         "The option " + option.substring(0, Math.min(option.length(), 100)) + " " + predicate);

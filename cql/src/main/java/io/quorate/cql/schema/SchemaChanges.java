@@ -63,6 +63,9 @@ public final class SchemaChanges {
     SchemaAuthorization.check(statement, schema, access);
     OptionWarnings ofOptions = new OptionWarnings();
     PlannedChange planned = plan(statement, schema, context, ofOptions);
+    if (planned != null) {
+      FeedOption.check(planned.change(), schema.metadata(), ofOptions);
+    }
     if (isFirst) {
       ofOptions.texts().forEach(answer::warns);
     }

@@ -2,6 +2,7 @@ package io.quorate.metadata.codec;
 
 import io.quorate.environment.Endpoint;
 import io.quorate.metadata.BackupState;
+import io.quorate.metadata.ChangeFeeds;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.ClusterSettings;
 import io.quorate.metadata.Feature;
@@ -48,7 +49,9 @@ import java.util.function.Function;
  *               | [9] map of table id to its lifetime limit | [10] list of newcomer
  *               | [11] list of missed | [12] map of key to (text | epoch i64) of a setting
  *               | [13] {@link BackupCodec backups} | [14] {@link TransactionStateCodec transactions}
- *               | [15] {@link RestoreCodec restore} | 0 u8
+ *               | [15] {@link RestoreCodec restore}
+ *               | [16] fence i64 | map of table id to feed | 0 u8
+ *   feed       := since i64 | map of data centre to epoch i64 | 0 u8
  *   node       := components of {@link NodeInfo} in their order, without the name | [1] name | 0 u8
  *   transition := number i64 | kind | step | awaited | receivers | absent | dead | list of node
  *               | [1] keyspace | its previous replication | 0 u8
@@ -82,6 +85,7 @@ public final class MetadataCodec {
   private static final int BACKUPS = 13;
   private static final int TRANSACTIONS = 14;
   private static final int RESTORE = 15;
+  private static final int FEEDS = 16;
 
   private static final int NAME = 1;
   private static final int REPLACED = 1;
@@ -390,7 +394,29 @@ public final class MetadataCodec {
       out.beginSection(RESTORE);
       RestoreCodec.write(out, restore);
     }
+    if (!metadata.feeds().equals(ChangeFeeds.NONE)) {
+      out.beginSection(FEEDS);
+      out.writeLong(metadata.feeds().fence());
+      out.writeMap(metadata.feeds().byTable(), MetadataOutput::writeUuid, MetadataCodec::writeFeed);
+    }
     out.endRecord();
+  }
+
+  private static void writeFeed(MetadataOutput out, ChangeFeeds.Feed feed) throws IOException {
+    out.writeLong(feed.since());
+    out.writeMap(feed.replicatedSince(), MetadataOutput::writeUTF, MetadataOutput::writeLong);
+    out.endRecord();
+  }
+
+  private static ChangeFeeds readFeeds(MetadataInput in) throws IOException {
+    long fence = in.readLong();
+    return new ChangeFeeds(in.readMap(MetadataInput::readUuid, MetadataCodec::readFeed), fence);
+  }
+
+  private static ChangeFeeds.Feed readFeed(MetadataInput in) throws IOException {
+    return in.endRecord(
+        new ChangeFeeds.Feed(
+            in.readLong(), in.readMap(MetadataInput::readText, MetadataInput::readLong)));
   }
 
   private static void writeSetting(MetadataOutput out, ClusterSettings.Value value)
@@ -460,6 +486,7 @@ public final class MetadataCodec {
     BackupState backups = in.beginSection(BACKUPS) ? BackupCodec.read(in) : BackupState.NONE;
     TransactionState transactions =
         in.beginSection(TRANSACTIONS) ? TransactionStateCodec.read(in) : TransactionState.NONE;
+    Restore restore = in.beginSection(RESTORE) ? RestoreCodec.read(in) : null;
     return in.endRecord(
         new ClusterMetadata(
             epoch,
@@ -472,7 +499,8 @@ public final class MetadataCodec {
             settings,
             backups,
             transactions,
-            in.beginSection(RESTORE) ? RestoreCodec.read(in) : null));
+            in.beginSection(FEEDS) ? readFeeds(in) : ChangeFeeds.NONE,
+            restore));
   }
 
   private static SortedMap<UUID, Long> ofTables(KeyspaceMetadata keyspace, Map<UUID, Long> all) {

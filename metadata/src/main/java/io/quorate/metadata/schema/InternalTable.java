@@ -21,7 +21,10 @@ public enum InternalTable {
   REGISTERS(2, Placement.WITH_ROWS, OnDamage.REFETCH),
 
   /** The rows of {@code CanaryTable}. Each of them is written again within seconds. */
-  CANARIES(3, Placement.REPLICATED, OnDamage.DISCARD);
+  CANARIES(3, Placement.REPLICATED, OnDamage.DISCARD),
+
+  /** The entries of the change feed: the keys that this node has written recently. */
+  FEED(4, Placement.NODE, OnDamage.TELL_READERS);
 
   /** The nodes that store a row. */
   public enum Placement {
@@ -39,7 +42,9 @@ public enum InternalTable {
   /** The treatment of rows that were lost with a damaged SSTable. */
   public enum OnDamage {
     DISCARD,
-    REFETCH
+    REFETCH,
+    /** They are given up, and those who would have read them learn of the gap. */
+    TELL_READERS
   }
 
   /** The first half of all ids: "QUORAT" in ASCII, and the version bits of a UUID. */

@@ -100,6 +100,7 @@ public final class ConfigFile {
                   "items_per_collection_warn_threshold",
                   "canary_interval",
                   "repair_interval",
+                  "change_feed_retention",
                   "max_hint_window_ms",
                   "hint_throughput",
                   "stream_throughput",
@@ -296,6 +297,7 @@ public final class ConfigFile {
         canaryInterval(),
         values.number("max_hint_window_ms", 3 * 3_600_000L, 0, Long.MAX_VALUE),
         repairInterval(),
+        feedRetention(),
         values.number("stream_throughput", 64, 0, 1 << 30) << 20,
         BackupConfig.read(values),
         adminHostNames(listen, broadcast),
@@ -460,6 +462,14 @@ public final class ConfigFile {
     long millis = values.duration("canary_interval", "10s");
     if (millis > MAX_CANARY_INTERVAL_MILLIS) {
       throw values.error("canary_interval must be at most 1m; 0s switches canaries off");
+    }
+    return millis;
+  }
+
+  private long feedRetention() {
+    long millis = values.duration("change_feed_retention", "24h");
+    if (millis < TimeUnit.MINUTES.toMillis(5) || millis > TimeUnit.DAYS.toMillis(365)) {
+      throw values.error("change_feed_retention must be at least 5m, and at most 365d");
     }
     return millis;
   }

@@ -36,6 +36,7 @@ import org.jspecify.annotations.Nullable;
  * @param slowQueryMillis duration from which requests are logged as slow; 0 for none
  * @param canaryIntervalMillis pause between two rows that test the cluster; 0 for none
  * @param repairIntervalMillis pause between two repair rounds, which make the replicas equal
+ * @param feedRetentionMillis the least time for which the change feed keeps its entries
  * @param streamBytesPerSecond rate limit of the node for streaming and repair together; 0 for none
  * @param backups the only place for exports and imports of snapshots
  * @param adminHostNames accepted host names of the admin server; addresses are always accepted
@@ -83,6 +84,7 @@ public record NodeConfig(
     long canaryIntervalMillis,
     long hintWindowMillis,
     long repairIntervalMillis,
+    long feedRetentionMillis,
     long streamBytesPerSecond,
     BackupConfig backups,
     Set<String> adminHostNames,

@@ -54,6 +54,7 @@ public final class NodeSettings {
           "backup_throughput",
           "max_hint_window_ms",
           "repair_interval",
+          "change_feed_retention",
           "commitlog_archive_interval",
           "leave_out_nodes_after",
           "remove_dead_nodes_after",

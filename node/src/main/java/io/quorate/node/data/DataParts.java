@@ -2,6 +2,9 @@ package io.quorate.node.data;
 
 import io.quorate.coordinator.RingCoordinator;
 import io.quorate.coordinator.counter.CounterService;
+import io.quorate.coordinator.feed.FeedLog;
+import io.quorate.coordinator.feed.FeedService;
+import io.quorate.coordinator.feed.FeedState;
 import io.quorate.coordinator.internode.ClusterClock;
 import io.quorate.coordinator.paxos.PaxosBarrier;
 import io.quorate.coordinator.paxos.SerialService;
@@ -39,7 +42,9 @@ public record DataParts(
     BatchLog batches,
     SerialService serial,
     CounterService counters,
+    FeedService feeds,
     RingCoordinator coordinator,
+    List<NodeService> metadataServices,
     List<NodeService> dataServices)
     implements NodeFeature {
 
@@ -47,21 +52,29 @@ public record DataParts(
    * @param files encrypts the hints if the node encrypts its files
    * @param guard hides outdated rows in the ranges that this node gains
    */
-  public static DataParts of(NodeCore node, Environment files, GainGuard guard) {
+  public static DataParts of(
+      NodeCore node, Environment files, GainGuard guard, FeedState feedState) {
     Environment environment = node.environment();
     MemoryBudget memory = new MemoryBudget(node.config().requestLimits().memoryBytes());
     PaxosBarrier barrier = new PaxosBarrier(node.clock(), environment.shards());
+    ClusterClock clock = clock(node);
+    FeedLog entries =
+        new FeedLog(
+            environment,
+            node.ring(),
+            feedState,
+            () -> node.clock().wallMicros() - clock.offsetMicros());
     LocalReplica local =
         new LocalReplica(
             environment.shards(),
             node.engine(),
             barrier,
             guard,
+            entries,
             ReplicaReducer.factory(node.clock()),
             memory.open());
     ReplicaService requests =
         new ReplicaService(node.hostId(), node.ring(), node.internode(), local);
-    ClusterClock clock = clock(node);
     LackingNodes lacking = new LackingNodes();
     HintedHandoff hints = hints(node, files, local, lacking);
     Replicas replicas =
@@ -81,9 +94,17 @@ public record DataParts(
     CounterService counters =
         new CounterService(environment, node.generation(), clock, replicas, requests);
     TransactionService transactions = new TransactionService(environment, clock, replicas, serial);
+    FeedService feeds =
+        new FeedService(
+            environment,
+            replicas,
+            requests,
+            barrier,
+            entries,
+            () -> FeedUpkeep.marginNanos(node.config().writeTimeoutMillis()));
     RingCoordinator coordinator =
         new RingCoordinator(
-            environment.shards(), clock, replicas, batches, serial, transactions, counters);
+            environment.shards(), clock, replicas, batches, serial, transactions, counters, feeds);
     NodeService replay = () -> batches.startReplay(node.shard());
     return new DataParts(
         memory,
@@ -95,7 +116,9 @@ public record DataParts(
         batches,
         serial,
         counters,
+        feeds,
         coordinator,
+        List.of(new FeedUpkeep(node, entries)), // a joining node takes writes too
         List.of(replay));
   }
 

@@ -27,6 +27,7 @@ public final class ImportTargets implements SnapshotImport.Targets {
   private final ClusterMetadata metadata;
   private final Map<UUID, SavedSchema> schemasByHost = new HashMap<>();
   private final Map<String, List<TokenRange>> ownedByKeyspace = new HashMap<>();
+  private boolean onlyVerifies;
 
   /**
    * @param merges true to accept that deleted rows come back
@@ -43,6 +44,7 @@ public final class ImportTargets implements SnapshotImport.Targets {
 
   /** Returns the request that imports the rows of the source into these tables. */
   public SnapshotImport.Request request(boolean onlyVerify, boolean skipDamaged) {
+    onlyVerifies = onlyVerify;
     LogHistory history = source.history();
     return new SnapshotImport.Request(
         source.folder(),
@@ -65,6 +67,12 @@ public final class ImportTargets implements SnapshotImport.Targets {
     TableMetadata table = source.target(saved, metadata);
     if (table == null) {
       throw new IOException("table " + renamed + " is not here; create it first");
+    }
+    if (!onlyVerifies && node.metadata().feeds().has(table.id())) {
+      throw new IOException(
+          ("the change feed of %1$s would miss the imported rows. Use 'nodetool restore', or first"
+                  + " run ALTER TABLE %1$s WITH cdc = false")
+              .formatted(table));
     }
     RestoredTable restored = new RestoredTable(renamed, table);
     List<String> conflicts = restored.conflicts();

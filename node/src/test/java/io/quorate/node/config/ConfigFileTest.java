@@ -87,6 +87,7 @@ class ConfigFileTest {
       partition_tombstones_warn_threshold: 30
       canary_interval: 250ms
       max_hint_window_ms: 0
+      change_feed_retention: 10m
       repair_interval: 5m
       concurrent_compactors: 3
       compaction_throughput: 7
@@ -180,6 +181,7 @@ class ConfigFileTest {
             10_000,
             10_800_000,
             3_600_000,
+            86_400_000,
             64L << 20,
             new BackupConfig(Path.of("/etc/quorate/backups"), null, 64L << 20),
             Set.of("localhost", "127.0.0.1"),
@@ -258,6 +260,7 @@ class ConfigFileTest {
                 250,
                 0,
                 300_000,
+                600_000,
                 9L << 20,
                 new BackupConfig(
                     Path.of("/backup"),

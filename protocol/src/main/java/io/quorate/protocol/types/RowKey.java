@@ -1,5 +1,6 @@
 package io.quorate.protocol.types;
 
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
@@ -110,6 +111,37 @@ public final class RowKey {
     if (at != end && !(columns.isEmpty() && length == 1)) {
       throw new InvalidValueException("A row key has more than " + columns.size() + " components");
     }
+  }
+
+  /**
+   * A position between rows: before or after all rows whose keys begin with some values.
+   *
+   * @param values of the first clustering columns; empty for the start or the end of a partition
+   */
+  public record Bound(List<byte[]> values, boolean isAfter) {}
+
+  /**
+   * Decodes the start or the end of a slice.
+   *
+   * @throws InvalidValueException if it ends within a component
+   */
+  public static Bound decodeBound(List<Column> columns, byte[] bound) {
+    List<byte[]> values = new ArrayList<>();
+    byte[] inverted = invert(bound, 0, bound.length);
+    int at = 0;
+    while (at < bound.length && values.size() < columns.size()) {
+      Column column = columns.get(values.size());
+      int marker = bound[at++] & 0xFF;
+      ByteSink value = new ByteSink();
+      if (marker == PRESENT) {
+        at =
+            ByteComparable.decode(column.type(), column.descending() ? inverted : bound, at, value);
+      } else if (marker != column.emptyMarker()) {
+        return new Bound(values, marker > PRESENT);
+      }
+      values.add(value.toByteArray());
+    }
+    return new Bound(values, at < bound.length);
   }
 
   /** Returns the original key for clustering values, none of which has more than 65,535 bytes. */

@@ -97,6 +97,7 @@ public final class SimulatedCluster {
   private BackupConfig backups = new BackupConfig(Path.of("/backups"), null, 0);
   private long hintWindowMillis = TimeUnit.HOURS.toMillis(3);
   private long repairIntervalMillis = TimeUnit.HOURS.toMillis(1);
+  private long feedRetentionMillis = TimeUnit.HOURS.toMillis(24);
   private final TreeMap<String, String> failures = new TreeMap<>();
   private MessagingFilter messagingFilter = (host, messaging) -> messaging;
   private Consumer<SimulatedHost> beforeStart = host -> {};
@@ -246,6 +247,13 @@ public final class SimulatedCluster {
   /** Sets the downtime for which nodes keep hints. Call this before a node starts. */
   public void setHintWindow(long millis) {
     hintWindowMillis = millis;
+  }
+
+  /**
+   * Sets the time for which nodes keep the entries of change feeds. Call this before a node starts.
+   */
+  public void setFeedRetention(long millis) {
+    feedRetentionMillis = millis;
   }
 
   /** Multiplies the time limits of requests. Call this before a node starts. */
@@ -468,6 +476,7 @@ public final class SimulatedCluster {
         canaryIntervalMillis,
         hintWindowMillis,
         repairIntervalMillis,
+        feedRetentionMillis,
         0,
         backups,
         Set.of(),

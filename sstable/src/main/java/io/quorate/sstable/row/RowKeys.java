@@ -59,11 +59,11 @@ public final class RowKeys {
     return Arrays.compareUnsigned(left, 0, left.length, bytes, offset, offset + length);
   }
 
-  static byte[] greater(byte[] left, byte[] right) {
+  public static byte[] greater(byte[] left, byte[] right) {
     return Arrays.compareUnsigned(left, right) >= 0 ? left : right;
   }
 
-  static byte[] lesser(byte[] left, byte[] right) {
+  public static byte[] lesser(byte[] left, byte[] right) {
     return Arrays.compareUnsigned(left, right) <= 0 ? left : right;
   }
 }

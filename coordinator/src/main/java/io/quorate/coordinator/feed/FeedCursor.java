@@ -1,0 +1,168 @@
+package io.quorate.coordinator.feed;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
+import io.quorate.coordinator.internode.Wire;
+import io.quorate.coordinator.request.ChangeRead;
+import io.quorate.metadata.ChangeFeeds;
+import io.quorate.metadata.ClusterMetadata;
+import io.quorate.protocol.types.RowKey;
+import io.quorate.sstable.row.ByteReader;
+import io.quorate.sstable.row.RangePosition;
+import io.quorate.sstable.row.RowKeys;
+import io.quorate.sstable.row.TokenRange;
+import java.util.Arrays;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.UUID;
+import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * All that a consumer has received so far. The server stores nothing about it. Immutable.
+ *
+ * <pre>
+ * cursor   := version u8 (1) | origin | epoch i64 | ownership epoch i64 | removed i32 | quorum i32
+ *           | pace i32 | list of (node id | position) | list of the ids of lost nodes
+ *           | has scan u8 | [token i64 | key bytes16 | row key bytes32] | crc32c u32 of all before
+ * origin   := consumer i64 | table id | since i64 | data centre text | tokens range
+ * position := stamp i64 | place bytes32
+ * </pre>
+ *
+ * @param epoch of the metadata of the last page
+ * @param covered the ownership at the last covering page
+ * @param pace the most names that the next page takes. It falls if their rows do not fit
+ * @param lost the nodes whose entries had a gap since the last covering page
+ * @param scan the position of the first scan; null when it has ended
+ */
+record FeedCursor(
+    Origin origin,
+    long epoch,
+    Coverage.Owners covered,
+    int pace,
+    SortedMap<UUID, Position> positions,
+    SortedSet<UUID> lost,
+    @Nullable RangePosition scan) {
+
+  private static final int VERSION = 1;
+  private static final int MAX_ROW_KEY_BYTES = RowKey.MAX_BYTES + 8;
+
+  /**
+   * The parts that the first page has set.
+   *
+   * @param consumer a random number, by which nodes tell consumers apart
+   * @param since the epoch of the metadata of the first page
+   * @param datacenter the one whose nodes are asked, or {@link ChangeFeeds#EVERYWHERE}
+   */
+  record Origin(long consumer, UUID table, long since, String datacenter, TokenRange tokens) {
+    @Nullable String interruption(ClusterMetadata metadata) {
+      return ChangeFeeds.interruption(metadata, table, datacenter, since);
+    }
+
+    void write(ByteBuf out) {
+      Wire.writeId(out.writeLong(consumer), table);
+      Wire.writeText(out.writeLong(since), datacenter);
+      Wire.writeRange(out, tokens);
+    }
+
+    static Origin read(ByteBuf in) {
+      return new Origin(
+          in.readLong(), Wire.readId(in), in.readLong(), Wire.readText(in), Wire.readRange(in));
+    }
+  }
+
+  /**
+   * The entries of a node were delivered up to a stamp.
+   *
+   * @param place the rows below this bound were also delivered of an entry with the next stamp
+   */
+  @SuppressWarnings("ArrayRecordComponent") // never compared
+  record Position(long stamp, byte[] place) {
+    Position(long stamp) {
+      this(stamp, RowKeys.LOWEST);
+    }
+  }
+
+  Position position(UUID node) {
+    return positions.getOrDefault(node, new Position(TailRequest.OF_NEW_NODE));
+  }
+
+  /** Returns the cursor of a consumer that takes over a part of the tokens. */
+  FeedCursor narrowed(TokenRange part) {
+    RangePosition rest = scan;
+    if (rest != null && !part.contains(rest.token())) {
+      rest = rest.token() < part.first() ? RangePosition.startOf(part.first()) : null;
+    }
+    Origin ofPart =
+        new Origin(origin.consumer, origin.table, origin.since, origin.datacenter, part);
+    return new FeedCursor(ofPart, epoch, covered, pace, positions, lost, rest);
+  }
+
+  byte[] encode() {
+    ByteBuf out = Unpooled.buffer(128 + 32 * positions.size()).writeByte(VERSION);
+    origin.write(out);
+    out.writeLong(epoch).writeLong(covered.epoch()).writeInt(covered.removed());
+    out.writeInt(covered.quorum()).writeInt(pace);
+    Wire.writeCount(out, positions.size());
+    positions.forEach((node, position) -> {
+      Wire.writeId(out, node);
+      Wire.writeBytes32(out.writeLong(position.stamp), position.place);
+    });
+    Wire.writeList(out, List.copyOf(lost), Wire::writeId);
+    out.writeBoolean(scan != null);
+    if (scan != null) {
+      Wire.writeBytes16(out.writeLong(scan.token()), scan.key());
+      Wire.writeBytes32(out, scan.afterRow());
+    }
+    return ByteBufUtil.getBytes(out.writeInt(checksum(out.array(), out.writerIndex())));
+  }
+
+  /**
+   * Returns null if the bytes are no cursor. A client can forge one, and then harms only itself.
+   */
+  static @Nullable FeedCursor decode(byte[] bytes) {
+    int end = bytes.length - Integer.BYTES;
+    if (end < 1 || bytes[0] != VERSION || ByteReader.intAt(bytes, end) != checksum(bytes, end)) {
+      return null;
+    }
+    try {
+      return read(Unpooled.wrappedBuffer(bytes, 1, end - 1));
+    } catch (IllegalArgumentException | IndexOutOfBoundsException malformed) {
+      return null;
+    }
+  }
+
+  private static FeedCursor read(ByteBuf in) {
+    Origin origin = Origin.read(in);
+    long epoch = in.readLong();
+    Coverage.Owners covered = new Coverage.Owners(in.readLong(), in.readInt(), in.readInt());
+    int pace = Math.clamp(in.readInt(), 1, ChangeRead.MAX_ROWS);
+    SortedMap<UUID, Position> positions = new TreeMap<>();
+    for (int left = in.readUnsignedShort(); left > 0; left--) {
+      UUID node = Wire.readId(in);
+      positions.put(node, new Position(Math.max(TailRequest.UNKNOWN, in.readLong()), bound(in)));
+    }
+    SortedSet<UUID> lost = new TreeSet<>(Wire.readList(in, Wire::readId));
+    RangePosition scan =
+        in.readBoolean() ? new RangePosition(in.readLong(), Wire.readBytes16(in), bound(in)) : null;
+    return new FeedCursor(origin, epoch, covered, pace, positions, lost, scan);
+  }
+
+  private static byte[] bound(ByteBuf in) {
+    byte[] bound = Wire.readBytes32(in);
+    if (bound.length > MAX_ROW_KEY_BYTES || Arrays.compareUnsigned(bound, RowKeys.highest()) > 0) {
+      throw new IllegalArgumentException("not a bound of rows");
+    }
+    return bound;
+  }
+
+  private static int checksum(byte[] bytes, int length) {
+    CRC32C crc = new CRC32C();
+    crc.update(bytes, 0, length);
+    return (int) crc.getValue();
+  }
+}

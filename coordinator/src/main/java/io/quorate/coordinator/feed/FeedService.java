@@ -1,0 +1,281 @@
+package io.quorate.coordinator.feed;
+
+import io.netty.buffer.ByteBuf;
+import io.quorate.coordinator.internode.Internode.Reply;
+import io.quorate.coordinator.internode.Internode.Status;
+import io.quorate.coordinator.internode.ReplicaRefusal;
+import io.quorate.coordinator.internode.TimeoutWheel;
+import io.quorate.coordinator.internode.Verb;
+import io.quorate.coordinator.quorum.Replanning;
+import io.quorate.coordinator.quorum.Replicas;
+import io.quorate.coordinator.replica.ReadBarrier;
+import io.quorate.coordinator.replica.ReplicaService;
+import io.quorate.coordinator.request.ChangePage;
+import io.quorate.coordinator.request.ChangeRead;
+import io.quorate.coordinator.request.RequestContext;
+import io.quorate.coordinator.request.RequestFailure;
+import io.quorate.environment.Answer;
+import io.quorate.environment.Done;
+import io.quorate.environment.Environment;
+import io.quorate.environment.Randomness;
+import io.quorate.environment.Shards;
+import io.quorate.metadata.ChangeFeeds;
+import io.quorate.metadata.ClusterMetadata;
+import io.quorate.metadata.NodeInfo;
+import io.quorate.metadata.schema.KeyspaceMetadata;
+import io.quorate.metadata.schema.Replication;
+import io.quorate.metadata.schema.TableMetadata;
+import io.quorate.protocol.ConsistencyLevel;
+import io.quorate.protocol.Response;
+import io.quorate.sstable.row.RangePosition;
+import io.quorate.sstable.row.TokenRange;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Starts the pages of change feeds, and answers the requests of other coordinators for this node's
+ * entries. Safe for use from every shard.
+ */
+public final class FeedService {
+  final Shards shards;
+  final Replicas replicas;
+  final ReadBarrier barrier;
+  final FeedLog log;
+  final FeedConsumers consumers;
+  private final Randomness random;
+  private final LongSupplier marginNanos;
+
+  /**
+   * Registers a message handler, so it must be created before the messaging starts.
+   *
+   * @param marginNanos returns a time that is longer than any write takes
+   */
+  public FeedService(
+      Environment environment,
+      Replicas replicas,
+      ReplicaService requests,
+      ReadBarrier barrier,
+      FeedLog log,
+      LongSupplier marginNanos) {
+    this.shards = environment.shards();
+    this.random = environment.random();
+    this.replicas = replicas;
+    this.barrier = barrier;
+    this.log = log;
+    this.consumers = new FeedConsumers(log);
+    this.marginNanos = marginNanos;
+    replicas
+        .internode()
+        .onRequest(
+            Verb.READ_FEED,
+            TailRequest::read,
+            (from, epoch, deadline, request, reply) ->
+                requests.whenApplied(
+                    epoch, deadline, 0, reply, () -> serve(request, epoch, deadline, reply)));
+  }
+
+  public FeedConsumers consumers() {
+    return consumers;
+  }
+
+  long marginNanos() {
+    return marginNanos.getAsLong();
+  }
+
+  private void serve(TailRequest request, long epoch, long deadlineNanos, Reply reply) {
+    if (!request.node().equals(replicas.localHostId())) {
+      reply.failed("this is not node " + request.node());
+      return;
+    }
+    Consumer<Tail> send =
+        tail -> {
+          ByteBuf response = reply.begin(Status.OK, 64 + 64 * tail.entries().size());
+          tail.write(response);
+          reply.send(response);
+        };
+    Consumer<ReplicaRefusal> refuse =
+        why -> reply.refused(why.isStale() ? Status.STALE_EPOCH : Status.FAILED, why.why());
+    new TailRead(this, request, epoch, Answer.of(send, refuse)).start(deadlineNanos);
+  }
+
+  /** Asks a node for its tail. Answers by the deadline, and perhaps a second time afterwards. */
+  void ask(
+      NodeInfo node,
+      TailRequest request,
+      long epoch,
+      long deadlineNanos,
+      Answer<Tail, ReplicaRefusal> answer) {
+    if (replicas.isLocal(node)) {
+      new TailRead(this, request, epoch, within(deadlineNanos, answer, ReplicaRefusal.NO_ANSWER))
+          .start(deadlineNanos);
+    } else {
+      replicas
+          .internode()
+          .ask(
+              node.internode(),
+              Verb.READ_FEED,
+              request::write,
+              epoch,
+              deadlineNanos,
+              Tail::read,
+              answer);
+    }
+  }
+
+  /** Returns a receiver that passes on its outcome, or else a failure at the deadline. */
+  private <T, F> Answer<T, F> within(long deadlineNanos, Answer<T, F> answer, F timeout) {
+    Deadline<T, F> deadline = new Deadline<>(answer, timeout);
+    replicas.internode().timeouts().enter(deadline, deadlineNanos);
+    return deadline;
+  }
+
+  private static final class Deadline<T, F> extends TimeoutWheel.Entry implements Answer<T, F> {
+    private final Answer<T, F> answer;
+    private final F timeout;
+    private boolean isOver;
+
+    Deadline(Answer<T, F> answer, F timeout) {
+      this.answer = answer;
+      this.timeout = timeout;
+    }
+
+    @Override
+    public void succeeded(T value) {
+      if (end()) {
+        answer.succeeded(value);
+      }
+    }
+
+    @Override
+    public void failed(F failure) {
+      if (end()) {
+        answer.failed(failure);
+      }
+    }
+
+    @Override
+    public void timedOut() {
+      failed(timeout);
+    }
+
+    private boolean end() {
+      boolean wasOpen = !isOver;
+      isOver = true;
+      leaveWheel();
+      return wasOpen;
+    }
+  }
+
+  /** Reads one page. The level of the context has no effect. */
+  public void read(
+      ChangeRead read, RequestContext context, Answer<ChangePage, RequestFailure> answer) {
+    long deadlineNanos = context.deadlineNanos();
+    byte[] given = read.cursor();
+    FeedCursor cursor = given == null ? null : FeedCursor.decode(given);
+    if (given != null && cursor == null) {
+      answer.failed(
+          RequestFailure.invalid(
+              "This is not a cursor of a change feed. Use the column [cursor] of the last page"));
+      return;
+    }
+    Runnable start =
+        () ->
+            Replanning.start(
+                replicas,
+                deadlineNanos,
+                answer,
+                (metadata, planned) -> start(metadata, read, cursor, context, planned));
+    // The coordinator of the last page may have had newer metadata.
+    RequestFailure timeout = RequestFailure.readTimeout(ConsistencyLevel.LOCAL_QUORUM, 0, 1, false);
+    Answer<Done, RequestFailure> caughtUp =
+        within(deadlineNanos, Answer.of(_ -> start.run(), answer::failed), timeout);
+    replicas
+        .ring()
+        .whenApplied(
+            cursor == null ? 0 : cursor.epoch(),
+            deadlineNanos,
+            () -> caughtUp.succeeded(Done.DONE));
+  }
+
+  private void start(
+      ClusterMetadata metadata,
+      ChangeRead read,
+      @Nullable FeedCursor last,
+      RequestContext context,
+      Answer<ChangePage, RequestFailure> answer) {
+    RequestFailure refusal =
+        last == null ? refusalOfFirst(metadata, read) : refusal(metadata, read, last.origin());
+    if (refusal != null) {
+      answer.failed(refusal);
+      return;
+    }
+    FeedCursor cursor = last == null ? emptyCursor(metadata, read) : last.narrowed(read.tokens());
+    new PageCoordination(this, metadata, read, cursor, context, answer).start();
+  }
+
+  private @Nullable RequestFailure refusalOfFirst(ClusterMetadata metadata, ChangeRead read) {
+    TableMetadata table = metadata.table(read.table().id());
+    ChangeFeeds.Feed feed = metadata.feeds().byTable().get(read.table().id());
+    if (table == null || feed == null) {
+      String why = table == null ? "it was dropped" : ChangeFeeds.whyNone(metadata, table);
+      return RequestFailure.invalid("Table " + read.table() + " has no change feed: " + why);
+    }
+    return null;
+  }
+
+  private @Nullable RequestFailure refusal(
+      ClusterMetadata metadata, ChangeRead read, FeedCursor.Origin origin) {
+    String interruption = origin.interruption(metadata);
+    if (interruption != null) {
+      return invalidCursor(interruption);
+    } else if (!origin.table().equals(read.table().id())) {
+      return RequestFailure.invalid("The cursor belongs to another table than " + read.table());
+    } else if (!origin.datacenter().equals(datacenterOf(metadata, read))) {
+      return RequestFailure.invalid(
+          "The cursor belongs to data centre " + origin.datacenter() + ". Connect to a node there");
+    }
+    TokenRange own = origin.tokens();
+    return own.contains(read.tokens().first()) && own.contains(read.tokens().last())
+        ? null
+        : RequestFailure.invalid(
+            "The cursor has only the tokens from %d to %d. Select these, or a part of them"
+                .formatted(own.first(), own.last()));
+  }
+
+  /** Returns the error after which a consumer has to begin again (G4). */
+  static RequestFailure invalidCursor(String why) {
+    return RequestFailure.invalid(
+        Response.Failure.INVALID_CURSOR
+            + why
+            + ". Begin again with an empty copy and a null cursor");
+  }
+
+  private String datacenterOf(ClusterMetadata metadata, ChangeRead read) {
+    KeyspaceMetadata keyspace = Objects.requireNonNull(metadata.keyspace(read.table().keyspace()));
+    return keyspace.replication() instanceof Replication.NetworkTopology
+        ? replicas.localDatacenter()
+        : ChangeFeeds.EVERYWHERE;
+  }
+
+  private FeedCursor emptyCursor(ClusterMetadata metadata, ChangeRead read) {
+    FeedCursor.Origin origin =
+        new FeedCursor.Origin(
+            random.nextLong(),
+            read.table().id(),
+            metadata.epoch(),
+            datacenterOf(metadata, read),
+            read.tokens());
+    return new FeedCursor(
+        origin,
+        metadata.epoch(),
+        new Coverage(metadata, read.table().keyspace(), origin).owners(),
+        ChangeRead.MAX_ROWS,
+        new TreeMap<>(),
+        new TreeSet<>(),
+        read.withRows() ? RangePosition.startOf(read.tokens().first()) : null);
+  }
+}

@@ -1,0 +1,339 @@
+package io.quorate.coordinator.feed;
+
+import io.quorate.coordinator.internode.ReplicaRefusal;
+import io.quorate.coordinator.quorum.Replicas;
+import io.quorate.coordinator.quorum.RequestQuorum;
+import io.quorate.coordinator.read.RangeCoordination;
+import io.quorate.coordinator.replica.MemoryHold;
+import io.quorate.coordinator.request.ChangePage;
+import io.quorate.coordinator.request.ChangeRead;
+import io.quorate.coordinator.request.Coordinator.RangeRows;
+import io.quorate.coordinator.request.RangeRead;
+import io.quorate.coordinator.request.RequestContext;
+import io.quorate.coordinator.request.RequestFailure;
+import io.quorate.environment.Answer;
+import io.quorate.environment.Shard;
+import io.quorate.environment.Timer;
+import io.quorate.metadata.ClusterMetadata;
+import io.quorate.metadata.NodeInfo;
+import io.quorate.sstable.row.RangePosition;
+import io.quorate.sstable.row.ReadLimits;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.UUID;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One page of a change feed:
+ *
+ * <ol>
+ *   <li>Ask all nodes for their tails (F3).
+ *   <li>Read the rows that the oldest entries name (F4).
+ *   <li>Continue the first scan, if it has not ended (F7).
+ *   <li>Advance the nodes that have answered (F5), and decide whether the page covers (F6).
+ * </ol>
+ *
+ * <p>A first page takes only the first step, in which each node tells its first position.
+ *
+ * <p>Owned by the calling shard.
+ */
+final class PageCoordination implements NamedRows.Listener {
+  private static final int MIN_TAIL_ENTRIES = 16;
+
+  private final FeedService feed;
+  private final Replicas replicas;
+  private final Shard shard;
+  private final long epoch;
+  private final Coverage coverage;
+  private final ChangeRead read;
+  private final FeedCursor cursor;
+  private final RequestContext context;
+  private final Answer<ChangePage, RequestFailure> answer;
+  private final MemoryHold held;
+
+  private final SortedMap<UUID, Tail> tails = new TreeMap<>();
+  private final SortedSet<UUID> lost;
+
+  /** The nodes whose tails may still arrive. */
+  private final Set<UUID> awaited = new HashSet<>();
+
+  private @Nullable Timer stragglers;
+  private @Nullable ReplicaRefusal refusal;
+  private PageEntries entries = new PageEntries(tails, 1);
+
+  /**
+   * @param cursor for a first page, one without positions
+   */
+  PageCoordination(
+      FeedService feed,
+      ClusterMetadata metadata,
+      ChangeRead read,
+      FeedCursor cursor,
+      RequestContext context,
+      Answer<ChangePage, RequestFailure> answer) {
+    this.feed = feed;
+    this.replicas = feed.replicas;
+    this.shard = feed.shards.currentOrFirst();
+    this.epoch = metadata.epoch();
+    this.coverage = new Coverage(metadata, read.table().keyspace(), cursor.origin());
+    this.read = read;
+    this.cursor = cursor;
+    this.context =
+        new RequestContext(coverage.level(), context.deadlineNanos(), context.trace(), null);
+    this.answer = answer;
+    this.held = new MemoryHold(replicas.memory());
+    this.lost = new TreeSet<>(cursor.lost());
+    lost.retainAll(coverage.nodes().keySet());
+  }
+
+  // ---- the tails ----
+
+  void start() {
+    Optional<RequestFailure> unavailable = coverage.unavailable(replicas::isAlive);
+    if (unavailable.isPresent()) {
+      failed(unavailable.get());
+      return;
+    }
+    List<NodeInfo> live = coverage.nodes().values().stream().filter(replicas::isAlive).toList();
+    live.forEach(node -> awaited.add(node.hostId()));
+    long timeoutNanos = (context.deadlineNanos() - replicas.nowNanos()) / 2;
+    RequestQuorum quorum = coverage.quorum(read.tokens().first());
+    // A node has about its share of the entries. Twice as many allow for uneven keys.
+    int share = 4 * quorum.required() * maxNames() / live.size();
+    int limit = Math.max(MIN_TAIL_ENTRIES, Math.min(share, maxNames()));
+    for (NodeInfo node : live) {
+      long position = cursor.position(node.hostId()).stamp();
+      if (isFirst()) {
+        position = read.withRows() ? TailRequest.RECENT : TailRequest.HEAD;
+      }
+      feed.ask(
+          node,
+          new TailRequest(
+              node.hostId(), cursor.origin(), position, limit, quorum.awaitedUpdates(timeoutNanos)),
+          epoch,
+          replicas.nowNanos() + timeoutNanos,
+          Answer.of(tail -> answered(node, tail), why -> refused(node, why)));
+    }
+  }
+
+  private boolean isFirst() {
+    return read.cursor() == null;
+  }
+
+  private int maxNames() {
+    return Math.min(cursor.pace(), rowsOfEntries());
+  }
+
+  /** The first scan gets at least half of each page. */
+  private int rowsOfEntries() {
+    int rows = read.limits().liveRows();
+    return cursor.scan() == null ? rows : Math.ceilDiv(rows, 2);
+  }
+
+  private void answered(NodeInfo node, Tail tail) {
+    if (awaited.remove(node.hostId())) {
+      held.add(tail.sizeBytes());
+      tails.put(node.hostId(), tail.after(cursor.position(node.hostId())));
+      if (tail.isLost()) {
+        lost.add(node.hostId());
+      }
+      awaitOthers();
+    }
+  }
+
+  private void refused(NodeInfo node, ReplicaRefusal why) {
+    if (awaited.remove(node.hostId())) {
+      refusal = why;
+      awaitOthers();
+    }
+  }
+
+  /** Once the answers cover, the other nodes get only a short time. */
+  private void awaitOthers() {
+    if (awaited.isEmpty()) {
+      useTails();
+    } else if (stragglers == null && covers(this::isUsable)) {
+      List<NodeInfo> late = awaited.stream().map(coverage.nodes()::get).toList();
+      stragglers = shard.schedule(replicas.bulkOverdueAfterNanos(late), this::useTails);
+    }
+  }
+
+  private boolean isUsable(UUID node) {
+    Tail tail = tails.get(node);
+    return tail != null && !tail.lacksUpdates() && !lost.contains(node);
+  }
+
+  private boolean covers(Predicate<UUID> isPresent) {
+    return coverage.covers(cursor.covered(), isPresent);
+  }
+
+  private void useTails() {
+    awaited.clear();
+    if (stragglers != null) {
+      stragglers.cancel();
+    }
+    if (coverage.unavailable(tails::containsKey).isPresent()) {
+      failed(tooFewTails());
+    } else if (isFirst()) {
+      finishFirst();
+    } else if (!covers(node -> !lost.contains(node))) {
+      failed(FeedService.invalidCursor(losses()));
+    } else {
+      leaveOutSick();
+      readRows();
+    }
+  }
+
+  private RequestFailure tooFewTails() {
+    int required = coverage.owners().quorum();
+    int received = Math.min(tails.size(), required - 1);
+    return refusal == null || refusal.kind() == ReplicaRefusal.Kind.TIMEOUT
+        ? RequestFailure.readTimeout(context.level(), received, required, false)
+        : RequestFailure.readFailure(context.level(), received, required, 1, false, refusal.why());
+  }
+
+  private String losses() {
+    int removed = coverage.owners().removed() - cursor.covered().removed();
+    List<String> losses = new ArrayList<>();
+    if (!lost.isEmpty()) {
+      losses.add(
+          "the changes that it needs have expired (change_feed_retention) or were damaged on "
+              + addresses(lost));
+    }
+    if (removed > 0) {
+      losses.add((removed == 1 ? "a node was" : removed + " nodes were") + " removed meanwhile");
+    }
+    return String.join(", and ", losses);
+  }
+
+  private String addresses(Set<UUID> nodes) {
+    return nodes.stream()
+        .map(replicas.ring().metadata()::addressOf)
+        .collect(Collectors.joining(", "));
+  }
+
+  /** A sick namer would slow down each read. */
+  private void leaveOutSick() {
+    for (NodeInfo node : coverage.nodes().values()) {
+      if (replicas.internode().peers().isSick(node)
+          && covers(other -> isUsable(other) && !other.equals(node.hostId()))) {
+        tails.remove(node.hostId());
+      }
+    }
+  }
+
+  private void finishFirst() {
+    if (!covers(this::isUsable)) {
+      failed(
+          RequestFailure.unavailable(context.level(), coverage.owners().quorum(), 0)
+              .withMessage(
+                  "The change feed was damaged on %s. Begin again in a few minutes"
+                      .formatted(addresses(lost))));
+      return;
+    }
+    SortedMap<UUID, FeedCursor.Position> positions = new TreeMap<>();
+    for (UUID node : coverage.nodes().keySet()) {
+      Tail tail = tails.get(node);
+      positions.put(
+          node, new FeedCursor.Position(tail == null ? TailRequest.UNKNOWN : tail.upTo()));
+    }
+    FeedCursor first =
+        new FeedCursor(
+            cursor.origin(),
+            epoch,
+            cursor.covered(),
+            cursor.pace(),
+            positions,
+            lost,
+            cursor.scan());
+    succeed(List.of(), first, false);
+  }
+
+  // ---- the rows ----
+
+  private void readRows() {
+    entries = new PageEntries(tails, maxNames());
+    ChangeRead ofEntries =
+        new ChangeRead(
+            read.table(), read.tokens(), null, false, read.limits().withLiveRows(rowsOfEntries()));
+    new NamedRows(replicas, ofEntries, entries.partitions(), context, held, this).advance();
+  }
+
+  @Override
+  public void foundSilent(List<UUID> namers) {
+    namers.forEach(tails::remove);
+    readRows();
+  }
+
+  @Override
+  public void delivered(List<ChangePage.Part> parts, int rows, int fittingNames) {
+    int pace =
+        Math.clamp(fittingNames < 0 ? 2 * cursor.pace() : fittingNames, 1, ChangeRead.MAX_ROWS);
+    RangePosition from = cursor.scan();
+    if (from == null) {
+      finish(parts, pace, null);
+      return;
+    }
+    ReadLimits whole = read.limits().withLiveRows(Integer.MAX_VALUE);
+    int wanted = Math.max(1, read.limits().liveRows() - rows);
+    Consumer<RangeRows> scanned =
+        found -> {
+          List<ChangePage.Part> all = new ArrayList<>(parts);
+          found.partitions().forEach(it -> all.add(new ChangePage.Part(it, List.of(), List.of())));
+          finish(all, pace, found.next());
+        };
+    RangeCoordination.startWithRepair(
+        replicas,
+        new RangeRead(read.table(), from, read.tokens().last(), whole, wanted),
+        context,
+        Answer.of(scanned, this::failed));
+  }
+
+  // ---- the next cursor ----
+
+  private void finish(List<ChangePage.Part> parts, int pace, @Nullable RangePosition scan) {
+    SortedMap<UUID, FeedCursor.Position> positions = new TreeMap<>();
+    Set<UUID> atHead = new HashSet<>();
+    for (UUID node : coverage.nodes().keySet()) {
+      Tail tail = tails.get(node);
+      FeedCursor.Position before = cursor.position(node);
+      FeedCursor.Position after = tail == null ? before : entries.position(node, before);
+      positions.put(node, after);
+      if (tail != null && !tail.hasMore() && after.stamp() == tail.upTo() && isUsable(node)) {
+        atHead.add(node);
+      }
+    }
+    boolean covers = covers(atHead::contains);
+    FeedCursor next =
+        new FeedCursor(
+            cursor.origin(),
+            epoch,
+            covers ? coverage.owners() : cursor.covered(),
+            pace,
+            positions,
+            covers ? new TreeSet<>() : lost,
+            scan);
+    succeed(parts, next, covers && scan == null);
+  }
+
+  private void succeed(List<ChangePage.Part> parts, FeedCursor next, boolean isComplete) {
+    held.release();
+    answer.succeeded(new ChangePage(parts, next.encode(), isComplete));
+  }
+
+  @Override
+  public void failed(RequestFailure failure) {
+    held.release();
+    answer.failed(failure);
+  }
+}

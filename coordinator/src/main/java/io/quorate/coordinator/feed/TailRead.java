@@ -1,0 +1,208 @@
+package io.quorate.coordinator.feed;
+
+import io.quorate.coordinator.internode.ReplicaRefusal;
+import io.quorate.coordinator.quorum.Replicas;
+import io.quorate.coordinator.replica.AwaitedRange;
+import io.quorate.environment.Answer;
+import io.quorate.environment.Done;
+import io.quorate.environment.Shard;
+import io.quorate.environment.Timer;
+import io.quorate.metadata.schema.InternalTable;
+import io.quorate.protocol.Murmur3;
+import io.quorate.sstable.ReadCommand;
+import io.quorate.sstable.StorageEngine;
+import io.quorate.sstable.row.FragmentReader;
+import io.quorate.sstable.row.ReadLimits;
+import io.quorate.sstable.row.ReadResult;
+import io.quorate.sstable.row.RowReader;
+import io.quorate.sstable.row.Slice;
+import io.quorate.sstable.row.TokenRange;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.function.Consumer;
+
+/**
+ * One read of this node's entries (F3). It waits for the conditional updates that the node has
+ * accepted, and checks the fence. Then it takes a stamp, the <em>head</em>, and reads all lanes up
+ * to the head. A shard stores an entry in the task that takes its stamp. So a later task finds all
+ * entries up to the head.
+ *
+ * <p>Owned by the shard that received the request.
+ */
+final class TailRead {
+  private static final int MAX_ANSWER_BYTES = 1 << 20;
+
+  /** Limits the work if most entries are of other tokens. */
+  private static final int MAX_EXAMINED_BYTES = 8 << 20;
+
+  private static final int MIN_STEP_ENTRIES = 32;
+
+  private final FeedService feed;
+  private final Replicas replicas;
+  private final Shard shard;
+  private final TailRequest request;
+  private final UUID table;
+  private final long epoch;
+  private final Answer<Tail, ReplicaRefusal> answer;
+
+  /** The stamp up to which each lane was read. */
+  private final SortedMap<Integer, Long> lanes = new TreeMap<>();
+
+  private final List<FeedEntry> found = new ArrayList<>();
+  private long examinedBytes;
+  private int awaitedShards;
+  private boolean lacksUpdates;
+  private long head;
+
+  /** The stamp after which the lanes are read. */
+  private long start;
+
+  /**
+   * @param epoch of the metadata with which the page was planned. This node has applied it
+   */
+  TailRead(FeedService feed, TailRequest request, long epoch, Answer<Tail, ReplicaRefusal> answer) {
+    this.feed = feed;
+    this.replicas = feed.replicas;
+    this.shard = feed.shards.currentOrFirst();
+    this.request = request;
+    this.table = request.origin().table();
+    this.epoch = epoch;
+    this.answer = answer;
+  }
+
+  void start(long deadlineNanos) {
+    if (request.isFirst()) {
+      // From now on this node accepts no write from before the feed, not even after a power loss.
+      feed.shards.afterAllTwice(
+          () -> shard.execute(() -> replicas.ring().whenDurable(this::takeHead)));
+    } else {
+      awaitUpdates(deadlineNanos);
+    }
+  }
+
+  /**
+   * A blocked transaction must not hold up the other rows, so the wait ends before the deadline.
+   */
+  private void awaitUpdates(long deadlineNanos) {
+    Timer patience =
+        shard.schedule(
+            Math.max(0, (deadlineNanos - replicas.nowNanos()) / 2),
+            () -> {
+              awaitedShards = -1;
+              lacksUpdates = true;
+              takeHead();
+            });
+    Consumer<Boolean> passed =
+        isApplied ->
+            shard.execute(() -> {
+              lacksUpdates |= !isApplied;
+              if (--awaitedShards == 0) {
+                patience.cancel();
+                takeHead();
+              }
+            });
+    StorageEngine engine = replicas.local().engine();
+    TokenRange tokens = request.origin().tokens();
+    for (TokenRange part : tokens.split(at -> engine.lastToken(feed.shards.owner(at).index()))) {
+      AwaitedRange range =
+          new AwaitedRange(request.updates(), table, part.first(), part.last(), _ -> true);
+      Answer<Done, ReplicaRefusal> refused = Answer.of(_ -> {}, _ -> passed.accept(false));
+      awaitedShards++;
+      feed.shards
+          .owner(part.first())
+          .execute(() -> feed.barrier.await(range, refused, () -> passed.accept(true)));
+    }
+  }
+
+  private void takeHead() {
+    head = feed.log.nextStamp();
+    // Checked after the head: a write up to the head must not have found the feed switched off.
+    String interruption = request.origin().interruption(replicas.ring().metadata());
+    if (interruption != null || replicas.isStale(epoch)) {
+      answer.failed(Replicas.STALE);
+      return;
+    }
+    if (request.isFirst()) {
+      start = request.position() == TailRequest.HEAD ? head : head - feed.marginNanos();
+      answer.succeeded(new Tail(List.of(), start, false, false, feed.log.state().floor() > start));
+      return;
+    }
+    // Other replicas stand in for a lost node until a page covers, so it needs no older entries.
+    long position = request.position() > head ? TailRequest.UNKNOWN : request.position();
+    start = isLost() ? Math.max(position, head - feed.marginNanos()) : position;
+    feed.log.state().lanes().forEach(lane -> lanes.put(lane, start));
+    feed.consumers.asked(request.origin(), position);
+    readOn();
+  }
+
+  /** A position above the head is from a time that the disk of this node has forgotten. */
+  private boolean isLost() {
+    return feed.log.state().floor() > request.position() || request.position() > head;
+  }
+
+  /** Reads more of the lane that is furthest behind, or answers. */
+  private void readOn() {
+    Map.Entry<Integer, Long> behind =
+        Collections.min(lanes.entrySet(), Map.Entry.comparingByValue());
+    int lane = behind.getKey();
+    long upTo = behind.getValue();
+    if (upTo == head || (upTo > start && hasEnough(upTo))) {
+      finish(upTo);
+      return;
+    }
+    byte[] key = FeedLog.keyOf(lane);
+    Slice rest = new Slice(FeedLog.rowKey(table, upTo + 1), FeedLog.rowKey(table, head + 1));
+    int entries = Math.max(MIN_STEP_ENTRIES, request.limit() / lanes.size() / 2);
+    ReadLimits limits = new ReadLimits(List.of(rest), false, false, entries, 0);
+    replicas
+        .local()
+        .read(
+            new ReadCommand(InternalTable.FEED.id(), Murmur3.token(key), key, limits),
+            Answer.of(rows -> shard.execute(() -> add(lane, rows)), answer::failed));
+  }
+
+  private boolean hasEnough(long upTo) {
+    return examinedBytes > MAX_EXAMINED_BYTES
+        || found.stream().filter(entry -> entry.stamp() <= upTo).count() >= request.limit();
+  }
+
+  private void add(int lane, ReadResult rows) {
+    FragmentReader entries = new FragmentReader().reset(rows.fragment());
+    RowReader cell = new RowReader();
+    while (entries.next() != FragmentReader.Entry.END && entries.row(cell).nextCell()) {
+      long stamp = FeedLog.stampOf(entries.bytes(), entries.keyOffset());
+      FeedEntry entry =
+          FeedEntry.decode(stamp, cell.bytes(), cell.valueOffset(), cell.valueLength());
+      examinedBytes += entry.sizeBytes();
+      if (request.origin().tokens().contains(entry.token())) {
+        found.add(entry);
+      }
+    }
+    byte[] reached = rows.reached();
+    lanes.put(lane, reached == null ? head : FeedLog.stampOf(reached, 0));
+    readOn();
+  }
+
+  private void finish(long readUpTo) {
+    found.sort(Comparator.comparingLong(FeedEntry::stamp));
+    List<FeedEntry> entries = new ArrayList<>();
+    long upTo = readUpTo;
+    long bytes = 0;
+    for (FeedEntry entry : found) {
+      if (entry.stamp() > upTo || entries.size() == request.limit() || bytes > MAX_ANSWER_BYTES) {
+        upTo = Math.min(upTo, entry.stamp() - 1);
+        break;
+      }
+      entries.add(entry);
+      bytes += entry.sizeBytes();
+    }
+    // The floor is read last: it rises before entries are removed.
+    answer.succeeded(new Tail(entries, upTo, upTo < head, lacksUpdates, isLost()));
+  }
+}

@@ -1,0 +1,62 @@
+package io.quorate.coordinator.feed;
+
+import io.netty.buffer.ByteBuf;
+import io.quorate.coordinator.internode.Wire;
+import io.quorate.coordinator.replica.AwaitedUpdates;
+import io.quorate.coordinator.replica.ReadCodec;
+import io.quorate.coordinator.request.ChangeRead;
+import java.util.UUID;
+
+/**
+ * The request for the entries of one node after a position.
+ *
+ * <pre>
+ * READ_FEED := node id | consumer i64 | table id | since i64 | data centre text | tokens range
+ *            | position i64 | limit i32 | awaited updates
+ * </pre>
+ *
+ * @param node the asked node. Its replacement may have the same address
+ * @param position a stamp, or one of the constants
+ * @param limit the number of entries after which the answer may end
+ */
+record TailRequest(
+    UUID node, FeedCursor.Origin origin, long position, int limit, AwaitedUpdates updates) {
+
+  /** The position of a node that has joined since the first page. All its entries are wanted. */
+  static final long OF_NEW_NODE = 0;
+
+  /** The position of a node that has not answered so far. It is below each floor. */
+  static final long UNKNOWN = -1;
+
+  /** Asks for a first position that includes the writes which are still under way (F7). */
+  static final long RECENT = -2;
+
+  /** Asks for a first position after all entries. */
+  static final long HEAD = -3;
+
+  TailRequest {
+    if (position < HEAD || limit < 1 || limit > ChangeRead.MAX_ROWS) {
+      throw new IllegalArgumentException(limit + " entries after position " + position);
+    }
+  }
+
+  boolean isFirst() {
+    return position == RECENT || position == HEAD;
+  }
+
+  void write(ByteBuf out) {
+    Wire.writeId(out, node);
+    origin.write(out);
+    out.writeLong(position).writeInt(limit);
+    ReadCodec.writeUpdates(out, updates);
+  }
+
+  static TailRequest read(ByteBuf in) {
+    return new TailRequest(
+        Wire.readId(in),
+        FeedCursor.Origin.read(in),
+        in.readLong(),
+        in.readInt(),
+        ReadCodec.readUpdates(in));
+  }
+}

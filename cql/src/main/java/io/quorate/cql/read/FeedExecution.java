@@ -1,0 +1,271 @@
+package io.quorate.cql.read;
+
+import io.quorate.coordinator.request.ChangePage;
+import io.quorate.coordinator.request.ChangeRead;
+import io.quorate.cql.expression.ColumnValue;
+import io.quorate.cql.expression.RowBuffer;
+import io.quorate.cql.expression.RowSource;
+import io.quorate.cql.expression.WantedCells;
+import io.quorate.cql.read.FeedQuery.Added;
+import io.quorate.cql.request.Errors;
+import io.quorate.cql.request.ExecutionContext;
+import io.quorate.cql.request.RequestException;
+import io.quorate.cql.request.ValueSlot;
+import io.quorate.cql.request.Work;
+import io.quorate.environment.Answer;
+import io.quorate.environment.Shard;
+import io.quorate.metadata.schema.ColumnMetadata;
+import io.quorate.protocol.ConsistencyLevel;
+import io.quorate.protocol.Md5;
+import io.quorate.protocol.Response;
+import io.quorate.protocol.types.ByteSink;
+import io.quorate.protocol.types.InvalidValueException;
+import io.quorate.protocol.types.RowKey;
+import io.quorate.sstable.row.FragmentReader;
+import io.quorate.sstable.row.ReadLimits;
+import io.quorate.sstable.row.Slice;
+import io.quorate.sstable.row.TokenRange;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Executes a {@code SELECT … CHANGES AFTER}: reads one {@link ChangePage}, and writes its changes
+ * as rows. The column {@code [change]} tells a consumer what to do with each:
+ *
+ * <pre>
+ * row         store this row. The static columns are a row of their own, without clustering values
+ * delete      remove this row
+ * clear       remove the rows of this slice. Those that still exist follow
+ * too large   this row has changed, and one answer cannot hold it
+ * end         store this cursor
+ * </pre>
+ *
+ * <p>Owned by the shard that runs it. It pauses when its time slice is over ({@link Work}).
+ */
+final class FeedExecution {
+  private static final int DEFAULT_ROWS = 1_000;
+  private static final byte[] ROW = text("row");
+  private static final byte[] DELETE = text("delete");
+  private static final byte[] CLEAR = text("clear");
+  private static final byte[] TOO_LARGE = text("too large");
+  private static final byte[] END = text("end");
+
+  private final Shard shard;
+  private final SelectPlan plan;
+  private final ExecutionContext context;
+  private final @Nullable Md5 knownMetadata;
+  private final Consumer<Response> answer;
+  private final SelectedRows rows;
+  private final RowBuffer row;
+  private final RowSource source;
+
+  /** The changes of the current partition that are not written yet. */
+  private final ArrayDeque<Runnable> changes = new ArrayDeque<>();
+
+  private int nextPart;
+
+  private FeedExecution(
+      Shard shard,
+      SelectPlan plan,
+      ExecutionContext context,
+      @Nullable Md5 knownMetadata,
+      Consumer<Response> answer) {
+    this.shard = shard;
+    this.plan = plan;
+    this.context = context;
+    this.knownMetadata = knownMetadata;
+    this.rows = new SelectedRows(plan, context, false);
+    this.answer =
+        response -> {
+          rows.release();
+          answer.accept(response);
+        };
+    this.row = new RowBuffer(plan.columns().size() + Added.values().length, context);
+    this.source = new RowSource(plan.slots(), row);
+    Arrays.stream(Added.values()).forEach(column -> set(column, null));
+  }
+
+  /** Reads a page and answers exactly once, also in case of an error. */
+  static void start(
+      Shard shard,
+      SelectPlan plan,
+      ExecutionContext context,
+      long deadlineNanos,
+      @Nullable Md5 knownMetadata,
+      Consumer<Response> answer) {
+    FeedExecution execution;
+    ChangeRead read;
+    try {
+      execution = new FeedExecution(shard, plan, context, knownMetadata, answer);
+      read = execution.request(Objects.requireNonNull(plan.changes()));
+    } catch (RuntimeException e) {
+      Errors.answer(answer, e);
+      return;
+    }
+    context
+        .coordinator()
+        .readChanges(
+            read,
+            context.request(ConsistencyLevel.LOCAL_QUORUM, deadlineNanos),
+            Answer.of(execution::write, failure -> answer.accept(failure.response())));
+  }
+
+  private ChangeRead request(FeedQuery query) {
+    TokenRange tokens = RangeCursor.tokens(plan, context);
+    if (tokens == null) {
+      throw RequestException.invalid("The range of tokens of CHANGES AFTER is empty");
+    }
+    ValueSlot cursor = new ValueSlot();
+    if (query.cursor() != null) {
+      query.cursor().evaluate(context, cursor);
+    }
+    if (cursor.isUnset()) {
+      throw RequestException.invalid("The cursor is unset. Bind null to begin with all rows");
+    }
+    long limit = SelectPlan.limit(plan.limit(), context);
+    WantedCells cells = new WantedCells();
+    plan.selection().cells().addTo(cells, context);
+    ReadLimits limits =
+        new ReadLimits(
+            List.of(Slice.ALL),
+            plan.selection().selected().stream().anyMatch(ColumnMetadata::isStatic),
+            false,
+            limit == SelectPlan.NO_LIMIT
+                ? DEFAULT_ROWS
+                : (int) Math.min(limit, ChangeRead.MAX_ROWS),
+            context.nowSeconds(),
+            cells.selection());
+    return new ChangeRead(plan.table(), tokens, cursor.copy(), query.cursor() != null, limits);
+  }
+
+  /** Writes the changes of a page until the time slice is over, and then continues later. */
+  private void write(ChangePage page) {
+    Response response;
+    try {
+      Work work = context.work();
+      work.resetTimeSlice();
+      while (!changes.isEmpty() || nextPart < page.parts().size()) {
+        work.beginRow();
+        work.examined(0);
+        if (work.isTimeSliceOver()) {
+          shard.schedule(0, () -> write(page));
+          return;
+        } else if (changes.isEmpty()) {
+          begin(page.parts().get(nextPart++));
+        } else {
+          changes.remove().run();
+        }
+      }
+      addEnd(page);
+      response = rows.response(knownMetadata, null);
+    } catch (RuntimeException e) {
+      Errors.answer(answer, e);
+      return;
+    }
+    answer.accept(response);
+  }
+
+  /** Lists the changes of a partition: its cleared slices, its rows, and then its deleted rows. */
+  private void begin(ChangePage.Part part) {
+    byte[] fragment = part.rows().fragment();
+    source.beginPartition(part.rows().token(), part.rows().key(), fragment);
+    SortedSet<byte[]> absent = new TreeSet<>(Arrays::compareUnsigned);
+    absent.addAll(part.named());
+    for (Slice slice : part.cleared()) {
+      if (plan.table().clustering().isEmpty()) {
+        absent.add(RowKey.onlyRow());
+      } else {
+        absent.subSet(slice.start(), slice.end()).clear();
+        changes.add(() -> addClear(slice));
+      }
+    }
+    FragmentReader stored = new FragmentReader().reset(fragment);
+    changes.add(() -> addNextRow(stored, absent));
+  }
+
+  private void addNextRow(FragmentReader stored, SortedSet<byte[]> absent) {
+    FragmentReader.Entry entry = stored.next();
+    if (entry == FragmentReader.Entry.END) {
+      absent.forEach(key -> changes.add(() -> addKey(DELETE, key)));
+      return;
+    }
+    changes.add(() -> addNextRow(stored, absent));
+    if (entry == FragmentReader.Entry.ROW) {
+      byte[] key = stored.rowKey();
+      if (!stored.isTooLarge() && source.showRow(stored)) {
+        add(ROW);
+        absent.remove(key);
+      } else if (stored.knownBelow() != null) {
+        addKey(TOO_LARGE, key); // or its first cells are deleted, and it is unknown if it exists
+        absent.remove(key);
+      }
+    }
+  }
+
+  private void addKey(byte[] change, byte[] rowKey) {
+    source.showKey(rowKey);
+    add(change);
+  }
+
+  private void addClear(Slice slice) {
+    RowKey.Bound from = bound(slice.start());
+    RowKey.Bound to = bound(slice.end());
+    boolean isFromStart = Arrays.equals(slice.start(), RowKey.onlyRow());
+    set(Added.FROM, isFromStart ? null : tuple(from));
+    set(Added.TO, tuple(to));
+    set(Added.BOUNDS, text((from.isAfter() ? "(" : "[") + (to.isAfter() ? "]" : ")")));
+    addKey(CLEAR, RowKey.staticRow());
+    List.of(Added.FROM, Added.TO, Added.BOUNDS).forEach(column -> set(column, null));
+  }
+
+  private RowKey.Bound bound(byte[] bytes) {
+    try {
+      return RowKey.decodeBound(plan.slots().clustering(), bytes);
+    } catch (InvalidValueException e) {
+      throw RequestException.invalid("The cursor has a damaged key: " + e.getMessage());
+    }
+  }
+
+  /** Returns the values of a bound, followed by nulls; null if it has none. */
+  private byte @Nullable [] tuple(RowKey.Bound bound) {
+    ByteSink tuple = new ByteSink();
+    for (int i = 0; i < plan.table().clustering().size(); i++) {
+      tuple.writeValue(i < bound.values().size() ? bound.values().get(i) : null);
+    }
+    return bound.values().isEmpty() ? null : tuple.toByteArray();
+  }
+
+  private void add(byte[] change) {
+    set(Added.CHANGE, change);
+    rows.add(row, null);
+  }
+
+  private void addEnd(ChangePage page) {
+    set(Added.CHANGE, END);
+    set(Added.CURSOR, page.cursor());
+    set(Added.COMPLETE, new byte[] {(byte) (page.isComplete() ? 1 : 0)});
+    List<byte @Nullable []> values = new ArrayList<>();
+    for (ColumnValue column : plan.selection().columns()) {
+      boolean isAdded =
+          column instanceof ColumnValue.Plain it && it.slot() >= plan.columns().size();
+      values.add(isAdded ? column.bytes(row) : null);
+    }
+    rows.add(values);
+  }
+
+  private void set(Added column, byte @Nullable [] value) {
+    row.set(column.slot(plan.slots()), value);
+  }
+
+  private static byte[] text(String text) {
+    return text.getBytes(StandardCharsets.UTF_8);
+  }
+}

@@ -1,0 +1,137 @@
+package io.quorate.metadata;
+
+import io.quorate.environment.PersistentMap;
+import io.quorate.metadata.schema.KeyspaceMetadata;
+import io.quorate.metadata.schema.Replication;
+import io.quorate.metadata.schema.TableMetadata;
+import java.util.Collections;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The tables that have a change feed. They follow from the other metadata: see {@link #whyNone}.
+ * Immutable.
+ *
+ * @param fence the last epoch at which an existing table got a feed. A write that was planned
+ *     earlier could be acknowledged without its entries; see {@link ClusterMetadata#fence}
+ */
+public record ChangeFeeds(SortedMap<UUID, Feed> byTable, long fence) {
+  public static final ChangeFeeds NONE = new ChangeFeeds(new TreeMap<>(), 0);
+
+  /** Stands for all data centres, if a keyspace does not tell them apart. */
+  public static final String EVERYWHERE = "";
+
+  /**
+   * The feed of one table.
+   *
+   * @param since the epoch at which it was switched on
+   * @param replicatedSince the epoch of the last later change of the replication, by data centre
+   */
+  public record Feed(long since, SortedMap<String, Long> replicatedSince) {
+    public Feed {
+      replicatedSince = Collections.unmodifiableSortedMap(new TreeMap<>(replicatedSince));
+    }
+
+    /** Returns the epoch of the last change of the replication in a data centre; 0 for none. */
+    public long replicatedSince(String datacenter) {
+      return Math.max(
+          replicatedSince.getOrDefault(datacenter, 0L),
+          replicatedSince.getOrDefault(EVERYWHERE, 0L));
+    }
+
+    private Feed after(Replication before, Replication now, long epoch) {
+      if (before.equals(now)) {
+        return this;
+      }
+      SortedMap<String, Long> changed = new TreeMap<>(replicatedSince);
+      if (before instanceof Replication.NetworkTopology one
+          && now instanceof Replication.NetworkTopology other) {
+        Stream.concat(one.factors().keySet().stream(), other.factors().keySet().stream())
+            .filter(name -> !Objects.equals(one.factors().get(name), other.factors().get(name)))
+            .forEach(name -> changed.put(name, epoch));
+      } else {
+        changed.put(EVERYWHERE, epoch);
+      }
+      return new Feed(since, changed);
+    }
+  }
+
+  public ChangeFeeds {
+    byTable = PersistentMap.copyOf(byTable);
+  }
+
+  public boolean isEmpty() {
+    return byTable.isEmpty();
+  }
+
+  public boolean has(UUID table) {
+    return byTable.containsKey(table);
+  }
+
+  /** Returns the reason why a table has no feed; null if it has one. */
+  public static @Nullable String whyNone(ClusterMetadata metadata, TableMetadata table) {
+    Restore restore = metadata.restore();
+    if (!table.options().cdc()) {
+      return "switch it on with ALTER TABLE … WITH cdc = true";
+    } else if (!metadata.features().contains(Feature.CHANGE_FEED)) {
+      return "it begins with 'nodetool upgrade finalize'";
+    } else if (!Objects.requireNonNull(metadata.keyspace(table.keyspace())).durableWrites()) {
+      return "its keyspace has durable_writes = false";
+    }
+    // Imported files leave no entries.
+    return restore != null && restore.changesRowsOf(table) ? "it is being restored" : null;
+  }
+
+  /**
+   * Returns the event after which a cursor may miss changes; null if there was none.
+   *
+   * @param since the epoch of the cursor's first page
+   */
+  public static @Nullable String interruption(
+      ClusterMetadata metadata, UUID tableId, String datacenter, long since) {
+    TableMetadata table = metadata.table(tableId);
+    Feed feed = metadata.feeds().byTable.get(tableId);
+    if (table == null) {
+      return "its table was dropped";
+    } else if (feed == null) {
+      return table + " has no change feed now: " + whyNone(metadata, table);
+    } else if (feed.since > since) {
+      return table + " was restored, or its cdc was off for some time";
+    } else if (metadata.truncatedAt(table) > since) {
+      return table + " was truncated";
+    }
+    return feed.replicatedSince(datacenter) > since
+        ? "the replication of keyspace " + table.keyspace() + " has changed"
+        : null;
+  }
+
+  /** Returns the feeds after a change of the metadata. */
+  static ChangeFeeds follow(ClusterMetadata before, ClusterMetadata next) {
+    PersistentMap<UUID, Feed> feeds = PersistentMap.copyOf(before.feeds().byTable);
+    long fence = before.feeds().fence;
+    for (UUID id : before.feeds().byTable.keySet()) {
+      TableMetadata table = next.table(id);
+      if (table == null || whyNone(next, table) != null) {
+        feeds = feeds.without(id);
+      }
+    }
+    for (KeyspaceMetadata keyspace : next.keyspaces()) {
+      KeyspaceMetadata earlier = before.keyspace(keyspace.name());
+      for (TableMetadata table : keyspace.tables().values()) {
+        Feed feed = feeds.get(table.id());
+        if (feed != null && earlier != null) {
+          Feed after = feed.after(earlier.replication(), keyspace.replication(), next.epoch());
+          feeds = after.equals(feed) ? feeds : feeds.with(table.id(), after);
+        } else if (whyNone(next, table) == null) {
+          feeds = feeds.with(table.id(), new Feed(next.epoch(), new TreeMap<>()));
+          fence = earlier == null || earlier.table(table.name()) == null ? fence : next.epoch();
+        }
+      }
+    }
+    return new ChangeFeeds(feeds, fence);
+  }
+}

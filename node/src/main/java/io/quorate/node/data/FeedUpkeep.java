@@ -1,0 +1,170 @@
+package io.quorate.node.data;
+
+import static io.quorate.node.core.Procedure.steps;
+
+import io.quorate.coordinator.feed.FeedLog;
+import io.quorate.coordinator.feed.FeedState;
+import io.quorate.environment.Answer;
+import io.quorate.environment.Backoff;
+import io.quorate.environment.LogLimit;
+import io.quorate.metadata.schema.InternalTable;
+import io.quorate.node.core.NodeCore;
+import io.quorate.node.core.Procedure;
+import io.quorate.node.core.Worker;
+import io.quorate.node.state.NodeService;
+import io.quorate.sstable.RepairState;
+import io.quorate.sstable.StorageEngine;
+import io.quorate.sstable.commitlog.SyncMode;
+import io.quorate.sstable.compaction.CompactionSettings;
+import io.quorate.sstable.row.TokenRange;
+import io.quorate.sstable.table.TableSettings;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps the entries of the change feed on this node: stores new ceilings for their stamps, removes
+ * old entries, and gives up damaged ones. The floor is on disk before any entry is gone. A node on
+ * which no table has had a feed for the time of the retention does nothing. Owned by the first
+ * shard.
+ */
+public final class FeedUpkeep implements NodeService {
+  private static final Logger log = LoggerFactory.getLogger(FeedUpkeep.class);
+  private static final UUID TABLE = InternalTable.FEED.id();
+  private static final long LOOK_EVERY_NANOS = TimeUnit.SECONDS.toNanos(2);
+  private static final long WINDOW_NANOS = TimeUnit.HOURS.toNanos(1);
+
+  /**
+   * The entries of an hour share an SSTable, which is removed as a whole. They wait for no sync
+   * unless the table of their mutation does.
+   */
+  public static final TableSettings SETTINGS =
+      TableSettings.DEFAULT
+          .withSyncMode(SyncMode.PERIODIC)
+          .withCompaction(
+              new CompactionSettings(
+                  Map.of(
+                      "class", "TimeWindowCompactionStrategy",
+                      "compaction_window_unit", "HOURS",
+                      "min_threshold", "16")));
+
+  private final NodeCore node;
+  private final FeedLog entries;
+  private final Executor thread;
+  private final Worker storing;
+  private final Worker removing;
+  private final Backoff backoff;
+  private final LogLimit logLimit;
+
+  /** The floor that the next stored state needs because of damage. */
+  private long floorOfDamage;
+
+  /** The entries below this stamp were removed since the start. */
+  private long removedBelow;
+
+  FeedUpkeep(NodeCore node, FeedLog entries) {
+    this.node = node;
+    this.entries = entries;
+    this.thread = node.environment().background().serial("change-feed");
+    this.storing = node.worker();
+    this.removing = node.worker();
+    this.backoff = Backoff.afterFailure(node.environment().random());
+    this.logLimit = new LogLimit(node.clock());
+  }
+
+  /** Returns a time that is longer than any write takes. */
+  public static long marginNanos(long writeTimeoutMillis) {
+    return Math.max(FeedState.MARGIN_NANOS, 4 * TimeUnit.MILLISECONDS.toNanos(writeTimeoutMillis));
+  }
+
+  private long marginNanos() {
+    return marginNanos(node.config().writeTimeoutMillis());
+  }
+
+  @Override
+  public void start() {
+    storing.every(LOOK_EVERY_NANOS, this::look);
+  }
+
+  private void look() {
+    FeedState state = entries.state();
+    long now = entries.nextStamp();
+    long expired = expiredBelow(state, now);
+    boolean hasFeeds = !node.metadata().feeds().isEmpty();
+    FeedState next = state.withFloor(floorOfDamage);
+    if (hasFeeds || next.floor() < next.busyUntil() || now < next.floor() + marginNanos()) {
+      next = next.withFloor(expired).extended(now, hasFeeds);
+    }
+    if (storing.isIdle() && !next.equals(state)) {
+      storing.start(store(next));
+    }
+    if (!removing.isIdle() || !node.life().isNormal()) {
+      return;
+    }
+    if (!node.engine().repairState().quarantinedFiles(TABLE).isEmpty()) {
+      removing.start(giveUpDamaged());
+    } else if (Math.min(expired, state.floor()) > removedBelow) {
+      removing.start(remove(Math.min(expired, state.floor())));
+    }
+  }
+
+  /** Returns the start of the oldest window that is kept; 0 if no entry is that old. */
+  private long expiredBelow(FeedState state, long now) {
+    long retention = TimeUnit.MILLISECONDS.toNanos(node.config().feedRetentionMillis());
+    long window = Math.min(WINDOW_NANOS, retention / 2);
+    long stamp = Math.floorDiv(now - retention, window) * window;
+    return stamp > state.first() ? stamp : 0;
+  }
+
+  private Procedure store(FeedState next) {
+    return steps()
+        .on(thread, () -> next.store(node.environment().files(), node.config().dataDirectory()))
+        .run(() -> entries.use(next))
+        .ifFailed(why -> warn("cannot store the state of the change feed", why));
+  }
+
+  private Procedure remove(long below) {
+    StorageEngine engine = node.engine();
+    return steps()
+        .io(answer -> engine.flush(TABLE, answer))
+        .io(answer ->
+            engine.maintenance().removeOld(TABLE, List.of(TokenRange.ALL), below / 1_000, answer))
+        .run(() -> removedBelow = below)
+        .orElse(why -> pauseAfter("cannot remove old entries of the change feed", why));
+  }
+
+  /**
+   * Lets this node count as lost, and answers for its entries again. A write that is under way may
+   * have lost its entry too, so the floor lies in the future.
+   */
+  private Procedure giveUpDamaged() {
+    log.warn("the change feed has a damaged SSTable; its consumers will rely on other replicas");
+    RepairState damage = node.engine().repairState();
+    return steps()
+        .await(ended -> node.engine().maintenance().salvage(TABLE, Answer.ended(ended)))
+        .then(() -> {
+          Set<Long> files = damage.quarantinedFiles(TABLE);
+          floorOfDamage = entries.nextStamp() + marginNanos();
+          return steps()
+              .until(() -> entries.state().floor() >= floorOfDamage, LOOK_EVERY_NANOS)
+              .io(answer -> damage.forgetQuarantined(TABLE, files, answer));
+        })
+        .orElse(why -> pauseAfter("cannot give up the damaged entries of the change feed", why));
+  }
+
+  private Procedure pauseAfter(String what, String why) {
+    warn(what, why);
+    return steps().sleep(backoff.nextNanos());
+  }
+
+  private void warn(String what, String why) {
+    if (logLimit.permits()) {
+      log.warn("{}; retrying: {}", what, why);
+    }
+  }
+}
