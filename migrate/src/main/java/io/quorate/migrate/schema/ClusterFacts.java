@@ -87,6 +87,11 @@ public record ClusterFacts(
     return isQuorate() || (product == Product.CASSANDRA && !version.matches("[34]\\..*"));
   }
 
+  /** Returns whether the server knows constraints, COMMENT ON and SECURITY LABEL. */
+  boolean hasConstraints() {
+    return isQuorate() || (product == Product.CASSANDRA && !version.matches("[345]\\..*"));
+  }
+
   int nodeCount() {
     return nodes.values().stream().mapToInt(count -> count).sum();
   }

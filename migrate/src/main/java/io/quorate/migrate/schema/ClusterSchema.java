@@ -39,6 +39,7 @@ public final class ClusterSchema {
       new ClusterSchema(ClusterFacts.FUTURE_TARGET, _ -> List.of());
 
   private final ClusterFacts facts;
+  private final DescribedSchema described;
   private final Map<String, List<Entry>> rows = new HashMap<>();
   private final SortedMap<String, TableDefinition> tables = new TreeMap<>();
 
@@ -48,6 +49,8 @@ public final class ClusterSchema {
 
   private ClusterSchema(ClusterFacts facts, Catalog catalog) {
     this.facts = facts;
+    this.described =
+        new DescribedSchema(facts.hasConstraints() ? catalog.query("DESCRIBE SCHEMA") : List.of());
     for (String kind : KINDS) {
       rows.put(
           kind,
@@ -73,6 +76,10 @@ public final class ClusterSchema {
 
   public ClusterFacts facts() {
     return facts;
+  }
+
+  DescribedSchema described() {
+    return described;
   }
 
   /** Returns the rows of a table of {@code system_schema}. */

@@ -3,6 +3,7 @@ package io.quorate.migrate.schema;
 import io.quorate.client.KeyspaceSchema.ColumnKind;
 import io.quorate.client.KeyspaceSchema.ColumnSchema;
 import io.quorate.migrate.schema.Catalog.Entry;
+import io.quorate.migrate.schema.DescribedSchema.Annotation;
 import io.quorate.protocol.types.CqlType;
 import io.quorate.protocol.types.Identifiers;
 import java.util.ArrayList;
@@ -67,6 +68,10 @@ public final class SchemaPlan {
     source.tables().stream().filter(chosen::has).forEach(this::table);
     indexes();
     views();
+    Set<String> moving = tables.stream().map(String::valueOf).collect(Collectors.toSet());
+    annotations(moving);
+    remarks.addAll(
+        new MovedConstraints(source, target, table -> moving.contains(table.toString())).remarks());
     leaveBehind("functions", "function_name", "user-defined functions do not move");
     leaveBehind("aggregates", "aggregate_name", "user-defined aggregates do not move");
     leaveBehind("triggers", "trigger_name", "triggers do not move");
@@ -78,7 +83,7 @@ public final class SchemaPlan {
   }
 
   public List<Remark> remarks() {
-    return List.copyOf(remarks);
+    return remarks.stream().distinct().toList();
   }
 
   /** Returns the tables of the source that can move. */
@@ -529,6 +534,23 @@ public final class SchemaPlan {
     List<TargetStatement> parts =
         inParts(name, head + "comment = ''", "MATERIALIZED VIEW " + view.quoted(), options);
     statements.add(new TargetStatement(name, head + CqlWords.options(options), false, parts));
+  }
+
+  /** Adds the comments and security labels that the target lacks. */
+  private void annotations(Set<String> movingTables) {
+    Set<String> existing =
+        target.described().annotations().stream().map(Annotation::head).collect(Collectors.toSet());
+    for (Annotation each : source.described().annotations()) {
+      boolean moves =
+          each.kind().equals("table")
+              ? movingTables.contains(each.object())
+              : chosen.hasPartOf(each.keyspace()) && !lostTypes.contains(each.object());
+      if (moves && !target.facts().hasConstraints()) {
+        remarks.add(Remark.converted(each.object(), "comments and security labels are left out"));
+      } else if (moves && !existing.contains(each.head())) {
+        add(each.object(), each.head() + " IS " + each.literal());
+      }
+    }
   }
 
   private void leaveBehind(String kind, String nameColumn, String why) {

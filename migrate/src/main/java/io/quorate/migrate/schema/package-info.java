@@ -16,6 +16,8 @@
  *       changed. {@code Hidden}: the things that a migration cannot see.
  *   <li>{@code TableDefinition}, {@code MovedOptions}, {@code DatacenterMap} and {@code CqlWords}:
  *       the parts of these statements.
+ *   <li>{@link io.quorate.migrate.schema.MovedConstraints}: adds the constraints after the rows.
+ *       {@code DescribedSchema} reads them, and the comments and labels.
  *   <li>{@link io.quorate.migrate.schema.TargetChanges}: runs the statements.
  *   <li>{@link io.quorate.migrate.schema.PurgeHold}: keeps the tombstones of the target.
  * </ul>

@@ -93,12 +93,19 @@ final class FileMigration implements AutoCloseable {
     }
   }
 
-  /** Makes the target keep its tombstones. */
+  /** Makes the target keep its tombstones, and accept each row that the source has. */
   void hold() throws InterruptedException {
-    SchemaMove.hold(migration.targetLink(), tables.stream().map(FileTable::table).toList());
+    List<MovedTable> moved = tables.stream().map(FileTable::table).toList();
+    SchemaMove.hold(migration.targetLink(), moved);
+    if (migration.sourceLink() != null) {
+      migration.schema().dropConstraints(moved);
+    }
   }
 
   private void release() throws InterruptedException {
+    if (migration.sourceLink() != null) {
+      migration.schema().addConstraints();
+    }
     Set<String> ids =
         tables.stream().map(each -> each.table().identity()).collect(Collectors.toSet());
     ClusterLink target = migration.targetLink();

@@ -115,6 +115,7 @@ public final class MigrateCommand implements Callable<Integer> {
       tables.removeAll(inUse);
     }
     SchemaMove.hold(migration.targetLink(), tables);
+    migration.schema().dropConstraints(tables);
     checkpoint.begin(tables.stream().map(MovedTable::identity).toList());
     return tables;
   }
@@ -196,6 +197,7 @@ public final class MigrateCommand implements Callable<Integer> {
       throw new CommandFailed(
           "some rows could not be moved. They are named in " + migration.report());
     }
+    migration.schema().addConstraints();
     migration.schema().release();
     checkpoint.finish();
     return migration

@@ -4,6 +4,7 @@ import io.quorate.migrate.schema.ClusterSchema;
 import io.quorate.migrate.schema.Leftovers;
 import io.quorate.migrate.schema.MigratedCluster;
 import io.quorate.migrate.schema.MigrationPlan;
+import io.quorate.migrate.schema.MovedConstraints;
 import io.quorate.migrate.schema.PurgeHold;
 import io.quorate.migrate.schema.Remark;
 import io.quorate.migrate.schema.Remark.Kind;
@@ -160,13 +161,36 @@ final class SchemaMove {
   /** Makes the target keep the tombstones of tables. This must precede the first read of rows. */
   static void hold(ClusterLink target, List<MovedTable> tables) throws InterruptedException {
     ClusterSchema schema = ClusterSchema.read(target.catalog());
-    Set<String> names =
-        tables.stream()
-            .map(table -> table.keyspace() + "." + table.name())
-            .collect(Collectors.toSet());
+    Set<String> names = names(tables);
     List<TableDefinition> wanted =
         schema.tables().stream().filter(table -> names.contains(table.toString())).toList();
     new TargetChanges(target.session(), schema.facts()).run(PurgeHold.hold(wanted, schema.facts()));
+  }
+
+  /** Drops the constraints that tables have from the source. This must precede a copy of rows. */
+  void dropConstraints(List<MovedTable> tables) throws InterruptedException {
+    Set<String> names = names(tables);
+    MovedConstraints constraints = constraints(table -> names.contains(table.toString()));
+    new TargetChanges(target.session(), constraints.target().facts()).run(constraints.drop());
+  }
+
+  /** Gives the target the constraints of the source, after the last copy of rows. */
+  void addConstraints() throws InterruptedException {
+    MovedConstraints constraints = constraints(options.chosen()::has);
+    List<Remark> refused =
+        new TargetChanges(target.session(), constraints.target().facts()).run(constraints.add());
+    remarks.addAll(refused);
+    RemarkText.lines(refused, NAMES_SHOWN).forEach(say);
+  }
+
+  private MovedConstraints constraints(Predicate<TableDefinition> tables) {
+    return new MovedConstraints(ClusterSchema.read(source.catalog()), targetSchema(), tables);
+  }
+
+  private static Set<String> names(List<MovedTable> tables) {
+    return tables.stream()
+        .map(table -> table.keyspace() + "." + table.name())
+        .collect(Collectors.toSet());
   }
 
   /** Ends the hold of tables that the source has. Those of another migration keep theirs. */
