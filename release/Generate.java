@@ -144,8 +144,9 @@ Map<String, String> entries(List<Map<String, Object>> components, Path lib) thro
     Matcher classifier = Pattern.compile("classifier=([^&]+)").matcher("" + component.get("purl"));
     String jar = component.get("name") + "-" + component.get("version");
     jar += classifier.find() ? "-" + classifier.group(1) : "";
-    if (component.get("group").equals("org.jline")) {
-      // Its pom says "The BSD License" and links to three clauses. The plugin takes that for four.
+    if (List.of("org.jline", "com.google.re2j").contains(component.get("group"))) {
+      // Their poms say "The BSD License" and "Go License", and link to three clauses. The plugin
+      // does not recognise that.
       component.put("licenses", List.of(Map.of("expression", "BSD-3-Clause")));
     }
     List<String> names = new ArrayList<>();

@@ -140,10 +140,17 @@ SELECT k, c FROM t WHERE v > 0 AND w = 'a' ALLOW FILTERING
 -> k int | c int
 -> 1 | 0
 -> 2 | 0
+// LIKE without an index is a filter, as in Cassandra 6.
 SELECT k, c FROM t WHERE w LIKE 'a%'
 -> INVALID LIKE restriction is only supported on properly indexed columns. w LIKE 'a%' is not valid.
+=> INVALID Cannot execute this query as it might involve data filtering and thus may have unpredictable performance. If you want to execute this query despite the performance unpredictability, use ALLOW FILTERING
+// LIKE without an index is a filter, as in Cassandra 6.
 SELECT k, c FROM t WHERE w LIKE 'a%' ALLOW FILTERING
 -> INVALID LIKE restriction is only supported on properly indexed columns. w LIKE 'a%' is not valid.
+=> k int | c int
+=> 1 | 0
+=> 0 | 0
+=> 2 | 0
 // Together with the primary key.
 SELECT k, c FROM t WHERE k = 1 AND v = 1
 -> k int | c int

@@ -196,8 +196,10 @@ SELECT k, c FROM s WHERE n >= 10 AND n < 30
 -> 1 | 1
 SELECT k, c FROM s WHERE n LIKE 1
 -> INVALID LIKE restriction is only supported on properly indexed columns. n LIKE 1 is not valid.
+// LIKE without an index is a filter, as in Cassandra 6.
 SELECT k, c FROM s WHERE u LIKE 'x%'
 -> INVALID LIKE restriction is only supported on properly indexed columns. u LIKE 'x%' is not valid.
+=> INVALID Cannot execute this query as it might involve data filtering and thus may have unpredictable performance. If you want to execute this query despite the performance unpredictability, use ALLOW FILTERING
 SELECT k, c FROM s WHERE p LIKE null
 -> SERVER_ERROR java.lang.NullPointerException: Cannot invoke "java.nio.ByteBuffer.position()" because "value" is null
 => INVALID Unsupported null value for column p
@@ -251,10 +253,15 @@ SELECT k, c FROM s WHERE p = 'web' AND d LIKE 'error' AND c >= 0 AND c <= 3
 SELECT k, c FROM s WHERE p = 'web' AND d LIKE 'error' AND c >= 0 AND c <= 3 ALLOW FILTERING
 -> k int | c int
 -> 1 | 1
+// LIKE without an index is a filter, as in Cassandra 6.
 SELECT k, c FROM s WHERE u LIKE 'x%' AND p = 'web'
 -> INVALID LIKE restriction is only supported on properly indexed columns. u LIKE 'x%' is not valid.
+=> INVALID Cannot execute this query as it might involve data filtering and thus may have unpredictable performance. If you want to execute this query despite the performance unpredictability, use ALLOW FILTERING
+// LIKE without an index is a filter, as in Cassandra 6.
 SELECT k, c FROM s WHERE u LIKE 'x%' AND p = 'web' ALLOW FILTERING
 -> INVALID LIKE restriction is only supported on properly indexed columns. u LIKE 'x%' is not valid.
+=> k int | c int
+=> 1 | 1
 SELECT k, c FROM s WHERE k = 1 AND n > 0 ORDER BY c ASC
 -> INVALID ORDER BY with 2ndary indexes is not supported, except for ANN queries.
 SELECT k, c FROM s WHERE k = 1 AND n > 0 ORDER BY c ASC ALLOW FILTERING

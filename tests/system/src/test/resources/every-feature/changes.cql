@@ -18,6 +18,9 @@ ALTER TABLE shop.nested DROP (home, homes);
 ALTER TYPE shop.address ADD country text;
 CREATE TYPE shop.later (a int);
 
+ALTER TABLE shop.checked ALTER size DROP CHECK;
+COMMENT ON COLUMN shop.checked."Due" IS NULL;
+
 DROP INDEX shop.by_tag;
 ALTER TABLE shop.indexed DROP tags;
 DROP INDEX shop.by_size;

@@ -67,6 +67,10 @@ INSERT INTO shop.orders (k, c, tags, item, n) VALUES ($k, 2, {}, 'lamp', -1);
 INSERT INTO shop.orders (k, c, tags, n) VALUES ($k, 3, {'it''s': 1}, 5);
 UPDATE shop.orders SET item = 'desk' WHERE k = $k AND c = 2 AND tags = {};
 
+INSERT INTO shop.checked (k, c, region, amount, "Due", note)
+    VALUES ($k, 'a', 'DE', 1.5, '2026-01-01', '{"n": $k}');
+UPDATE shop.checked SET amount = 2, size = 3 WHERE k = $k AND c IN ('a', 'b');
+
 INSERT INTO "Other"."Quoted" ("Key", "a ""b"", (c); -- d", "from", "ä日")
     VALUES ($k, 'a', {"Width": 1, "select": 'b'}, 2);
 INSERT INTO "Other".windows (k, v) VALUES ($k, 1);

@@ -87,6 +87,21 @@ CREATE TABLE "Other".windows (k int PRIMARY KEY, v int)
 CREATE TABLE "Other".tiers LIKE "Other".windows
     WITH compaction = {'class': 'SizeTieredCompactionStrategy'};
 
+-- The language of Cassandra 6.
+CREATE TABLE shop.checked (k int CHECK k != -7777, c text CHECK OCTET_LENGTH() < 10,
+    region text static CHECK REGEXP() = '[A-Z]{2}' AND REGEXP() != 'X''|XX',
+    amount decimal NOT NULL CHECK amount > 0 AND amount <= 1E+6, size int,
+    "Due" date CHECK "Due" >= '2000-01-01',
+    note text MASKED WITH DEFAULT CHECK LENGTH() <= 20 AND JSON(), PRIMARY KEY (k, c));
+ALTER TABLE shop.checked ALTER size CHECK size >= 0;
+COMMENT ON KEYSPACE spare IS 'it''s; spare';
+SECURITY LABEL ON TABLE shop.checked IS 'internal';
+COMMENT ON COLUMN shop.checked."Due" IS 'the last day
+    x int CHECK x > 0,';
+SECURITY LABEL ON COLUMN shop.people.phone IS 'personal';
+COMMENT ON TYPE "Other"."Size" IS 'in cm';
+SECURITY LABEL ON FIELD shop.address.street IS 'personal';
+
 -- A table with a history: some of its stored values must never be shown again.
 INSERT INTO shop.people (k, gone, again, old) VALUES (-1, 1, 'hidden', {a: 1});
 TRUNCATE "Other".tiers;

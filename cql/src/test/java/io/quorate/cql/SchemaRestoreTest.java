@@ -3,6 +3,7 @@ package io.quorate.cql;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.cql.schema.Descriptions;
 import io.quorate.environment.Endpoint;
 import io.quorate.metadata.ChangeOutcome;
 import io.quorate.metadata.ClusterMetadata;
@@ -14,6 +15,7 @@ import io.quorate.metadata.restore.RestoredTable;
 import io.quorate.metadata.restore.SchemaRestore;
 import io.quorate.metadata.schema.ColumnMetadata;
 import io.quorate.metadata.schema.KeyspaceMetadata;
+import io.quorate.metadata.schema.Renaming;
 import io.quorate.metadata.schema.Replication;
 import io.quorate.metadata.schema.TableMetadata;
 import java.util.Collection;
@@ -211,6 +213,35 @@ class SchemaRestoreTest {
     assertThatThrownBy(
             () -> run("CREATE MATERIALIZED VIEW m AS SELECT * FROM t PRIMARY KEY (c, k)"))
         .hasMessageContaining("upgrade finalize");
+  }
+
+  @Test
+  void constraintsAndAnnotationsComeBackAfterTheUpgradeIsFinalized() {
+    run("DROP TABLE t");
+    ClusterMetadata notFinalized = metadata();
+    registerNode(Feature.KNOWN.toArray(String[]::new));
+    cql.finalizeUpgrade();
+    run(
+        "CREATE TABLE t (k int PRIMARY KEY, v int CHECK v > 0); COMMENT ON COLUMN t.v IS 'a';"
+            + " COMMENT ON FIELD u.b IS 'b'; COMMENT ON KEYSPACE ks IS 'c'");
+    backup = MetadataCodec.decodeSchema(MetadataCodec.encodeSchema(metadata().keyspaces()));
+    assertThat(new SchemaRestore(backup, notFinalized, UUID::randomUUID).conflicts())
+        .hasSize(2)
+        .allMatch(text -> text.endsWith("finalize the upgrade first"));
+
+    run("DROP KEYSPACE ks");
+    plan().steps().forEach(step -> apply(step.change()));
+    assertThat(Descriptions.script(metadata().keyspaces())).isEqualTo(Descriptions.script(backup));
+    assertThat(plan().steps()).isEmpty();
+
+    KeyspaceMetadata copy = Renaming.keyspace(backup.iterator().next(), "ks", "t", "copy");
+    backup = List.of(copy);
+    plan().steps().forEach(step -> apply(step.change()));
+    assertThat(cql.rows("DESCRIBE TABLE copy").getFirst())
+        .contains("v int CHECK v > 0", "COMMENT ON COLUMN ks.copy.v IS");
+
+    run("ALTER TABLE copy ALTER v DROP CHECK");
+    assertThat(plan().differences()).singleElement().asString().contains("constraints of column v");
   }
 
   @Test

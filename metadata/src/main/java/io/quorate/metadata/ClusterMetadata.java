@@ -830,6 +830,7 @@ public final class ClusterMetadata {
       case MetadataChange.AlterKeyspace alter ->
           PauseRules.altered(this, alter, schema.alterKeyspace(alter));
       case MetadataChange.DropKeyspace drop -> schema.dropKeyspace(drop);
+      case MetadataChange.Annotate annotate -> schema.annotate(annotate);
       case MetadataChange.CreateTable create -> schema.createTable(create);
       case MetadataChange.AlterTable alter -> schema.alterTable(alter);
       case MetadataChange.DropTable drop -> schema.dropTable(drop);

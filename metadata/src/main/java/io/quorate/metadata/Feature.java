@@ -38,11 +38,19 @@ public final class Feature {
   /** The change feeds in the metadata, their entries, and the messages that read these. */
   public static final String CHANGE_FEED = "change-feed";
 
+  /** Columns have constraints. */
+  public static final String CONSTRAINTS = "constraints";
+
+  /** Keyspaces have the texts of COMMENT ON and SECURITY LABEL. */
+  public static final String ANNOTATIONS = "annotations";
+
   /** The features that this build supports. */
   public static final SortedSet<String> KNOWN =
       Collections.unmodifiableSortedSet(
           new TreeSet<>(
               List.of(
+                  ANNOTATIONS,
+                  CONSTRAINTS,
                   REPLICA_SCANS,
                   VECTOR_SEARCH,
                   VIEWS,

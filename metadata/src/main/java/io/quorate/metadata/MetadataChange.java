@@ -3,6 +3,7 @@ package io.quorate.metadata;
 import io.quorate.environment.Invariant;
 import io.quorate.metadata.roles.Resource;
 import io.quorate.metadata.roles.Role;
+import io.quorate.metadata.schema.Annotations;
 import io.quorate.metadata.schema.KeyspaceMetadata;
 import io.quorate.metadata.schema.Replication;
 import io.quorate.metadata.schema.TableMetadata;
@@ -65,8 +66,21 @@ public sealed interface MetadataChange {
     }
   }
 
-  /** Creates a table. */
-  record CreateTable(TableMetadata table, boolean ifNotExists) implements MetadataChange {
+  /** Sets comments and security labels. An empty text removes one. */
+  record Annotate(String keyspace, Annotations changes) implements MetadataChange {
+    @Override
+    public String keyspaceName() {
+      return keyspace;
+    }
+  }
+
+  /** Creates a table, with the annotations of the table and its columns. */
+  record CreateTable(TableMetadata table, boolean ifNotExists, Annotations annotations)
+      implements MetadataChange {
+    public CreateTable(TableMetadata table, boolean ifNotExists) {
+      this(table, ifNotExists, Annotations.NONE);
+    }
+
     @Override
     public String keyspaceName() {
       return table.keyspace();

@@ -1,5 +1,6 @@
 package io.quorate.metadata;
 
+import io.quorate.metadata.schema.Annotations;
 import io.quorate.metadata.schema.ColumnMetadata;
 import io.quorate.metadata.schema.IndexMetadata;
 import io.quorate.metadata.schema.KeyspaceMetadata;
@@ -61,7 +62,8 @@ final class SchemaRules {
             old.types(),
             old.truncations(),
             old.typeEpochs(),
-            old.lifetimeLimits()));
+            old.lifetimeLimits(),
+            old.annotations()));
     if (old.replication().equals(alter.replication())) {
       return metadata.withSchema(changed, topology);
     }
@@ -134,6 +136,18 @@ final class SchemaRules {
     return metadata.withSchema(kept, topology.withoutKeyspace(drop.name()));
   }
 
+  ChangeOutcome annotate(MetadataChange.Annotate annotate) {
+    KeyspaceMetadata keyspace = keyspaces.get(annotate.keyspace());
+    if (keyspace == null
+        || !annotate.changes().texts().keySet().stream().allMatch(key -> key.isIn(keyspace))) {
+      return new ChangeOutcome.Conflict();
+    }
+    Annotations after = keyspace.annotations().with(annotate.changes());
+    return after.equals(keyspace.annotations())
+        ? new ChangeOutcome.Unchanged()
+        : schemaWith(keyspace.withAnnotations(after));
+  }
+
   ChangeOutcome createTable(MetadataChange.CreateTable create) {
     TableMetadata table = create.table();
     KeyspaceMetadata keyspace = keyspaces.get(table.keyspace());
@@ -160,8 +174,10 @@ final class SchemaRules {
         }
       }
     }
+    KeyspaceMetadata annotated =
+        keyspace.withAnnotations(keyspace.annotations().with(create.annotations()));
     return acceptsIndexes(keyspace, table) && acceptsViews(keyspace, table)
-        ? schemaWith(LifetimeLimits.created(keyspace.with(table), table))
+        ? schemaWith(LifetimeLimits.created(annotated.with(table), table))
         : new ChangeOutcome.Conflict();
   }
 
@@ -277,9 +293,12 @@ final class SchemaRules {
     return new ChangeOutcome.Invalid("Keyspace '" + name + "' doesn't exist");
   }
 
+  /** Replaces a keyspace. Its annotations follow the objects that were renamed or dropped. */
   private ChangeOutcome schemaWith(KeyspaceMetadata keyspace) {
+    KeyspaceMetadata before = keyspaces.getOrDefault(keyspace.name(), keyspace);
+    Annotations followed = keyspace.annotations().mapped(key -> key.following(before, keyspace));
     SortedMap<String, KeyspaceMetadata> changed = new TreeMap<>(keyspaces);
-    changed.put(keyspace.name(), keyspace);
+    changed.put(keyspace.name(), keyspace.withAnnotations(followed));
     return metadata.withSchema(changed, topology);
   }
 }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.within;
 
 import io.quorate.environment.Endpoint;
 import io.quorate.metadata.codec.MetadataCodec;
+import io.quorate.metadata.schema.Annotations;
 import io.quorate.metadata.schema.ColumnMetadata;
 import io.quorate.metadata.schema.ColumnMetadata.Kind;
 import io.quorate.metadata.schema.KeyspaceMetadata;
@@ -58,8 +59,13 @@ class ClusterMetadataTest {
     UserType longer =
         new UserType(
             "ks", "address", List.of("street", "zip"), List.of(Scalar.TEXT, Scalar.INT), false);
+    Annotations.Key key =
+        new Annotations.Key(Annotations.Kind.COMMENT, Annotations.Target.COLUMN, "t", "k");
+    Annotations comment = new Annotations(new TreeMap<>(Map.of(key, "a")));
     List<MetadataChange> changes =
         List.of(
+            new MetadataChange.Annotate("ks", comment),
+            MetadataChange.by("anna", new MetadataChange.CreateTable(TABLE, false, comment)),
             new MetadataChange.CreateKeyspace(KEYSPACE, true),
             new MetadataChange.AlterKeyspace(
                 "ks",

@@ -81,7 +81,8 @@ class RolesTest {
             "mask_inner",
             List.of(ColumnMask.Argument.of(new byte[4]), ColumnMask.Argument.of(null)));
     ColumnMetadata key =
-        new ColumnMetadata("k", Scalar.TEXT, ColumnMetadata.Kind.PARTITION_KEY, 0, false, 0, mask);
+        new ColumnMetadata("k", Scalar.TEXT, ColumnMetadata.Kind.PARTITION_KEY, 0, false, 0)
+            .withMask(mask);
     TableMetadata table =
         new TableMetadata(
             new UUID(1, 1), "shop", "t", List.of(key), List.of(), 1, TableOptions.DEFAULT);

@@ -33,6 +33,7 @@ statement
     | alterViewStatement
     | dropViewStatement
     | dropUnsupportedStatement
+    | annotateStatement
     | describeStatement
     | roleStatement
     | unsupportedStatement
@@ -225,10 +226,10 @@ createTableStatement
       (WITH likeOption (AND likeOption)*)?
     ;
 
-likeOption : INDEXES | property ;
+likeOption : INDEXES | COMMENTS | SECURITY LABELS | property ;
 
 tableElement
-    : identifier type STATIC? mask? (PRIMARY KEY)?               # columnElement
+    : columnDefinition (PRIMARY KEY)?                            # columnElement
     | PRIMARY KEY '(' partitionKey (',' identifier)* ')'         # primaryKeyElement
     ;
 
@@ -242,17 +243,22 @@ tableProperty
 
 alterTableStatement
     : ALTER (TABLE | COLUMNFAMILY) ifExists? tableName
-      ( ADD ifNotExists? ( columnToAdd | '(' columnToAdd (',' columnToAdd)* ')'
-                         | columnToAdd (',' columnToAdd)+ )
+      ( ADD ifNotExists? ( columnDefinition (',' columnDefinition)*
+                         | '(' columnDefinition (',' columnDefinition)* ')' )
       | DROP ifExists? ( drop+=identifier | '(' drop+=identifier (',' drop+=identifier)* ')' )
         (USING TIMESTAMP INTEGER)?
       | RENAME ifExists? renaming (AND renaming)*
-      | ALTER ifExists? altered=identifier (TYPE type | mask | DROP MASKED)
+      | ALTER ifExists? altered=identifier (TYPE type | mask | DROP MASKED | check | DROP CHECK)
       | WITH properties
       )
     ;
 
-columnToAdd : identifier type STATIC? mask? ;
+columnDefinition : identifier type STATIC? (NOT NULL)? mask? check? ;
+
+check : CHECK constraint (AND constraint)* ;
+
+// The name is that of a function, such as LENGTH, or that of the column.
+constraint : NOT NULL | identifier (call='(' ')')? (comparison literalTerm)? ;
 
 mask : MASKED WITH (DEFAULT | functionName '(' (term (',' term)*)? ')') ;
 
@@ -296,6 +302,15 @@ createViewStatement
 alterViewStatement : ALTER MATERIALIZED VIEW ifExists? tableName WITH properties ;
 
 dropViewStatement : DROP MATERIALIZED VIEW ifExists? tableName ;
+
+annotateStatement
+    : (COMMENT | SECURITY LABEL (FOR provider=roleName)?) ON
+      ( target=KEYSPACE identifier
+      | target=(TABLE | COLUMNFAMILY | TYPE) tableName
+      | target=(COLUMN | FIELD) tableName '.' identifier
+      )
+      IS (STRING | NULL)
+    ;
 
 properties : property (AND property)* ;
 
@@ -353,6 +368,7 @@ roleStatement
     | ADD IDENTITY ifNotExists? STRING TO ROLE userName                          # addIdentity
     | DROP IDENTITY ifExists? STRING                                             # dropIdentity
     | LIST ROLES (OF roleName)? NORECURSIVE?                                     # listRoles
+    | LIST SUPERUSERS                                                            # listSuperusers
     | LIST USERS                                                                 # listUsers
     | LIST permissions (ON resource)? (OF roleName)? NORECURSIVE?                # listPermissions
     ;
@@ -479,9 +495,9 @@ cassandraKeyword
 
 // Keywords that are plain names in Cassandra 5.0.
 ownKeyword
-    : AFTER | CHANGES
-    | BETWEEN | BYPASS | CACHE | COMMIT | ELSE | END | EXPLAIN | GENERATED | INDEXES | LET | NODES
-    | THEN | TIMEOUT | TRANSACTION
+    : AFTER | BETWEEN | BYPASS | CACHE | CHANGES | CHECK | COLUMN | COMMENT | COMMENTS | COMMIT
+    | ELSE | END | EXPLAIN | FIELD | FOR | GENERATED | INDEXES | LABEL | LABELS | LET | NODES
+    | SECURITY | SUPERUSERS | THEN | TIMEOUT | TRANSACTION
     ;
 
 // ---- identifiers and keywords
@@ -508,11 +524,15 @@ BYPASS : 'BYPASS' ;
 CACHE : 'CACHE' ;
 CAST : 'CAST' ;
 CHANGES : 'CHANGES' ;
+CHECK : 'CHECK' ;
 CIDRS : 'CIDRS' ;
 CLUSTER : 'CLUSTER' ;
 CLUSTERING : 'CLUSTERING' ;
+COLUMN : 'COLUMN' ;
 COLUMNFAMILIES : 'COLUMNFAMILIES' ;
 COLUMNFAMILY : 'COLUMNFAMILY' ;
+COMMENT : 'COMMENT' ;
+COMMENTS : 'COMMENTS' ;
 COMMIT : 'COMMIT' ;
 COMPACT : 'COMPACT' ;
 CONTAINS : 'CONTAINS' ;
@@ -533,7 +553,9 @@ ENTRIES : 'ENTRIES' ;
 EXECUTE : 'EXECUTE' ;
 EXISTS : 'EXISTS' ;
 EXPLAIN : 'EXPLAIN' ;
+FIELD : 'FIELD' ;
 FILTERING : 'FILTERING' ;
+FOR : 'FOR' ;
 FROM : 'FROM' ;
 FROZEN : 'FROZEN' ;
 FULL : 'FULL' ;
@@ -558,6 +580,8 @@ KEY : 'KEY' ;
 KEYS : 'KEYS' ;
 KEYSPACE : 'KEYSPACE' ;
 KEYSPACES : 'KEYSPACES' ;
+LABEL : 'LABEL' ;
+LABELS : 'LABELS' ;
 LET : 'LET' ;
 LIKE : 'LIKE' ;
 LIMIT : 'LIMIT' ;
@@ -592,12 +616,14 @@ REVOKE : 'REVOKE' ;
 ROLE : 'ROLE' ;
 ROLES : 'ROLES' ;
 SCHEMA : 'SCHEMA' ;
+SECURITY : 'SECURITY' ;
 SELECT : 'SELECT' ;
 SELECT_MASKED : 'SELECT_MASKED' ;
 SET : 'SET' ;
 STATIC : 'STATIC' ;
 STORAGE : 'STORAGE' ;
 SUPERUSER : 'SUPERUSER' ;
+SUPERUSERS : 'SUPERUSERS' ;
 TABLE : 'TABLE' ;
 TABLES : 'TABLES' ;
 THEN : 'THEN' ;
@@ -661,7 +687,7 @@ fragment HEX8 : HEX4 HEX4 ;
 fragment UNIT : 'Y' | 'MO' | 'W' | 'D' | 'H' | 'M' | 'S' | 'MS' | 'US' | 'µS' | 'NS' ;
 
 BLANK : [ \t\r\n]+ -> skip ;
-COMMENT : ('--' | '//') ~[\r\n]* -> skip ;
+LINE_COMMENT : ('--' | '//') ~[\r\n]* -> skip ;
 BLOCK_COMMENT : '/*' .*? '*/' -> skip ;
 // One token for a comment without an end. Otherwise each further /* would be read to the end again.
 OPEN_COMMENT : '/*' (~'*' | '*'+ ~[*/])* '*'* EOF ;

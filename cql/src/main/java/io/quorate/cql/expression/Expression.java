@@ -80,9 +80,14 @@ public sealed interface Expression {
       return new Constant(type, bytes == null ? null : new Value(bytes));
     }
 
+    /** Returns the value, which must not be modified. */
+    public byte @Nullable [] encoded() {
+      return value == null ? null : value.bytes();
+    }
+
     @Override
     public void evaluate(ExecutionContext context, ValueSlot out) {
-      out.set(value == null ? null : value.bytes());
+      out.set(encoded());
       context.work().computed(Math.max(0, out.length));
     }
   }

@@ -103,7 +103,7 @@ public final class Masks {
     if (!(expressions.build(argument, receiver) instanceof Expression.Constant constant)) {
       throw RequestException.invalid("The arguments of " + receiver.name() + " must be literals");
     }
-    byte[] bytes = constant.value() == null ? null : constant.value().bytes();
+    byte[] bytes = constant.encoded();
     if (bytes != null && bytes.length > MAX_ARGUMENT_BYTES) {
       throw RequestException.invalid(
           "An argument of a mask can have at most " + MAX_ARGUMENT_BYTES + " bytes");

@@ -46,7 +46,8 @@ public final class Functions {
               CollectionFunctions.templates(),
               Conversions.json(),
               MaskFunctions.templates(),
-              Similarity.templates())
+              Similarity.templates(),
+              SizeFunctions.templates())
           .flatMap(List::stream)
           .collect(Collectors.toMap(Template::name, template -> template));
 

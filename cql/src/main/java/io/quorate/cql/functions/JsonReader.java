@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * number of values in all texts that it parses, because a JSON string can contain JSON again. Used
  * for one document.
  */
-final class JsonReader {
+public final class JsonReader {
   static final int MAX_VALUES = 100_000;
 
   private static final JsonFactory FACTORY =
@@ -37,6 +37,23 @@ final class JsonReader {
   }
 
   private int values;
+
+  JsonReader() {}
+
+  /** Returns whether a text is one JSON value. It keeps nothing, so their number has no limit. */
+  public static boolean isValid(String text) {
+    try (JsonParser parser = FACTORY.createParser(text)) {
+      if (parser.nextToken() == null) {
+        return false;
+      }
+      parser.skipChildren();
+      return parser.nextToken() == null;
+    } catch (JsonProcessingException e) {
+      return false;
+    } catch (IOException e) {
+      throw new UncheckedIOException("a string cannot fail to be read", e);
+    }
+  }
 
   /**
    * Parses one value. Whole numbers are {@code Integer}, {@code Long} or {@code BigInteger}, the

@@ -15,8 +15,8 @@
  *       All other functions exist once for each list of types.
  *   <li>The definitions: {@link io.quorate.cql.functions.Arithmetic}, {@code MathFunctions}, {@code
  *       Casts}, {@code TimeFunctions}, {@code Conversions} (blobs, JSON and tokens), {@code
- *       CollectionFunctions}, {@code Similarity}, {@link io.quorate.cql.functions.MaskFunctions},
- *       {@code Aggregates} with {@code FloatingSum}.
+ *       CollectionFunctions}, {@code Similarity}, {@code SizeFunctions}, {@link
+ *       io.quorate.cql.functions.MaskFunctions}, {@code Aggregates} with {@code FloatingSum}.
  *   <li>{@link io.quorate.cql.functions.JsonDecoder}, {@code JsonReader}: JSON from clients. {@link
  *       io.quorate.cql.functions.TimeUuids}: version 1 UUIDs.
  * </ul>

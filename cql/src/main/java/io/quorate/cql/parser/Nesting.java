@@ -16,14 +16,22 @@ final class Nesting {
   /** The open brackets of types. A comparison looks the same, and counts until the next one. */
   private int angles;
 
+  /** Whether the last token may be followed by a type inside another type. */
+  private boolean isBeforeType;
+
   void add(Token token) {
     switch (token.getType()) {
       case CqlLexer.WHERE, CqlLexer.AND, CqlLexer.OR, CqlLexer.IF -> angles = 0;
       default -> {}
     }
+    if (token.getType() == CqlLexer.CHECK && !isBeforeType) { // a type may have this name
+      angles = 0;
+    }
+    isBeforeType = false;
     if (token.getStartIndex() != token.getStopIndex()) {
       return;
     }
+    isBeforeType = "<,.".contains(token.getText());
     switch (token.getText()) {
       case "(", "[", "{" -> brackets++;
       case ")", "]", "}" -> brackets--;

@@ -2,6 +2,7 @@ package io.quorate.cql.parser;
 
 import io.quorate.metadata.roles.Permission;
 import io.quorate.metadata.roles.Resource;
+import io.quorate.metadata.schema.Annotations;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -219,12 +220,17 @@ public sealed interface ParsedStatement {
       Map<String, Object> properties)
       implements SchemaStatement {}
 
-  /** {@code CREATE TABLE table LIKE source}. The properties replace those of the source. */
+  /**
+   * {@code CREATE TABLE table LIKE source}. The properties replace those of the source.
+   *
+   * @param annotations the kinds of texts that are copied
+   */
   record CreateTableLike(
       QualifiedName table,
       QualifiedName source,
       boolean ifNotExists,
       boolean withIndexes,
+      Set<Annotations.Kind> annotations,
       Map<String, Object> properties)
       implements SchemaStatement {}
 
@@ -234,7 +240,27 @@ public sealed interface ParsedStatement {
    * @param type as CQL text
    * @param mask the call after MASKED WITH; null if there is none
    */
-  record ColumnDefinition(String name, String type, boolean isStatic, Term.@Nullable Call mask) {}
+  record ColumnDefinition(
+      String name,
+      String type,
+      boolean isStatic,
+      Term.@Nullable Call mask,
+      List<Constraint> constraints) {}
+
+  /**
+   * One condition after CHECK.
+   *
+   * @param name of a function or column; null for NOT NULL
+   * @param isCall whether the name is followed by parentheses
+   * @param operator null if nothing is compared. Then the operand is null too
+   */
+  record Constraint(
+      @Nullable String name,
+      boolean isCall,
+      Relation.@Nullable Operator operator,
+      Term.@Nullable Literal operand) {
+    static final Constraint NOT_NULL = new Constraint(null, false, null, null);
+  }
 
   record AlterTable(QualifiedName table, boolean ifExists, TableChange change)
       implements SchemaStatement {}
@@ -258,6 +284,10 @@ public sealed interface ParsedStatement {
 
   /** Sets the mask of a column. A mask of null removes it. */
   record MaskColumn(boolean ifExists, String column, Term.@Nullable Call mask)
+      implements TableChange {}
+
+  /** Replaces all constraints of a column. DROP CHECK has none. */
+  record CheckColumn(boolean ifExists, String column, List<Constraint> constraints)
       implements TableChange {}
 
   record SetOptions(Map<String, Object> properties) implements TableChange {}
@@ -330,6 +360,23 @@ public sealed interface ParsedStatement {
       implements SchemaStatement {}
 
   record DropView(QualifiedName view, boolean ifExists) implements SchemaStatement {}
+
+  /**
+   * COMMENT ON, or SECURITY LABEL ON.
+   *
+   * @param object the table or type. For a keyspace, its name is empty
+   * @param part the column or field; otherwise empty
+   * @param text null removes the text
+   * @param hasProvider whether a label has a FOR clause
+   */
+  record Annotate(
+      Annotations.Kind kind,
+      Annotations.Target target,
+      QualifiedName object,
+      String part,
+      @Nullable String text,
+      boolean hasProvider)
+      implements SchemaStatement {}
 
   /**
    * A DROP of a function, aggregate or trigger. None of them exists, but scripts that set up a
@@ -446,6 +493,8 @@ public sealed interface ParsedStatement {
   record ListRoles(@Nullable String of, boolean isRecursive) implements RoleListing {}
 
   record ListUsers() implements RoleListing {}
+
+  record ListSuperusers() implements RoleListing {}
 
   record ListPermissions(
       Set<Permission> permissions,

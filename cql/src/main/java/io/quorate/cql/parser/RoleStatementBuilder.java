@@ -49,6 +49,7 @@ final class RoleStatementBuilder {
           new ParsedStatement.ListRoles(
               list.roleName() == null ? null : name(list.roleName()), list.NORECURSIVE() == null);
       case CqlParser.ListUsersContext list -> new ParsedStatement.ListUsers();
+      case CqlParser.ListSuperusersContext list -> new ParsedStatement.ListSuperusers();
       case CqlParser.ListPermissionsContext list ->
           new ParsedStatement.ListPermissions(
               permissions(list.permissions()),

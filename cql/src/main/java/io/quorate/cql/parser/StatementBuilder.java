@@ -5,15 +5,19 @@ import io.quorate.cql.functions.Functions;
 import io.quorate.cql.parser.ParsedStatement.Assignment;
 import io.quorate.cql.parser.ParsedStatement.Attributes;
 import io.quorate.cql.parser.ParsedStatement.ColumnDefinition;
+import io.quorate.cql.parser.ParsedStatement.Constraint;
 import io.quorate.cql.parser.ParsedStatement.Describe;
 import io.quorate.cql.parser.ParsedStatement.Modification;
 import io.quorate.cql.parser.ParsedStatement.Ordering;
+import io.quorate.metadata.schema.Annotations;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import org.antlr.v4.runtime.ParserRuleContext;
 import org.jspecify.annotations.Nullable;
 
@@ -78,6 +82,7 @@ final class StatementBuilder {
               tree.dropViewStatement().ifExists() != null);
       case CqlParser.RULE_dropUnsupportedStatement ->
           dropUnsupported(tree.dropUnsupportedStatement());
+      case CqlParser.RULE_annotateStatement -> annotate(tree.annotateStatement());
       case CqlParser.RULE_describeStatement -> describe(tree.describeStatement());
       case CqlParser.RULE_roleStatement -> RoleStatementBuilder.statement(tree.roleStatement());
       case CqlParser.RULE_unsupportedStatement -> unsupported(tree.unsupportedStatement());
@@ -423,6 +428,7 @@ final class StatementBuilder {
           table(tree.source),
           tree.ifNotExists() != null,
           tree.likeOption().stream().anyMatch(option -> option.INDEXES() != null),
+          copiedAnnotations(tree.likeOption()),
           properties(
               tree.likeOption().stream()
                   .map(option -> option.property())
@@ -435,13 +441,10 @@ final class StatementBuilder {
     int keys = 0;
     for (CqlParser.TableElementContext element : tree.tableElement()) {
       if (element instanceof CqlParser.ColumnElementContext column) {
-        String name = TermBuilder.name(column.identifier());
-        columns.add(
-            new ColumnDefinition(
-                name, type(column.type()), column.STATIC() != null, terms.mask(column.mask())));
+        columns.add(column(column.columnDefinition()));
         if (column.PRIMARY() != null) {
           keys++;
-          partitionKey.add(name);
+          partitionKey.add(columns.getLast().name());
         }
       } else if (element instanceof CqlParser.PrimaryKeyElementContext key) {
         keys++;
@@ -471,6 +474,63 @@ final class StatementBuilder {
         List.copyOf(order),
         compact,
         properties(plain));
+  }
+
+  private static Set<Annotations.Kind> copiedAnnotations(List<CqlParser.LikeOptionContext> trees) {
+    Set<Annotations.Kind> kinds = EnumSet.noneOf(Annotations.Kind.class);
+    for (CqlParser.LikeOptionContext option : trees) {
+      if (option.COMMENTS() != null) {
+        kinds.add(Annotations.Kind.COMMENT);
+      } else if (option.LABELS() != null) {
+        kinds.add(Annotations.Kind.SECURITY_LABEL);
+      }
+    }
+    return kinds;
+  }
+
+  private ColumnDefinition column(CqlParser.ColumnDefinitionContext tree) {
+    List<Constraint> constraints = new ArrayList<>(constraints(tree.check()));
+    if (tree.NULL() != null) {
+      constraints.add(Constraint.NOT_NULL);
+    }
+    return new ColumnDefinition(
+        TermBuilder.name(tree.identifier()),
+        type(tree.type()),
+        tree.STATIC() != null,
+        terms.mask(tree.mask()),
+        List.copyOf(constraints));
+  }
+
+  private static List<Constraint> constraints(CqlParser.@Nullable CheckContext tree) {
+    return tree == null
+        ? List.of()
+        : tree.constraint().stream().map(StatementBuilder::constraint).toList();
+  }
+
+  private static Constraint constraint(CqlParser.ConstraintContext tree) {
+    if (tree.NOT() != null) {
+      return Constraint.NOT_NULL;
+    }
+    boolean compares = tree.comparison() != null;
+    return new Constraint(
+        TermBuilder.name(tree.identifier()),
+        tree.call != null,
+        compares ? TermBuilder.operator(tree.comparison()) : null,
+        compares ? TermBuilder.literal(tree.literalTerm()) : null);
+  }
+
+  private static ParsedStatement annotate(CqlParser.AnnotateStatementContext tree) {
+    String name = tree.identifier() == null ? "" : TermBuilder.name(tree.identifier());
+    boolean isOfKeyspace = tree.KEYSPACE() != null;
+    return new ParsedStatement.Annotate(
+        tree.COMMENT() != null ? Annotations.Kind.COMMENT : Annotations.Kind.SECURITY_LABEL,
+        tree.COLUMNFAMILY() != null
+            ? Annotations.Target.TABLE
+            : Annotations.Target.valueOf(tree.target.getText().toUpperCase(Locale.ROOT)),
+        isOfKeyspace ? new QualifiedName(name, "") : table(tree.tableName()),
+        isOfKeyspace ? "" : name,
+        tree.STRING() == null ? null : TermBuilder.unquoted(tree.STRING().getText()),
+        tree.provider != null);
   }
 
   private ParsedStatement createView(CqlParser.CreateViewStatementContext tree) {
@@ -542,16 +602,14 @@ final class StatementBuilder {
     boolean ifTableExists = tree.ifExists().size() > (ifColumnExists ? 1 : 0);
     ParsedStatement.TableChange change;
     if (tree.ADD() != null) {
-      List<ColumnDefinition> columns = new ArrayList<>();
-      for (CqlParser.ColumnToAddContext column : tree.columnToAdd()) {
-        columns.add(
-            new ColumnDefinition(
-                TermBuilder.name(column.identifier()),
-                type(column.type()),
-                column.STATIC() != null,
-                terms.mask(column.mask())));
-      }
-      change = new ParsedStatement.AddColumns(tree.ifNotExists() != null, List.copyOf(columns));
+      change =
+          new ParsedStatement.AddColumns(
+              tree.ifNotExists() != null,
+              tree.columnDefinition().stream().map(this::column).toList());
+    } else if (tree.check() != null || tree.CHECK() != null) {
+      change =
+          new ParsedStatement.CheckColumn(
+              ifColumnExists, TermBuilder.name(tree.altered), constraints(tree.check()));
     } else if (tree.altered != null) {
       String column = TermBuilder.name(tree.altered);
       if (tree.TYPE() != null) {
@@ -592,7 +650,7 @@ final class StatementBuilder {
 
   private static ColumnDefinition field(CqlParser.FieldDefinitionContext tree) {
     return new ColumnDefinition(
-        TermBuilder.name(tree.identifier()), type(tree.type()), false, null);
+        TermBuilder.name(tree.identifier()), type(tree.type()), false, null, List.of());
   }
 
   private static ParsedStatement createType(CqlParser.CreateTypeStatementContext tree) {

@@ -22,7 +22,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Executes LIST ROLES, LIST USERS and LIST PERMISSIONS, with the columns of Cassandra 5.0. A role
+ * Executes LIST ROLES, USERS, SUPERUSERS and PERMISSIONS, with the columns of Cassandra. A role
  * sees itself and the roles that it inherits from. For other roles it needs {@code DESCRIBE}.
  */
 public record RoleListings(Schema schema, Access client) {
@@ -36,6 +36,7 @@ public record RoleListings(Schema schema, Access client) {
           "datacenters text");
   private static final ResultMetadata USERS =
       columns("users", "name text", "super boolean", "datacenters text");
+  private static final ResultMetadata SUPERUSERS = columns("roles", "role text");
   private static final ResultMetadata PERMISSIONS =
       columns("permissions", "role text", "username text", "resource text", "permission text");
 
@@ -60,6 +61,7 @@ public record RoleListings(Schema schema, Access client) {
       case ParsedStatement.ListUsers list ->
           ResultRows.of(
               USERS, visible(null, true).stream().filter(Role::canLogin).map(this::user), null);
+      case ParsedStatement.ListSuperusers list -> superusers();
       case ParsedStatement.ListPermissions list -> permissions(list);
     };
   }
@@ -120,6 +122,15 @@ public record RoleListings(Schema schema, Access client) {
       return "n/a";
     }
     return names.isEmpty() ? "ALL" : String.join(", ", names);
+  }
+
+  /** Lists the superusers, and the roles that inherit from one. */
+  private Response superusers() {
+    if (!maySee(null)) {
+      throw RequestException.unauthorized("You are not authorized to view superuser details");
+    }
+    Stream<Role> found = roles().all().stream().filter(roles()::isSuperuser);
+    return ResultRows.of(SUPERUSERS, found.map(role -> List.of(role.name())), null);
   }
 
   private Response permissions(ParsedStatement.ListPermissions list) {

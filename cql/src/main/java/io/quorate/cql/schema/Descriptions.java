@@ -11,6 +11,7 @@ import io.quorate.cql.system.SystemTables;
 import io.quorate.cql.system.VirtualTable;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.metadata.TokenRing;
+import io.quorate.metadata.schema.Annotations;
 import io.quorate.metadata.schema.ColumnMetadata;
 import io.quorate.metadata.schema.IndexMetadata;
 import io.quorate.metadata.schema.KeyspaceMetadata;
@@ -71,6 +72,16 @@ public final class Descriptions {
       return text.get();
     }
 
+    /** Returns this entry, followed by the statements for the annotations of its object. */
+    Entry with(Annotations ofKeyspace, Annotations.Target whole) {
+      String object = whole == Annotations.Target.KEYSPACE ? "" : name;
+      return new Entry(
+          keyspace,
+          type,
+          name,
+          () -> statement() + annotations(keyspace, ofKeyspace.of(whole, object)));
+    }
+
     List<String> row() {
       return List.of(
           Identifiers.quoteIfNeeded(keyspace), type, Identifiers.quoteIfNeeded(name), statement());
@@ -106,11 +117,14 @@ public final class Descriptions {
           schema.metadata().keyspaces().stream()
               .filter(keyspace -> isListed(keyspace.name(), schema))
               .flatMap(keyspace -> keyspace.types().values().stream())
-              .map(Descriptions::entry);
+              .map(type -> entry(type, Annotations.NONE));
       case KEYSPACE -> all(keyspace(describe, schema), internals);
       case ONLY_KEYSPACE -> Stream.of(entry(keyspace(describe, schema)));
-      case TABLE -> withDependents(table(required(describe), schema), internals);
-      case TYPE -> Stream.of(entry(type(required(describe), schema)));
+      case TABLE ->
+          withDependents(
+              table(required(describe), schema), annotations(describe, schema), internals);
+      case TYPE ->
+          Stream.of(entry(type(required(describe), schema), annotations(describe, schema)));
       case INDEX -> Stream.of(index(required(describe), schema));
       case MATERIALIZED_VIEW -> {
         TableMetadata view = schema.view(required(describe));
@@ -127,6 +141,10 @@ public final class Descriptions {
 
   private static QualifiedName required(Describe describe) {
     return Objects.requireNonNull(describe.name());
+  }
+
+  private static Annotations annotations(Describe describe, Schema schema) {
+    return keyspace(schema.keyspaceOf(required(describe)), schema).annotations();
   }
 
   /** Returns the page that a request asks for. */
@@ -251,7 +269,7 @@ public final class Descriptions {
     KeyspaceMetadata keyspace = keyspace(schema.keyspaceOf(name), schema);
     TableMetadata table = keyspace.table(name.name());
     if (table != null) {
-      return withDependents(table, internals);
+      return withDependents(table, keyspace.annotations(), internals);
     }
     if (schema.tableOfIndex(name) != null) {
       return Stream.of(index(name, schema));
@@ -269,14 +287,17 @@ public final class Descriptions {
   private static Stream<Entry> all(KeyspaceMetadata keyspace, boolean internals) {
     return Stream.of(
             Stream.of(entry(keyspace)),
-            sortedByDependency(keyspace).stream().map(Descriptions::entry),
-            keyspace.tables().values().stream().flatMap(table -> withDependents(table, internals)))
+            sortedByDependency(keyspace).stream().map(type -> entry(type, keyspace.annotations())),
+            keyspace.tables().values().stream()
+                .flatMap(table -> withDependents(table, keyspace.annotations(), internals)))
         .flatMap(entries -> entries);
   }
 
   /** Returns the statements that create a table, its indexes and its views. */
-  public static String script(TableMetadata table) {
-    return withDependents(table, false).map(Entry::statement).collect(Collectors.joining("\n\n"));
+  public static String script(TableMetadata table, Annotations ofKeyspace) {
+    return withDependents(table, ofKeyspace, false)
+        .map(Entry::statement)
+        .collect(Collectors.joining("\n\n"));
   }
 
   /** Returns the statements that create some keyspaces, separated by empty lines. */
@@ -319,7 +340,26 @@ public final class Descriptions {
             + keyspace.durableWrites()
             + commitLogSync(keyspace.commitLogSync())
             + ";";
-    return new Entry(keyspace.name(), "keyspace", keyspace.name(), statement);
+    return new Entry(keyspace.name(), "keyspace", keyspace.name(), statement)
+        .with(keyspace.annotations(), Annotations.Target.KEYSPACE);
+  }
+
+  /** Returns a line with COMMENT ON or SECURITY LABEL for each text. */
+  private static String annotations(String keyspace, Annotations annotations) {
+    StringBuilder out = new StringBuilder();
+    annotations
+        .texts()
+        .forEach((key, text) -> {
+          String name =
+              Stream.of(keyspace, key.object(), key.part())
+                  .filter(each -> !each.isEmpty())
+                  .map(Identifiers::quoteIfNeeded)
+                  .collect(Collectors.joining("."));
+          out.append(
+              "\n%s ON %s %s IS %s;"
+                  .formatted(key.kind().words(), key.target(), name, quoted(text)));
+        });
+    return out.toString();
   }
 
   /** Returns a comment in place of a statement, so that a script with it can be run. */
@@ -340,7 +380,7 @@ public final class Descriptions {
     return shortened;
   }
 
-  private static Entry entry(UserType type) {
+  private static Entry entry(UserType type, Annotations annotations) {
     StringBuilder out = new StringBuilder("CREATE TYPE ");
     out.append(Identifiers.quoteIfNeeded(type.keyspace())).append('.');
     out.append(Identifiers.quoteTypeIfNeeded(type.name())).append(" (\n");
@@ -349,7 +389,8 @@ public final class Descriptions {
       out.append(type.fieldTypes().get(i));
       out.append(i + 1 < type.fieldNames().size() ? ",\n" : "\n");
     }
-    return new Entry(type.keyspace(), "type", type.name(), out.append(");").toString());
+    return new Entry(type.keyspace(), "type", type.name(), out.append(");").toString())
+        .with(annotations, Annotations.Target.TYPE);
   }
 
   private static Entry entry(TableMetadata table, boolean internals) {
@@ -410,7 +451,15 @@ public final class Descriptions {
         + " "
         + column.type()
         + (column.isStatic() ? " static" : "")
-        + (column.mask() == null ? "" : " " + Masks.clause(column.mask(), column.type()));
+        + (column.mask() == null ? "" : " " + Masks.clause(column.mask(), column.type()))
+        + (column.constraints().isEmpty() ? "" : " CHECK " + constraints(column));
+  }
+
+  /** Returns the text after the word CHECK. */
+  private static String constraints(ColumnMetadata column) {
+    return column.constraints().stream()
+        .map(constraint -> constraint.toCql(column.name()))
+        .collect(Collectors.joining(" AND "));
   }
 
   private static String name(TableMetadata table) {
@@ -419,9 +468,10 @@ public final class Descriptions {
         + Identifiers.quoteIfNeeded(table.name());
   }
 
-  private static Stream<Entry> withDependents(TableMetadata table, boolean internals) {
+  private static Stream<Entry> withDependents(
+      TableMetadata table, Annotations annotations, boolean internals) {
     return Stream.concat(
-        Stream.of(entry(table, internals)),
+        Stream.of(entry(table, internals).with(annotations, Annotations.Target.TABLE)),
         Stream.concat(
             table.indexes().stream().map(index -> entry(table, index)),
             table.views().stream().map(view -> view(view, internals))));

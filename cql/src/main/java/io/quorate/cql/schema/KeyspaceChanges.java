@@ -38,6 +38,7 @@ final class KeyspaceChanges {
     }
     boolean isDurable = options.durableWrites() == null || options.durableWrites();
     warnOfSync(options, isDurable, warnings);
+    warnings.ofFastPath(create.properties(), "simple");
     return new PlannedChange(
         new MetadataChange.CreateKeyspace(
             new KeyspaceMetadata(
@@ -77,6 +78,7 @@ final class KeyspaceChanges {
             Objects.requireNonNullElse(options.commitLogSync(), old.commitLogSync()));
     checkNodes(schema.metadata(), change);
     warnOfSync(options, change.durableWrites(), warnings);
+    warnings.ofFastPath(alter.properties(), "simple");
     return new PlannedChange(
         change,
         new SchemaChange(Change.UPDATED, Target.KEYSPACE, alter.name(), ""),

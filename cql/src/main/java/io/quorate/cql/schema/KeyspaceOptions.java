@@ -33,6 +33,7 @@ record KeyspaceOptions(
         case "durable_writes" ->
             durableWrites = TableProperties.bool("durable_writes", property.getValue());
         case "commitlog_sync" -> commitLogSync = commitLogSync(property.getValue());
+        case "fast_path" -> {} // DESCRIBE of Cassandra 6 prints it. It has no effect
         default -> throw RequestException.syntax("Unknown property '" + property.getKey() + "'");
       }
     }

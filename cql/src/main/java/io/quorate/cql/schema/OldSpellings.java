@@ -51,12 +51,16 @@ final class OldSpellings {
     if (!plain.equals(name)) {
       options.put("class", plain);
       warnings.add("class", "is stored as " + plain + ", which trains dictionaries by itself");
+      options.keySet().removeIf(option -> option.startsWith("training_"));
     }
     return options;
   }
 
   private Map<String, String> compaction(Map<String, String> options) {
     remove(options, "cold_reads_to_omit");
+    if (options.remove("parallelize_output_shards") != null) { // of Cassandra 6
+      warnings.noEffect("parallelize_output_shards", "one thread writes the output of a merge");
+    }
     if (!TableOptions.className(TableOptions.STRATEGIES, options)
         .equals(TableOptions.STRATEGIES + "DateTieredCompactionStrategy")) {
       return options;

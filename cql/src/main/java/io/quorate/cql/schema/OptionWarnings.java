@@ -87,15 +87,31 @@ final class OptionWarnings {
     if (!given.getOrDefault("extensions", Map.of()).equals(Map.of())) {
       noEffect("extensions", "it is not stored");
     }
-    if (given.containsKey("transactional_mode")) {
-      noEffect("transactional_mode", "each table allows transactions, beside all other statements");
-    }
+    ofCassandra6(given);
     if (given.containsKey("compaction")) {
       ofCompaction(options.compaction());
     }
     if (given.containsKey("compression")) {
       ofCompression(options.compression());
     }
+  }
+
+  private void ofCassandra6(Map<String, Object> given) {
+    String reason = "each table allows transactions, beside all other statements";
+    unless(given, "transactional_mode", "off", reason);
+    unless(given, "transactional_migration_from", "none", reason);
+    ofFastPath(given, "keyspace");
+    Map<String, String> repair =
+        TableProperties.map("auto_repair", given.getOrDefault("auto_repair", Map.of()));
+    if (!repair.entrySet().stream()
+        .allMatch(entry -> entry.toString().matches("(?i)\\w+_enabled=true|priority=0"))) {
+      noEffect("auto_repair", "the repair rounds compare all tables");
+    }
+  }
+
+  /** Adds the warning for the option that tables and keyspaces have for Accord in Cassandra 6. */
+  void ofFastPath(Map<String, Object> given, String usual) {
+    unless(given, "fast_path", usual, "transactions do not use Accord");
   }
 
   private void ofCompaction(Map<String, String> options) {
@@ -135,8 +151,8 @@ final class OptionWarnings {
   }
 
   /** Warns of an entry of a map, unless it has its default value. */
-  void unless(Map<String, String> options, String name, String usual, String reason) {
-    if (!options.getOrDefault(name, usual).equalsIgnoreCase(usual)) {
+  void unless(Map<String, ?> options, String name, String usual, String reason) {
+    if (options.containsKey(name) && !String.valueOf(options.get(name)).equalsIgnoreCase(usual)) {
       noEffect(name, reason);
     }
   }

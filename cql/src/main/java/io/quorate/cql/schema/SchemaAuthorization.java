@@ -55,6 +55,15 @@ final class SchemaAuthorization {
               Resource.table(schema.keyspaceOf(create.view()), create.table().name()));
       case ParsedStatement.AlterView alter -> checkView(alter.view(), schema, access);
       case ParsedStatement.DropView drop -> checkView(drop.view(), schema, access);
+      case ParsedStatement.Annotate annotate ->
+          Permissions.require(
+              access,
+              ALTER,
+              switch (annotate.target()) {
+                case KEYSPACE -> Resource.keyspace(schema.keyspaceOf(annotate.object()));
+                case TABLE, COLUMN -> table(annotate.object(), schema);
+                case TYPE, FIELD -> beside(annotate.object(), schema);
+              });
       case ParsedStatement.DropUnsupported drop ->
           Permissions.require(access, DROP, beside(drop.name(), schema));
       case ParsedStatement.DropIndex drop -> {

@@ -38,7 +38,7 @@ public final class SchemaChanges {
     this.clock = clock;
     this.cluster = cluster;
     this.keyspaces = new KeyspaceChanges(cluster);
-    this.tables = new TableChanges(cluster, random);
+    this.tables = new TableChanges(cluster, clock, random);
     this.views = new ViewChanges(random);
   }
 
@@ -161,6 +161,8 @@ public final class SchemaChanges {
         }
         yield null;
       }
+      case ParsedStatement.Annotate annotate ->
+          AnnotationChanges.annotate(annotate, schema, warnings);
       case ParsedStatement.CreateType create -> TypeChanges.createType(create, schema);
       case ParsedStatement.AlterType alter -> TypeChanges.alterType(alter, schema);
       case ParsedStatement.DropType drop -> TypeChanges.dropType(drop, schema);

@@ -1,13 +1,17 @@
 package io.quorate.cql.schema;
 
 import io.quorate.coordinator.request.ClusterView;
+import io.quorate.cql.expression.Masks;
 import io.quorate.cql.parser.ParsedStatement;
 import io.quorate.cql.parser.QualifiedName;
 import io.quorate.cql.request.RequestException;
 import io.quorate.cql.request.Schema;
+import io.quorate.cql.request.Work;
+import io.quorate.environment.Clock;
 import io.quorate.environment.Randomness;
 import io.quorate.metadata.Feature;
 import io.quorate.metadata.MetadataChange;
+import io.quorate.metadata.schema.Annotations;
 import io.quorate.metadata.schema.ColumnMetadata;
 import io.quorate.metadata.schema.KeyspaceMetadata;
 import io.quorate.metadata.schema.TableMetadata;
@@ -26,9 +30,11 @@ import org.jspecify.annotations.Nullable;
  */
 final class TableChanges {
   private final ClusterView cluster;
+  private final Clock clock;
   private final Randomness random;
 
-  TableChanges(ClusterView cluster, Randomness random) {
+  TableChanges(ClusterView cluster, Clock clock, Randomness random) {
+    this.clock = clock;
     this.cluster = cluster;
     this.random = random;
   }
@@ -46,7 +52,9 @@ final class TableChanges {
     }
     TableOptions options = TableProperties.ofNewTable(create.properties(), warnings);
     List<ColumnMetadata> columns = TableColumns.of(create, keyspace, schema.userTypes(keyspace));
-    return creating(newTable(keyspace, create.table(), columns, options), create.ifNotExists());
+    TableMetadata table = newTable(keyspace, create.table(), columns, options);
+    ConstraintDefinitions.check(table, schema, new Work(clock));
+    return creating(table, create.ifNotExists(), Annotations.NONE);
   }
 
   PlannedChange createTableLike(
@@ -69,7 +77,13 @@ final class TableChanges {
             TableProperties.apply(like.properties(), source.options(), warnings));
     return creating(
         like.withIndexes() ? IndexDefinitions.copied(source, to, table) : table,
-        like.ifNotExists());
+        like.ifNotExists(),
+        from.annotations()
+            .of(Annotations.Target.TABLE, source.name())
+            .mapped(key ->
+                like.annotations().contains(key.kind())
+                    ? key.named(table.name(), key.part())
+                    : null));
   }
 
   private TableMetadata newTable(
@@ -78,10 +92,11 @@ final class TableChanges {
         random.nextUuid(), keyspace, name.name(), columns, List.of(), columns.size(), options);
   }
 
-  private static PlannedChange creating(TableMetadata table, boolean ifNotExists) {
+  private static PlannedChange creating(
+      TableMetadata table, boolean ifNotExists, Annotations annotations) {
     checkOptions(table);
     return new PlannedChange(
-        new MetadataChange.CreateTable(table, ifNotExists),
+        new MetadataChange.CreateTable(table, ifNotExists, annotations),
         new SchemaChange(Change.CREATED, Target.TABLE, table.keyspace(), table.name()));
   }
 
@@ -110,7 +125,19 @@ final class TableChanges {
           case ParsedStatement.AlterColumnType type ->
               throw RequestException.invalid("Altering column types is no longer supported");
           case ParsedStatement.MaskColumn mask ->
-              TableColumns.masked(before, mask, schema.userTypes(keyspace));
+              TableColumns.altered(
+                  before,
+                  mask.column(),
+                  mask.ifExists(),
+                  column ->
+                      column.withMask(
+                          Masks.ofColumn(mask.mask(), column, schema.userTypes(keyspace))));
+          case ParsedStatement.CheckColumn check ->
+              TableColumns.altered(
+                  before,
+                  check.column(),
+                  check.ifExists(),
+                  column -> ConstraintDefinitions.constrained(column, check.constraints()));
           case ParsedStatement.SetOptions set -> {
             if (set.properties().containsKey("id")) {
               throw RequestException.config("Cannot alter table id.");
@@ -121,10 +148,11 @@ final class TableChanges {
         };
     checkOptions(after);
     ViewChanges.checkOptions(after);
+    ConstraintDefinitions.check(after, schema, new Work(clock));
     return altering(before, after);
   }
 
-  private static @Nullable PlannedChange altering(TableMetadata before, TableMetadata after) {
+  static @Nullable PlannedChange altering(TableMetadata before, TableMetadata after) {
     return after.equals(before)
         ? null
         : new PlannedChange(

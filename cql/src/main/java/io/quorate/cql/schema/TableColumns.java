@@ -2,7 +2,6 @@ package io.quorate.cql.schema;
 
 import io.quorate.cql.expression.Masks;
 import io.quorate.cql.parser.ParsedStatement;
-import io.quorate.cql.parser.Term;
 import io.quorate.cql.request.RequestException;
 import io.quorate.cql.request.Schema;
 import io.quorate.metadata.schema.ColumnMetadata;
@@ -22,8 +21,9 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
+import java.util.function.UnaryOperator;
 
 /** Computes the columns for CREATE TABLE and ALTER TABLE. Stateless. */
 final class TableColumns {
@@ -76,11 +76,20 @@ final class TableColumns {
           new ColumnMetadata(
               name, type, isStatic ? Kind.STATIC : Kind.REGULAR, -1, false, columns.size()));
     });
-    Map<String, Term.@Nullable Call> masks = new HashMap<>();
-    create.columns().forEach(column -> masks.put(column.name(), column.mask()));
-    columns.replaceAll(
-        column -> column.withMask(Masks.ofColumn(masks.get(column.name()), column, userTypes)));
+    Map<String, ParsedStatement.ColumnDefinition> written = new HashMap<>();
+    create.columns().forEach(column -> written.put(column.name(), column));
+    columns.replaceAll(column ->
+        withClauses(column, Objects.requireNonNull(written.get(column.name())), userTypes));
     return columns;
+  }
+
+  /** Returns a new column with its mask and its constraints. */
+  private static ColumnMetadata withClauses(
+      ColumnMetadata column,
+      ParsedStatement.ColumnDefinition written,
+      TypeParser.UserTypes userTypes) {
+    return ConstraintDefinitions.constrained(
+        column.withMask(Masks.ofColumn(written.mask(), column, userTypes)), written.constraints());
   }
 
   private static void checkPrimaryKey(ParsedStatement.CreateTable create) {
@@ -227,32 +236,27 @@ final class TableColumns {
           dropped != null
               ? after.withColumnAgain(dropped, type)
               : after.withColumn(column.name(), type, kind);
-      if (column.mask() != null) {
+      if (column.mask() != null || !column.constraints().isEmpty()) {
         after =
-            masked(
-                after,
-                new ParsedStatement.MaskColumn(false, column.name(), column.mask()),
-                userTypes);
+            altered(after, column.name(), false, added -> withClauses(added, column, userTypes));
       }
     }
     return after;
   }
 
-  /** Sets or removes the mask of a column. */
-  static TableMetadata masked(
-      TableMetadata before, ParsedStatement.MaskColumn change, TypeParser.UserTypes userTypes) {
-    ColumnMetadata column = before.column(change.column());
+  /** Changes the mask or the constraints of a column. */
+  static TableMetadata altered(
+      TableMetadata before, String name, boolean ifExists, UnaryOperator<ColumnMetadata> change) {
+    ColumnMetadata column = before.column(name);
     if (column == null) {
-      if (change.ifExists()) {
+      if (ifExists) {
         return before;
       }
       throw RequestException.invalid(
-          "Column with name '%s' doesn't exist on table '%s'"
-              .formatted(change.column(), before.name()));
+          "Column with name '%s' doesn't exist on table '%s'".formatted(name, before.name()));
     }
     List<ColumnMetadata> columns = new ArrayList<>(before.columns());
-    columns.set(
-        columns.indexOf(column), column.withMask(Masks.ofColumn(change.mask(), column, userTypes)));
+    columns.set(columns.indexOf(column), change.apply(column));
     return before.withColumns(columns);
   }
 
@@ -358,7 +362,8 @@ final class TableColumns {
                   each.position(),
                   each.descending(),
                   columns.size())
-              .withMask(each.mask()));
+              .withMask(each.mask())
+              .withConstraints(each.constraints()));
     }
     return columns;
   }

@@ -3,6 +3,7 @@ package io.quorate.cql.schema;
 import io.quorate.cql.request.RequestException;
 import io.quorate.metadata.schema.TableOptions;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
@@ -95,13 +96,12 @@ final class TableProperties {
           additionalWritePolicy = RetryPolicies.normal(text(name, value));
       case "allow_auto_snapshot" -> allowAutoSnapshot = bool(name, value);
       case "incremental_backups" -> incrementalBackups = bool(name, value);
-      // Cassandra's tools write the next three properties into scripts. They have no effect.
-      case "extensions" -> map(name, value);
-      case "transactional_mode" -> {
-        if (!text(name, value).matches("(?i)off|mixed_reads|full")) {
-          throw RequestException.config("transactional_mode must be off, mixed_reads or full");
-        }
-      }
+      // Cassandra's tools write the next properties into scripts. They have no effect.
+      case "extensions", "auto_repair" -> map(name, value);
+      case "fast_path" -> {}
+      case "transactional_mode" -> oneOf(name, value, "off", "mixed_reads", "full");
+      case "transactional_migration_from" ->
+          oneOf(name, value, "none", "off", "mixed_reads", "full");
       case "id" -> {
         if (!text(name, value).matches("\\p{XDigit}{8}(-\\p{XDigit}{4}){4}\\p{XDigit}{8}")) {
           throw RequestException.config("Invalid table id");
@@ -169,6 +169,12 @@ final class TableProperties {
           "Invalid value " + value + " for option 'read_repair': must be BLOCKING or NONE");
     }
     return value.toUpperCase(Locale.ROOT);
+  }
+
+  private static void oneOf(String name, Object value, String... allowed) {
+    if (!List.of(allowed).contains(text(name, value).toLowerCase(Locale.ROOT))) {
+      throw RequestException.config(name + " must be one of " + String.join(", ", allowed));
+    }
   }
 
   private static String text(String name, Object value) {

@@ -14,6 +14,8 @@
  *       Cassandra 2 and 3.
  *   <li>{@code IndexDefinitions}, {@code IndexOptions}: check CREATE INDEX.
  *   <li>{@code ViewChanges}: CREATE, ALTER and DROP MATERIALIZED VIEW.
+ *   <li>{@code ConstraintDefinitions}: checks the conditions after CHECK.
+ *   <li>{@code AnnotationChanges}: COMMENT ON and SECURITY LABEL.
  *   <li>{@code Descriptions}: DESCRIBE, one {@code DescriptionPage} at a time.
  * </ul>
  *

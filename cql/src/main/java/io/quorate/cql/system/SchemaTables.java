@@ -128,6 +128,11 @@ final class SchemaTables {
                 + " initcond text, return_type text, state_func text, state_type text"),
         VirtualTable.of(
             VIEWS,
+            "column_constraints",
+            "keyspace_name text PK, table_name text CK, column_name text CK, conditions frozen<list<text>>",
+            rows -> wanted(rows).forEach(table -> constraints(table, rows))),
+        VirtualTable.of(
+            VIEWS,
             "sai_column_indexes",
             "keyspace_name text PK, index_name text CK, analyzer text, column_name text,"
                 + " is_building boolean, is_queryable boolean, is_string boolean, table_name text",
@@ -257,6 +262,19 @@ final class SchemaTables {
           .set("position", column.position())
           .set("type", column.type().toString());
     }
+  }
+
+  private static void constraints(TableMetadata table, VirtualTable.Rows rows) {
+    table.columns().stream()
+        .filter(column -> !column.constraints().isEmpty())
+        .sorted(Comparator.comparing(ColumnMetadata::name))
+        .forEach(column ->
+            rows.begin()
+                .about(table)
+                .set("column_name", column.name())
+                .set(
+                    "conditions",
+                    column.constraints().stream().map(each -> each.toCql(column.name())).toList()));
   }
 
   private static void masks(TableMetadata table, VirtualTable.Rows rows) {

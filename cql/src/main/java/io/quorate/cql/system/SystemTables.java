@@ -56,6 +56,7 @@ public final class SystemTables {
             new ActivityTables(cluster, activity).all(),
             new TraceTables(cluster, traces).all(),
             new AuthTables(cluster).all(),
+            new AnnotationTables(cluster).all(),
             new SchemaTables(cluster, this::tables).all())
         .flatMap(List::stream)
         .forEach(table -> sorted.put(table.metadata().toString(), table));

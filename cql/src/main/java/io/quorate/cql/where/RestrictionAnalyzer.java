@@ -117,10 +117,7 @@ public final class RestrictionAnalyzer {
     boolean isIndexed = indexes.supports(typed);
     hasIndex |= isIndexed;
     if (typed.operator() == Operator.LIKE && !isIndexed) {
-      throw RequestException.invalid(
-          "LIKE restriction is only supported on properly indexed columns. "
-              + relation
-              + " is not valid.");
+      checkLikeAsFilter(relation, typed.first());
     }
     earlier.values().forEach(typed::checkAfter);
     earlier.putIfAbsent(new Form(typed.columns(), typed.operator()), typed);
@@ -128,6 +125,18 @@ public final class RestrictionAnalyzer {
       case PARTITION_KEY -> onPartitionKey.add(typed);
       case CLUSTERING -> addClustering(typed, isIndexed);
       case STATIC, REGULAR -> onOthers.add(typed);
+    }
+  }
+
+  private void checkLikeAsFilter(Relation relation, ColumnMetadata column) {
+    if (purpose.modifies() || !ColumnIndex.isText(column.type())) {
+      throw RequestException.invalid(
+          "LIKE restriction is only supported on properly indexed columns. "
+              + relation
+              + " is not valid.");
+    }
+    if (!purpose.allowsFiltering()) {
+      throw RequestException.invalid(NEEDS_FILTERING);
     }
   }
 

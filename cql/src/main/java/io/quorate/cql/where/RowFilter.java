@@ -77,7 +77,7 @@ public final class RowFilter {
    * @param sortKeys their {@linkplain ByteComparable#sortKey sort keys}, which are computed once
    *     for all rows and elements
    * @param index finds the rows that may meet the condition; null if there is no such index
-   * @param pattern replaces the comparison of values for text in an index
+   * @param pattern replaces the comparison of values for LIKE, and for text in an index
    * @param boundsAddresses whether an address must also meet the bound in the order of {@link
    *     #asIpv6}
    */
@@ -238,13 +238,10 @@ public final class RowFilter {
 
   private static @Nullable TextPattern pattern(Restrictions.Filter filter, List<byte[]> values) {
     ColumnIndex index = filter.index();
-    if (index == null) {
-      return null;
-    }
     if (filter.operator() == Operator.LIKE) {
       return TextPattern.like(index, values.getFirst());
     }
-    return index.analyzer().equals(TextAnalyzer.NONE)
+    return index == null || index.analyzer().equals(TextAnalyzer.NONE)
         ? null
         : TextPattern.equalTo(index, values.getFirst());
   }
@@ -282,7 +279,7 @@ public final class RowFilter {
 
   private static TermRange terms(Condition condition, ColumnIndex index) {
     if (condition.pattern() != null) {
-      return condition.pattern().terms();
+      return condition.pattern().terms(index);
     }
     byte[] value = condition.values().getFirst();
     return condition.key() == null

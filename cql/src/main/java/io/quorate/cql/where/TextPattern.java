@@ -1,30 +1,32 @@
 package io.quorate.cql.where;
 
 import io.quorate.coordinator.index.ColumnIndex;
+import io.quorate.coordinator.index.TextAnalyzer;
 import io.quorate.cql.request.RequestException;
 import io.quorate.sstable.index.TermRange;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
 
 /**
- * The text that a relation wants in an indexed column. It is compared with the words that the
- * index's analyzer makes of a value. Immutable.
+ * The text that a relation wants in a column. If the column has an index, the text is compared with
+ * the words that the index's analyzer makes of a value. Immutable.
  *
  * @param word normalised, in UTF-8, without the {@code %} signs of {@code LIKE}
  */
 @SuppressWarnings("ArrayRecordComponent") // never compared
-record TextPattern(ColumnIndex index, byte[] word, boolean isOpenAtStart, boolean isOpenAtEnd) {
+record TextPattern(TextAnalyzer analyzer, byte[] word, boolean isOpenAtStart, boolean isOpenAtEnd) {
 
   /** A search for a part of a word takes time for each of its bytes, at each position. */
   private static final int MAX_PART_BYTES = 255;
 
   /** Returns the pattern for {@code = text}. */
   static TextPattern equalTo(ColumnIndex index, byte[] text) {
-    return new TextPattern(index, index.analyzer().normalized(text), false, false);
+    return new TextPattern(index.analyzer(), index.analyzer().normalized(text), false, false);
   }
 
   /** Returns the pattern for {@code LIKE}. A {@code %} is special only at the start and the end. */
-  static TextPattern like(ColumnIndex index, byte[] pattern) {
+  static TextPattern like(@Nullable ColumnIndex index, byte[] pattern) {
     int start = pattern.length > 0 && pattern[0] == '%' ? 1 : 0;
     int end = pattern.length - (pattern.length > 0 && pattern[pattern.length - 1] == '%' ? 1 : 0);
     if (start >= end) {
@@ -32,7 +34,9 @@ record TextPattern(ColumnIndex index, byte[] word, boolean isOpenAtStart, boolea
     }
     byte[] text = Arrays.copyOfRange(pattern, start, end);
     boolean isOpenAtEnd = end < pattern.length;
-    if (start > 0 && !"CONTAINS".equalsIgnoreCase(index.metadata().options().get("mode"))) {
+    if (start > 0
+        && index != null
+        && !"CONTAINS".equalsIgnoreCase(index.metadata().options().get("mode"))) {
       throw RequestException.invalid(
           "%s LIKE '%%<term>%s' %s is only supported on properly indexed columns"
               .formatted(
@@ -44,11 +48,12 @@ record TextPattern(ColumnIndex index, byte[] word, boolean isOpenAtStart, boolea
       throw RequestException.invalid(
           "The text in LIKE '%text%' can have at most " + MAX_PART_BYTES + " bytes");
     }
-    return new TextPattern(index, index.analyzer().normalized(text), start > 0, isOpenAtEnd);
+    TextAnalyzer analyzer = index == null ? TextAnalyzer.NONE : index.analyzer();
+    return new TextPattern(analyzer, analyzer.normalized(text), start > 0, isOpenAtEnd);
   }
 
   boolean matches(byte[] text) {
-    return index.analyzer().anyWord(text, this::matchesWord);
+    return analyzer.anyWord(text, this::matchesWord);
   }
 
   private boolean matchesWord(byte[] other) {
@@ -64,7 +69,7 @@ record TextPattern(ColumnIndex index, byte[] word, boolean isOpenAtStart, boolea
   }
 
   /** Returns the terms of all words that may match. */
-  TermRange terms() {
+  TermRange terms(ColumnIndex index) {
     if (isOpenAtStart) {
       return TermRange.containing(index.partOfTerm(word));
     }

@@ -40,7 +40,7 @@ sealed interface ColumnOperation {
   default boolean writesValues() {
     return switch (this) {
       case Assign _,
-          AssignViewKey _,
+          Checked _,
           Append _,
           Increment _,
           Compute _,
@@ -102,8 +102,11 @@ sealed interface ColumnOperation {
     }
   }
 
-  /** An {@link Assign} or a {@link Compute}, for a column in the key of a materialized view. */
-  record AssignViewKey(ColumnOperation assign) implements ColumnOperation {
+  /**
+   * An {@link Assign} or a {@link Compute} whose value is checked, because its column has
+   * constraints or is in the key of a materialized view.
+   */
+  record Checked(ColumnOperation assign, boolean isViewKey) implements ColumnOperation {
     @Override
     public ColumnMetadata column() {
       return assign.column();
@@ -113,10 +116,13 @@ sealed interface ColumnOperation {
     public void apply(ExecutionContext context, CellChanges changes) {
       assign.apply(context, changes);
       ValueSlot slot = changes.slot();
-      if (!slot.isAbsent() && slot.length > ViewKeys.MAX_KEY_BYTES) {
+      if (isViewKey && !slot.isAbsent() && slot.length > ViewKeys.MAX_KEY_BYTES) {
         throw RequestException.invalid(
             "The value of %s has %d bytes, but a key of a materialized view has at most %d"
                 .formatted(column().name(), slot.length, ViewKeys.MAX_KEY_BYTES));
+      }
+      if (!column().constraints().isEmpty()) {
+        Constraints.check(column(), slot, context.work());
       }
     }
   }
@@ -416,7 +422,7 @@ sealed interface ColumnOperation {
   /** Returns whether a statement may combine this with other operations on the same column. */
   default boolean isPartial() {
     return !(this instanceof Assign
-        || this instanceof AssignViewKey
+        || this instanceof Checked
         || this instanceof Compute
         || this instanceof DeleteColumn);
   }
@@ -434,14 +440,14 @@ sealed interface ColumnOperation {
         || this instanceof SetAtIndex
         || this instanceof DeleteAtIndex
         || this instanceof Compute
-        || (this instanceof AssignViewKey key && key.assign.readsRow());
+        || (this instanceof Checked checked && checked.assign.readsRow());
   }
 
   /** Returns whether the change depends on its own row, or on a row that a LET has read. */
   default boolean dependsOnRead() {
     return switch (this) {
       case Assign assign -> assign.value.dependsOnRead();
-      case AssignViewKey key -> key.assign.dependsOnRead();
+      case Checked checked -> checked.assign.dependsOnRead();
       case Append append -> append.value.dependsOnRead();
       case Prepend prepend -> prepend.value.dependsOnRead();
       case Remove remove -> remove.keys.dependsOnRead();

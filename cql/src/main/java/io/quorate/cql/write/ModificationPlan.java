@@ -15,6 +15,7 @@ import io.quorate.metadata.schema.ColumnMetadata;
 import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.protocol.types.BigEndian;
 import io.quorate.protocol.types.ByteSink;
+import io.quorate.protocol.types.CompositeKey;
 import io.quorate.protocol.types.CqlType.ListType;
 import io.quorate.protocol.types.KeyForms;
 import io.quorate.protocol.types.RowKey;
@@ -41,6 +42,7 @@ import org.jspecify.annotations.Nullable;
  * @param marksRow whether the rows exist even if all their columns are null (INSERT)
  * @param target the kind of data that is written
  * @param conditions the IF clause
+ * @param checksKeys whether the key has constraints that apply. A DELETE may name any key
  */
 public record ModificationPlan(
     TableMetadata table,
@@ -51,7 +53,8 @@ public record ModificationPlan(
     Target target,
     @Nullable Expression timestamp,
     @Nullable Expression timeToLive,
-    Conditions conditions) {
+    Conditions conditions,
+    boolean checksKeys) {
 
   private static final int MAX_TTL_SECONDS = 20 * 365 * 24 * 60 * 60;
 
@@ -79,7 +82,8 @@ public record ModificationPlan(
         target,
         newTimestamp,
         timeToLive,
-        conditions);
+        conditions,
+        checksKeys);
   }
 
   /**
@@ -95,7 +99,8 @@ public record ModificationPlan(
         target,
         timestamp,
         timeToLive,
-        conditions);
+        conditions,
+        checksKeys);
   }
 
   public boolean isConditional() {
@@ -214,7 +219,8 @@ public record ModificationPlan(
                 target,
                 timestamp,
                 timeToLive,
-                conditions)
+                conditions,
+                checksKeys)
             .change(key, null, context, new FragmentWriter());
     if (change.length > 0) {
       cells.addChanged(Mutation.of(change));
@@ -278,11 +284,19 @@ public record ModificationPlan(
       long timestampMicros) {
     FragmentWriter writer = out.writer();
     boolean onlyRows = target == Target.ROWS && staticOperations.isEmpty() && changesRows();
-    ByteSink single = onlyRows && !changes.usesStored() ? singleRowKey(context) : null;
+    ByteSink single =
+        onlyRows && !changes.usesStored() && !checksKeys ? singleRowKey(context) : null;
     if (single != null) {
       out.beginRow(this, key, single);
       writeRow(context, writer, changes, timestampMicros);
       return;
+    }
+    if (checksKeys) {
+      int count = table.partitionKey().size();
+      checkKey(
+          table.partitionKey(),
+          count == 1 ? List.of(key) : CompositeKey.decode(key, count),
+          context);
     }
     long nowSeconds = context.nowSeconds();
     out.begin(this, key);
@@ -296,6 +310,13 @@ public record ModificationPlan(
         }
         writeRows(context, writer, changes, timestampMicros);
       }
+    }
+  }
+
+  private static void checkKey(
+      List<ColumnMetadata> columns, List<byte[]> values, ExecutionContext context) {
+    for (int i = 0; i < columns.size(); i++) {
+      Constraints.check(columns.get(i), values.get(i), context.work());
     }
   }
 
@@ -350,6 +371,9 @@ public record ModificationPlan(
       return;
     }
     for (NamedRow row : NamedRow.all(restrictions.clustering(), context)) {
+      if (checksKeys) {
+        checkKey(table.clustering(), row.values(), context);
+      }
       writer.beginRow(row.key());
       byte[] originalKey = row.originalKey(table.clustering());
       if (originalKey != null) {

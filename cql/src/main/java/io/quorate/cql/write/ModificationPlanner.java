@@ -93,10 +93,32 @@ public final class ModificationPlanner {
     }
     boolean assigns =
         operation instanceof ColumnOperation.Assign || operation instanceof ColumnOperation.Compute;
+    boolean isViewKey = assigns && isInKeyOfView(column);
     ofRow.add(
-        assigns && isInKeyOfView(column)
-            ? new ColumnOperation.AssignViewKey(operation)
+        isViewKey || (assigns && !column.constraints().isEmpty())
+            ? new ColumnOperation.Checked(operation, isViewKey)
             : operation);
+  }
+
+  /**
+   * Keeps the columns that are NOT NULL. An INSERT or UPDATE does not read, and may create its row
+   * and its partition. So it must set all these columns.
+   */
+  private void checkNotNull(boolean deletes, Target target) {
+    for (ColumnMetadata column : table.columns()) {
+      if (!column.isNotNull()) {
+        continue;
+      }
+      boolean isChanged =
+          (column.isStatic() ? staticOperations : rowOperations)
+              .stream().anyMatch(operation -> operation.column().id() == column.id());
+      if (deletes && isChanged) {
+        throw RequestException.invalid("Column '" + column.name() + "' can not be set to null.");
+      }
+      if (!deletes && !isChanged && (column.isStatic() || target == Target.ROWS)) {
+        throw Constraints.missing(column);
+      }
+    }
   }
 
   private boolean isInKeyOfView(ColumnMetadata column) {
@@ -131,6 +153,11 @@ public final class ModificationPlanner {
       }
       checkConditional(restrictions, statement);
     }
+    boolean deletes = statement instanceof ParsedStatement.Delete;
+    boolean hasConstraints = table.hasConstraints();
+    if (hasConstraints) {
+      checkNotNull(deletes, target);
+    }
     return new ModificationPlan(
         table,
         restrictions,
@@ -140,7 +167,13 @@ public final class ModificationPlanner {
         target,
         timestamp,
         timeToLive,
-        conditions);
+        conditions,
+        hasConstraints && !deletes && hasConstraintsOnKey());
+  }
+
+  private boolean hasConstraintsOnKey() {
+    return table.columns().stream()
+        .anyMatch(column -> column.isPrimaryKey() && !column.constraints().isEmpty());
   }
 
   private static void checkConditional(

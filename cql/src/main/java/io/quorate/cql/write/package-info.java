@@ -11,6 +11,7 @@
  *       partition.
  *   <li>{@code ReadBeforeWrite}: reads the {@code StoredCells} for changes of a list by index or by
  *       value. A {@code BoundModification} is a plan with the values of its markers.
+ *   <li>{@code Constraints}: checks values against the constraints of their columns.
  *   <li>{@code ChangedValues}: refuses two changes of one value in a transaction.
  * </ul>
  *

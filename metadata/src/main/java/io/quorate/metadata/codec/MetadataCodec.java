@@ -127,6 +127,7 @@ public final class MetadataCodec {
       case MetadataChange.BackupChange c -> 31;
       case MetadataChange.TransactionChange c -> 32;
       case MetadataChange.RestoreChange c -> 33;
+      case MetadataChange.Annotate c -> 40;
     };
   }
 
@@ -154,6 +155,11 @@ public final class MetadataCodec {
       case MetadataChange.CreateTable c -> {
         SchemaCodec.writeTable(out, c.table());
         out.writeBoolean(c.ifNotExists());
+        SchemaCodec.writeAnnotations(out, c.annotations());
+      }
+      case MetadataChange.Annotate c -> {
+        out.writeUTF(c.keyspace());
+        SchemaCodec.writeAnnotations(out, c.changes());
       }
       case MetadataChange.AlterTable c -> {
         SchemaCodec.writeTable(out, c.before());
@@ -276,7 +282,9 @@ public final class MetadataCodec {
               in.readBoolean(),
               in.readEnum(SyncMode.values()));
       case 3 -> new MetadataChange.DropKeyspace(in.readText(), in.readBoolean());
-      case 4 -> new MetadataChange.CreateTable(SchemaCodec.readTable(in), in.readBoolean());
+      case 4 ->
+          new MetadataChange.CreateTable(
+              SchemaCodec.readTable(in), in.readBoolean(), SchemaCodec.readAnnotations(in));
       case 5 -> new MetadataChange.AlterTable(SchemaCodec.readTable(in), SchemaCodec.readTable(in));
       case 6 -> new MetadataChange.DropTable(in.readText(), in.readText(), in.readBoolean());
       case 7 -> new MetadataChange.CreateType(TypeCodec.readUserType(in), in.readBoolean());
@@ -318,6 +326,7 @@ public final class MetadataCodec {
       case 31 -> BackupCodec.readChange(in);
       case 32 -> TransactionStateCodec.readChange(in);
       case 33 -> RestoreCodec.readChange(in);
+      case 40 -> new MetadataChange.Annotate(in.readText(), SchemaCodec.readAnnotations(in));
       default -> throw MetadataInput.unknown("kind " + code + " of change");
     };
   }

@@ -1,9 +1,12 @@
 package io.quorate.metadata.codec;
 
+import io.quorate.metadata.schema.Annotations;
+import io.quorate.metadata.schema.ColumnConstraint;
 import io.quorate.metadata.schema.ColumnMask;
 import io.quorate.metadata.schema.ColumnMetadata;
 import io.quorate.metadata.schema.IndexMetadata;
 import io.quorate.metadata.schema.KeyspaceMetadata;
+import io.quorate.metadata.schema.Regexp;
 import io.quorate.metadata.schema.Replication;
 import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.metadata.schema.TableMetadata.DroppedColumn;
@@ -25,13 +28,18 @@ import java.util.UUID;
  *
  * <pre>
  *   keyspace    := name | replication | durable writes u8 | sync mode
- *                | [1] list of (type | epoch of its creation i64) | [2] list of table | 0 u8
+ *                | [1] list of (type | epoch of its creation i64) | [2] list of table
+ *                | annotations | 0 u8
+ *   annotations := [3] list of (kind | target | object | part | text)
  *   replication := 1 u8 | factor i32,  or 2 u8 | map of data centre to factor i32,  or 3 u8 (local)
  *   table       := id | keyspace | name | list of column | next column id i32 | options
  *                | [1] list of (column | dropped at i64) | [2] list of index
  *                | [3] list of view | 0 u8
  *   column      := name | type | kind | position i32 | descending u8 | id i32
- *                | [1] mask: function | list of (has value u8 | hexadecimal text) | 0 u8
+ *                | [1] mask: function | list of (has value u8 | hexadecimal text)
+ *                | [2] list of constraint | 0 u8
+ *   constraint  := 1 u8 (NOT NULL),  or 2 u8 (JSON),  or 3 u8 | pattern | is wanted u8,
+ *                  or 4 u8 | measure | operator | literal | hexadecimal text
  *   options     := the components of {@link TableOptions} in their order | 0 u8
  *   index       := name | column id i32 | target | class name | map of options | 0 u8
  *   view        := id | name | IDs of the partition key, of the clustering columns, of the
@@ -43,12 +51,14 @@ import java.util.UUID;
 final class SchemaCodec {
   private static final int TYPES = 1;
   private static final int TABLES = 2;
+  private static final int ANNOTATIONS = 3;
 
   private static final int DROPPED_COLUMNS = 1;
   private static final int INDEXES = 2;
   private static final int VIEWS = 3;
 
   private static final int MASK = 1;
+  private static final int CONSTRAINTS = 2;
 
   private SchemaCodec() {}
 
@@ -65,6 +75,7 @@ final class SchemaCodec {
           to.writeLong(keyspace.typeEpochs().getOrDefault(type.name(), 0L));
         });
     out.writeSection(TABLES, keyspace.tables().values(), SchemaCodec::writeTable);
+    writeAnnotations(out, keyspace.annotations());
     out.endRecord();
   }
 
@@ -93,7 +104,35 @@ final class SchemaCodec {
             types,
             new TreeMap<>(),
             typeEpochs,
-            new TreeMap<>()));
+            new TreeMap<>(),
+            readAnnotations(in)));
+  }
+
+  static void writeAnnotations(MetadataOutput out, Annotations annotations) throws IOException {
+    out.writeSection(
+        ANNOTATIONS,
+        annotations.texts().entrySet(),
+        (to, entry) -> {
+          to.writeEnum(entry.getKey().kind());
+          to.writeEnum(entry.getKey().target());
+          to.writeUTF(entry.getKey().object());
+          to.writeUTF(entry.getKey().part());
+          to.writeUTF(entry.getValue());
+        });
+  }
+
+  static Annotations readAnnotations(MetadataInput in) throws IOException {
+    return in.beginSection(ANNOTATIONS)
+        ? new Annotations(in.readMap(SchemaCodec::readAnnotationKey, MetadataInput::readText))
+        : Annotations.NONE;
+  }
+
+  private static Annotations.Key readAnnotationKey(MetadataInput in) throws IOException {
+    return new Annotations.Key(
+        in.readEnum(Annotations.Kind.values()),
+        in.readEnum(Annotations.Target.values()),
+        in.readText(),
+        in.readText());
   }
 
   static void writeReplication(MetadataOutput out, Replication replication) throws IOException {
@@ -176,7 +215,44 @@ final class SchemaCodec {
             to.writeUTF(Objects.requireNonNullElse(argument.hex(), ""));
           });
     }
+    out.writeSection(CONSTRAINTS, column.constraints(), SchemaCodec::writeConstraint);
     out.endRecord();
+  }
+
+  private static void writeConstraint(MetadataOutput out, ColumnConstraint constraint)
+      throws IOException {
+    switch (constraint) {
+      case ColumnConstraint.NotNull _ -> out.writeByte(1);
+      case ColumnConstraint.ValidJson _ -> out.writeByte(2);
+      case ColumnConstraint.Matched matched -> {
+        out.writeByte(3);
+        out.writeUTF(matched.regexp().text());
+        out.writeBoolean(matched.isWanted());
+      }
+      case ColumnConstraint.Compared compared -> {
+        out.writeByte(4);
+        out.writeEnum(compared.measure());
+        out.writeUTF(compared.operator());
+        out.writeUTF(compared.literal());
+        out.writeUTF(compared.hex());
+      }
+    }
+  }
+
+  private static ColumnConstraint readConstraint(MetadataInput in) throws IOException {
+    int code = in.readByte();
+    return switch (code) {
+      case 1 -> new ColumnConstraint.NotNull();
+      case 2 -> new ColumnConstraint.ValidJson();
+      case 3 -> new ColumnConstraint.Matched(new Regexp(in.readText()), in.readBoolean());
+      case 4 ->
+          new ColumnConstraint.Compared(
+              in.readEnum(ColumnConstraint.Measure.values()),
+              in.readText(),
+              in.readText(),
+              in.readText());
+      default -> throw MetadataInput.unknown("kind " + code + " of constraint");
+    };
   }
 
   private static ColumnMetadata readColumn(MetadataInput in) throws IOException {
@@ -190,7 +266,8 @@ final class SchemaCodec {
             in.readInt(),
             in.beginSection(MASK)
                 ? new ColumnMask(in.readText(), in.readList(SchemaCodec::readArgument))
-                : null));
+                : null,
+            in.readSection(CONSTRAINTS, SchemaCodec::readConstraint)));
   }
 
   private static ColumnMask.Argument readArgument(MetadataInput in) throws IOException {

@@ -5,6 +5,7 @@ import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.Feature;
 import io.quorate.metadata.MetadataChange;
 import io.quorate.metadata.NodeInfo;
+import io.quorate.metadata.schema.Annotations;
 import io.quorate.metadata.schema.ColumnMetadata;
 import io.quorate.metadata.schema.IndexMetadata;
 import io.quorate.metadata.schema.KeyspaceMetadata;
@@ -31,8 +32,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Plans the changes after which the schema can show all rows of a backup. It brings back the
- * keyspaces, types, fields, tables, columns, indexes and views that are missing, and removes
- * nothing.
+ * keyspaces, types, fields, tables, columns, indexes, views and annotations that are missing, and
+ * removes nothing.
  *
  * <p>Example: the column {@code phone} was dropped at 12:00 and added again. It hides all values up
  * to 12:00, also those of a backup from 11:00. So the plan undoes the drop.
@@ -110,7 +111,7 @@ public final class SchemaRestore {
   }
 
   private void planKeyspace(KeyspaceMetadata saved) {
-
+    int firstStep = steps.size();
     KeyspaceMetadata present = cluster.keyspace(saved.name());
     types.clear();
     indexNames.clear();
@@ -142,10 +143,44 @@ public final class SchemaRestore {
       if (present != null && present.view(table.name()) != null) {
         conflicts.add(table + " is a materialized view here, and a table in the backup: drop it");
       } else if (existing == null) {
-        createTable(table);
+        createTable(table, saved.annotations().of(Annotations.Target.TABLE, table.name()));
       } else {
         alterTable(new RestoredTable(table, existing));
       }
+    }
+    if (!saved.annotations().isEmpty()) {
+      annotate(saved, firstStep);
+    }
+  }
+
+  /** Brings back the texts that are still missing after the other steps for a keyspace. */
+  private void annotate(KeyspaceMetadata saved, int firstStep) {
+    requireFeature(Feature.ANNOTATIONS, "keyspace " + saved.name() + " has comments or labels");
+    ClusterMetadata planned = cluster;
+    for (Step step : steps.subList(firstStep, steps.size())) {
+      if (planned.apply(step.change()) instanceof ChangeOutcome.Applied applied) {
+        planned = applied.metadata();
+      }
+    }
+    KeyspaceMetadata keyspace = planned.keyspace(saved.name());
+    if (keyspace == null) {
+      return;
+    }
+    Map<Annotations.Key, String> present = keyspace.annotations().texts();
+    Annotations missing =
+        saved
+            .annotations()
+            .mapped(key ->
+                key.isIn(saved) && key.isIn(keyspace) && !present.containsKey(key) ? key : null);
+    if (!missing.isEmpty()) {
+      steps.add(new Step(new MetadataChange.Annotate(saved.name(), missing), List.of()));
+    }
+  }
+
+  /** A node of the previous release could not read a change that uses a new feature. */
+  private void requireFeature(String feature, String use) {
+    if (!cluster.features().contains(feature)) {
+      conflicts.add(use + ": finalize the upgrade first");
     }
   }
 
@@ -226,7 +261,10 @@ public final class SchemaRestore {
     return column;
   }
 
-  private void createTable(TableMetadata saved) {
+  private void createTable(TableMetadata saved, Annotations annotations) {
+    if (saved.hasConstraints()) {
+      requireFeature(Feature.CONSTRAINTS, saved + " has constraints");
+    }
     TableMetadata table =
         new TableMetadata(
             tableIds.get(),
@@ -237,7 +275,7 @@ public final class SchemaRestore {
             saved.nextColumnId(),
             saved.options());
     table = withViews(saved, withIndexes(saved, table, new ArrayList<>()), new ArrayList<>());
-    steps.add(new Step(new MetadataChange.CreateTable(table, true), List.of()));
+    steps.add(new Step(new MetadataChange.CreateTable(table, true, annotations), List.of()));
   }
 
   private void alterTable(RestoredTable restored) {
@@ -262,6 +300,11 @@ public final class SchemaRestore {
       if (column.mask() != null && !column.mask().equals(counterpart(column, table).mask())) {
         differences.add(
             "the mask of column %s of %s is not that of the backup: see schema.cql in the backup"
+                .formatted(RestoredTable.name(column), table));
+      }
+      if (!column.constraints().equals(counterpart(column, table).constraints())) {
+        differences.add(
+            "the constraints of column %s of %s are not those of the backup, and restored rows are not checked"
                 .formatted(RestoredTable.name(column), table));
       }
     }

@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param descending for clustering columns, true if the greatest value comes first
  * @param id identifies the column in stored rows; unique in its table and never reused
  * @param mask null if all readers see the values
+ * @param constraints the conditions that a value must meet when it is written
  */
 public record ColumnMetadata(
     String name,
@@ -20,12 +21,17 @@ public record ColumnMetadata(
     int position,
     boolean descending,
     int id,
-    @Nullable ColumnMask mask) {
+    @Nullable ColumnMask mask,
+    List<ColumnConstraint> constraints) {
 
-  /** Creates a column without a mask. */
+  public ColumnMetadata {
+    constraints = List.copyOf(constraints);
+  }
+
+  /** Creates a column without a mask and without constraints. */
   public ColumnMetadata(
       String name, CqlType type, Kind kind, int position, boolean descending, int id) {
-    this(name, type, kind, position, descending, id, null);
+    this(name, type, kind, position, descending, id, null, List.of());
   }
 
   /** The role of a column. Texts as in {@code system_schema.columns}. */
@@ -63,11 +69,11 @@ public record ColumnMetadata(
   }
 
   public ColumnMetadata withName(String newName) {
-    return new ColumnMetadata(newName, type, kind, position, descending, id, mask);
+    return new ColumnMetadata(newName, type, kind, position, descending, id, mask, constraints);
   }
 
   public ColumnMetadata withType(CqlType newType) {
-    return new ColumnMetadata(name, newType, kind, position, descending, id, mask);
+    return new ColumnMetadata(name, newType, kind, position, descending, id, mask, constraints);
   }
 
   /**
@@ -83,6 +89,14 @@ public record ColumnMetadata(
   }
 
   public ColumnMetadata withMask(@Nullable ColumnMask newMask) {
-    return new ColumnMetadata(name, type, kind, position, descending, id, newMask);
+    return new ColumnMetadata(name, type, kind, position, descending, id, newMask, constraints);
+  }
+
+  public ColumnMetadata withConstraints(List<ColumnConstraint> others) {
+    return new ColumnMetadata(name, type, kind, position, descending, id, mask, others);
+  }
+
+  public boolean isNotNull() {
+    return constraints.contains(new ColumnConstraint.NotNull());
   }
 }

@@ -30,7 +30,8 @@ public record KeyspaceMetadata(
     SortedMap<String, UserType> types,
     SortedMap<UUID, Long> truncations,
     SortedMap<String, Long> typeEpochs,
-    SortedMap<UUID, Long> lifetimeLimits) {
+    SortedMap<UUID, Long> lifetimeLimits,
+    Annotations annotations) {
 
   public KeyspaceMetadata {
     tables = PersistentMap.copyOf(tables);
@@ -55,7 +56,8 @@ public record KeyspaceMetadata(
         new TreeMap<>(),
         new TreeMap<>(),
         new TreeMap<>(),
-        new TreeMap<>());
+        new TreeMap<>(),
+        Annotations.NONE);
   }
 
   public @Nullable TableMetadata table(String tableName) {
@@ -133,7 +135,8 @@ public record KeyspaceMetadata(
         PersistentMap.copyOf(types).with(type.name(), type),
         truncations,
         PersistentMap.copyOf(typeEpochs).with(type.name(), epoch),
-        lifetimeLimits);
+        lifetimeLimits,
+        annotations);
   }
 
   public KeyspaceMetadata withoutType(String typeName) {
@@ -146,7 +149,8 @@ public record KeyspaceMetadata(
         PersistentMap.copyOf(types).without(typeName),
         truncations,
         PersistentMap.copyOf(typeEpochs).without(typeName),
-        lifetimeLimits);
+        lifetimeLimits,
+        annotations);
   }
 
   public KeyspaceMetadata withTruncations(SortedMap<UUID, Long> others) {
@@ -159,7 +163,8 @@ public record KeyspaceMetadata(
         types,
         others,
         typeEpochs,
-        lifetimeLimits);
+        lifetimeLimits,
+        annotations);
   }
 
   public KeyspaceMetadata withLifetimeLimits(SortedMap<UUID, Long> others) {
@@ -172,7 +177,8 @@ public record KeyspaceMetadata(
         types,
         truncations,
         typeEpochs,
-        others);
+        others,
+        annotations);
   }
 
   public KeyspaceMetadata withReplication(Replication other) {
@@ -185,7 +191,22 @@ public record KeyspaceMetadata(
         types,
         truncations,
         typeEpochs,
-        lifetimeLimits);
+        lifetimeLimits,
+        annotations);
+  }
+
+  public KeyspaceMetadata withAnnotations(Annotations others) {
+    return new KeyspaceMetadata(
+        name,
+        replication,
+        durableWrites,
+        commitLogSync,
+        tables,
+        types,
+        truncations,
+        typeEpochs,
+        lifetimeLimits,
+        others);
   }
 
   public KeyspaceMetadata truncated(UUID table, long epoch) {
@@ -204,6 +225,7 @@ public record KeyspaceMetadata(
         newTypes,
         truncations,
         typeEpochs,
-        lifetimeLimits);
+        lifetimeLimits,
+        annotations);
   }
 }

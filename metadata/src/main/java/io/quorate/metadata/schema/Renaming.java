@@ -38,7 +38,19 @@ public final class Renaming {
     types.replaceAll((typeName, type) -> (UserType) moved(type, name));
     return new KeyspaceMetadata(
             name, saved.replication(), saved.durableWrites(), saved.commitLogSync())
-        .with(tables, types);
+        .with(tables, types)
+        .withAnnotations(saved.annotations().mapped(key -> key(key, onlyTable, tableName)));
+  }
+
+  /** A single table does not take along the texts of its keyspace. */
+  private static Annotations.@Nullable Key key(
+      Annotations.Key saved, @Nullable String onlyTable, @Nullable String tableName) {
+    if (onlyTable == null || saved.target().whole() == Annotations.Target.TYPE) {
+      return saved;
+    }
+    return saved.object().equals(onlyTable)
+        ? saved.named(tableName == null ? onlyTable : tableName, saved.part())
+        : null;
   }
 
   /**

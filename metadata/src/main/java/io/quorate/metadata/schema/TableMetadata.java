@@ -266,6 +266,10 @@ public final class TableMetadata {
     return hasMasks;
   }
 
+  public boolean hasConstraints() {
+    return columns.stream().anyMatch(column -> !column.constraints().isEmpty());
+  }
+
   public boolean hasStatics() {
     return !statics.isEmpty();
   }
@@ -342,10 +346,9 @@ public final class TableMetadata {
     gone.removeIf(earlier -> earlier.column().name().equals(column.name()));
     long hiddenUpToMicros = Math.max(droppedAtMicros, hiddenUpToMicros(column.id()));
     DroppedColumn before = dropped(column.name());
-    gone.add(
-        new DroppedColumn(
-            before != null && column.mask() == null ? column.withMaskOf(before.column()) : column,
-            hiddenUpToMicros));
+    ColumnMetadata masked =
+        before != null && column.mask() == null ? column.withMaskOf(before.column()) : column;
+    gone.add(new DroppedColumn(masked.withConstraints(List.of()), hiddenUpToMicros));
     return new TableMetadata(
         id, keyspace, name, kept, gone, nextColumnId, options, indexes, definitions, null);
   }

@@ -73,7 +73,8 @@ public record ViewMetadata(
   private ColumnMetadata asKey(ColumnMetadata column, ColumnMetadata.Kind kind, int position) {
     boolean isDescending = descending.contains(column.id());
     return new ColumnMetadata(
-        column.name(), column.type(), kind, position, isDescending, column.id(), column.mask());
+            column.name(), column.type(), kind, position, isDescending, column.id())
+        .withMask(column.mask());
   }
 
   /** Returns the text after {@code WHERE}. */

@@ -5,6 +5,9 @@
  *   <li>{@link KeyspaceMetadata}, {@link TableMetadata}, {@link ColumnMetadata}, {@link
  *       TableOptions}: keyspaces, tables, columns and options. A keyspace has a {@link
  *       Replication}. A column may have a {@link ColumnMask}, and a table an {@link IndexMetadata}.
+ *   <li>{@link ColumnConstraint}: a condition for the values of a column. {@link Regexp}: its
+ *       regular expression.
+ *   <li>{@link Annotations}: the comments and security labels in a keyspace.
  *   <li>{@link ViewMetadata}, {@link ViewRestriction}: a materialized view. {@link ViewKeys}
  *       computes the key of a row in it, and {@code ViewFilter} tests the restrictions.
  *   <li>{@link RowCopies}: the memory that keys and views add to a mutation.
@@ -14,7 +17,8 @@
  *   <li>{@link InternalTable}: the tables that a node keeps for itself.
  * </ul>
  *
- * <p>Threading: everything here is immutable, or belongs to one call.
+ * <p>Threading: everything here is immutable, or belongs to one call. A {@link Regexp} also keeps
+ * its compiled form.
  */
 @NullMarked
 package io.quorate.metadata.schema;

@@ -41,6 +41,7 @@ final class EntryText {
       case MetadataChange.CreateKeyspace it -> new Words("CREATE KEYSPACE", it.keyspace().name());
       case MetadataChange.AlterKeyspace it -> new Words("ALTER KEYSPACE", it.name());
       case MetadataChange.DropKeyspace it -> new Words("DROP KEYSPACE", it.name());
+      case MetadataChange.Annotate it -> new Words("comment or label", it.keyspace());
       case MetadataChange.CreateTable it -> new Words("CREATE TABLE", it.table().name());
       case MetadataChange.AlterTable it -> new Words("ALTER TABLE", it.after().name());
       case MetadataChange.DropTable it -> new Words("DROP TABLE", it.name());

@@ -29,6 +29,7 @@ import java.util.Base64;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.Executor;
@@ -118,7 +119,9 @@ final class TablesApi {
     if (request.parameters().isEmpty()) { // there may be thousands of tables
       background.execute(() -> answer.accept(Descriptions.script(metadata.keyspaces())));
     } else {
-      answer.accept(Descriptions.script(table(metadata, request)));
+      TableMetadata table = table(metadata, request);
+      KeyspaceMetadata keyspace = Objects.requireNonNull(metadata.keyspace(table.keyspace()));
+      answer.accept(Descriptions.script(table, keyspace.annotations()));
     }
   }
 

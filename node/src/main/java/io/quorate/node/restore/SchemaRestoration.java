@@ -254,7 +254,8 @@ public final class SchemaRestoration {
     }
     Permission permission =
         switch (change) {
-          case MetadataChange.AlterTable _, MetadataChange.AlterType _ -> Permission.ALTER;
+          case MetadataChange.AlterTable _, MetadataChange.AlterType _, MetadataChange.Annotate _ ->
+              Permission.ALTER;
           case MetadataChange.TruncateTable _ -> Permission.MODIFY;
           default -> Permission.CREATE;
         };

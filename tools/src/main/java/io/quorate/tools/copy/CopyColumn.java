@@ -1,9 +1,11 @@
 package io.quorate.tools.copy;
 
+import io.quorate.client.RequestError;
 import io.quorate.client.Row;
 import io.quorate.client.Session;
 import io.quorate.client.Statement;
 import io.quorate.protocol.ConsistencyLevel;
+import io.quorate.protocol.ErrorCode;
 import io.quorate.protocol.types.Identifiers;
 import io.quorate.tools.cli.CommandFailed;
 import io.quorate.tools.cli.TableName;
@@ -13,6 +15,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /** A column of a table that is copied. */
 record CopyColumn(String name, Kind kind, boolean isCounter) {
@@ -32,15 +36,8 @@ record CopyColumn(String name, Kind kind, boolean isCounter) {
    * key, the clustering columns, and the others by name.
    */
   static List<CopyColumn> of(TableName table, Session session) {
-    String query =
-        String.format(
-            Locale.ROOT,
-            "SELECT column_name, kind, position, type FROM system_schema.columns"
-                + " WHERE keyspace_name = '%s' AND table_name = '%s'",
-            table.keyspace().replace("'", "''"),
-            table.table().replace("'", "''"));
-    List<Row> rows = new ArrayList<>();
-    session.execute(Statement.of(query).withConsistency(ConsistencyLevel.ONE)).forEach(rows::add);
+    List<Row> rows =
+        rows("column_name, kind, position, type FROM system_schema.columns", table, session);
     if (rows.isEmpty()) {
       throw new CommandFailed("there is no table " + table);
     }
@@ -53,6 +50,30 @@ record CopyColumn(String name, Kind kind, boolean isCounter) {
             new CopyColumn(
                 text(row, "column_name"), kind(row), text(row, "type").equals("counter")))
         .toList();
+  }
+
+  /** Returns the names of the columns that have constraints. Other servers do not show them. */
+  static Set<String> withConstraints(TableName table, Session session) {
+    try {
+      return rows("column_name FROM system_views.column_constraints", table, session).stream()
+          .map(row -> text(row, "column_name"))
+          .collect(Collectors.toSet());
+    } catch (RequestError refused) {
+      if (refused.code() != ErrorCode.INVALID) {
+        throw refused;
+      }
+      return Set.of();
+    }
+  }
+
+  private static List<Row> rows(String selection, TableName table, Session session) {
+    String query =
+        "SELECT %s WHERE keyspace_name = '%s' AND table_name = '%s'"
+            .formatted(
+                selection, table.keyspace().replace("'", "''"), table.table().replace("'", "''"));
+    List<Row> rows = new ArrayList<>();
+    session.execute(Statement.of(query).withConsistency(ConsistencyLevel.ONE)).forEach(rows::add);
+    return rows;
   }
 
   private static Kind kind(Row row) {

@@ -17,6 +17,7 @@ import io.quorate.tools.copy.CopyColumn.Kind;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -58,6 +59,9 @@ final class RowImporter {
   private final boolean isCounter;
   private final CsvValues texts;
 
+  /** The columns that refuse null. An empty field leaves them as they are. */
+  private final Set<String> withConstraints;
+
   /** Null if there are none. */
   private final @Nullable StaticCounters staticCounters;
 
@@ -94,6 +98,7 @@ final class RowImporter {
     this.unknown = unknown;
     this.progress = progress;
     this.isCounter = columns.stream().anyMatch(CopyColumn::isCounter);
+    this.withConstraints = CopyColumn.withConstraints(command.table(), session);
     this.timestamps = isCounter ? null : ImportTimestamps.begin(session);
     this.texts = new CsvValues(command, progress::note);
     Predicate<CopyColumn> isStaticCounter = column -> isCounter && column.kind() == Kind.STATIC;
@@ -233,8 +238,10 @@ final class RowImporter {
       ColumnSpec marker = target.statement().markers().get(values.size());
       try {
         byte @Nullable [] value = texts.parse(marker.type(), row.get(position));
-        boolean isMissingCounter = value == null && columns.get(position).isCounter();
-        values.add(isMissingCounter ? BoundValues.UNSET_VALUE : value);
+        CopyColumn column = columns.get(position);
+        boolean staysUnset =
+            value == null && (column.isCounter() || withConstraints.contains(column.name()));
+        values.add(staysUnset ? BoundValues.UNSET_VALUE : value);
       } catch (InvalidValueException e) {
         throw new InvalidValueException(marker.name() + ": " + e.getMessage(), e);
       }

@@ -19,11 +19,14 @@ final class BriefDescription {
     if (!statement.startsWith("CREATE TABLE ") || !statement.endsWith(";") || parts.size() != 2) {
       return statement;
     }
-    String all = parts.getLast();
-    List<String> options = split(all.substring(0, all.length() - 1), AND);
+    // Comments and labels follow as further statements.
+    String all = split(parts.getLast(), ";").getFirst();
+    List<String> options = split(all, AND);
     options.removeAll(DEFAULTS);
     options.removeIf(option -> option.startsWith("CLUSTERING ") && !option.contains(" DESC"));
-    return parts.getFirst() + (options.isEmpty() ? "\n)" : WITH + String.join(AND, options)) + ";";
+    return parts.getFirst()
+        + (options.isEmpty() ? "\n)" : WITH + String.join(AND, options))
+        + parts.getLast().substring(all.length());
   }
 
   /** Splits a text at each separator outside of strings and quoted names. */

@@ -155,9 +155,24 @@ final class HelpText {
 
       ALTER TABLE
         ALTER TABLE table ADD column type | DROP column | RENAME key TO name
+            | ALTER column CHECK condition AND ... | ALTER column DROP CHECK
             | WITH option = value AND ...
       Example:
         ALTER TABLE shop.orders ADD colour text;
+
+      CHECK
+        column type [NOT NULL] [CHECK condition AND ...]
+        Each value that is written must meet the conditions: column < value,
+        LENGTH() < n, OCTET_LENGTH() < n, REGEXP() = 'pattern', JSON(), NOT NULL.
+      Example:
+        ALTER TABLE shop.orders ALTER amount CHECK amount > 0;
+
+      COMMENT ON
+        COMMENT ON KEYSPACE name | TABLE table | COLUMN table.column
+            | TYPE name | FIELD name.field IS 'text' | NULL
+        SECURITY LABEL ON has the same form. DESCRIBE shows the texts.
+      Example:
+        COMMENT ON COLUMN shop.orders.amount IS 'in pieces';
 
       DROP TABLE
         DROP TABLE [IF EXISTS] table
@@ -251,6 +266,7 @@ final class HelpText {
 
       LIST
         LIST ROLES [OF role] [NORECURSIVE]
+        LIST SUPERUSERS
         LIST permission | ALL [ON resource] [OF role] [NORECURSIVE]
       Example:
         LIST ALL PERMISSIONS OF anna;

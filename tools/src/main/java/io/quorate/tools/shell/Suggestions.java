@@ -51,6 +51,9 @@ final class Suggestions {
   private static final List<String> SELECTORS =
       List.of("DISTINCT", "JSON", "count(*)", "min(", "max(", "sum(", "avg(", "ttl(", "writetime(");
 
+  private static final List<String> CONSTRAINTS =
+      List.of("JSON()", "LENGTH()", "OCTET_LENGTH()", "REGEXP()");
+
   private static final List<String> DESCRIBED =
       List.of("CLUSTER", "KEYSPACES", "TABLES", "TYPE", "TYPES");
 
@@ -171,6 +174,12 @@ final class Suggestions {
         default -> List.of();
       };
     }
+    if (cursor.first().equals("COMMENT") || cursor.first().equals("SECURITY")) {
+      return namesToAnnotate(last);
+    }
+    if (isConstraintExpected(last)) {
+      return inCaseOfUser(CONSTRAINTS);
+    }
     if (cursor.before().stream().limit(3).anyMatch("INDEX"::equalsIgnoreCase)) {
       return namesOfIndex(last);
     }
@@ -201,6 +210,26 @@ final class Suggestions {
             case "ADD" -> last.equals("ADD") ? List.of() : types();
             default -> columns();
           };
+    };
+  }
+
+  private boolean isConstraintExpected(String last) {
+    return Set.of("CREATE", "ALTER").contains(cursor.first())
+        && (last.equals("CHECK") || last.equals("AND"))
+        && cursor.before().stream().anyMatch("CHECK"::equalsIgnoreCase)
+        && !clause().equals("WITH");
+  }
+
+  /** Returns the objects for COMMENT ON and SECURITY LABEL ON. A column follows its table. */
+  private List<String> namesToAnnotate(String last) {
+    String table = cursor.word().substring(0, Math.max(0, cursor.word().lastIndexOf('.')));
+    return switch (last) {
+      case "KEYSPACE" -> schema.keyspaces();
+      case "TABLE" -> tables();
+      case "TYPE", "FIELD" -> tables(schema::types);
+      case "COLUMN" ->
+          joined(tables(), columnsOf(table).stream().map(column -> table + "." + column).toList());
+      default -> List.of();
     };
   }
 
@@ -299,9 +328,16 @@ final class Suggestions {
   private boolean isTypeExpected() {
     List<String> before = cursor.before();
     int separator = Math.max(before.lastIndexOf("("), before.lastIndexOf(","));
-    long open = before.stream().filter("<"::equals).count();
-    long closed = before.stream().filter(">"::equals).count();
-    return open > closed || (separator >= 0 && separator == before.size() - 2);
+    int open = 0;
+    for (int i = 1; i < before.size(); i++) {
+      // In a constraint, these signs are comparisons.
+      if (NESTED_TYPES.contains(before.get(i - 1).toLowerCase(Locale.ROOT) + before.get(i))) {
+        open++;
+      } else if (before.get(i).equals(">") && open > 0) {
+        open--;
+      }
+    }
+    return open > 0 || (separator >= 0 && separator == before.size() - 2);
   }
 
   private List<String> types() {

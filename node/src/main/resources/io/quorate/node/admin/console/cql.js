@@ -10,10 +10,10 @@ const RESERVED = wordsOf(`
   schema select set table to token truncate unlogged update use using view where with`);
 
 export const KEYWORDS = RESERVED.union(wordsOf(`
-  all ann as cast clustering commit contains count distinct else end exists explain false filtering
-  group json key keyspaces let like list login masked options partition password per permissions
-  replication role roles static superuser tables then transaction true ttl type unmask values
-  writetime`));
+  all ann as cast check clustering commit contains count distinct else end exists explain false
+  filtering group json key keyspaces let like list login masked options partition password per
+  permissions replication role roles static superuser superusers tables then transaction true ttl
+  type unmask values writetime`));
 
 export const TYPES = wordsOf(`
   ascii bigint blob boolean counter date decimal double duration float frozen inet int map smallint

@@ -110,6 +110,7 @@ class EveryFeatureCoverageTest {
 
     void visit(@Nullable Object object) throws IllegalAccessException {
       if (object instanceof Map<?, ?> map) {
+        visit(map.keySet());
         visit(map.values());
       } else if (object instanceof Collection<?> elements) {
         for (Object element : elements) {
@@ -160,6 +161,7 @@ class EveryFeatureCoverageTest {
     private static List<Field> fields(Class<?> kind) {
       List<Field> fields = new ArrayList<>(List.of(kind.getDeclaredFields()));
       fields.removeIf(field -> Modifier.isStatic(field.getModifiers()));
+      fields.removeIf(field -> Modifier.isVolatile(field.getModifiers())); // caches
       // These are computed from the definitions of views, and lead back to their table.
       fields.removeIf(
           field -> kind == TableMetadata.class && field.getName().matches("views|ofView"));

@@ -110,9 +110,9 @@ class CassandraMigrationTest {
     assertThat(EMPTY_CASSANDRA).as("-Dmigration.back").isNotEqualTo(CASSANDRA);
     source = CASSANDRA.connect();
     empty(source);
-    EveryFeature.SCHEMA.stream().map(CassandraMigrationTest::forCassandra).forEach(source::execute);
+    forCassandra(EveryFeature.SCHEMA).forEach(source::execute);
     for (int key = 0; key < 20; key++) {
-      EveryFeature.rows(key).forEach(row -> source.execute(forCassandra(row)));
+      forCassandra(EveryFeature.rows(key)).forEach(source::execute);
     }
     run(source, ROLES);
 
@@ -124,6 +124,14 @@ class CassandraMigrationTest {
     IntStream.range(0, EVENTS)
         .parallel()
         .forEach(i -> source.execute(insert.bind(i / 10, i % 10, "event ".repeat(20) + i)));
+  }
+
+  /** Leaves out the statements in the language of Cassandra 6. */
+  private static List<String> forCassandra(List<String> statements) {
+    return statements.stream()
+        .filter(text -> !text.matches("(?s).*(shop\\.checked|COMMENT ON|SECURITY LABEL ON).*"))
+        .map(CassandraMigrationTest::forCassandra)
+        .toList();
   }
 
   /** Leaves out the parts that Cassandra refuses, and the replicas that one node cannot have. */

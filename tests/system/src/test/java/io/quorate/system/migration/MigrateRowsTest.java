@@ -117,6 +117,31 @@ class MigrateRowsTest {
   }
 
   @Test
+  void constraintsFollowTheRowsAndThoseOfTheTargetHold() {
+    run(
+        source,
+        """
+        CREATE TABLE shop.stock (k int PRIMARY KEY, n int, "a CHECK b" text NOT NULL);
+        INSERT INTO shop.stock (k, n, "a CHECK b") VALUES (1, -1, 'older than the constraint');
+        UPDATE shop.stock SET "a CHECK b" = 'with another write time' WHERE k = 1;
+        ALTER TABLE shop.stock ALTER n CHECK n >= 0;
+        COMMENT ON COLUMN shop.stock.n IS 'it''s;
+            k int CHECK k > 5,';
+        """);
+    migrate(0, "--only", "shop.stock");
+    run(source, "DELETE n FROM shop.stock WHERE k = 1;");
+    migrate(0, "--only", "shop.stock", "--overwrite");
+    for (String query : List.of("DESCRIBE TABLE shop.stock", "SELECT JSON * FROM shop.stock")) {
+      assertThat(target.execute(query).first()).hasToString("" + source.execute(query).first());
+    }
+
+    run(target, "ALTER TABLE shop.stock ALTER n CHECK n < 5;");
+    run(source, "UPDATE shop.stock SET n = 5, \"a CHECK b\" = '' WHERE k = 1;");
+    assertThat(migrate(1, "--only", "shop.stock", "--overwrite").replaceAll("\\s+", " "))
+        .contains("other constraints in the target", "some rows could not be moved");
+  }
+
+  @Test
   void aRowWithoutAVisibleTtlMovesOnlyIfAcceptedAndDoesNotGetTheDefault() {
     run(
         source,

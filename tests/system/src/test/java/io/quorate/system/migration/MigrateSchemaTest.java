@@ -126,6 +126,30 @@ class MigrateSchemaTest {
   }
 
   @Test
+  void cassandra5GetsNoConstraintsAndNoComments() throws Exception {
+    target.execute(
+        "CREATE KEYSPACE six WITH replication = {'class': 'SimpleStrategy', 'replication_factor': 1}");
+    try {
+      target.execute("CREATE TABLE six.t (k int PRIMARY KEY, v int NOT NULL)");
+      target.execute("COMMENT ON COLUMN six.t.v IS 'a'");
+      MigrationPlan back =
+          new MigrationPlan(
+              read(Catalog.of(target), OwnPermissions.ALL),
+              read(RecordedCatalog.of("cassandra-5.0.9"), OwnPermissions.ALL),
+              new ChosenTables(List.of("six")),
+              Map.of());
+
+      assertThat(back.statements().toString()).contains("six.t").doesNotContain("NULL", "COMMENT");
+      assertThat(texts(back.remarks()))
+          .contains(
+              "CANNOT_MOVE six.t.v: the target has no constraints",
+              "CONVERTED six.t: comments and security labels are left out");
+    } finally {
+      target.execute("DROP KEYSPACE six");
+    }
+  }
+
+  @Test
   void theSchemaAndRolesOfCassandra5Move() throws Exception {
     String remarks = move(RecordedCatalog.of("cassandra-5.0.9"), Map.of());
 

@@ -61,6 +61,17 @@ class CompletionsTest {
   }
 
   @Test
+  void constraintsAndComments() {
+    assertThat(complete("CREATE TABLE t (k int |")).contains("CHECK", "NOT");
+    assertThat(complete("CREATE TABLE t (k int CHECK k < 9 AND |")).contains("NOT", "LENGTH()");
+    assertThat(complete("CREATE TABLE t (k int CHECK k < 9, |")).doesNotContain("int");
+    assertThat(complete("COMMENT ON |")).contains("COLUMN", "FIELD", "TABLE");
+    assertThat(complete("COMMENT ON COLUMN shop.orders.|")).contains("shop.orders.placed");
+    assertThat(complete("SECURITY LABEL ON TYPE shop.|")).containsExactly("shop.address");
+    assertThat(complete("LIST |")).contains("SUPERUSERS");
+  }
+
+  @Test
   void keywordsFollowTheGrammar() {
     assertThat(complete("SELECT * FROM shop.orders |"))
         .containsExactlyInAnyOrder(

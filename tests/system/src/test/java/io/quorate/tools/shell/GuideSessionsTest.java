@@ -96,6 +96,7 @@ class GuideSessionsTest {
     runOnly("../compaction.md", "Run maintenance by hand");
     runExcept("indexes.md", "Watch the build on a large table");
     runExcept("views.md");
+    runExcept("constraints.md");
     runExcept("conditional-updates.md");
     runExcept("data-modelling.md");
     runExcept("vectors.md", "Choose the similarity");
