@@ -113,14 +113,13 @@ final class Routes {
    */
   Route of(Statement statement, int rotation) {
     BatchParts batch = statement.batch();
-    if (batch != null) {
-      return of(batch.statements().get(0), rotation);
-    }
-    PreparedStatement prepared = statement.prepared();
-    long token = token(prepared, statement.values());
+    Statement first = batch == null ? statement : batch.statements().get(0);
+    PreparedStatement prepared = first.prepared();
+    long token = token(prepared, first.values());
     NodePool[] owners = replicas(prepared, token);
     boolean decidesFirst = prepared != null && prepared.isConditional() && owners.length > 0;
-    return new Route(token, owners, decidesFirst ? 0 : rotation);
+    return new Route(
+        token, owners, statement.isLocal() ? NOBODY : far, decidesFirst ? 0 : rotation);
   }
 
   private static long token(@Nullable PreparedStatement prepared, BoundValues values) {
@@ -147,6 +146,7 @@ final class Routes {
   final class Route implements Iterator<NodePool> {
     private final long token;
     private final NodePool[] owners;
+    private final NodePool[] remote;
     private final int rotation;
     private int group;
     private int position;
@@ -159,9 +159,10 @@ final class Routes {
 
     private @Nullable NodePool following;
 
-    private Route(long token, NodePool[] owners, int rotation) {
+    private Route(long token, NodePool[] owners, NodePool[] remote, int rotation) {
       this.token = token;
       this.owners = owners;
+      this.remote = remote;
       this.rotation = rotation;
       this.following = find();
     }
@@ -173,7 +174,7 @@ final class Routes {
 
     private @Nullable NodePool find() {
       for (; group < 3; group++) {
-        NodePool[] pools = group == 0 ? owners : group == 1 ? near : far;
+        NodePool[] pools = group == 0 ? owners : group == 1 ? near : remote;
         while (position < pools.length) {
           NodePool pool = pools[(int) ((rotation + (long) position++) % pools.length)];
           if (group > 0 && isOwner(pool)) {

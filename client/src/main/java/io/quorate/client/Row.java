@@ -73,6 +73,12 @@ public final class Row {
     return columns;
   }
 
+  /** Returns a row with some adjacent values of this one. */
+  Row part(List<ColumnSpec> partColumns, int first) {
+    int[] places = Arrays.copyOfRange(offsets, first, first + partColumns.size());
+    return new Row(partColumns, bytes, places);
+  }
+
   private int index(String name) {
     for (int i = 0; i < columns.size(); i++) {
       if (columns.get(i).name().equals(name)) {

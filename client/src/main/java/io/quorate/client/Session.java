@@ -117,6 +117,17 @@ public final class Session implements AutoCloseable {
   }
 
   /**
+   * Returns a consumer of the changes of a table {@code WITH cdc = true}. Unless it gets a cursor,
+   * it begins with all existing rows.
+   *
+   * @param select such as {@code SELECT * FROM shop.orders}. It must select the primary key, and
+   *     have no other clause than a range of {@code token()}
+   */
+  public ChangeFeed changes(String select) {
+    return new ChangeFeed(this, select);
+  }
+
+  /**
    * Reads the definitions of a keyspace and its tables. The result does not follow later changes.
    *
    * @param keyspace the name without quotes

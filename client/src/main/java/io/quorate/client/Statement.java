@@ -58,6 +58,7 @@ public final class Statement {
   private int pageSize;
   private boolean isIdempotent;
   private boolean traced;
+  private boolean isLocal;
   private RareOptions rare = RareOptions.NONE;
 
   /** The keyspace in which the first page was read; null for the present one of the session. */
@@ -98,6 +99,7 @@ public final class Statement {
     this.pageSize = options.pageSize;
     this.isIdempotent = options.isIdempotent;
     this.traced = options.traced;
+    this.isLocal = options.isLocal;
     this.rare = options.rare;
     this.keyspace = options.keyspace;
   }
@@ -160,7 +162,7 @@ public final class Statement {
 
   /** Returns whether this has an option that a batch would ignore. */
   boolean hasOptions() {
-    return consistency != null || traced || !rare.equals(RareOptions.NONE);
+    return consistency != null || traced || isLocal || !rare.equals(RareOptions.NONE);
   }
 
   /** Returns a prepared statement of this one that must not be executed any more, or null. */
@@ -380,6 +382,20 @@ public final class Statement {
   public Statement idempotent() {
     Statement copy = copy();
     copy.isIdempotent = true;
+    return copy;
+  }
+
+  boolean isLocal() {
+    return isLocal;
+  }
+
+  /**
+   * Returns a copy that is sent only to nodes of the session's local data centre. Other statements
+   * go to another data centre when no local node answers.
+   */
+  public Statement inLocalDatacenter() {
+    Statement copy = copy();
+    copy.isLocal = true;
     return copy;
   }
 

@@ -10,6 +10,10 @@
  *       StatementCache}: the prepared statements of texts that are executed with values.
  *   <li>{@link io.quorate.client.TransactionBuilder}: writes the text of a transaction.
  *   <li>{@link io.quorate.client.WholeRows}: scans a table whose rows may be larger than an answer.
+ *   <li>{@link io.quorate.client.ChangeFeed}: follows the changes of a table. {@link
+ *       io.quorate.client.FeedPage}, {@link io.quorate.client.Change}, {@link
+ *       io.quorate.client.PrimaryKey}: its results, from {@code FeedColumns}. {@link
+ *       io.quorate.client.InvalidCursorError}: changes may be lost.
  *   <li>{@code BatchParts}: the statements of a batch. {@code RecordMapper}: rows as records.
  *       {@code RowSubscription}: rows as a reactive stream.
  *   <li>{@link io.quorate.client.KeyspaceSchema}: tables and columns, from {@code SchemaReader}.

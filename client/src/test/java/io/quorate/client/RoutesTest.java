@@ -104,6 +104,17 @@ class RoutesTest {
     pool.silent(watch);
   }
 
+  /** The cursor of a change feed works only in its own data centre. */
+  @Test
+  void aLocalStatementNeverGoesToTheOtherDataCentre() {
+    pools.values().forEach(NodePool::down);
+    List<String> order = new ArrayList<>();
+    routes
+        .of(Statement.of("SELECT v FROM t").inLocalDatacenter().withPageSize(1), 0)
+        .forEachRemaining(pool -> order.add(pool.address().getHostString()));
+    assertThat(order).containsExactlyInAnyOrder("n0", "n1", "n2", "n3");
+  }
+
   /** With a level like LOCAL_QUORUM, the other data centre would answer for itself. */
   @Test
   void silentNodesComeBeforeTheOtherDataCentre() {
