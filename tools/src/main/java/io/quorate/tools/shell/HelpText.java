@@ -31,6 +31,7 @@ final class HelpText {
         \\d table, \\du           a table without its default options; the roles
         \\e                      edits the last input in your editor
         \\watch [seconds [runs]] repeats the last SELECT
+        WATCH table             prints the changes of a table until Ctrl-C
         CLEAR, EXIT
 
       COPY table TO 'file'; and COPY table FROM 'file'; write and read CSV files.
@@ -48,6 +49,8 @@ final class HelpText {
         it needs ALLOW FILTERING, which reads all rows.
         ORDER BY column ANN OF [0.1, ...] LIMIT n finds the nearest vectors. After
         it, WITH ann_options = {'rerank_k': 100} or {'exact': true} misses fewer.
+        CHANGES AFTER cursor | null | NOW, behind the table, reads a page of its
+        change feed; see HELP WATCH.
       Example:
         SELECT item, amount FROM shop.orders WHERE customer = 'anna' LIMIT 10;
 
@@ -342,6 +345,14 @@ final class HelpText {
         have answered. Of a result with several pages, the first one is traced.
       Example:
         TRACING ON
+
+      WATCH
+        WATCH [ALL] table | SELECT column, ... FROM table [LIMIT changes]
+        Prints the change feed of a table WITH cdc = true, until Ctrl-C or the
+        limit. ALL begins with the existing rows. With FORMAT JSON, each change is
+        an object in one line.
+      Example:
+        WATCH shop.orders
 
       SOURCE
         SOURCE 'file'

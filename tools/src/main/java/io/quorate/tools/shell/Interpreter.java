@@ -256,6 +256,8 @@ final class Interpreter implements AutoCloseable {
       case "USE" -> use(words);
       case "LOGIN" -> logIn(argument);
       case "COPY" -> copy(plain, rows);
+      case "WATCH" ->
+          ChangeWatch.parse(argument).run(session, settings.format(), screen, capture.target());
       case "\\D" -> describeBriefly(argument);
       case "\\E" -> throw new CommandFailed("\\e works only at the prompt, on a line of its own");
       case "\\WATCH" -> watch(Watch.parse(argument));
@@ -530,7 +532,7 @@ final class Interpreter implements AutoCloseable {
   private ResultPrinter printer(List<ColumnSpec> columns, Screen target) {
     return switch (settings.format()) {
       case TABLE -> new TablePrinter(columns, settings.expansion(), target);
-      case JSON -> new JsonPrinter(columns, target.out());
+      case JSON -> new JsonPrinter(target.out());
       case CSV -> new CsvPrinter(columns, target.out());
     };
   }

@@ -12,28 +12,32 @@ import java.util.regex.Pattern;
 final class JsonPrinter implements ResultPrinter {
   private static final Pattern TERMINAL_CONTROL = Pattern.compile("[\\x7f-\\x9f]");
 
-  private final List<ColumnSpec> columns;
   private final PrintWriter out;
   private boolean isEmpty = true;
 
-  JsonPrinter(List<ColumnSpec> columns, PrintWriter out) {
-    this.columns = columns;
+  JsonPrinter(PrintWriter out) {
     this.out = out;
   }
 
   @Override
   public void page(List<Row> rows) {
     for (Row row : rows) {
-      StringBuilder json = new StringBuilder(isEmpty ? "[\n  {" : ",\n  {");
-      for (int column = 0; column < columns.size(); column++) {
-        json.append(column == 0 ? "" : ", ");
-        ValueFormat.quote(columns.get(column).name(), json);
-        json.append(": ");
-        json.append(ValueFormat.toJson(columns.get(column).type(), row.bytes(column)));
-      }
-      out.print(escape(json.append('}')));
+      out.print((isEmpty ? "[\n  " : ",\n  ") + object(row));
       isEmpty = false;
     }
+  }
+
+  /** Returns a row as an object in one line. */
+  static String object(Row row) {
+    List<ColumnSpec> columns = row.columns();
+    StringBuilder json = new StringBuilder("{");
+    for (int column = 0; column < columns.size(); column++) {
+      json.append(column == 0 ? "" : ", ");
+      ValueFormat.quote(columns.get(column).name(), json);
+      json.append(": ");
+      json.append(ValueFormat.toJson(columns.get(column).type(), row.bytes(column)));
+    }
+    return escape(json.append('}'));
   }
 
   /** Escapes the control characters that JSON allows, because they could change the terminal. */

@@ -32,7 +32,8 @@ public final class StatementSplitter {
           "SHOW",
           "LOGIN",
           "SERIAL",
-          "TRACING");
+          "TRACING",
+          "WATCH");
 
   /**
    * A block with EXPLAIN is refused as a whole. If it were split, its changes would be executed.

@@ -111,6 +111,9 @@ final class Suggestions {
     if (cursor.first().equals("COPY")) {
       return ofCopy();
     }
+    if (cursor.first().equals("WATCH")) {
+      return ofWatch();
+    }
     if (cursor.first().startsWith("\\")) {
       return cursor.first().equals("\\C") ? schema.keyspaces() : tables();
     }
@@ -149,6 +152,18 @@ final class Suggestions {
             ? inCaseOfUser(List.of("TO", "FROM"))
             : last.startsWith("'") ? inCaseOfUser(List.of("WITH")) : List.of();
       }
+    };
+  }
+
+  /** Suggests words of {@code WATCH ALL table LIMIT n}, and of a SELECT in place of the table. */
+  private List<String> ofWatch() {
+    return switch (cursor.last(1)) {
+      case "WATCH" -> joined(inCaseOfUser(List.of("ALL", "SELECT")), tables());
+      case "ALL" -> joined(inCaseOfUser(List.of("SELECT")), tables());
+      case "FROM" -> tables();
+      case "SELECT", "," -> columns();
+      case "LIMIT" -> List.of();
+      default -> inCaseOfUser(List.of(clause().equals("SELECT") ? "FROM" : "LIMIT"));
     };
   }
 

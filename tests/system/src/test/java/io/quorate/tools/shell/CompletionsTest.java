@@ -75,13 +75,22 @@ class CompletionsTest {
   void keywordsFollowTheGrammar() {
     assertThat(complete("SELECT * FROM shop.orders |"))
         .containsExactlyInAnyOrder(
-            "ALLOW", "BYPASS", "GROUP", "LIMIT", "ORDER", "PER", "USING", "WHERE");
+            "ALLOW", "BYPASS", "CHANGES", "GROUP", "LIMIT", "ORDER", "PER", "USING", "WHERE");
     assertThat(complete("SELECT * FROM shop.orders ORDER BY item AN|")).contains("ANN");
     assertThat(complete("SELECT * FROM shop.orders ORDER BY item ANN OF [1] LIMIT 1 WITH |"))
         .containsExactly("ann_options");
     assertThat(complete("select * fr|")).containsExactly("from");
     assertThat(complete("|")).contains("SELECT", "CONSISTENCY", "SOURCE").doesNotContain("FROM");
     assertThat(complete("SELECT 1; expand |")).containsExactly("on", "off", "auto");
+  }
+
+  @Test
+  void watchTakesATableOrASelect() {
+    assertThat(complete("WAT|")).contains("WATCH");
+    assertThat(complete("WATCH |")).contains("ALL", "SELECT", "shop.");
+    assertThat(complete("WATCH ALL shop.|")).contains("shop.orders");
+    assertThat(complete("WATCH SELECT | FROM shop.orders")).contains("customer");
+    assertThat(complete("watch shop.orders |")).containsExactly("limit");
   }
 
   @Test

@@ -3,10 +3,13 @@ package io.quorate.tools.shell;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.client.Session;
+import io.quorate.node.Patience;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.system.Clients;
 import io.quorate.system.InProcessNode;
 import io.quorate.system.Subnet;
+import io.quorate.tools.cli.CommandFailed;
 import io.quorate.tools.cli.ErrorText;
 import io.quorate.tools.cli.Screen;
 import java.io.PrintWriter;
@@ -14,6 +17,7 @@ import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.UUID;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -288,6 +292,61 @@ class InterpreterTest {
     assertThatThrownBy(() -> run("\\watch often")).hasMessageContaining("takes seconds");
     Thread.currentThread().interrupt();
     assertThat(run("\\watch 1000")).isBlank();
+  }
+
+  @Test
+  void watchPrintsEachKindOfChangeWithinTheTerminal() {
+    run(
+        "CREATE TABLE shop.watched (k text, a int, b int, v text, w text, PRIMARY KEY (k, a, b))"
+            + " WITH cdc = true;");
+    String text = "x".repeat(40);
+    assertThat(
+            watch(
+                "WATCH shop.watched LIMIT 4",
+                "INSERT INTO shop.watched (k, a, b, v, w) VALUES ('a\nb', 1, 2, '%1$s', '%1$s')"
+                    .formatted(text),
+                "DELETE FROM shop.watched WHERE k = 'c' AND a = 1 AND b = 2",
+                "DELETE FROM shop.watched WHERE k = 'd' AND a > 1 AND a <= 3",
+                "DELETE FROM shop.watched WHERE k = 'e'"))
+        .isEqualTo(
+            """
+            watching · Ctrl-C stops
+            row       k='a\\nb' a=1 b=2 v='%1$s'
+                      w='%1$s'
+            delete    k='c' a=1 b=2
+            clear     k='d' after (1) through (3)
+            clear     k='e'
+            """
+                .formatted(text));
+    run("FORMAT JSON");
+    assertThat(
+            watch(
+                "watch select k, a, b from shop.watched limit 1;",
+                "DELETE FROM shop.watched WHERE k = 'd' AND a >= 1"))
+        .endsWith(
+            """
+            {"change": "clear", "row": {"k": "d", "a": null, "b": null}, \
+            "slice": {"[from]": [1, null], "[to]": null, "[bounds]": "[]"}}
+            """);
+    assertThatThrownBy(() -> watch("WATCH shop.watched", "TRUNCATE shop.watched"))
+        .isInstanceOf(CommandFailed.class)
+        .hasMessageContaining("shop.watched was truncated");
+    assertThatThrownBy(() -> run("WATCH shop.orders")).hasMessageContaining("WITH cdc = true");
+    assertThatThrownBy(() -> run("WATCH")).hasMessageContaining("takes a table or a SELECT");
+    Thread.currentThread().interrupt();
+    assertThat(run("WATCH shop.watched")).isBlank();
+  }
+
+  /** Runs a command, and executes statements in another session when it has begun to watch. */
+  private String watch(String command, String... statements) {
+    printed.getBuffer().setLength(0);
+    Thread.startVirtualThread(() -> {
+      Patience.await().until(() -> printed.toString().contains("watching"));
+      try (Session session = Clients.connect(ADDRESS)) {
+        Stream.of(statements).forEach(session::execute);
+      }
+    });
+    return run(command);
   }
 
   @Test
