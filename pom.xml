@@ -26,6 +26,7 @@
     <module>client</module>
     <module>migrate</module>
     <module>migrate/cassandra-reader</module>
+    <module>kafka-connector</module>
     <module>node</module>
     <module>simulation</module>
     <module>testing</module>

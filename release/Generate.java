@@ -9,7 +9,8 @@ import picocli.codegen.docgen.manpage.ManPageGenerator;
  * release/assemble runs it in the root of the source tree.
  *
  * @param arguments the unpacked archive, a directory for the sources of the manual, the SBOM, a
- *     directory for the licences of quorate-testing, the unpacked reader of Cassandra's files
+ *     directory for the licences of quorate-testing, the unpacked reader of Cassandra's files, the
+ *     unpacked Kafka connector
  */
 void main(String[] arguments) throws IOException {
   Path home = Path.of(arguments[0]);
@@ -21,7 +22,8 @@ void main(String[] arguments) throws IOException {
   licences(entries, home, Path.of(arguments[3]));
   addRuntime(sbom);
   write(Path.of(arguments[2]), sbom);
-  reader(Path.of(arguments[4]));
+  ownArchive("migrate/cassandra-reader", "reader of Cassandra's files", Path.of(arguments[4]));
+  ownArchive("kafka-connector", "Kafka connector", Path.of(arguments[5]));
   Set<String> unused = new TreeSet<>(copyrights().keySet());
   unused.removeAll(groupsWithCopyright);
   if (!unused.isEmpty()) {
@@ -197,17 +199,17 @@ void licences(Map<String, String> entries, Path home, Path ofTesting) throws IOE
   }
 }
 
-/** Writes the licences and the SBOM of the reader, which has an archive of its own. */
-void reader(Path home) throws IOException {
-  Map<String, Object> sbom = JSON.std.mapFrom(new File("migrate/cassandra-reader/target/bom.json"));
+/** Writes the licences and the SBOM of a module that has an archive of its own. */
+void ownArchive(String module, String name, Path home) throws IOException {
+  Map<String, Object> sbom = JSON.std.mapFrom(new File(module, "target/bom.json"));
   try (Stream<Path> jars = Files.list(home.resolve("lib"))) {
     licences(
         entries(objects(sbom.get("components")), home.resolve("lib")),
         jars.toList(),
         home.resolve("licenses"),
-        "The reader of Cassandra's files contains the libraries below, unchanged.\n");
+        "The " + name + " contains the libraries below, unchanged.\n");
   }
-  write(home.resolve("cassandra-reader.cdx.json"), sbom);
+  write(home.resolve(home.getFileName() + ".cdx.json"), sbom);
 }
 
 void licences(Map<String, String> entries, List<Path> jars, Path directory, String heading)

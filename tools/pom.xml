@@ -82,6 +82,18 @@
 
   <profiles>
     <profile>
+      <!-- ArchitectureTest reads the classes of the connector. A quick build needs none of them. -->
+      <id>architecture</id>
+      <activation><property><name>!quick</name></property></activation>
+      <dependencies>
+        <dependency>
+          <groupId>io.quorate</groupId><artifactId>quorate-kafka-connector</artifactId><version>${project.version}</version><scope>test</scope>
+          <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+        </dependency>
+      </dependencies>
+    </profile>
+
+    <profile>
       <!-- The inputs of release/assemble. -->
       <id>release</id>
       <build>

@@ -35,6 +35,7 @@
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-migrate</artifactId><version>${project.version}</version></dependency>
     <!-- The reader runs only in child processes, whose coverage is not recorded. -->
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-cassandra-reader</artifactId><version>${project.version}</version></dependency>
+    <dependency><groupId>io.quorate</groupId><artifactId>quorate-kafka-connector</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-node</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-simulation</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-testing</artifactId><version>${project.version}</version></dependency>

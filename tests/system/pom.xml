@@ -55,6 +55,11 @@
           <groupId>io.quorate</groupId><artifactId>quorate-cassandra-reader</artifactId><version>${project.version}</version><scope>test</scope>
           <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
         </dependency>
+        <!-- KafkaRig makes a plugin of the connector. Kafka's jars stay out of this class path. -->
+        <dependency>
+          <groupId>io.quorate</groupId><artifactId>quorate-kafka-connector</artifactId><version>${project.version}</version><scope>test</scope>
+          <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+        </dependency>
         <dependency><groupId>org.apache.cassandra</groupId><artifactId>java-driver-core</artifactId><scope>test</scope></dependency>
         <dependency><groupId>org.apache.cassandra</groupId><artifactId>java-driver-mapper-runtime</artifactId><scope>test</scope></dependency>
         <dependency><groupId>org.apache.cassandra</groupId><artifactId>java-driver-mapper-processor</artifactId><scope>test</scope></dependency>

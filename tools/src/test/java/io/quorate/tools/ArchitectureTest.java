@@ -46,6 +46,7 @@ class ArchitectureTest {
               Map.entry(
                   "cql", Set.of("coordinator", "metadata", "protocol", "environment", "sstable")),
               Map.entry("client", Set.of("protocol")),
+              Map.entry("kafka", Set.of("protocol", "client")),
               Map.entry("migrate", Set.of("protocol", "client")),
               Map.entry(
                   "node",
@@ -290,6 +291,17 @@ class ArchitectureTest {
   }
 
   @Test
+  void noOtherModuleUsesKafkaOrItsConnector() {
+    noClasses()
+        .that()
+        .resideOutsideOfPackage(pack("kafka"))
+        .should()
+        .dependOnClassesThat()
+        .resideInAnyPackage(pack("kafka"), "org.apache.kafka..")
+        .check(classes);
+  }
+
+  @Test
   void packagesOfTheStorageEngineUseOnlyLowerPackages() {
     useOnlyLowerPackages(STORAGE_PACKAGES);
   }
@@ -456,6 +468,7 @@ class ArchitectureTest {
     return !name.startsWith("io.quorate.environment.real.")
         && !name.startsWith("io.quorate.environment.simulated.")
         && !name.startsWith("io.quorate.client.")
+        && !name.startsWith("io.quorate.kafka.")
         && !name.startsWith("io.quorate.migrate.")
         && !name.startsWith("io.quorate.testing.")
         && !name.startsWith("io.quorate.tools.")
