@@ -100,6 +100,7 @@ class GuideSessionsTest {
     runExcept("conditional-updates.md");
     runExcept("data-modelling.md");
     runExcept("vectors.md", "Choose the similarity");
+    runExcept("change-feed.md");
     runOnly("nodes.md", "Expired values while a node is down");
   }
 
