@@ -28,7 +28,7 @@ final class MovedOptions {
 
   /** These are left out. They are named unless they have one of the usual values. */
   private static final List<String> LOST =
-      List.of("cdc", "dclocal_read_repair_chance", "memtable", "read_repair_chance");
+      List.of("dclocal_read_repair_chance", "memtable", "read_repair_chance");
 
   private static final Set<String> USUAL = Set.of("", "false", "0", "0.0", "default");
   private static final Pattern STRATEGY =
@@ -47,7 +47,10 @@ final class MovedOptions {
     this.conversions = conversions;
   }
 
-  Map<String, Object> convert() {
+  /**
+   * @param mayHaveFeed false for a view, and in a keyspace without durable writes
+   */
+  Map<String, Object> convert(boolean mayHaveFeed) {
     // The source may be the target of an earlier migration that has not ended.
     Map<String, Object> options = PurgeHold.released(row);
     for (String name : KEPT) {
@@ -58,6 +61,14 @@ final class MovedOptions {
     }
     options.put("compaction", compaction(new Entry(new HashMap<>(options)).map("compaction")));
     options.put("compression", compression(row.map("compression")));
+    if (options.remove("cdc") != null || row.text("cdc").equals("true")) {
+      // The option needs no other setting in Quorate. Cassandra refuses writes if nobody consumes.
+      if (target.isQuorate() && mayHaveFeed) {
+        options.put("cdc", true);
+      } else {
+        leaveOut("cdc");
+      }
+    }
     LOST.stream().filter(name -> !USUAL.contains(row.text(name))).forEach(this::leaveOut);
     row.map("extensions").keySet().forEach(this::leaveOut);
     return options;

@@ -23,6 +23,9 @@ import java.util.regex.Pattern;
  * {@code only_purge_repaired_tombstones = false}, so it gets that too. The same statement adds the
  * old values to the comment of the table. So the hold needs no other state, and {@code DESCRIBE}
  * shows it.
+ *
+ * <p>A new table also gets its change feed only when the hold ends. Otherwise each copied row would
+ * leave an entry on each replica.
  */
 public final class PurgeHold {
   static final String ONLY_REPAIRED = "only_purge_repaired_tombstones";
@@ -30,11 +33,15 @@ public final class PurgeHold {
   private static final String GRACE = "gc_grace_seconds";
   private static final long HELD_SECONDS = Duration.ofDays(20 * 365).toSeconds();
   private static final String UNSET = "unset";
+  private static final String WITH_FEED = ", cdc=true";
   private static final String MARK =
-      " [tombstones are kept until quorate migrate ends; then %s=%%s, %s=%%s]"
+      " [tombstones are kept until quorate migrate ends; then %s=%%s, %s=%%s%%s]"
           .formatted(GRACE, ONLY_REPAIRED);
   private static final Pattern MARKED =
-      Pattern.compile("\\Q" + MARK.formatted("\\E(\\d{1,10})\\Q", "\\E(\\w+)\\Q") + "\\E");
+      Pattern.compile(
+          "\\Q"
+              + MARK.formatted("\\E(\\d{1,10})\\Q", "\\E(\\w+)\\Q", "\\E(" + WITH_FEED + ")?\\Q")
+              + "\\E");
 
   private PurgeHold() {}
 
@@ -75,7 +82,11 @@ public final class PurgeHold {
   static Map<String, Object> held(Map<String, Object> options, ClusterFacts target) {
     Map<String, Object> held = new TreeMap<>(options);
     Map<String, String> compaction = new Entry(new HashMap<>(options)).map("compaction");
-    String mark = MARK.formatted(options.get(GRACE), compaction.getOrDefault(ONLY_REPAIRED, UNSET));
+    String mark =
+        MARK.formatted(
+            options.get(GRACE),
+            compaction.getOrDefault(ONLY_REPAIRED, UNSET),
+            held.remove("cdc") == null ? "" : WITH_FEED);
     held.put("comment", options.get("comment") + mark);
     held.put(GRACE, HELD_SECONDS);
     if (target.isQuorate()) {
@@ -85,18 +96,23 @@ public final class PurgeHold {
     return held;
   }
 
-  /** Returns the three options that a hold changes, as they are without it. */
+  /** Returns the options that a hold changes, as they are without it. */
   static Map<String, Object> released(Entry table) {
     long graceSeconds = table.number(GRACE);
     Map<String, String> compaction = table.map("compaction");
     Matcher mark = MARKED.matcher(table.text("comment"));
+    Map<String, Object> options = new TreeMap<>();
     if (mark.find()) {
+      if (mark.group(3) != null) {
+        options.put("cdc", true);
+      }
       // An operator may have set another time meanwhile.
       graceSeconds = graceSeconds == HELD_SECONDS ? Long.parseLong(mark.group(1)) : graceSeconds;
       compaction.put(ONLY_REPAIRED, mark.group(2));
       compaction.remove(ONLY_REPAIRED, UNSET);
     }
-    return new TreeMap<>(
+    options.putAll(
         Map.of("comment", mark.replaceFirst(""), GRACE, graceSeconds, "compaction", compaction));
+    return options;
   }
 }

@@ -256,7 +256,13 @@ public final class SchemaPlan {
 
   private Map<String, Object> movedOptions(TableDefinition table) {
     Consumer<String> conversions = text -> remarks.add(Remark.converted(table.toString(), text));
-    return new MovedOptions(table.row(), source.facts(), target.facts(), conversions).convert();
+    boolean mayHaveFeed =
+        source.table(table.toString()).isPresent()
+            && source.rows("keyspaces").stream()
+                .anyMatch(
+                    row -> row.keyspace().equals(table.keyspace()) && row.isTrue("durable_writes"));
+    return new MovedOptions(table.row(), source.facts(), target.facts(), conversions)
+        .convert(mayHaveFeed);
   }
 
   /** Returns a statement that creates a table or view, and one that sets each of its options. */

@@ -245,7 +245,7 @@ class MigrateSchemaTest {
         CREATE KEYSPACE grows%s AND commitlog_sync = 'periodic'
         CREATE TYPE grows.z (a int)
         CREATE TYPE grows.a (z frozen<z>)
-        CREATE TABLE grows.t (k int PRIMARY KEY, a frozen<a>) WITH comment = 'it''s $1' AND gc_grace_seconds = 7
+        CREATE TABLE grows.t (k int PRIMARY KEY, a frozen<a>) WITH comment = 'it''s $1' AND gc_grace_seconds = 7 AND cdc = true
         INSERT INTO grows.t (k, a) VALUES (1, {z: {a: 1}})
         """
             .formatted(ONE_REPLICA));
