@@ -39,6 +39,7 @@ import picocli.CommandLine.Spec;
       SuiteCommand.class,
       VectorsCommand.class,
       FootprintCommand.class,
+      FeedBenchCommand.class,
       SchemaBenchCommand.class
     },
     sortOptions = false,

@@ -4,6 +4,7 @@
  * <ul>
  *   <li>{@link io.quorate.tools.bench.BenchCommand}: options, schema, the run, the report.
  *   <li>{@link io.quorate.tools.bench.SchemaBenchCommand}: measures schema changes.
+ *   <li>{@link io.quorate.tools.bench.FeedBenchCommand}: measures the change feed.
  *   <li>{@link io.quorate.tools.bench.BenchWorkload}: builds the statement of each operation.
  *   <li>{@link io.quorate.tools.bench.KeyChooser}: chooses keys, uniform or Zipfian; pure.
  *   <li>{@link io.quorate.tools.bench.LoadGenerator}: sends requests and measures their latency.
