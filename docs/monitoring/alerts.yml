@@ -82,6 +82,15 @@ groups:
           description: >-
             Read from the first row that still exists, or begin a new partition each hour or day, so
             that reads do not pass the rows that were deleted.
+      - alert: QuorateCursorExpires
+        expr: quorate_problems{problem="QuorateCursorExpires"} > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "A consumer of a change feed is far behind on {{ $labels.instance }}"
+          description: >-
+            Start the consumer, or divide the table among more consumers. To give it more time,
+            raise change_feed_retention with 'nodetool settings set'.
       - alert: QuorateLargeData
         expr: quorate_problems{problem="QuorateLargeData"} > 0
         for: 5m

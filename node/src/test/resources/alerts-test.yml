@@ -35,6 +35,7 @@ tests:
       - {series: 'quorate_problems{instance="a", problem="QuorateNodeSick"}', values: '0x10 1x120'}
       - {series: 'quorate_problems{instance="a", problem="QuorateLinkSlow"}', values: '0x10 1x120'}
       - {series: 'quorate_problems{instance="a", problem="QuorateLinkBroken"}', values: '0x10 1x120'}
+      - {series: 'quorate_problems{instance="a", problem="QuorateCursorExpires"}', values: '0x10 1x120'}
       - {series: 'quorate_problems{instance="a", problem="QuorateLargeData"}', values: '0x10 1x120'}
       - {series: 'quorate_problems{instance="a", problem="QuorateFutureTimestamps"}', values: '0x10 1x120'}
       - {series: 'quorate_problems{instance="a", problem="QuorateWorkSetAside"}', values: '0x10 1x120'}
@@ -100,6 +101,7 @@ tests:
           - {labels: '{alertname="QuorateSchemaDisagreement"}', value: 1}
           - {labels: '{alertname="QuorateSnapshotOld"}', value: 1}
           - {labels: '{alertname="QuorateTombstones"}', value: 1}
+          - {labels: '{alertname="QuorateCursorExpires"}', value: 1}
           - {labels: '{alertname="QuorateLargeData"}', value: 1}
           - {labels: '{alertname="QuorateFutureTimestamps"}', value: 1}
           - {labels: '{alertname="QuorateWorkSetAside"}', value: 1}

@@ -8,6 +8,7 @@ import io.quorate.node.backup.BackupParts;
 import io.quorate.node.clients.Clients;
 import io.quorate.node.core.NodeCore;
 import io.quorate.node.history.NodeHistory;
+import io.quorate.node.monitor.FeedStatus;
 import io.quorate.node.monitor.NodeParts;
 import io.quorate.node.monitor.ProblemWatch;
 import io.quorate.node.ownership.OwnershipParts;
@@ -63,7 +64,8 @@ public final class AdminPort {
     new HistogramsApi(node, clients).addTo(server);
     new MaintenanceApi(node, ownership.rebuild(), parts.repair().tables()).addTo(server, cluster);
     EncryptionApi.addTo(server, node, parts.encryption());
-    new OwnershipApi(node, ownership.rebuild(), ownership.transitions()).addTo(server);
+    new OwnershipApi(node, ownership.rebuild(), ownership.transitions(), new FeedStatus(parts))
+        .addTo(server);
     new MetadataRingApi(node, parts.metadataRing().recovery()).addTo(server);
     SnapshotApi snapshots = new SnapshotApi(node, parts.restore().imports());
     snapshots.addTo(server);

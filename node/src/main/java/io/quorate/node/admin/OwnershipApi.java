@@ -19,6 +19,7 @@ import io.quorate.node.api.OwnershipAnswers.Waiting;
 import io.quorate.node.api.TaskAnswers.StartedTasks;
 import io.quorate.node.core.NodeCore;
 import io.quorate.node.metadata.NodeLookup;
+import io.quorate.node.monitor.FeedStatus;
 import io.quorate.node.ownership.NextChange;
 import io.quorate.node.ownership.OwnershipPlan;
 import io.quorate.node.ownership.Rebuild;
@@ -59,9 +60,11 @@ final class OwnershipApi {
   private final NodeCore node;
   private final Rebuild rebuild;
   private final Transitions transitions;
+  private final FeedStatus feeds;
 
-  OwnershipApi(NodeCore node, Rebuild rebuild, Transitions transitions) {
+  OwnershipApi(NodeCore node, Rebuild rebuild, Transitions transitions, FeedStatus feeds) {
     this.node = node;
+    this.feeds = feeds;
     this.rebuild = rebuild;
     this.transitions = transitions;
   }
@@ -385,7 +388,10 @@ final class OwnershipApi {
         () -> {
           ClusterMetadata metadata = node.metadata();
           Transition begun = metadata.transitionOf(begin.nodes().getFirst().hostId());
-          return new Begun(transition(), begun == null ? null : describe(metadata, begun, null));
+          return new Begun(
+              transition(),
+              begun == null ? null : describe(metadata, begun, null),
+              begin.kind() == Transition.Kind.MOVE ? null : feeds.warningsOfRemoval());
         },
         reply);
   }

@@ -27,7 +27,18 @@ public interface OverviewAnswers {
       int moreTables,
       List<NodeWork> tasks,
       List<WaitingHints> hints,
-      RingOverview metadata) {}
+      RingOverview metadata,
+      @Nullable List<FeedLag> feeds) {}
+
+  /**
+   * The change feed of one table.
+   *
+   * @param consumers includes those that have stopped, and may come back
+   * @param lagSeconds of the consumer that is furthest behind. Its cursor expires when this exceeds
+   *     the retention
+   */
+  record FeedLag(
+      String keyspace, String table, int consumers, long lagSeconds, long retentionSeconds) {}
 
   /**
    * The requests that have enough replicas, if the answering node coordinates them.

@@ -24,7 +24,7 @@ public interface OwnershipAnswers {
   record Waiting(Participant node, @Nullable String reason) {}
 
   /** The answer to a request that starts a change. The change is null if it is complete. */
-  record Begun(@Inline Changes changes, @Nullable Change begun) {}
+  record Begun(@Inline Changes changes, @Nullable Change begun, @Nullable List<String> warnings) {}
 
   /**
    * The change of nodes, or of the replication of a keyspace.

@@ -50,6 +50,7 @@ public final class Metrics {
         .getPrometheusRegistry()
         .register(new RequestMetrics(parts.clients().server().shardStats()));
     registry.getPrometheusRegistry().register(new TableMetrics(node));
+    registry.getPrometheusRegistry().register(new FeedStatus(parts));
     registry.getPrometheusRegistry().register(new ProblemMetrics(problems));
   }
 

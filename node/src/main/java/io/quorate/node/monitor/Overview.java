@@ -32,6 +32,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -55,7 +56,11 @@ public record Overview(NodeCore node, CollectedAnswers<ReportedMetrics> heard) {
         Math.max(0, tableCount() - MAX_TABLES),
         tasks(metadata),
         hints(),
-        ring(metadata));
+        ring(metadata),
+        FeedStatus.furthestBehind(
+            allMetrics().stream()
+                .flatMap(metrics -> Stream.ofNullable(metrics.feeds()))
+                .flatMap(List::stream)));
   }
 
   private Set<UUID> refusingWrites() {

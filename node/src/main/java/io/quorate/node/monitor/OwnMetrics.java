@@ -108,7 +108,8 @@ public final class OwnMetrics {
             .map(task -> describe(node, task.work()))
             .toList(),
         hints(),
-        problems.all());
+        problems.all(),
+        new FeedStatus(parts).lags());
   }
 
   private static List<VoterLog> logs(RaftStatus raft) {

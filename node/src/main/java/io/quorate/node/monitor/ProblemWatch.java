@@ -124,6 +124,7 @@ public final class ProblemWatch {
     }
     addLongCompaction(seen, now);
     addLargeData(seen, now);
+    seen.addAll(new FeedStatus(parts).problems());
     parts.clients().backdatedWrites().retain(table -> node.metadata().table(table) != null);
     addFutureTimestamps(seen, futureTimestamps);
 

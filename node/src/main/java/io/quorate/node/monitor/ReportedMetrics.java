@@ -1,5 +1,6 @@
 package io.quorate.node.monitor;
 
+import io.quorate.node.api.OverviewAnswers.FeedLag;
 import io.quorate.node.api.OverviewAnswers.Latency;
 import io.quorate.node.api.OverviewAnswers.NodeLoad;
 import io.quorate.node.api.OverviewAnswers.VoterLog;
@@ -38,7 +39,8 @@ public record ReportedMetrics(
     List<OfTable> tables,
     List<Work> tasks,
     List<WaitingHints> hints,
-    List<Problem> problems) {
+    List<Problem> problems,
+    @Nullable List<FeedLag> feeds) {
   static final int MAX_TABLES = 100;
   static final int MAX_TASKS = 20;
   static final int MAX_HINT_TARGETS = 50;
@@ -85,6 +87,10 @@ public record ReportedMetrics(
     tables = tables.stream().limit(MAX_TABLES).toList();
     tasks = tasks.stream().limit(MAX_TASKS).toList();
     hints = hints.stream().limit(MAX_HINT_TARGETS).toList();
+    if (feeds != null) {
+      feeds.forEach(it -> requireAmounts(it.consumers(), it.lagSeconds(), it.retentionSeconds()));
+      feeds = feeds.stream().limit(FeedStatus.MAX_TABLES).toList();
+    }
     problems = problems.stream().limit(MAX_PROBLEMS).toList();
   }
 

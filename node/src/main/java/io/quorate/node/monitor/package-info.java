@@ -21,6 +21,7 @@
  *   <li>{@link io.quorate.node.monitor.Checklist}: the checks of {@code nodetool doctor}. {@link
  *       io.quorate.node.monitor.SomeNames} shortens lists of names.
  *   <li>{@code RepairStatus}: the state of the repair rounds.
+ *   <li>{@link io.quorate.node.monitor.FeedStatus}: the lag of the consumers of change feeds.
  *   <li>{@link io.quorate.node.monitor.TransactionStatus}: intents, hot rows and blocked rows.
  *   <li>{@code KeyText}: shows a partition key.
  * </ul>

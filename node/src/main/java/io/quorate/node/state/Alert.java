@@ -40,6 +40,10 @@ public enum Alert {
       "QuorateFutureTimestamps",
       false,
       "Correct the client that sends these timestamps. Then write the rows into a new table, or restore the table to a time before the mistake; docs/clocks.md has the steps."),
+  CURSOR_EXPIRES(
+      "QuorateCursorExpires",
+      false,
+      "Start the consumer, or divide the table among more consumers. To give it more time, raise change_feed_retention with 'nodetool settings set'."),
   NODE_NOT_READY(
       "QuorateNodeNotReady",
       true,

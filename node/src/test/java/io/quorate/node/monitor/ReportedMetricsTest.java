@@ -8,6 +8,7 @@ import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.quorate.environment.Endpoint;
 import io.quorate.node.api.Json;
+import io.quorate.node.api.OverviewAnswers.FeedLag;
 import io.quorate.node.api.OverviewAnswers.Latency;
 import io.quorate.node.api.OverviewAnswers.NodeLoad;
 import io.quorate.node.api.OverviewAnswers.VoterLog;
@@ -49,7 +50,8 @@ class ReportedMetricsTest {
           List.of(new ReportedMetrics.OfTable(new UUID(1, 2), 1 << 20, 1 << 10, 10, 0.25)),
           List.of(new Work("compaction", "shop.orders", "RUNNING", 5, 10)),
           List.of(new WaitingHints(new Endpoint("10.0.0.3", 7000), 7, 700, 60)),
-          List.of(Alert.NODE_DOWN.because("10.0.0.3 is down, or cannot be reached")));
+          List.of(Alert.NODE_DOWN.because("10.0.0.3 is down, or cannot be reached")),
+          List.of(new FeedLag("shop", "orders", 2, 70, 86_400)));
 
   private static byte[] encoded() {
     ByteBuf out = Unpooled.buffer();

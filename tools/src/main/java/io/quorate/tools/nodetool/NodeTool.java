@@ -669,6 +669,9 @@ public final class NodeTool implements Callable<Integer> {
   /** Starts a change of ownership. */
   int begin(String path, Map<String, String> parameters, boolean noWait, String done) {
     Begun begun = node().post(path, parameters, Begun.class);
+    if (begun.warnings() != null) {
+      begun.warnings().forEach(warning -> progress().println("warning: " + warning));
+    }
     return noWait
         ? print(begun, _ -> "started: 'nodetool cluster status' shows the progress\n")
         : print(watch().awaitEnd(begun), _ -> done + "\n");

@@ -2,7 +2,9 @@
 
 import {ask, askNodes, tableParameters} from './api.js';
 import {h} from './dom.js';
-import {bytes, count, host, percent, plural, rate, some, tableName} from './format.js';
+import {
+  NONE, bytes, count, duration, host, percent, plural, rate, some, tableName,
+} from './format.js';
 import {
   answered, bad, facts, link, nodeChoice, nodeColumn, note, numberColumn, pageHead, section, table,
   textColumn, unansweredNote,
@@ -34,6 +36,7 @@ async function allTables(overview, parameters) {
           h('label', {}, 'Table', h('input', {name: 'table', placeholder: 'keyspace.table'})),
           h('button', {}, 'Show')),
       ]),
+    changeFeeds(overview.feeds ?? []),
     hottestPartitions(hottest, [tableColumn]),
   ];
 }
@@ -52,6 +55,7 @@ async function oneTable(overview, parameters, name) {
       nodeChoice(overview, parameters, 'Partitions of')),
     answered(schema, ({cql}) => [
       h('div', {}, loads.length > 0 && section('On all nodes', loadTable(loads))),
+      changeFeeds((overview.feeds ?? []).filter(each => tableName(each) === name)),
       hottestPartitions(hottest, []),
       section('Largest data', answered(largest, largestTable)),
       h('div', {class: 'pair'},
@@ -80,6 +84,22 @@ function loadTable(tables) {
     tables.length > 0 && note('All replicas count: a write to three replicas is three writes.',
       tables.some(each => each.incomplete) && ' ≥ means at least: the sum lacks a node.'),
   ];
+}
+
+function changeFeeds(feeds) {
+  const lag = feed => {
+    const share = Math.min(1, feed.lag_seconds / feed.retention_seconds);
+    const text = feed.lag_seconds < 1 ? '< 1 s' : duration(feed.lag_seconds);
+    return [h('progress', {value: share, 'aria-hidden': 'true'}), ' ', share > 0.5 ? bad(text) : text];
+  };
+  return h('div', {}, feeds.length > 0 && section('Change feeds',
+    table(feeds, [
+      tableColumn,
+      numberColumn('Consumers', feed => count(feed.consumers)),
+      numberColumn('Slowest is behind by', feed => feed.consumers > 0 ? lag(feed) : NONE),
+      numberColumn('Retention', feed => duration(feed.retention_seconds)),
+    ]),
+    note('A consumer that falls behind by more than the retention has to begin again.')));
 }
 
 function storage(size) {

@@ -140,7 +140,7 @@ class ChangeStatementTest {
     run("UPDATE wide SET v = null WHERE k = 1 AND a = 2 AND b = 2");
     assertThat(feed.catchUp()).containsExactly("delete 1 2 2 - -");
     run("DELETE FROM wide WHERE k = 1");
-    assertThat(feed.catchUp()).containsExactly("clear 1 - - - - [..)", "delete 1 - - - -");
+    assertThat(feed.catchUp()).containsExactly("clear 1 - - - - [..]", "delete 1 - - - -");
   }
 
   @Test
@@ -157,7 +157,7 @@ class ChangeStatementTest {
             "clear 1 - (1..3]",
             "row 1 2",
             "row 1 3",
-            "clear 1 - (3..)",
+            "clear 1 - (3..]",
             "row 1 4");
   }
 
@@ -251,7 +251,7 @@ class ChangeStatementTest {
     run(
         "CREATE TABLE t (k int, c int, v int, PRIMARY KEY (k, c)) WITH cdc = true",
         "CREATE TABLE off (k int PRIMARY KEY)",
-        "CREATE KEYSPACE unlogged WITH durable_writes = false AND replication = {'class': 'SimpleStrategy', 'replication_factor': 1}");
+        "CREATE KEYSPACE fleeting WITH durable_writes = false AND replication = {'class': 'SimpleStrategy', 'replication_factor': 1}");
     Map.of(
             "SELECT k, v FROM t CHANGES AFTER NOW", "missing c",
             "SELECT * FROM t WHERE k = 1 CHANGES AFTER NOW", "range of token()",
@@ -261,7 +261,7 @@ class ChangeStatementTest {
             "SELECT * FROM t CHANGES AFTER 0x01020304050607", "not a cursor",
             "SELECT * FROM off CHANGES AFTER null", "WITH cdc = true",
             "SELECT * FROM system.local CHANGES AFTER null", "has no change feed",
-            "CREATE TABLE unlogged.t (k int PRIMARY KEY) WITH cdc = true", "needs durable_writes",
+            "CREATE TABLE fleeting.t (k int PRIMARY KEY) WITH cdc = true", "needs durable_writes",
             "ALTER KEYSPACE feed WITH durable_writes = false", "needs durable_writes")
         .forEach(
             (statement, why) -> assertThatThrownBy(() -> run(statement)).hasMessageContaining(why));
