@@ -16,3 +16,7 @@ DROP TYPE k.other;
 CREATE ROLE anna WITH LOGIN = true AND ACCESS FROM CIDRS {'10.0.0.0/8'};
 GRANT SELECT, MODIFY ON TABLE k.t TO anna;
 LIST ALL PERMISSIONS OF anna;
+CREATE TABLE k.checked (k int CHECK k > 0 PRIMARY KEY,
+    v text NOT NULL CHECK LENGTH() < 9 AND JSON() AND REGEXP() != '(?i)([a-c]{1,3}|\Q.\E)*');
+INSERT INTO k.checked (k, v) VALUES (1, '{}');
+COMMENT ON COLUMN k.checked.v IS 'a';

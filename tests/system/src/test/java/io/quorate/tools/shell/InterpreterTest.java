@@ -260,13 +260,14 @@ class InterpreterTest {
         """
         CREATE TABLE shop.brief (
             k int,
-            c int,
+            c int CHECK c > 0 AND c < 9,
             PRIMARY KEY (k, c)
         ) WITH CLUSTERING ORDER BY (c DESC)
             AND comment = 'a
             AND cdc = false
             AND b'
             AND gc_grace_seconds = 8640000;
+        COMMENT ON COLUMN shop.brief.c IS 'a; b';
         """;
     run(table);
     assertThat(run("\\d shop.brief")).isEqualTo(table + "\n");
