@@ -21,7 +21,7 @@ public final class SettableRing implements MetadataRing {
   private ClusterMetadata metadata;
   public boolean hasMajority = true;
 
-  SettableRing(Environment environment, ClusterMetadata metadata) {
+  public SettableRing(Environment environment, ClusterMetadata metadata) {
     this.environment = environment;
     this.metadata = metadata;
   }

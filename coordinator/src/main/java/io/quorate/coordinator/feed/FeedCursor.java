@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  *           | pace i32 | list of (node id | position) | list of the ids of lost nodes
  *           | has scan u8 | [token i64 | key bytes16 | row key bytes32] | crc32c u32 of all before
  * origin   := consumer i64 | table id | since i64 | data centre text | tokens range
- * position := stamp i64 | place bytes32
+ * position := stamp i64 | series i64 | place bytes32
  * </pre>
  *
  * @param epoch of the metadata of the last page
@@ -78,17 +78,22 @@ record FeedCursor(
   /**
    * The entries of a node were delivered up to a stamp.
    *
+   * @param series the first stamp of the node. It changes if the node loses its {@link FeedState},
+   *     and its stamps begin anew. 0 if the node has not answered yet
    * @param place the rows below this bound were also delivered of an entry with the next stamp
    */
   @SuppressWarnings("ArrayRecordComponent") // never compared
-  record Position(long stamp, byte[] place) {
-    Position(long stamp) {
-      this(stamp, RowKeys.LOWEST);
+  record Position(long stamp, long series, byte[] place) {
+    static final Position OF_NEW_NODE = new Position(TailRequest.OF_NEW_NODE, 0);
+    static final Position UNKNOWN = new Position(TailRequest.UNKNOWN, 0);
+
+    Position(long stamp, long series) {
+      this(stamp, series, RowKeys.LOWEST);
     }
   }
 
   Position position(UUID node) {
-    return positions.getOrDefault(node, new Position(TailRequest.OF_NEW_NODE));
+    return positions.getOrDefault(node, Position.OF_NEW_NODE);
   }
 
   /** Returns the cursor of a consumer that takes over a part of the tokens. */
@@ -103,14 +108,14 @@ record FeedCursor(
   }
 
   byte[] encode() {
-    ByteBuf out = Unpooled.buffer(128 + 32 * positions.size()).writeByte(VERSION);
+    ByteBuf out = Unpooled.buffer(128 + 40 * positions.size()).writeByte(VERSION);
     origin.write(out);
     out.writeLong(epoch).writeLong(covered.epoch()).writeInt(covered.removed());
     out.writeInt(covered.quorum()).writeInt(pace);
     Wire.writeCount(out, positions.size());
     positions.forEach((node, position) -> {
       Wire.writeId(out, node);
-      Wire.writeBytes32(out.writeLong(position.stamp), position.place);
+      Wire.writeBytes32(out.writeLong(position.stamp).writeLong(position.series), position.place);
     });
     Wire.writeList(out, List.copyOf(lost), Wire::writeId);
     out.writeBoolean(scan != null);
@@ -144,7 +149,8 @@ record FeedCursor(
     SortedMap<UUID, Position> positions = new TreeMap<>();
     for (int left = in.readUnsignedShort(); left > 0; left--) {
       UUID node = Wire.readId(in);
-      positions.put(node, new Position(Math.max(TailRequest.UNKNOWN, in.readLong()), bound(in)));
+      long stamp = Math.max(TailRequest.UNKNOWN, in.readLong());
+      positions.put(node, new Position(stamp, in.readLong(), bound(in)));
     }
     SortedSet<UUID> lost = new TreeSet<>(Wire.readList(in, Wire::readId));
     RangePosition scan =

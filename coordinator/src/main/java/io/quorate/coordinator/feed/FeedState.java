@@ -83,12 +83,15 @@ public record FeedState(
   }
 
   /** Returns null if the file is missing or damaged. */
-  private static @Nullable FeedState load(FileSystem files, Path path) throws IOException {
+  static @Nullable FeedState load(FileSystem files, Path path) throws IOException {
     if (!files.exists(path)) {
       return null;
     }
     try {
       ByteBuffer in = FORMAT.read(files, path);
+      if (in.remaining() < 4 * Long.BYTES || in.remaining() % Integer.BYTES != 0) {
+        throw new CorruptFileException(path, "its length is wrong");
+      }
       long[] stamps = {in.getLong(), in.getLong(), in.getLong(), in.getLong()};
       SortedSet<Integer> lanes = new TreeSet<>();
       while (in.hasRemaining()) {

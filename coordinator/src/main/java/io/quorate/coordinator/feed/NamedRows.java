@@ -228,7 +228,7 @@ final class NamedRows {
                     replicas.localDatacenter());
             List<UUID> namers = new ArrayList<>(partition.namers);
             namers.removeIf(namer -> !any.mayAsk(namer));
-            RequestQuorum quorum = any.including(awaitsNamers ? namers : List.of());
+            RequestQuorum quorum = any.including(awaitsNamers ? namers : List.of()).awaitingSync();
             Consumer<ReadResult> found =
                 rows -> {
                   namers.removeAll(quorum.holders());

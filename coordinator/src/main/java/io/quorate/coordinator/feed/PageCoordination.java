@@ -112,6 +112,7 @@ final class PageCoordination implements NamedRows.Listener {
     int share = 4 * quorum.required() * maxNames() / live.size();
     int limit = Math.max(MIN_TAIL_ENTRIES, Math.min(share, maxNames()));
     for (NodeInfo node : live) {
+      long series = cursor.position(node.hostId()).series();
       long position = cursor.position(node.hostId()).stamp();
       if (isFirst()) {
         position = read.withRows() ? TailRequest.RECENT : TailRequest.HEAD;
@@ -119,7 +120,12 @@ final class PageCoordination implements NamedRows.Listener {
       feed.ask(
           node,
           new TailRequest(
-              node.hostId(), cursor.origin(), position, limit, quorum.awaitedUpdates(timeoutNanos)),
+              node.hostId(),
+              cursor.origin(),
+              position,
+              series,
+              limit,
+              quorum.awaitedUpdates(timeoutNanos)),
           epoch,
           replicas.nowNanos() + timeoutNanos,
           Answer.of(tail -> answered(node, tail), why -> refused(node, why)));
@@ -158,11 +164,14 @@ final class PageCoordination implements NamedRows.Listener {
     }
   }
 
-  /** Once the answers cover, the other nodes get only a short time. */
+  /**
+   * Once the answers cover, the other nodes get only a short time. A first page waits for all,
+   * because a node without a position counts as lost.
+   */
   private void awaitOthers() {
     if (awaited.isEmpty()) {
       useTails();
-    } else if (stragglers == null && covers(this::isUsable)) {
+    } else if (stragglers == null && !isFirst() && covers(this::isUsable)) {
       List<NodeInfo> late = awaited.stream().map(coverage.nodes()::get).toList();
       stragglers = shard.schedule(replicas.bulkOverdueAfterNanos(late), this::useTails);
     }
@@ -208,7 +217,8 @@ final class PageCoordination implements NamedRows.Listener {
     if (!lost.isEmpty()) {
       losses.add(
           "the changes that it needs have expired (change_feed_retention) or were damaged on "
-              + addresses(lost));
+              + addresses(lost)
+              + " (or these nodes did not answer its first page)");
     }
     if (removed > 0) {
       losses.add((removed == 1 ? "a node was" : removed + " nodes were") + " removed meanwhile");
@@ -244,8 +254,7 @@ final class PageCoordination implements NamedRows.Listener {
     SortedMap<UUID, FeedCursor.Position> positions = new TreeMap<>();
     for (UUID node : coverage.nodes().keySet()) {
       Tail tail = tails.get(node);
-      positions.put(
-          node, new FeedCursor.Position(tail == null ? TailRequest.UNKNOWN : tail.upTo()));
+      positions.put(node, tail == null ? FeedCursor.Position.UNKNOWN : tail.end());
     }
     FeedCursor first =
         new FeedCursor(
@@ -292,7 +301,7 @@ final class PageCoordination implements NamedRows.Listener {
           found.partitions().forEach(it -> all.add(new ChangePage.Part(it, List.of(), List.of())));
           finish(all, pace, found.next());
         };
-    RangeCoordination.startWithRepair(
+    RangeCoordination.startDurable(
         replicas,
         new RangeRead(read.table(), from, read.tokens().last(), whole, wanted),
         context,

@@ -129,9 +129,11 @@ final class PageEntries {
       if (!entries.get(i).isBelow(place)) {
         long stamp = entries.get(i).stamp() - 1;
         return new FeedCursor.Position(
-            stamp, stamp == before.stamp() ? RowKeys.greater(place, before.place()) : place);
+            stamp,
+            source.tail.series(),
+            stamp == before.stamp() ? RowKeys.greater(place, before.place()) : place);
       }
     }
-    return new FeedCursor.Position(source.tail.upTo());
+    return source.tail.end();
   }
 }

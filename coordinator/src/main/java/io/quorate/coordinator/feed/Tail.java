@@ -9,9 +9,11 @@ import java.util.List;
  * The entries of one node after a position, in the order of their stamps.
  *
  * <pre>
- * tail := up to i64 | has more u8 | lacks updates u8 | is lost u8 | list of (stamp i64 | bytes32)
+ * tail := series i64 | up to i64 | has more u8 | lacks updates u8 | is lost u8
+ *       | list of (stamp i64 | bytes32)
  * </pre>
  *
+ * @param series the first stamp of the node
  * @param upTo there is no other wanted entry up to this stamp
  * @param hasMore true if the answer ends before the head
  * @param lacksUpdates true if the node may have acknowledged conditional updates or transactions
@@ -19,7 +21,12 @@ import java.util.List;
  * @param isLost true if entries after the position may be gone
  */
 record Tail(
-    List<FeedEntry> entries, long upTo, boolean hasMore, boolean lacksUpdates, boolean isLost) {
+    List<FeedEntry> entries,
+    long series,
+    long upTo,
+    boolean hasMore,
+    boolean lacksUpdates,
+    boolean isLost) {
 
   /** Returns this tail without the part of its first entry that was delivered already. */
   Tail after(FeedCursor.Position position) {
@@ -29,7 +36,12 @@ record Tail(
     List<FeedEntry> rest = new ArrayList<>(entries);
     rest.set(0, entries.getFirst().from(position.place()));
     rest.removeIf(entry -> entry.names().isEmpty());
-    return new Tail(rest, upTo, hasMore, lacksUpdates, isLost);
+    return new Tail(rest, series, upTo, hasMore, lacksUpdates, isLost);
+  }
+
+  /** Returns the position after all entries of this tail. */
+  FeedCursor.Position end() {
+    return new FeedCursor.Position(upTo, series);
   }
 
   long sizeBytes() {
@@ -37,7 +49,8 @@ record Tail(
   }
 
   void write(ByteBuf out) {
-    out.writeLong(upTo).writeBoolean(hasMore).writeBoolean(lacksUpdates).writeBoolean(isLost);
+    out.writeLong(series).writeLong(upTo);
+    out.writeBoolean(hasMore).writeBoolean(lacksUpdates).writeBoolean(isLost);
     Wire.writeList(
         out,
         entries,
@@ -45,11 +58,13 @@ record Tail(
   }
 
   static Tail read(ByteBuf in) {
+    long series = in.readLong();
     long upTo = in.readLong();
     boolean hasMore = in.readBoolean();
     boolean lacksUpdates = in.readBoolean();
     boolean isLost = in.readBoolean();
-    return new Tail(Wire.readList(in, Tail::readEntry), upTo, hasMore, lacksUpdates, isLost);
+    return new Tail(
+        Wire.readList(in, Tail::readEntry), series, upTo, hasMore, lacksUpdates, isLost);
   }
 
   private static FeedEntry readEntry(ByteBuf in) {

@@ -4,10 +4,11 @@ import io.quorate.coordinator.internode.ReplicaRefusal;
 import io.quorate.coordinator.quorum.Replicas;
 import io.quorate.coordinator.replica.AwaitedRange;
 import io.quorate.environment.Answer;
-import io.quorate.environment.Done;
 import io.quorate.environment.Shard;
 import io.quorate.environment.Timer;
+import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.schema.InternalTable;
+import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.protocol.Murmur3;
 import io.quorate.sstable.ReadCommand;
 import io.quorate.sstable.StorageEngine;
@@ -110,14 +111,40 @@ final class TailRead {
     StorageEngine engine = replicas.local().engine();
     TokenRange tokens = request.origin().tokens();
     for (TokenRange part : tokens.split(at -> engine.lastToken(feed.shards.owner(at).index()))) {
-      AwaitedRange range =
-          new AwaitedRange(request.updates(), table, part.first(), part.last(), _ -> true);
-      Answer<Done, ReplicaRefusal> refused = Answer.of(_ -> {}, _ -> passed.accept(false));
       awaitedShards++;
-      feed.shards
-          .owner(part.first())
-          .execute(() -> feed.barrier.await(range, refused, () -> passed.accept(true)));
+      feed.shards.owner(part.first()).execute(() -> awaitOnShard(part, passed));
     }
+  }
+
+  /**
+   * Waits only for the tokens that this node owns. A former owner never learns the outcome of its
+   * open proposals. The new owner has fetched them, and waits in its place.
+   *
+   * @param passed receives whether the updates were applied
+   */
+  private void awaitOnShard(TokenRange part, Consumer<Boolean> passed) {
+    ClusterMetadata metadata = replicas.ring().metadata();
+    TableMetadata schema = metadata.table(table);
+    List<TokenRange> owned =
+        schema == null || feed.barrier.isClear(part.first())
+            ? List.of()
+            : TokenRange.intersection(
+                metadata.ownedTokens(request.node(), schema.keyspace()), List.of(part));
+    List<Boolean> outcomes = new ArrayList<>();
+    Consumer<Boolean> ended =
+        isApplied -> {
+          outcomes.add(isApplied);
+          if (outcomes.size() > owned.size()) {
+            passed.accept(!outcomes.contains(false));
+          }
+        };
+    for (TokenRange range : owned) {
+      feed.barrier.await(
+          new AwaitedRange(request.updates(), table, range.first(), range.last(), _ -> true),
+          Answer.of(_ -> {}, _ -> ended.accept(false)),
+          () -> ended.accept(true));
+    }
+    ended.accept(true);
   }
 
   private void takeHead() {
@@ -130,20 +157,27 @@ final class TailRead {
     }
     if (request.isFirst()) {
       start = request.position() == TailRequest.HEAD ? head : head - feed.marginNanos();
-      answer.succeeded(new Tail(List.of(), start, false, false, feed.log.state().floor() > start));
+      FeedState state = feed.log.state();
+      answer.succeeded(
+          new Tail(List.of(), state.first(), start, false, false, state.floor() > start));
       return;
     }
     // Other replicas stand in for a lost node until a page covers, so it needs no older entries.
-    long position = request.position() > head ? TailRequest.UNKNOWN : request.position();
+    long position = isForgotten() ? TailRequest.UNKNOWN : request.position();
     start = isLost() ? Math.max(position, head - feed.marginNanos()) : position;
     feed.log.state().lanes().forEach(lane -> lanes.put(lane, start));
     feed.consumers.asked(request.origin(), position);
     readOn();
   }
 
-  /** A position above the head is from a time that the disk of this node has forgotten. */
   private boolean isLost() {
-    return feed.log.state().floor() > request.position() || request.position() > head;
+    return feed.log.state().floor() > request.position() || isForgotten();
+  }
+
+  /** Returns whether the position is from a time that the disk of this node has forgotten. */
+  private boolean isForgotten() {
+    return request.position() > head
+        || (request.series() != 0 && request.series() != feed.log.state().first());
   }
 
   /** Reads more of the lane that is furthest behind, or answers. */
@@ -175,7 +209,11 @@ final class TailRead {
   private void add(int lane, ReadResult rows) {
     FragmentReader entries = new FragmentReader().reset(rows.fragment());
     RowReader cell = new RowReader();
-    while (entries.next() != FragmentReader.Entry.END && entries.row(cell).nextCell()) {
+    while (entries.next() != FragmentReader.Entry.END) {
+      if (!entries.row(cell).nextCell()) {
+        answer.failed(new ReplicaRefusal("an entry of the change feed cannot be read"));
+        return;
+      }
       long stamp = FeedLog.stampOf(entries.bytes(), entries.keyOffset());
       FeedEntry entry =
           FeedEntry.decode(stamp, cell.bytes(), cell.valueOffset(), cell.valueLength());
@@ -203,6 +241,7 @@ final class TailRead {
       bytes += entry.sizeBytes();
     }
     // The floor is read last: it rises before entries are removed.
-    answer.succeeded(new Tail(entries, upTo, upTo < head, lacksUpdates, isLost()));
+    long series = feed.log.state().first();
+    answer.succeeded(new Tail(entries, series, upTo, upTo < head, lacksUpdates, isLost()));
   }
 }

@@ -12,15 +12,21 @@ import java.util.UUID;
  *
  * <pre>
  * READ_FEED := node id | consumer i64 | table id | since i64 | data centre text | tokens range
- *            | position i64 | limit i32 | awaited updates
+ *            | position i64 | series i64 | limit i32 | awaited updates
  * </pre>
  *
  * @param node the asked node. Its replacement may have the same address
  * @param position a stamp, or one of the constants
+ * @param series as in {@link FeedCursor.Position}
  * @param limit the number of entries after which the answer may end
  */
 record TailRequest(
-    UUID node, FeedCursor.Origin origin, long position, int limit, AwaitedUpdates updates) {
+    UUID node,
+    FeedCursor.Origin origin,
+    long position,
+    long series,
+    int limit,
+    AwaitedUpdates updates) {
 
   /** The position of a node that has joined since the first page. All its entries are wanted. */
   static final long OF_NEW_NODE = 0;
@@ -47,7 +53,7 @@ record TailRequest(
   void write(ByteBuf out) {
     Wire.writeId(out, node);
     origin.write(out);
-    out.writeLong(position).writeInt(limit);
+    out.writeLong(position).writeLong(series).writeInt(limit);
     ReadCodec.writeUpdates(out, updates);
   }
 
@@ -55,6 +61,7 @@ record TailRequest(
     return new TailRequest(
         Wire.readId(in),
         FeedCursor.Origin.read(in),
+        in.readLong(),
         in.readLong(),
         in.readInt(),
         ReadCodec.readUpdates(in));

@@ -43,6 +43,9 @@ public final class RequestQuorum {
   /** The replicas that lack the rows, and count as down; empty for almost all requests. */
   private List<UUID> lacking = List.of();
 
+  /** True for a read whose rows must survive a power loss. */
+  private boolean awaitsSync;
+
   /** The replicas of a write that have answered or refused: a bit for each position in the sets. */
   private long heard;
 
@@ -74,6 +77,7 @@ public final class RequestQuorum {
     this.seen = seen;
     this.behind = plain.behind;
     this.lacking = plain.lacking;
+    this.awaitsSync = plain.awaitsSync;
   }
 
   /** Returns a copy that also needs answers from the replicas in a causal context. */
@@ -88,6 +92,12 @@ public final class RequestQuorum {
    */
   public RequestQuorum including(List<UUID> needed) {
     return with(SeenReplicas.eachOf(needed, targets()));
+  }
+
+  /** Lets the replicas of this read answer only with rows that survive a power loss. */
+  public RequestQuorum awaitingSync() {
+    awaitsSync = true;
+    return this;
   }
 
   /** Returns whether a node is a replica that has the rows. */
@@ -221,7 +231,8 @@ public final class RequestQuorum {
     boolean needsAll = tracker.needsAll() && (otherTracker == null || otherTracker.needsAll());
     return new AwaitedUpdates(
         countsAll() ? AwaitedUpdates.Scope.ALL : AwaitedUpdates.Scope.OF_DATACENTER,
-        needsAll ? 0 : Math.clamp(timeoutNanos / 1_000_000, 1, Integer.MAX_VALUE));
+        needsAll ? 0 : Math.clamp(timeoutNanos / 1_000_000, 1, Integer.MAX_VALUE),
+        awaitsSync);
   }
 
   /** Returns whether the replicas of all data centres count. */

@@ -76,6 +76,8 @@ public final class RangeCoordination {
   /** Replicas that a repair leaves out. */
   private final Set<UUID> without;
 
+  private final boolean awaitsSync;
+
   /** True if replicas get the rows that they lack. */
   private final boolean sendsRepairs;
 
@@ -92,16 +94,25 @@ public final class RangeCoordination {
   /** Size of the replicas' rows that this read holds in memory. */
   private final MemoryHold held;
 
+  /** The repairs of replicas that lack rows. */
+  private enum Repairs {
+    BY_OPTION,
+    ALWAYS,
+    /** Always, and the replicas answer only with rows that survive a power loss. */
+    SYNCED
+  }
+
   private RangeCoordination(
       Replicas replicas,
       ClusterMetadata metadata,
       RangeRead read,
       Set<UUID> without,
-      boolean sendsRepairs,
+      Repairs repairs,
       RequestContext context,
       Answer<RangeRows, RequestFailure> answer) {
     this.without = without;
-    this.sendsRepairs = sendsRepairs;
+    this.sendsRepairs = repairs != Repairs.BY_OPTION || read.table().options().repairsOnRead();
+    this.awaitsSync = repairs == Repairs.SYNCED;
     this.replicas = replicas;
     this.metadata = metadata;
     this.read = read;
@@ -118,16 +129,18 @@ public final class RangeCoordination {
       RangeRead read,
       RequestContext context,
       Answer<RangeRows, RequestFailure> answer) {
-    start(replicas, read, Set.of(), read.table().options().repairsOnRead(), context, answer);
+    start(replicas, read, Set.of(), Repairs.BY_OPTION, context, answer);
   }
 
-  /** The same, but the replicas that answer are repaired whatever the table's options say. */
-  public static void startWithRepair(
+  /**
+   * The same, but the replicas that answer have the rows on disk, whatever the table's options say.
+   */
+  public static void startDurable(
       Replicas replicas,
       RangeRead read,
       RequestContext context,
       Answer<RangeRows, RequestFailure> answer) {
-    start(replicas, read, Set.of(), true, context, answer);
+    start(replicas, read, Set.of(), Repairs.SYNCED, context, answer);
   }
 
   /**
@@ -145,7 +158,7 @@ public final class RangeCoordination {
         replicas,
         read,
         without,
-        true,
+        Repairs.ALWAYS,
         new RequestContext(ConsistencyLevel.ALL, deadlineNanos),
         answer);
   }
@@ -154,7 +167,7 @@ public final class RangeCoordination {
       Replicas replicas,
       RangeRead read,
       Set<UUID> without,
-      boolean sendsRepairs,
+      Repairs repairs,
       RequestContext context,
       Answer<RangeRows, RequestFailure> answer) {
     Replanning.start(
@@ -162,7 +175,7 @@ public final class RangeCoordination {
         context.deadlineNanos(),
         answer,
         (metadata, planned) ->
-            new RangeCoordination(replicas, metadata, read, without, sendsRepairs, context, planned)
+            new RangeCoordination(replicas, metadata, read, without, repairs, context, planned)
                 .readPiece(read.from()));
   }
 
@@ -186,8 +199,10 @@ public final class RangeCoordination {
       return RequestQuorum.ofRepair(
           metadata, read.table().keyspace(), token, without, replicas.localDatacenter());
     }
-    return RequestQuorum.ofRead(
-        metadata, read.table().keyspace(), token, context.level(), replicas.localDatacenter());
+    RequestQuorum quorum =
+        RequestQuorum.ofRead(
+            metadata, read.table().keyspace(), token, context.level(), replicas.localDatacenter());
+    return awaitsSync ? quorum.awaitingSync() : quorum;
   }
 
   private void addRows(RangeRead piece, RangeRows found) {

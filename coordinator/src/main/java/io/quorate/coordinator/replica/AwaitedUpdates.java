@@ -10,8 +10,10 @@ package io.quorate.coordinator.replica;
  *
  * @param timeoutMillis the timeout of the read, for {@code SkippedProposals}; 0 if the read needs
  *     all replicas, because no chosen proposal is skipped by all that have accepted it
+ * @param isSynced true if the answer also waits until its rows survive a power loss ({@link
+ *     SyncedReads}). Only the change feed asks for this
  */
-public record AwaitedUpdates(Scope scope, int timeoutMillis) {
+public record AwaitedUpdates(Scope scope, int timeoutMillis, boolean isSynced) {
   public static final AwaitedUpdates NONE = new AwaitedUpdates(Scope.NONE, 0);
   public static final AwaitedUpdates OF_DATACENTER = new AwaitedUpdates(Scope.OF_DATACENTER, 0);
   public static final AwaitedUpdates ALL = new AwaitedUpdates(Scope.ALL, 0);
@@ -31,6 +33,10 @@ public record AwaitedUpdates(Scope scope, int timeoutMillis) {
     }
   }
 
+  public AwaitedUpdates(Scope scope, int timeoutMillis) {
+    this(scope, timeoutMillis, false);
+  }
+
   boolean isNone() {
     return scope == Scope.NONE;
   }
@@ -39,6 +45,7 @@ public record AwaitedUpdates(Scope scope, int timeoutMillis) {
   public AwaitedUpdates or(AwaitedUpdates other) {
     return new AwaitedUpdates(
         scope.compareTo(other.scope) >= 0 ? scope : other.scope,
-        Math.max(timeoutMillis, other.timeoutMillis));
+        Math.max(timeoutMillis, other.timeoutMillis),
+        isSynced || other.isSynced);
   }
 }

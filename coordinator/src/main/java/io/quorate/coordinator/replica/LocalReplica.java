@@ -63,6 +63,7 @@ public final class LocalReplica {
   private final GainGuard guard;
   private final ChangeRecorder recorder;
   private final ScanReducer.Factory reducers;
+  private final SyncedReads synced;
 
   /** One for each shard, by index. */
   private final List<ReadTurns> turns;
@@ -84,6 +85,7 @@ public final class LocalReplica {
     this.recorder = recorder;
     this.shards = shards;
     this.engine = engine;
+    this.synced = new SyncedReads(engine);
     this.memory = memory;
     this.turns = shards.all().stream().map(ReadTurns::new).toList();
   }
@@ -217,7 +219,7 @@ public final class LocalReplica {
   private void readHere(
       ReadCommand command, AwaitedUpdates updates, Answer<ReadResult, ReplicaRefusal> answer) {
     if (updates.isNone() || barrier.isClear(command.token())) {
-      readEngine(command, answer);
+      readEngine(command, updates.isSynced(), answer);
     } else {
       barrier.await(
           new AwaitedRange(
@@ -227,14 +229,15 @@ public final class LocalReplica {
               command.token(),
               ChangeFilters.ofRows(command.limits())),
           answer,
-          () -> readEngine(command, answer));
+          () -> readEngine(command, updates.isSynced(), answer));
     }
   }
 
-  private void readEngine(ReadCommand command, Answer<ReadResult, ReplicaRefusal> answer) {
+  private void readEngine(
+      ReadCommand command, boolean isSynced, Answer<ReadResult, ReplicaRefusal> answer) {
     ReadTurns ofShard = turns.get(shards.owner(command.token()).index());
     if (ofShard.mustWait(command.token())) {
-      if (!ofShard.await(command.token(), () -> readEngine(command, answer))) {
+      if (!ofShard.await(command.token(), () -> readEngine(command, isSynced, answer))) {
         answer.failed(TOO_MANY_LARGE_READS);
       }
       return;
@@ -248,7 +251,10 @@ public final class LocalReplica {
                     isOutdated.test(
                         new PartitionRows(command.token(), command.key(), rows.fragment())),
                 answer);
-    engine.read(command, new EngineAnswer(ofShard, command.token(), guarded));
+    EngineAnswer found = new EngineAnswer(ofShard, command.token(), guarded);
+    engine.read(
+        command,
+        isSynced ? synced.afterSync(command.token(), ReadResult::sizeBytes, found) : found);
   }
 
   private static <T> Answer<T, ReplicaRefusal> refusingIf(
@@ -537,7 +543,11 @@ public final class LocalReplica {
 
     private void readPage() {
       ReadLimits limits = Reconciliation.withLiveRows(whole.limits(), rowsLeft);
-      engine.readRange(whole.within(from, end, limits), this);
+      ToLongFunction<RangePage> sizeBytes =
+          page -> new RangeRows(page.partitions(), null).sizeBytes();
+      engine.readRange(
+          whole.within(from, end, limits),
+          updates.isSynced() ? synced.afterSync(from.token(), sizeBytes, this) : this);
     }
 
     @Override

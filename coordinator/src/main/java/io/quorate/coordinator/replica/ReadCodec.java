@@ -47,6 +47,9 @@ import java.util.UUID;
  * bytes.
  */
 public final class ReadCodec {
+  /** The bit of {@link AwaitedUpdates#isSynced}. It belongs to the feature of the change feed. */
+  private static final int SYNCED = 4;
+
   private static final int STATIC = 1;
   private static final int REVERSED = 2;
 
@@ -162,25 +165,26 @@ public final class ReadCodec {
   }
 
   public static void writeUpdates(ByteBuf out, AwaitedUpdates updates) {
-    out.writeByte(
+    int scope =
         switch (updates.scope()) {
           case NONE -> 0;
           case OF_DATACENTER -> 1;
           case ALL -> 2;
-        });
+        };
+    out.writeByte(updates.isSynced() ? scope | SYNCED : scope);
     out.writeInt(updates.timeoutMillis());
   }
 
   public static AwaitedUpdates readUpdates(ByteBuf in) {
     int code = in.readByte();
     AwaitedUpdates.Scope scope =
-        switch (code) {
+        switch (code & ~SYNCED) {
           case 0 -> AwaitedUpdates.Scope.NONE;
           case 1 -> AwaitedUpdates.Scope.OF_DATACENTER;
           case 2 -> AwaitedUpdates.Scope.ALL;
           default -> throw new IllegalArgumentException("unknown kind of awaited updates " + code);
         };
-    return new AwaitedUpdates(scope, in.readInt());
+    return new AwaitedUpdates(scope, in.readInt(), (code & SYNCED) != 0);
   }
 
   public static ReadLimits readLimits(ByteBuf in) {

@@ -12,6 +12,7 @@
  *       rows, and a digest of the whole ones.
  *   <li>{@code ReadBarrier}: holds a read back while updates of its rows are pending. {@code
  *       AwaitedUpdates} and {@code AwaitedRange} select these updates.
+ *   <li>{@code SyncedReads}: holds rows back until they survive a power loss.
  *   <li>{@code GainGuard}: names the reads and writes that this node refuses while it gains a
  *       range.
  *   <li>{@code Reconciliation}: merges the rows of several replicas.

@@ -115,7 +115,9 @@ public final class FeedUpkeep implements NodeService {
 
   /** Returns the start of the oldest window that is kept; 0 if no entry is that old. */
   private long expiredBelow(FeedState state, long now) {
-    long retention = TimeUnit.MILLISECONDS.toNanos(node.config().feedRetentionMillis());
+    // A first page reaches back by the margin, which a long write timeout makes large.
+    long retention =
+        Math.max(TimeUnit.MILLISECONDS.toNanos(node.config().feedRetentionMillis()), marginNanos());
     long window = Math.min(WINDOW_NANOS, retention / 2);
     long stamp = Math.floorDiv(now - retention, window) * window;
     return stamp > state.first() ? stamp : 0;

@@ -1,0 +1,61 @@
+package io.quorate.coordinator.replica;
+
+import io.quorate.environment.Answer;
+import io.quorate.sstable.StorageEngine;
+import io.quorate.sstable.commitlog.SyncStart;
+import io.quorate.sstable.row.ApplyOutcome;
+import io.quorate.sstable.table.ReadFailure;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.ToLongFunction;
+
+/**
+ * Holds back the rows of a read until the commit log is synced. A read sees a write before its
+ * sync, and a power loss of all its replicas then takes the write back. A client reads again, but
+ * the consumer of a change feed would keep the lost value: its entries are gone with it.
+ *
+ * <p>Safe for concurrent use.
+ */
+final class SyncedReads {
+  /** The memory of the reads that wait for a disk that hangs. */
+  private static final long MAX_WAITING_BYTES = 16 << 20;
+
+  private static final int READ_BYTES = 1 << 10;
+  private static final ReadFailure TOO_MANY =
+      new ReadFailure(ReadFailure.Reason.OVERLOADED, "too many reads wait for the commit log");
+  private static final ReadFailure NOT_SYNCED =
+      new ReadFailure(ReadFailure.Reason.DISK, "the commit log cannot be synced");
+
+  private final StorageEngine engine;
+  private final AtomicLong waitingBytes = new AtomicLong();
+
+  SyncedReads(StorageEngine engine) {
+    this.engine = engine;
+  }
+
+  /** Returns a receiver that has to be called on the shard that owns the token. */
+  <T> Answer<T, ReadFailure> afterSync(
+      long token, ToLongFunction<T> sizeBytes, Answer<T, ReadFailure> answer) {
+    return Answer.of(
+        rows -> hold(token, rows, READ_BYTES + sizeBytes.applyAsLong(rows), answer),
+        answer::failed);
+  }
+
+  private <T> void hold(long token, T rows, long bytes, Answer<T, ReadFailure> answer) {
+    if (waitingBytes.get() > MAX_WAITING_BYTES) {
+      answer.failed(TOO_MANY);
+      return;
+    }
+    waitingBytes.addAndGet(bytes);
+    engine.whenSynced(
+        token,
+        SyncStart.AT_ONCE,
+        outcome -> {
+          waitingBytes.addAndGet(-bytes);
+          if (outcome instanceof ApplyOutcome.Applied) {
+            answer.succeeded(rows);
+          } else {
+            answer.failed(NOT_SYNCED);
+          }
+        });
+  }
+}
