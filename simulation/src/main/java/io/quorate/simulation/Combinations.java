@@ -55,6 +55,7 @@ final class Combinations {
                   List.of(
                       Fault.CUTS,
                       Fault.MISSED_WRITES,
+                      Fault.BARE_QUORUMS,
                       Fault.LOSSY_LINKS,
                       Fault.UNRELIABLE_LINKS,
                       Fault.PAXOS_MESSAGES,
@@ -103,6 +104,7 @@ final class Combinations {
                   Workload.REGISTERS,
                   Workload.COUNTERS,
                   Workload.DELETES,
+                  Workload.CHANGES,
                   Workload.BACKUPS,
                   Workload.RESTORES)),
           new Rule(
@@ -145,6 +147,11 @@ final class Combinations {
       case Setting.LOG_ARCHIVE -> List.of(Workload.RESTORES);
       case Fault.CLOCK_EXCURSIONS -> List.of(Workload.RESTORES, Setting.LOG_ARCHIVE);
       case Setting.DOUBLE_DAMAGE -> List.of(Fault.DAMAGED_ROWS, Workload.DELETES);
+      case Fault.BARE_QUORUMS,
+          Fault.DAMAGED_FEEDS,
+          Setting.INTERRUPTED_FEEDS,
+          Setting.SHORT_RETENTION ->
+          List.of(Workload.CHANGES);
       case Setting.HOT_REGISTERS -> List.of(Workload.REGISTERS);
       case Setting.CONTENTION, Setting.ERASURES -> List.of(Workload.LISTS);
       default -> List.of();

@@ -27,6 +27,12 @@ public enum Fault implements Ingredient {
   BROKEN_LINKS(4_500),
   /** One node at a time misses three of four writes and hints, but answers reads. */
   MISSED_WRITES(3_000, false),
+  /**
+   * One node misses all writes, one gets them late, and one is not asked for its change feed. A
+   * third replica would hide many mistakes.
+   */
+  BARE_QUORUMS(700, false),
+
   /** Messages to proposers and acceptors are lost, late or doubled. */
   PAXOS_MESSAGES,
   /** Some links lose all these messages, for a time too short for the failure detector. */
@@ -75,6 +81,9 @@ public enum Fault implements Ingredient {
   DAMAGED_ROWS(4_500),
   /** A bit flips in an SSTable with the state of Paxos acceptors. */
   DAMAGED_REGISTERS(4_500),
+  /** A bit flips in an SSTable of the change feed, or in the file with its state. */
+  DAMAGED_FEEDS(4_500),
+
   /** A node imports a snapshot of the deleted rows that is up to 80 s old. */
   IMPORTS(4_500),
   /** The store of the backups loses requests and answers, or refuses all for up to 20 s. */

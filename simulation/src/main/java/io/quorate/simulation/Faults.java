@@ -99,6 +99,7 @@ final class Faults {
       case CUTS -> network.partition(victim, random);
       case BROKEN_LINKS -> network.breakLink(victim, 12_000, random);
       case MISSED_WRITES -> network.loseWrites(victim, random);
+      case BARE_QUORUMS -> network.leaveBareQuorums(victim, random);
       case PAXOS_MESSAGES -> network.disturbPaxos(random);
       case PAXOS_GAPS -> network.openGap(victim, shortMillis(random), random);
       case POWER_LOSSES -> nodes.losePower(victim, random);
@@ -125,6 +126,7 @@ final class Faults {
       case BAD_HINTS -> disks.failHints(victim, random);
       case DAMAGED_ROWS -> disks.damageRows(victim, random);
       case DAMAGED_REGISTERS -> disks.damageRegisters(random);
+      case DAMAGED_FEEDS -> disks.damageFeed(victim, random);
       case IMPORTS -> imports.importAt(victim, random);
       case STORE_FAILURES -> disks.failStore(random);
       case OPERATOR -> operator.begin();

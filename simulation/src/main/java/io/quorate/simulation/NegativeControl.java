@@ -13,5 +13,11 @@ enum NegativeControl implements Ingredient {
   /** Metadata are read without requesting the read index from the ring. */
   NO_READ_INDEX,
   /** Tombstones are purged after {@code gc_grace_seconds}. */
-  PURGE_BY_AGE
+  PURGE_BY_AGE,
+
+  /** A consumer stores its cursor before the rows of the page. */
+  CURSOR_STORED_FIRST,
+
+  /** A consumer stores no cursor before its first complete page. */
+  FIRST_CURSOR_UNSTORED
 }

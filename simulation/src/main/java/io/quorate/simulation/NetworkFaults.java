@@ -25,6 +25,7 @@ final class NetworkFaults {
   private final List<Cut> cuts = new ArrayList<>();
   private final List<Rule> rules = new ArrayList<>();
   private Rule missedWrites = sent -> false;
+  private Rule bareQuorums = sent -> false;
   private Consumer<Sent> lateCopies = sent -> {};
 
   private record Cut(List<String> from, List<String> to, boolean isBothWays) {}
@@ -52,12 +53,13 @@ final class NetworkFaults {
         return true;
       }
     }
-    return missedWrites.loses(sent);
+    return missedWrites.loses(sent) || bareQuorums.loses(sent);
   }
 
   void heal() {
     rules.clear();
     missedWrites = sent -> false;
+    bareQuorums = sent -> false;
     fetches.stall(0);
     run.world.links().unreliable(0, 0, 0);
   }
@@ -126,6 +128,26 @@ final class NetworkFaults {
             (MessageTap.isMutation(sent.bytes) || MessageTap.isHint(sent.bytes))
                 && sent.to.host().equals(victim.name())
                 && random.nextInt(4) > 0;
+  }
+
+  void leaveBareQuorums(SimulatedHost victim, Randomness random) {
+    String late = RandomQuery.any(cluster.dataHosts(), random).name();
+    String silent = RandomQuery.any(cluster.dataHosts(), random).name();
+    run.story.tell(
+        "%s misses writes, %s gets them late, and %s is not asked for its feed"
+            .formatted(victim.name(), late, silent));
+    bareQuorums =
+        sent -> {
+          String to = sent.to.host();
+          boolean isWrite = MessageTap.isMutation(sent.bytes) || MessageTap.isHint(sent.bytes);
+          if (isWrite && to.equals(late) && random.nextInt(3) == 0) {
+            sendCopy(sent, random.nextInt(1_500));
+            return true;
+          }
+          return isWrite
+              ? to.equals(victim.name())
+              : to.equals(silent) && MessageTap.isReadOfFeed(sent.bytes);
+        };
   }
 
   void sendLateCopies(Randomness random) {

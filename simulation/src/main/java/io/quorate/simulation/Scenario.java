@@ -21,6 +21,9 @@ public enum Scenario {
   /** The last digit of the seed chooses the events that transactions meet. */
   TRANSACTIONS,
   BACKUPS,
+  /** Consumers follow change feeds. The last digit of the seed chooses what they meet. */
+  CHANGES,
+
   /** One to three data centres, with distance, congestion, slow disks and sick nodes. */
   SLOW_WORLD,
   /**
@@ -67,6 +70,7 @@ public enum Scenario {
               .add(Fault.STORE_FAILURES, Fault.LONG_PAUSES, Fault.HANDOVERS)
               .percent(50, Fault.OPERATOR)
               .recipe(70, 1, 4);
+      case CHANGES -> changes(draw);
       case SLOW_WORLD -> slowWorld(draw);
       case SWARM -> swarm(draw);
     };
@@ -163,6 +167,36 @@ public enum Scenario {
         .percent(20, Fault.SLOW_LINKS)
         .percent(50, Fault.FINAL_DEATH)
         .recipe(seconds, draw.below(2), 1 << draw.below(hasCommonFaults ? 3 : 4));
+  }
+
+  private static Recipe changes(Draw draw) {
+    int digit = Math.floorMod(draw.seed, 10);
+    draw.add(Workload.CHANGES, Setting.IMPATIENT_CHANGES)
+        .percent(50, Setting.NETWORK_TOPOLOGY, Setting.NO_READ_REPAIR, Setting.NO_HINTS)
+        .percent(30, Setting.CHANGING_SHARDS, Setting.YOUNG_MEMTABLES);
+    if (digit == 0) {
+      // One fault at a time, so a consumer that keeps up must get complete pages.
+      draw.some(1, Fault.ABSENCES, Fault.MEMBERS, Fault.ONE_JOIN, Fault.DAMAGED_FEEDS);
+      return draw.percent(50, Fault.CLOCK_JUMPS).recipe(30, draw.below(2), 2);
+    } else if (digit == 9) {
+      draw.add(Setting.SHORT_RETENTION).percent(50, Fault.RESTARTS, Fault.CLOCK_JUMPS);
+      return draw.percent(25, Fault.DAMAGED_FEEDS, Fault.ABSENCES).recipe(250, 0, 16);
+    }
+    switch (digit) {
+      case 1 -> draw.add(Fault.BARE_QUORUMS);
+      case 2 -> draw.add(COMMON_FAULTS).add(Fault.LOSSY_LINKS).percent(50, Fault.HUNG_DISKS);
+      case 3 -> draw.add(Fault.OPERATOR).percent(75, Fault.LOST_DISKS);
+      case 4 -> draw.some(1, Fault.MOVES, Fault.MEMBERS, Fault.REPLICATION_CHANGES);
+      case 5 -> draw.add(Setting.INTERRUPTED_FEEDS).percent(15, Workload.RESTORES);
+      case 6 -> draw.add(Fault.DAMAGED_FEEDS, Fault.FLUSHES).percent(30, Fault.DAMAGED_ROWS);
+      case 7 -> draw.add(Setting.TWO_DATACENTERS).percent(70, Setting.EQUAL_DATACENTERS);
+      default -> draw.add(SHORT_FAULTS);
+    }
+    return draw.percent(50, Fault.BARE_QUORUMS)
+        .percent(20, COMMON_FAULTS)
+        .percent(15, Fault.SLOW_LINKS, Fault.LATE_COPIES, Setting.ROUNDS)
+        .percent(6, Setting.ONE_REPLICA, Setting.TWO_REPLICAS, Setting.FIVE_REPLICAS)
+        .recipe(10, draw.below(2), 1 << draw.below(3));
   }
 
   private static Recipe slowWorld(Draw draw) {

@@ -62,7 +62,7 @@ public enum Setting implements Ingredient {
   OLD_MEMTABLES,
   /** Compaction sees a small disk that is 80 % full. It merges early, and in stages. */
   FULL_DISKS,
-  /** The tables of queries, views and searches have no read repair. */
+  /** The tables of queries, views, searches and change feeds have no read repair. */
   NO_READ_REPAIR,
   /** The keyspace of the deleted rows has {@code durable_writes = false}. */
   NO_COMMIT_LOG,
@@ -82,6 +82,15 @@ public enum Setting implements Ingredient {
   ERASURES,
   /** Transactions use only the first data centre. */
   LOCAL_SERIAL,
+  /** The tables with change feeds are truncated, and their feeds are switched off and on. */
+  INTERRUPTED_FEEDS,
+
+  /** Change feeds keep their entries for 150 s. In a longer run, some consumers sleep as long. */
+  SHORT_RETENTION,
+
+  /** A node has two to four shards, and another number after each restart. */
+  CHANGING_SHARDS,
+
   /** Clients go on until the cluster has settled. Otherwise no request helps it to recover. */
   BUSY_HEALING;
 
@@ -120,6 +129,9 @@ public enum Setting implements Ingredient {
       case NO_HINTS -> cluster.setHintWindow(1);
       case YOUNG_MEMTABLES -> cluster.setMemtableMaxAge(2_000L * cluster.timeFactor());
       case OLD_MEMTABLES -> cluster.setMemtableMaxAge(1_000_000);
+      case SHORT_RETENTION -> cluster.setFeedRetention(FeedConsumer.SHORT_RETENTION_MILLIS);
+      case CHANGING_SHARDS ->
+          cluster.beforeStart(host -> host.setShardCount(2 + random.nextInt(3)));
       case FULL_DISKS -> shrinkDisks(cluster, (4L << 20) << random.nextInt(3));
       default -> {} // the run, its workloads and its faults ask for the other settings
     }

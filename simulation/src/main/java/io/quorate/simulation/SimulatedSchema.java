@@ -76,7 +76,7 @@ final class SimulatedSchema {
     }
   }
 
-  private void change(MetadataChange change) {
+  void change(MetadataChange change) {
     new Registers(cluster, new History()).change(change);
     awaitAgreement();
   }

@@ -10,12 +10,16 @@ import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.simulation.cluster.SimulatedBackups;
 import io.quorate.simulation.cluster.SimulatedCluster;
 import io.quorate.simulation.cluster.Story;
+import io.quorate.sstable.StorageEngine;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Stream;
 
@@ -25,6 +29,7 @@ final class StorageFaults {
   private final SimulatedCluster cluster;
   private final Story story;
   private final Map<SimulatedHost, List<Path>> flipped = new HashMap<>();
+  private final Set<SimulatedHost> damagedFeeds = new HashSet<>();
   private int usualSlowdown = 1;
   private int storeRefusals;
   private int storeLossPercent;
@@ -89,6 +94,47 @@ final class StorageFaults {
   /** Always the same node: registers cannot be restored if most of their replicas are damaged. */
   void damageRegisters(Randomness random) {
     damage(cluster.dataHosts().getFirst(), List.of(InternalTable.REGISTERS.id()), random);
+  }
+
+  /** The node reads its state only when it starts, and an SSTable only for some cursors. */
+  void damageFeed(SimulatedHost victim, Randomness random) {
+    // Damage can stop all consumers for longer than a run waits for their least work.
+    if (!cluster.serves(victim)
+        || run.faults.nodes.isOneAway()
+        || !run.lackingWork(Workload.CHANGES).isEmpty()) {
+      return;
+    }
+    UUID table = InternalTable.FEED.id();
+    boolean isState = random.nextInt(3) == 0 && !run.has(Setting.NO_COMMIT_LOG);
+    String pattern = isState ? "/data/FEED" : ".*/tables/" + table + "/.*[.]sst";
+    List<Path> files =
+        victim.disk().files().stream()
+            .filter(file -> file.toString().matches(pattern))
+            .sorted()
+            .toList();
+    StorageEngine engine = cluster.node(victim).engine();
+    if (files.isEmpty()) {
+      engine.flush(table, Answer.ended(() -> {}));
+      return;
+    }
+    Path file = RandomQuery.any(files, random);
+    try {
+      victim.disk().flipBit(file);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    damagedFeeds.add(victim);
+    story.count("damaged_feeds");
+    story.tell("a bit flips in " + file + " of " + victim.name());
+    if (isState) {
+      run.faults.nodes.goAway(victim, false, random);
+    } else {
+      engine.maintenance().verify(table, Answer.ended(() -> {}));
+    }
+  }
+
+  boolean hasDamagedFeed(SimulatedHost host) {
+    return damagedFeeds.contains(host);
   }
 
   /** Flips a bit in an SSTable. Does nothing if the victim may have the last copy of a row. */

@@ -171,25 +171,36 @@ final class TransactionClients {
         requestId == null ? null : new CustomPayload(requestId, null));
   }
 
-  private void failed(SimulatedHost host, String cql, Response.Failure failure) {
+  /** Counts a failure, and ends the run if no fault explains it. */
+  void failed(SimulatedHost host, String cql, Response.Failure failure) {
     count("failures");
     count("failures_" + failure.code().name().toLowerCase(Locale.ROOT));
     boolean isExpected =
-        switch (failure.code()) {
-          case UNAVAILABLE, OVERLOADED, READ_TIMEOUT, WRITE_TIMEOUT, CAS_WRITE_UNKNOWN -> true;
-          case READ_FAILURE, WRITE_FAILURE -> true;
-          case SYNTAX_ERROR -> false;
-          case SERVER_ERROR -> isChangeOfSchema(cql);
-          default ->
-              isChangeOfSchema(cql)
-                  || cql.contains(ERASABLE)
-                  || (cql.contains(FutureTimestamps.KEYSPACE + ".")
-                      && failure.message().contains("is in the future"));
-        };
+        isOfFault(failure)
+            || switch (failure.code()) {
+              case SYNTAX_ERROR -> false;
+              case IS_BOOTSTRAPPING ->
+                  failure.message().contains("ahead of the other nodes' clocks");
+              case SERVER_ERROR -> isChangeOfSchema(cql);
+              default ->
+                  isChangeOfSchema(cql)
+                      || cql.contains(ERASABLE)
+                      || (cql.contains(FutureTimestamps.KEYSPACE + ".")
+                          && failure.message().contains("is in the future"));
+            };
     if (!isExpected) {
       throw new Simulation.Stuck(
           "unexpected error: %s answers %s to %s".formatted(host.name(), failure, cql));
     }
+  }
+
+  /** Returns whether a fault can make any statement fail like this. */
+  static boolean isOfFault(Response.Failure failure) {
+    return switch (failure.code()) {
+      case UNAVAILABLE, OVERLOADED, READ_TIMEOUT, WRITE_TIMEOUT, CAS_WRITE_UNKNOWN -> true;
+      case READ_FAILURE, WRITE_FAILURE -> true;
+      default -> false;
+    };
   }
 
   private static boolean isChangeOfSchema(String cql) {
@@ -249,13 +260,18 @@ final class TransactionClients {
 
   /** Runs the simulation until a statement succeeds, and returns its rows. */
   List<List<String>> execute(String cql, ConsistencyLevel level) {
+    return rows(succeed(cql, level));
+  }
+
+  /** Runs the simulation until a statement succeeds, and returns its answer. */
+  Response succeed(String cql, ConsistencyLevel level) {
     long limitNanos = cluster.deadline(LIMIT_NANOS);
     while (true) {
       List<Response> responses = new ArrayList<>();
       send(cql, level, responses::add);
       world.runUntil(() -> !responses.isEmpty(), cluster.limit(LIMIT_NANOS));
       if (!(responses.getFirst() instanceof Response.Failure failure)) {
-        return rows(responses.getFirst());
+        return responses.getFirst();
       }
       if (world.nowNanos() > limitNanos) {
         throw new Simulation.Stuck("a statement fails without faults: " + cql + ", " + failure);

@@ -46,7 +46,10 @@ public enum Workload implements Ingredient {
   /** The bank is backed up, and restored at the end. */
   RESTORES(Map.of("backups_of_the_bank", 1)),
   /** Conditional updates and transactions meet values whose timestamps are in the future. */
-  FUTURE_TIMESTAMPS(Map.of("changes_beside_future_timestamps", 5));
+  FUTURE_TIMESTAMPS(Map.of("changes_beside_future_timestamps", 5)),
+
+  /** Consumers of change feeds keep copies of three tables. */
+  CHANGES(Map.of("complete_pages", 20, "delivered_rows", 100, "followed_writes", 30));
 
   private final SortedMap<String, Integer> leastCounts;
 
@@ -83,6 +86,7 @@ public enum Workload implements Ingredient {
       case BACKUPS -> new BackupClients(run);
       case RESTORES -> new BankRestores(run);
       case FUTURE_TIMESTAMPS -> new FutureTimestamps(run.clients, run.world.random());
+      case CHANGES -> new FeedClients(run);
     };
   }
 }

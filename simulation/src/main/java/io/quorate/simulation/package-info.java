@@ -35,6 +35,8 @@
  *   <li>{@code TransactionClients} send the transactions of {@code ListAppends}, {@code
  *       BankClients}, {@code PairedRows} and {@code TwinQueues}. {@code AppendHistory} checks
  *       strict serializability.
+ *   <li>{@code FeedClients} write three tables, and each {@code FeedConsumer} follows a {@code
+ *       FeedTable}. {@code CellVersions} checks what it receives.
  *   <li>{@code BackupClients} and {@code BankRestores} check backups, with {@code SimulatedBackups}
  *       and {@code SimulatedRestore}.
  * </ul>

@@ -76,6 +76,7 @@ record PlantedMistake(String name, Trial trial, List<Edit> edits) {
             BackupMistakes.ALL,
             RestoreCrashTest.mistakes(),
             RegionMistakes.ALL,
+            FeedMistakes.ALL,
             RareCasesTest.mistakes(),
             OldProposalsTest.mistakes(),
             StagedMergeTest.mistakes(),

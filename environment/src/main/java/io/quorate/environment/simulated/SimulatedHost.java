@@ -21,9 +21,9 @@ public final class SimulatedHost {
 
   private final SimulatedWorld world;
   private final String name;
-  private final int shardCount;
   private final SimulatedFileSystem disk;
 
+  private int shardCount;
   private int incarnation;
   private boolean up;
   private long pausedUntilNanos;
@@ -61,6 +61,18 @@ public final class SimulatedHost {
 
   public boolean isUp() {
     return up;
+  }
+
+  public int shardCount() {
+    return shardCount;
+  }
+
+  /** Sets the number of shards of the next process. The host must be down. */
+  public void setShardCount(int count) {
+    if (up) {
+      throw new IllegalStateException(name + " is up");
+    }
+    shardCount = count;
   }
 
   int incarnation() {

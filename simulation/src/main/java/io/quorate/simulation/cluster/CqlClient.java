@@ -5,18 +5,22 @@ import io.quorate.cql.request.ClientState;
 import io.quorate.environment.MemoryBudget;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.environment.simulated.SimulatedWorld;
+import io.quorate.metadata.roles.Login;
+import io.quorate.metadata.roles.RoleUsage;
 import io.quorate.protocol.ColumnSpec;
 import io.quorate.protocol.ErrorCode;
 import io.quorate.protocol.QueryParameters;
 import io.quorate.protocol.Request;
 import io.quorate.protocol.Response;
 import io.quorate.protocol.types.JavaValues;
+import java.net.InetAddress;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.StringJoiner;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Sends CQL statements to simulated nodes, without a connection. */
@@ -47,10 +51,24 @@ public final class CqlClient {
   /** Sends a statement to a node that serves. {@code then} is called once, outside of the node. */
   public void send(
       SimulatedHost host, String cql, QueryParameters parameters, Consumer<Response> then) {
+    send(host, null, cql, parameters, then);
+  }
+
+  /**
+   * @param role the name of a role that the node knows; null for a client that may do everything
+   */
+  public void send(
+      SimulatedHost host,
+      @Nullable String role,
+      String cql,
+      QueryParameters parameters,
+      Consumer<Response> then) {
     Once<Response> once = new Once<>(then);
     once.timeOut(cluster, PATIENCE_NANOS, NO_ANSWER);
     QueryProcessor processor = cluster.node(host).queries().processor();
-    ClientState client = new ClientState(new MemoryBudget(MEMORY_BYTES).open(), null);
+    ClientState client =
+        new ClientState(
+            new MemoryBudget(MEMORY_BYTES).open(), role == null ? null : login(host, role));
     cluster
         .shard(host, world.random().nextInt(2))
         .execute(() ->
@@ -60,22 +78,38 @@ public final class CqlClient {
                 response -> world.after(0, () -> once.accept(response))));
   }
 
+  private Login login(SimulatedHost host, String role) {
+    return new Login(
+        Objects.requireNonNull(cluster.metadata(host).roles().named(role)),
+        "",
+        InetAddress.getLoopbackAddress(),
+        cluster.datacenter(host),
+        new RoleUsage(world.nowNanos()));
+  }
+
   /** Returns the rows of a page as texts, with {@code " | "} between the values. */
   public static List<String> lines(Response.Rows page) {
+    return values(page).stream()
+        .map(row -> row.stream().map(String::valueOf).collect(Collectors.joining(" | ")))
+        .collect(Collectors.toCollection(ArrayList::new));
+  }
+
+  /** Returns the values of each row of a page. */
+  public static List<List<@Nullable Object>> values(Response.Rows page) {
     ByteBuffer bytes = ByteBuffer.wrap(page.rows(), 0, page.rowsLength());
-    List<String> lines = new ArrayList<>();
-    while (lines.size() < page.rowCount()) {
-      StringJoiner line = new StringJoiner(" | ");
+    List<List<@Nullable Object>> rows = new ArrayList<>();
+    while (rows.size() < page.rowCount()) {
+      List<@Nullable Object> row = new ArrayList<>();
       for (ColumnSpec column : page.metadata().columns()) {
         int length = bytes.getInt();
         byte[] value = length < 0 ? null : new byte[length];
         if (value != null) {
           bytes.get(value);
         }
-        line.add(String.valueOf(JavaValues.decode(column.type(), value)));
+        row.add(JavaValues.decode(column.type(), value));
       }
-      lines.add(line.toString());
+      rows.add(row);
     }
-    return lines;
+    return rows;
   }
 }

@@ -19,6 +19,7 @@ public class MessageTap implements Messaging {
   private static final int SERIAL_STATEMENT = 10;
   private static final int READ_REGISTERS = 14;
   private static final int TRANSACTION_STEP = 31;
+  private static final int READ_FEED = 41;
 
   private final Messaging real;
   private final BiPredicate<Endpoint, ByteBuf> loses;
@@ -35,6 +36,10 @@ public class MessageTap implements Messaging {
 
   public static boolean isReadOfRegisters(ByteBuf message) {
     return message.getByte(0) == REQUEST && message.getByte(1) == READ_REGISTERS;
+  }
+
+  public static boolean isReadOfFeed(ByteBuf message) {
+    return message.getByte(0) == REQUEST && message.getByte(1) == READ_FEED;
   }
 
   public static boolean isToAcceptor(ByteBuf message) {

@@ -403,7 +403,7 @@ public final class SimulatedCluster {
     Node node =
         new Node(
             environment,
-            config(host.name()),
+            config(host.name(), host.shardCount()),
             features.getOrDefault(host.name(), Feature.KNOWN),
             new Lifecycle.Listener() {
               @Override
@@ -436,7 +436,7 @@ public final class SimulatedCluster {
     Objects.requireNonNull(nodes.get(host.name())).stop(done);
   }
 
-  private NodeConfig config(String address) {
+  private NodeConfig config(String address, int shards) {
     return new NodeConfig(
         "simulated",
         Path.of("/data"),
@@ -456,7 +456,7 @@ public final class SimulatedCluster {
         metadataSnapshotEntries,
         witnesses.contains(address),
         tokens,
-        SHARDS,
+        shards,
         SyncMode.GROUP,
         1_000,
         COMMIT_LOG_SEGMENT_BYTES,

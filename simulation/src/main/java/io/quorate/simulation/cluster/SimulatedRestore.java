@@ -4,6 +4,7 @@ import io.quorate.environment.Answer;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.metadata.Restore;
 import io.quorate.metadata.RestoreOrder;
+import io.quorate.metadata.RestoreScope;
 import io.quorate.node.restore.RestoreControl;
 import io.quorate.node.restore.RestoreSource;
 import java.util.ArrayList;
@@ -35,6 +36,17 @@ public final class SimulatedRestore {
             RestoreOrder.Wish.NO,
             RestoreOrder.Wish.NO,
             "");
+    run(cluster, order);
+  }
+
+  /** Like the method above, for the state of a backup and tables that may have rows. */
+  public static void run(
+      SimulatedCluster cluster, String backup, RestoreScope scope, RestoreOrder.PresentRows rows) {
+    RestoreOrder.Wish no = RestoreOrder.Wish.NO;
+    run(cluster, new RestoreOrder(backup, "", "", scope, rows, false, false, no, no, ""));
+  }
+
+  private static void run(SimulatedCluster cluster, RestoreOrder order) {
     begin(cluster, cluster.dataHosts().getFirst(), order);
     cluster.world().runUntil(() -> !last(cluster).isRunning(), cluster.limit(LIMIT_NANOS));
     Restore restore = last(cluster);
