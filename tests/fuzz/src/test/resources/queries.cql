@@ -8,6 +8,8 @@ SELECT k FROM k.t WHERE m['b'] = 2;
 SELECT similarity_cosine(f, [1, 1]) FROM k.t ORDER BY f ANN OF [0.25, 1] LIMIT 3;
 SELECT * FROM k.v WHERE v = 1;
 SELECT * FROM k.v;
+SELECT k, c, d, ttl(v) FROM k.t WHERE token(k) >= 0 CHANGES AFTER null LIMIT 3;
+SELECT JSON * FROM k.t CHANGES AFTER NOW;
 SELECT * FROM k.b;
 SELECT * FROM k.n;
 SELECT CAST(f AS text), o + 1h, floor(o, 2d), to_date(p), round(f / 3), blob_as_int(0x00000001),

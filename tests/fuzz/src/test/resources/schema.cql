@@ -7,7 +7,7 @@ CREATE TABLE k.scalars (k int PRIMARY KEY, a ascii, b bigint, c blob, d boolean,
 CREATE TABLE k.t (k int, c int, d text, s int static, v int, w text, l list<int>, e set<text>,
     m map<text, int>, u u, t tuple<decimal, frozen<set<varint>>>, f vector<float, 2>,
     g vector<text, 2>, PRIMARY KEY (k, c, d))
-    WITH CLUSTERING ORDER BY (c ASC, d DESC) AND compression = {'enabled': false};
+    WITH CLUSTERING ORDER BY (c ASC, d DESC) AND compression = {'enabled': false} AND cdc = true;
 CREATE TABLE k.b (a int, b text, c frozen<u>, v int, PRIMARY KEY ((a, b), c))
     WITH compaction = {'class': 'LeveledCompactionStrategy'};
 CREATE TABLE k.n (k int PRIMARY KEY, n counter);

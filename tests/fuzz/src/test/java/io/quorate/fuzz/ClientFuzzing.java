@@ -6,6 +6,7 @@ import io.quorate.fuzz.FuzzTarget.Parser;
 import io.quorate.fuzz.ValueFuzzing.Column;
 import io.quorate.protocol.BoundValues;
 import io.quorate.protocol.CausalContext;
+import io.quorate.protocol.ColumnSpec;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.CustomPayload;
 import io.quorate.protocol.Envelope;
@@ -19,10 +20,12 @@ import io.quorate.protocol.Response;
 import io.quorate.protocol.ResponseCodec;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /** Requests to a running node. Each must get a response, and none the error of a server's bug. */
 final class ClientFuzzing {
@@ -108,6 +111,45 @@ final class ClientFuzzing {
         node.apply(new Request.Execute(id, id, AT_ONE.withPage(1, page.pagingState())));
       }
     }
+  }
+
+  private static Request pageAfter(byte @Nullable [] cursor) {
+    BoundValues values = BoundValues.of(Collections.singletonList(cursor));
+    return new Request.Query(
+        "SELECT * FROM k.t CHANGES AFTER ? LIMIT 2", AT_ONE.withValues(values));
+  }
+
+  /** Returns the cursors of the first pages of a change feed, or of those up to an error. */
+  static List<byte[]> follow(FuzzedNodes nodes, int pages) {
+    List<byte[]> cursors = new ArrayList<>();
+    while (cursors.size() < pages
+        && nodes.send(pageAfter(cursors.isEmpty() ? null : cursors.getLast()))
+            instanceof Response.Rows page) {
+      cursors.add(cursorOf(page));
+    }
+    return cursors;
+  }
+
+  private static byte[] cursorOf(Response.Rows page) {
+    ByteBuffer rows = ByteBuffer.wrap(page.rows());
+    byte[] cursor = {};
+    for (int row = 0; row < page.rowCount(); row++) {
+      for (ColumnSpec column : page.metadata().columns()) {
+        byte[] value = new byte[Math.max(0, rows.getInt())];
+        rows.get(value);
+        cursor = column.name().equals("[cursor]") ? value : cursor;
+      }
+    }
+    return cursor;
+  }
+
+  static List<byte[]> cursorSeeds() {
+    return follow(new FuzzedNodes(1), 12).stream().map(Checksums::mark).toList();
+  }
+
+  static Parser cursors() {
+    FuzzedNodes node = new FuzzedNodes(1);
+    return input -> check(node.send(FuzzedNodes.frame(pageAfter(Checksums.repair(input)))));
   }
 
   static List<byte[]> requestSeeds() {

@@ -1,6 +1,7 @@
 package io.quorate.fuzz;
 
 import io.netty.handler.codec.CorruptedFrameException;
+import io.quorate.coordinator.feed.FeedStateFuzzing;
 import io.quorate.coordinator.internode.Verb;
 import io.quorate.environment.real.MessageFrameFuzzing;
 import io.quorate.gossip.GossipFuzzing;
@@ -45,6 +46,8 @@ enum FuzzTarget {
   /** With bound values, paging states and causal contexts. */
   REQUESTS(ClientFuzzing::requestSeeds, ClientFuzzing::requests, Refused.class),
 
+  FEED_CURSOR(ClientFuzzing::cursorSeeds, ClientFuzzing::cursors, Refused.class),
+
   // From other nodes
   NODE_FRAMES(
       MessageFrameFuzzing::seeds, () -> MessageFrameFuzzing::parse, CorruptedFrameException.class),
@@ -81,6 +84,8 @@ enum FuzzTarget {
       () -> FileFuzzing.seeds("/data/storage/tables/.*/MANIFEST"),
       () -> FileFuzzing::tableManifest,
       IOException.class),
+  FEED_STATE(
+      () -> FileFuzzing.seeds("/data/FEED"), () -> FeedStateFuzzing::parse, IOException.class),
   SNAPSHOT_MANIFEST(
       () -> FileFuzzing.seeds(".*@\\d+/MANIFEST"),
       () -> FileFuzzing::snapshotManifest,

@@ -45,6 +45,7 @@ final class PeerFuzzing {
   private static List<Consumer<FuzzedNodes>> operations() {
     List<Consumer<FuzzedNodes>> all = new ArrayList<>();
     all.add(PeerFuzzing::repair);
+    all.add(nodes -> ClientFuzzing.follow(nodes, 3));
     for (String cql : FuzzedNodes.script("rows", "queries")) {
       for (ConsistencyLevel level : List.of(ConsistencyLevel.ONE, ConsistencyLevel.ALL)) {
         all.add(nodes -> nodes.send(FuzzedNodes.frame(FuzzedNodes.query(cql, level))));

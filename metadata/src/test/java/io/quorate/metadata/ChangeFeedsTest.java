@@ -1,0 +1,189 @@
+package io.quorate.metadata;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.environment.Endpoint;
+import io.quorate.metadata.MetadataChange.RestoreChange;
+import io.quorate.metadata.Restore.Step;
+import io.quorate.metadata.RestoreOrder.PresentRows;
+import io.quorate.metadata.RestoreOrder.Wish;
+import io.quorate.metadata.codec.MetadataCodec;
+import io.quorate.metadata.schema.ColumnMetadata;
+import io.quorate.metadata.schema.KeyspaceMetadata;
+import io.quorate.metadata.schema.Replication;
+import io.quorate.metadata.schema.TableMetadata;
+import io.quorate.metadata.schema.TableOptions;
+import io.quorate.protocol.types.CqlType.Scalar;
+import io.quorate.sstable.commitlog.SyncMode;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.UUID;
+import org.junit.jupiter.api.Test;
+
+/**
+ * If this breaks, a cursor survives an event that hides changes from it, or ends without need. Each
+ * state here is also encoded and decoded.
+ */
+class ChangeFeedsTest {
+  private static final UUID EAST = new UUID(0, 1);
+  private static final UUID WEST = new UUID(0, 2);
+  private static final UUID TABLE = new UUID(1, 1);
+
+  private ClusterMetadata metadata = ClusterMetadata.EMPTY;
+
+  /** The nodes have been upgraded from a release without features. */
+  ChangeFeedsTest() {
+    for (SortedSet<String> features : List.of(new TreeSet<String>(), Feature.KNOWN)) {
+      apply(new MetadataChange.RegisterNode(node(EAST, "east", features)));
+      apply(new MetadataChange.RegisterNode(node(WEST, "west", features)));
+    }
+    apply(
+        new MetadataChange.CreateKeyspace(new KeyspaceMetadata("ks", factors(1, 1), true), false));
+  }
+
+  private static NodeInfo node(UUID host, String datacenter, SortedSet<String> features) {
+    long number = host.getLeastSignificantBits();
+    Endpoint address = new Endpoint("10.0.0." + number, 7000);
+    return new NodeInfo(
+        host, address, address, datacenter, "r", "5", List.of(number), features, "");
+  }
+
+  private static Replication factors(int east, int west) {
+    return new Replication.NetworkTopology(new TreeMap<>(Map.of("east", east, "west", west)));
+  }
+
+  private static TableMetadata table(boolean cdc) {
+    TableOptions usual = TableOptions.DEFAULT;
+    TableOptions options =
+        new TableOptions(
+            "",
+            0.01,
+            usual.caching(),
+            cdc,
+            usual.compaction(),
+            usual.compression(),
+            1,
+            0,
+            0,
+            0,
+            128,
+            2048,
+            "",
+            "BLOCKING",
+            "99p",
+            "99p",
+            true,
+            true);
+    ColumnMetadata key =
+        new ColumnMetadata("k", Scalar.INT, ColumnMetadata.Kind.PARTITION_KEY, 0, false, 0);
+    return new TableMetadata(TABLE, "ks", "t", List.of(key), List.of(), 1, options);
+  }
+
+  private long apply(MetadataChange change) {
+    ClusterMetadata next = ((ChangeOutcome.Applied) metadata.apply(change)).metadata();
+    metadata = MetadataCodec.decode(MetadataCodec.encode(next));
+    assertThat(metadata.feeds()).isEqualTo(next.feeds());
+    return metadata.epoch();
+  }
+
+  private long begin() {
+    apply(new MetadataChange.EnableFeatures(Feature.KNOWN));
+    return apply(new MetadataChange.CreateTable(table(true), false));
+  }
+
+  private long switchTo(boolean cdc) {
+    return apply(new MetadataChange.AlterTable(table(!cdc), table(cdc)));
+  }
+
+  private String interruption(String datacenter, long since) {
+    return ChangeFeeds.interruption(metadata, TABLE, datacenter, since);
+  }
+
+  @Test
+  void onlyATableThatMayHaveRowsRaisesTheFence() {
+    long created = begin();
+    assertThat(interruption("east", created)).isNull();
+    assertThat(metadata.fence()).isLessThan(created);
+    switchTo(false);
+    assertThat(interruption("east", created)).contains("has no change feed now");
+    long on = switchTo(true);
+    assertThat(metadata.fence()).isEqualTo(on);
+    assertThat(interruption("east", created)).contains("was off");
+    assertThat(interruption("east", on)).isNull();
+  }
+
+  @Test
+  void theFeedBeginsWhenTheUpgradeIsFinalised() {
+    apply(new MetadataChange.CreateTable(table(true), false));
+    assertThat(metadata.feeds()).isEqualTo(ChangeFeeds.NONE);
+    long finalised = apply(new MetadataChange.EnableFeatures(Feature.KNOWN));
+    assertThat(interruption("east", finalised)).isNull();
+    assertThat(metadata.fence()).isEqualTo(finalised);
+  }
+
+  @Test
+  void aTruncationAndADropEndTheCursors() {
+    long created = begin();
+    long truncated = apply(new MetadataChange.TruncateTable(TABLE));
+    assertThat(interruption("east", created)).contains("was truncated");
+    assertThat(interruption("east", truncated)).isNull();
+    apply(new MetadataChange.DropTable("ks", "t", false));
+    assertThat(interruption("east", truncated)).contains("was dropped");
+    assertThat(metadata.feeds().isEmpty()).isTrue();
+  }
+
+  @Test
+  void anotherReplicationEndsTheCursorsOfItsDataCentre() {
+    long created = begin();
+    long altered =
+        apply(new MetadataChange.AlterKeyspace("ks", factors(1, 0), true, SyncMode.DEFAULT));
+    assertThat(interruption("east", created)).isNull();
+    assertThat(interruption("west", created)).contains("replication");
+    assertThat(interruption("west", altered)).isNull();
+    apply(new MetadataChange.CancelTransition(metadata.transitions().getFirst().number(), false));
+    assertThat(interruption("west", altered))
+        .as("after a cancelled change")
+        .contains("replication");
+    apply(
+        new MetadataChange.AlterKeyspace("ks", new Replication.Simple(2), true, SyncMode.DEFAULT));
+    assertThat(interruption("east", created)).contains("replication");
+  }
+
+  @Test
+  void aRestoreSuspendsTheFeedWhileItChangesRows() {
+    long created = begin();
+    RestoreScope scope = new RestoreScope("ks", "t", null, null);
+    RestoreOrder order =
+        new RestoreOrder(
+            "one", "", "", scope, PresentRows.MERGE, false, false, Wish.NO, Wish.NO, "");
+    apply(new RestoreChange.Begin(0, order, EAST, new TreeSet<>()));
+    while (metadata.restore().isRunning()) {
+      Step step = metadata.restore().step();
+      assertThat(metadata.feeds().has(TABLE))
+          .as("in %s", step)
+          .isEqualTo(step.compareTo(Step.ALTERING) < 0);
+      UUID host = metadata.restore().awaited().first();
+      apply(
+          new RestoreChange.Report(
+              metadata.restore().turn(), host, finding(step, host), List.of()));
+    }
+    assertThat(metadata.restore().failures()).isEmpty();
+    assertThat(interruption("east", created)).contains("was restored");
+    assertThat(interruption("east", metadata.epoch())).isNull();
+    assertThat(metadata.fence()).isEqualTo(metadata.epoch());
+  }
+
+  private static Restore.Finding finding(Step step, UUID host) {
+    TreeSet<UUID> own = new TreeSet<>(List.of(host));
+    return switch (step) {
+      case SEARCHING ->
+          new Restore.Found(own, own, "today", new TreeMap<>(Map.of(host, "a")), false);
+      case CREATING -> new Restore.Plan(new TreeSet<>(List.of("ks.t")), false, true);
+      case IMPORTING -> new Restore.Losses(0, 0);
+      default -> null;
+    };
+  }
+}
