@@ -232,7 +232,7 @@ public final class SimulatedReplicas {
           new FeedLog(
               environment,
               ring,
-              FeedState.open(environment, Path.of("/data"), engine, FeedState.MARGIN_NANOS),
+              FeedState.open(environment, Path.of("/data"), false, FeedState.MARGIN_NANOS),
               environment.clock()::wallMicros);
       local =
           new LocalReplica(

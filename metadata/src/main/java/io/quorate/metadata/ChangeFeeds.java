@@ -5,6 +5,7 @@ import io.quorate.metadata.schema.KeyspaceMetadata;
 import io.quorate.metadata.schema.Replication;
 import io.quorate.metadata.schema.TableMetadata;
 import java.util.Collections;
+import java.util.List;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -18,9 +19,11 @@ import org.jspecify.annotations.Nullable;
  *
  * @param fence the last epoch at which an existing table got a feed. A write that was planned
  *     earlier could be acknowledged without its entries; see {@link ClusterMetadata#fence}
+ * @param removed the number of nodes that have left with their entries, by data centre
  */
-public record ChangeFeeds(SortedMap<UUID, Feed> byTable, long fence) {
-  public static final ChangeFeeds NONE = new ChangeFeeds(new TreeMap<>(), 0);
+public record ChangeFeeds(
+    SortedMap<UUID, Feed> byTable, long fence, SortedMap<String, Integer> removed) {
+  public static final ChangeFeeds NONE = new ChangeFeeds(new TreeMap<>(), 0, new TreeMap<>());
 
   /** Stands for all data centres, if a keyspace does not tell them apart. */
   public static final String EVERYWHERE = "";
@@ -62,6 +65,14 @@ public record ChangeFeeds(SortedMap<UUID, Feed> byTable, long fence) {
 
   public ChangeFeeds {
     byTable = PersistentMap.copyOf(byTable);
+    removed = PersistentMap.copyOf(removed);
+  }
+
+  /** Returns the number of nodes that have left a data centre while some table had a feed. */
+  public int removedIn(String datacenter) {
+    return datacenter.equals(EVERYWHERE)
+        ? removed.values().stream().mapToInt(Integer::intValue).sum()
+        : removed.getOrDefault(datacenter, 0);
   }
 
   public boolean isEmpty() {
@@ -132,6 +143,12 @@ public record ChangeFeeds(SortedMap<UUID, Feed> byTable, long fence) {
         }
       }
     }
-    return new ChangeFeeds(feeds, fence);
+    SortedMap<String, Integer> removed = new TreeMap<>(before.feeds().removed);
+    for (NodeInfo node : feeds.isEmpty() ? List.<NodeInfo>of() : before.nodes()) {
+      if (next.isRemoved(node.hostId())) {
+        removed.merge(node.datacenter(), 1, Integer::sum);
+      }
+    }
+    return new ChangeFeeds(feeds, fence, removed);
   }
 }

@@ -533,12 +533,15 @@ public final class ClusterMetadata {
     return feeds;
   }
 
-  /** Lets the change feeds follow a change of the schema, of the features or of the restore. */
+  /**
+   * Lets the change feeds follow a change of the schema, the features, the nodes or the restore.
+   */
   @SuppressWarnings("ReferenceEquality") // an unchanged part keeps its identity
   private ChangeOutcome followedByFeeds(ChangeOutcome.Applied applied) {
     ClusterMetadata next = applied.metadata();
     if (next.schemaEpoch == schemaEpoch
         && next.features.size() == features.size()
+        && next.removed().size() == removed().size()
         && next.restore == restore) {
       return applied;
     }

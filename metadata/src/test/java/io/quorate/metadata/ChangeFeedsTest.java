@@ -103,6 +103,30 @@ class ChangeFeedsTest {
   }
 
   @Test
+  void aRemovedNodeCountsOnlyInItsDataCentre() {
+    begin();
+    apply(new MetadataChange.AlterKeyspace("ks", factors(1, 0), true, SyncMode.DEFAULT));
+    completeTransitions();
+    apply(MetadataChange.BeginTransition.of(Transition.Kind.LEAVE, metadata.node(WEST), true));
+    completeTransitions();
+    assertThat(metadata.removed()).containsExactly(WEST);
+    assertThat(metadata.feeds().removedIn("east")).isZero();
+    assertThat(metadata.feeds().removedIn("west")).isOne();
+    assertThat(metadata.feeds().removedIn(ChangeFeeds.EVERYWHERE)).isOne();
+  }
+
+  private void completeTransitions() {
+    while (metadata.isChanging()) {
+      Transition now = metadata.transitions().getFirst();
+      apply(
+          now.awaited().isEmpty()
+              ? new MetadataChange.FinishStreaming(now.number(), now.receivers().first(), 0)
+              : new MetadataChange.AcknowledgeStep(
+                  now.number(), now.step(), now.awaited().first()));
+    }
+  }
+
+  @Test
   void onlyATableThatMayHaveRowsRaisesTheFence() {
     long created = begin();
     assertThat(interruption("east", created)).isNull();

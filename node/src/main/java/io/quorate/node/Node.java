@@ -8,6 +8,7 @@ import io.quorate.cql.Rehearsal;
 import io.quorate.environment.Endpoint;
 import io.quorate.environment.Environment;
 import io.quorate.environment.FileFailure;
+import io.quorate.environment.FileSystem;
 import io.quorate.environment.Shard;
 import io.quorate.metadata.Feature;
 import io.quorate.metadata.NodeInfo;
@@ -127,6 +128,7 @@ public final class Node {
       ClosedRound lastRound =
           isNew ? ClosedRound.OF_NEW_NODE : ClosedRound.load(environment.files(), data);
       lastRound.clean(false).store(environment.files(), data);
+      Supplier<FeedState> feed = openFeed(data);
       StartReserve.keep(environment.files(), data);
       PurgeHorizon purgeHorizon = new PurgeHorizon(identity.hostId(), environment.shards());
       StorageEngine engine =
@@ -156,8 +158,7 @@ public final class Node {
               watch,
               tasks,
               lastRound,
-              FeedState.open(
-                  environment, data, engine, FeedUpkeep.marginNanos(config.writeTimeoutMillis())));
+              feed.get());
       NodeHistory history =
           new NodeHistory(Encryption.forData(environment, encryption), data, config.internode());
       Procedure rest =
@@ -174,6 +175,19 @@ public final class Node {
     } catch (RuntimeException e) {
       life.failUnexpectedly(e);
     }
+  }
+
+  /** Returns the state of the change feed, which follows the replay of the commit log. */
+  private Supplier<FeedState> openFeed(Path data) throws IOException {
+    FileSystem files = environment.files();
+    long marginNanos = FeedUpkeep.marginNanos(config.writeTimeoutMillis());
+    boolean hasTable =
+        StorageEngine.hasTable(files, data.resolve("storage"), InternalTable.FEED.id());
+    FeedState[] state = {FeedState.open(environment, data, hasTable, marginNanos)};
+    watch
+        .reports()
+        .onDamagedLog(() -> state[0] = state[0].afterDamagedLog(files, data, marginNanos));
+    return () -> state[0];
   }
 
   private NodeInfo describe(NodeIdentity identity, Endpoint clientAddress) {

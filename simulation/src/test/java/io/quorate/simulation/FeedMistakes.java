@@ -172,7 +172,7 @@ final class FeedMistakes {
           byStory(
               "COMMIT_LOG_TRUSTED",
               GAPS::twoDamagedCommitLogsEndTheCursor,
-              new Edit(STATE, "engine.status().setAsideRecords() > 0", "false")),
+              new Edit(STATE, "leaseStart() + marginNanos", "0")),
           byStory(
               "LOST_FORGOTTEN",
               GAPS::aNodeWithDamagedEntriesIsMissingUntilAPageCovers,
@@ -223,7 +223,10 @@ final class FeedMistakes {
               "RESTORE_IGNORED",
               GAPS::aRestoreEndsTheCursor,
               new Edit(FEEDS, "restore.changesRowsOf(table)", "false"),
-              new Edit("node.restore.ImportTargets", "!onlyVerifies", "false")),
+              new Edit(
+                  "node.restore.ImportTargets",
+                  "node.metadata().feeds().has(table.id())",
+                  "false")),
           byStory(
               "ONLY_THE_COORDINATOR_CHECKS",
               GAPS::eachNodeChecksThatItsFeedIsOn,

@@ -349,7 +349,7 @@ final class EngineShard {
         outcome = log.append(table.generation, mutation);
       }
       if (outcome instanceof ApplyOutcome.Applied) {
-        put(table, mutation, settings.durableWrites());
+        put(table, mutation, settings.durableWrites(), true);
         SyncMode mode = settings.durableWrites() ? settings.syncMode().or(syncMode) : null;
         acknowledge(mode, start, waiting, heldBack(waiting, callback, usedBytes));
         return;
@@ -394,9 +394,9 @@ final class EngineShard {
     for (LoggedMutation logged : record) {
       TableShard table = known(logged.mutation().tableId());
       table.sharesRecord |= record.size() > 1;
-      put(table, logged.mutation(), true);
+      put(table, logged.mutation(), true, logged.equals(record.getFirst()));
     }
-    unlogged.forEach(mutation -> put(known(mutation.tableId()), mutation, false));
+    unlogged.forEach(mutation -> put(known(mutation.tableId()), mutation, false, true));
     acknowledge(mode, start, waiting, heldBack(waiting, callback, usedBytes));
   }
 
@@ -428,10 +428,12 @@ final class EngineShard {
    * Adds a mutation to the active memtable.
    *
    * @param isLogged whether it was just appended to the commit log
+   * @param isRequest false for a companion in the record of a request. It would halve the share of
+   *     a hot partition
    */
-  private void put(TableShard table, Mutation mutation, boolean isLogged) {
+  private void put(TableShard table, Mutation mutation, boolean isLogged, boolean isRequest) {
     int weight = sampleWeight(table.counters.writes());
-    if (sampler.isDue()) {
+    if (isRequest && sampler.isDue()) {
       sampler.countWrite(mutation);
     }
     long begunNanos = weight == 0 ? 0 : clock.nanos();

@@ -179,6 +179,12 @@ public final class StorageEngine {
     }
   }
 
+  /** Returns whether a directory has a table, before it is opened. Blocks. */
+  public static boolean hasTable(FileSystem files, Path directory, UUID tableId)
+      throws IOException {
+    return files.exists(Recovery.tablesIn(directory).resolve(tableId.toString()));
+  }
+
   /** Starts the background work. */
   private void start(Shards threads) {
     snapshots.recover(); // first, so that compaction knows the SSTables that they pin

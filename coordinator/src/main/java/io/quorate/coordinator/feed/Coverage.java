@@ -33,7 +33,7 @@ final class Coverage {
    * The ownership at one time.
    *
    * @param epoch its {@link ClusterMetadata#ownershipEpoch}
-   * @param removed the number of nodes that had been removed from the cluster
+   * @param removed the number of nodes that had left the data centre
    * @param quorum the least number of replicas that acknowledge a write
    */
   record Owners(long epoch, int removed, int quorum) {}
@@ -75,7 +75,7 @@ final class Coverage {
     List<NodeInfo> others = metadata.otherReplicas(keyspace, tokens.first());
     return new Owners(
         metadata.ownershipEpoch(),
-        metadata.removed().size(),
+        metadata.feeds().removedIn(datacenter),
         others.isEmpty() ? quorum : Math.min(quorum, quorumOf(others)));
   }
 

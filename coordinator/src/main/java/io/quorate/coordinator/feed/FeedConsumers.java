@@ -54,9 +54,18 @@ public final class FeedConsumers {
     if (position > TailRequest.OF_NEW_NODE) {
       long now = log.nextStamp();
       Seen before = consumers.get(origin);
-      consumers.putLast(origin, new Seen(position, before == null ? now : before.first, now));
+      consumers.putLast(
+          origin,
+          new Seen(
+              Math.max(position, log.state().first()), before == null ? now : before.first, now));
       if (consumers.size() > MAX_CONSUMERS) {
-        consumers.pollFirstEntry();
+        // Invented consumers must not push out a real one that has stopped.
+        consumers.remove(
+            consumers.entrySet().stream()
+                .filter(each -> !each.getValue().isLasting())
+                .findFirst()
+                .orElse(consumers.firstEntry())
+                .getKey());
       }
     }
   }

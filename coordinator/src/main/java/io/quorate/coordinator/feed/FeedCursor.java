@@ -127,7 +127,8 @@ record FeedCursor(
   }
 
   /**
-   * Returns null if the bytes are no cursor. A client can forge one, and then harms only itself.
+   * Returns null if the bytes are no cursor. A client can forge one, which changes only its own
+   * pages and its lag.
    */
   static @Nullable FeedCursor decode(byte[] bytes) {
     int end = bytes.length - Integer.BYTES;

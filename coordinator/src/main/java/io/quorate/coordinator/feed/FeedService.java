@@ -18,6 +18,7 @@ import io.quorate.environment.Answer;
 import io.quorate.environment.Done;
 import io.quorate.environment.Environment;
 import io.quorate.environment.Randomness;
+import io.quorate.environment.Shard;
 import io.quorate.environment.Shards;
 import io.quorate.metadata.ChangeFeeds;
 import io.quorate.metadata.ClusterMetadata;
@@ -199,6 +200,12 @@ public final class FeedService {
             cursor == null ? 0 : cursor.epoch(),
             deadlineNanos,
             () -> caughtUp.succeeded(Done.DONE));
+    if (cursor != null && cursor.epoch() > replicas.ring().metadata().epoch()) {
+      // The epoch never comes if the cursor is of another cluster. Without a leader, nobody knows.
+      Shard shard = shards.currentOrFirst();
+      Runnable isCurrent = () -> shard.execute(() -> caughtUp.succeeded(Done.DONE));
+      replicas.ring().catchUp(deadlineNanos, isCurrent, _ -> {});
+    }
   }
 
   private void start(
@@ -208,7 +215,7 @@ public final class FeedService {
       RequestContext context,
       Answer<ChangePage, RequestFailure> answer) {
     RequestFailure refusal =
-        last == null ? refusalOfFirst(metadata, read) : refusal(metadata, read, last.origin());
+        last == null ? refusalOfFirst(metadata, read) : refusal(metadata, read, last);
     if (refusal != null) {
       answer.failed(refusal);
       return;
@@ -228,9 +235,12 @@ public final class FeedService {
   }
 
   private @Nullable RequestFailure refusal(
-      ClusterMetadata metadata, ChangeRead read, FeedCursor.Origin origin) {
+      ClusterMetadata metadata, ChangeRead read, FeedCursor cursor) {
+    FeedCursor.Origin origin = cursor.origin();
     String interruption = origin.interruption(metadata);
-    if (interruption != null) {
+    if (cursor.epoch() > metadata.epoch()) {
+      return invalidCursor("it belongs to another cluster");
+    } else if (interruption != null) {
       return invalidCursor(interruption);
     } else if (!origin.table().equals(read.table().id())) {
       return RequestFailure.invalid("The cursor belongs to another table than " + read.table());

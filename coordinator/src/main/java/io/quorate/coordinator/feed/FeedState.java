@@ -3,9 +3,8 @@ package io.quorate.coordinator.feed;
 import io.quorate.environment.CheckedFile;
 import io.quorate.environment.CorruptFileException;
 import io.quorate.environment.Environment;
+import io.quorate.environment.FileFailure;
 import io.quorate.environment.FileSystem;
-import io.quorate.metadata.schema.InternalTable;
-import io.quorate.sstable.StorageEngine;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -56,18 +55,16 @@ public record FeedState(
   }
 
   /**
-   * Reads the state at the start of a node, and stores a new ceiling. Blocks. To be called before
-   * the table of the entries is created.
+   * Reads the state at the start of a node, and stores a new ceiling. Blocks.
    *
+   * @param hasTable whether the table of the entries exists. It is created after this file
    * @param marginNanos the time for which the node counts as lost after damage
    */
   public static FeedState open(
-      Environment environment, Path directory, StorageEngine engine, long marginNanos)
+      Environment environment, Path directory, boolean hasTable, long marginNanos)
       throws IOException {
     FeedState stored = load(environment.files(), directory.resolve(FILE_NAME));
-    boolean hasLostEntries =
-        engine.status().setAsideRecords() > 0
-            || (stored == null && engine.tableIds().contains(InternalTable.FEED.id()));
+    boolean hasLostEntries = stored == null && hasTable;
     if (stored == null) {
       long now = TimeUnit.MICROSECONDS.toNanos(environment.clock().wallMicros());
       stored = new FeedState(now, 0, 0, now, new TreeSet<>());
@@ -79,6 +76,22 @@ public record FeedState(
             .withFloor(hasLostEntries ? stored.ceiling + marginNanos : 0)
             .extended(stored.ceiling, false);
     next.store(environment.files(), directory);
+    return next;
+  }
+
+  /**
+   * Returns the state after the start has found the commit log damaged. Stores it at once, because
+   * the next start will not find the damage again. Blocks.
+   */
+  public FeedState afterDamagedLog(FileSystem files, Path directory, long marginNanos) {
+    FeedState next = withFloor(leaseStart() + marginNanos);
+    try {
+      if (!next.equals(this)) {
+        next.store(files, directory);
+      }
+    } catch (IOException e) {
+      log.warn("cannot store the state of the change feed yet: {}", FileFailure.describe(e));
+    }
     return next;
   }
 

@@ -40,7 +40,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class NamedRows {
   /** The size at which a page takes no further partition. */
-  private static final int PAGE_BYTES = 4 << 20;
+  static final int PAGE_BYTES = 4 << 20;
 
   /** The first reads are few, because the size of their rows is not known yet. */
   private static final int MIN_OPEN_READS = 8;
@@ -147,7 +147,7 @@ final class NamedRows {
       if (result != null) {
         parts.add(read.deliver(result));
         rowCount += read.rowCount(result);
-        sizeBytes += result.sizeBytes();
+        sizeBytes += read.sizeBytes(result);
       }
       boolean hasFitted = Arrays.equals(read.partition.deliveredBelow, Slice.ALL.end());
       fittingNames += hasFitted ? read.partition.names.size() : 0;
@@ -184,8 +184,8 @@ final class NamedRows {
         addRegular(name.rows(), end, regular);
       }
       slices = regular.size() < 2 ? regular : Slice.union(regular);
-      if (slices.size() > page.limits().liveRows()) {
-        slices = slices.subList(0, page.limits().liveRows());
+      if (slices.size() > maxRows()) {
+        slices = slices.subList(0, maxRows());
         end = slices.getLast().end();
       }
       long patienceNanos = replicas.nowNanos() + leftNanos() / 4;
@@ -210,7 +210,7 @@ final class NamedRows {
       }
       ReadLimits all = page.limits();
       ReadLimits limits =
-          new ReadLimits(slices, withStatic, false, all.liveRows(), all.nowSeconds(), all.cells());
+          new ReadLimits(slices, withStatic, false, maxRows(), all.nowSeconds(), all.cells());
       PartitionRead read = new PartitionRead(page.table(), partition.token, partition.key, limits);
       RequestContext own =
           new RequestContext(context.level(), deadlineNanos, context.trace(), null);
@@ -251,7 +251,7 @@ final class NamedRows {
       } else {
         result = found.rows;
         rows += rowCount(found.rows);
-        bytes += sizeBytes;
+        bytes += sizeBytes(found.rows);
         largestBytes = Math.max(largestBytes, sizeBytes);
         open--;
         advance();
@@ -262,6 +262,15 @@ final class NamedRows {
       failure = why;
       open--;
       advance();
+    }
+
+    /** The result repeats the partition key in each row. */
+    private int maxRows() {
+      return Math.min(page.limits().liveRows(), PAGE_BYTES / partition.key.length);
+    }
+
+    long sizeBytes(ReadResult found) {
+      return found.sizeBytes() + (long) partition.key.length * rowCount(found);
     }
 
     int rowCount(ReadResult found) {

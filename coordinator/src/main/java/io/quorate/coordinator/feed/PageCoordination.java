@@ -108,8 +108,8 @@ final class PageCoordination implements NamedRows.Listener {
     live.forEach(node -> awaited.add(node.hostId()));
     long timeoutNanos = (context.deadlineNanos() - replicas.nowNanos()) / 2;
     RequestQuorum quorum = coverage.quorum(read.tokens().first());
-    // A node has about its share of the entries. Twice as many allow for uneven keys.
-    int share = 4 * quorum.required() * maxNames() / live.size();
+    // Each name is on about two quorums of nodes. Twice a node's share allows for uneven keys.
+    int share = 2 * (2 * quorum.required() * maxNames() / live.size());
     int limit = Math.max(MIN_TAIL_ENTRIES, Math.min(share, maxNames()));
     for (NodeInfo node : live) {
       long series = cursor.position(node.hostId()).series();
@@ -293,10 +293,21 @@ final class PageCoordination implements NamedRows.Listener {
       finish(parts, pace, null);
       return;
     }
+    scan(from, Math.max(1, read.limits().liveRows() - rows), parts, pace);
+  }
+
+  private void scan(RangePosition from, int wanted, List<ChangePage.Part> parts, int pace) {
     ReadLimits whole = read.limits().withLiveRows(Integer.MAX_VALUE);
-    int wanted = Math.max(1, read.limits().liveRows() - rows);
     Consumer<RangeRows> scanned =
         found -> {
+          // The result repeats the partition key in each row.
+          int keyBytes =
+              found.partitions().stream().mapToInt(it -> it.key().length).max().orElse(1);
+          int fitting = NamedRows.PAGE_BYTES / keyBytes;
+          if (found.countedRows() > fitting && wanted > fitting) {
+            scan(from, fitting, parts, pace);
+            return;
+          }
           List<ChangePage.Part> all = new ArrayList<>(parts);
           found.partitions().forEach(it -> all.add(new ChangePage.Part(it, List.of(), List.of())));
           finish(all, pace, found.next());

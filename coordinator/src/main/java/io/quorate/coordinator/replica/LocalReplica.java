@@ -158,7 +158,8 @@ public final class LocalReplica {
   /** Like the method above, for several mutations of which all or none are applied. */
   public void applyOnOwner(
       List<Mutation> mutations, long epoch, SyncStart start, Shard caller, ApplyCallback callback) {
-    int roomBytes = maxMutationBytes(); // a record holds two of the largest mutations
+    // A record holds two of the largest mutations. The entries share half of what is left of it.
+    int roomBytes = maxMutationBytes();
     for (Mutation mutation : mutations) {
       roomBytes -= mutation.sizeBytes() / 2;
     }

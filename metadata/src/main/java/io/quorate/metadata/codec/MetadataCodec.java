@@ -50,7 +50,8 @@ import java.util.function.Function;
  *               | [11] list of missed | [12] map of key to (text | epoch i64) of a setting
  *               | [13] {@link BackupCodec backups} | [14] {@link TransactionStateCodec transactions}
  *               | [15] {@link RestoreCodec restore}
- *               | [16] fence i64 | map of table id to feed | 0 u8
+ *               | [16] fence i64 | map of table id to feed | map of data centre to removed i32
+ *               | 0 u8
  *   feed       := since i64 | map of data centre to epoch i64 | 0 u8
  *   node       := components of {@link NodeInfo} in their order, without the name | [1] name | 0 u8
  *   transition := number i64 | kind | step | awaited | receivers | absent | dead | list of node
@@ -407,6 +408,7 @@ public final class MetadataCodec {
       out.beginSection(FEEDS);
       out.writeLong(metadata.feeds().fence());
       out.writeMap(metadata.feeds().byTable(), MetadataOutput::writeUuid, MetadataCodec::writeFeed);
+      out.writeMap(metadata.feeds().removed(), MetadataOutput::writeUTF, MetadataOutput::writeInt);
     }
     out.endRecord();
   }
@@ -419,7 +421,10 @@ public final class MetadataCodec {
 
   private static ChangeFeeds readFeeds(MetadataInput in) throws IOException {
     long fence = in.readLong();
-    return new ChangeFeeds(in.readMap(MetadataInput::readUuid, MetadataCodec::readFeed), fence);
+    return new ChangeFeeds(
+        in.readMap(MetadataInput::readUuid, MetadataCodec::readFeed),
+        fence,
+        in.readMap(MetadataInput::readText, MetadataInput::readInt));
   }
 
   private static ChangeFeeds.Feed readFeed(MetadataInput in) throws IOException {

@@ -391,7 +391,9 @@ final class OwnershipApi {
           return new Begun(
               transition(),
               begun == null ? null : describe(metadata, begun, null),
-              begin.kind() == Transition.Kind.MOVE ? null : feeds.warningsOfRemoval());
+              begin.kind() == Transition.Kind.MOVE
+                  ? null
+                  : feeds.warningsOfRemoval(begin.nodes().size()));
         },
         reply);
   }

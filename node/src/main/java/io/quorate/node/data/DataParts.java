@@ -43,6 +43,7 @@ public record DataParts(
     SerialService serial,
     CounterService counters,
     FeedService feeds,
+    FeedUpkeep feedUpkeep,
     RingCoordinator coordinator,
     List<NodeService> metadataServices,
     List<NodeService> dataServices)
@@ -105,6 +106,7 @@ public record DataParts(
     RingCoordinator coordinator =
         new RingCoordinator(
             environment.shards(), clock, replicas, batches, serial, transactions, counters, feeds);
+    FeedUpkeep upkeep = new FeedUpkeep(node, entries);
     NodeService replay = () -> batches.startReplay(node.shard());
     return new DataParts(
         memory,
@@ -117,8 +119,9 @@ public record DataParts(
         serial,
         counters,
         feeds,
+        upkeep,
         coordinator,
-        List.of(new FeedUpkeep(node, entries)), // a joining node takes writes too
+        List.of(upkeep), // a joining node takes writes too
         List.of(replay));
   }
 

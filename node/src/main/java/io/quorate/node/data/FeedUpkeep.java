@@ -16,9 +16,7 @@ import io.quorate.sstable.RepairState;
 import io.quorate.sstable.StorageEngine;
 import io.quorate.sstable.commitlog.SyncMode;
 import io.quorate.sstable.compaction.CompactionSettings;
-import io.quorate.sstable.row.TokenRange;
 import io.quorate.sstable.table.TableSettings;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
@@ -91,13 +89,27 @@ public final class FeedUpkeep implements NodeService {
     storing.every(LOOK_EVERY_NANOS, this::look);
   }
 
+  /**
+   * Lets this node count as lost, because it has got rows without entries. Called on any thread.
+   */
+  public void noteUnseenRows() {
+    log.warn("an import has ended after its table got a change feed; consumers may begin again");
+    node.shard().execute(this::countAsLost);
+  }
+
+  private void countAsLost() {
+    floorOfDamage = entries.nextStamp() + marginNanos();
+  }
+
   private void look() {
     FeedState state = entries.state();
     long now = entries.nextStamp();
     long expired = expiredBelow(state, now);
     boolean hasFeeds = !node.metadata().feeds().isEmpty();
     FeedState next = state.withFloor(floorOfDamage);
-    if (hasFeeds || next.floor() < next.busyUntil() || now < next.floor() + marginNanos()) {
+    boolean hasEntries = next.floor() < next.busyUntil();
+    boolean isLost = now < next.floor() + marginNanos();
+    if (hasFeeds || hasEntries || isLost) { // otherwise the stamps may stand still
       next = next.withFloor(expired).extended(now, hasFeeds);
     }
     if (storing.isIdle() && !next.equals(state)) {
@@ -133,9 +145,9 @@ public final class FeedUpkeep implements NodeService {
   private Procedure remove(long below) {
     StorageEngine engine = node.engine();
     return steps()
-        .io(answer -> engine.flush(TABLE, answer))
-        .io(answer ->
-            engine.maintenance().removeOld(TABLE, List.of(TokenRange.ALL), below / 1_000, answer))
+        // On a full disk the flush fails, and the removal makes room.
+        .await(ended -> engine.flush(TABLE, Answer.ended(ended)))
+        .io(answer -> engine.maintenance().dropOld(TABLE, below / 1_000, answer))
         .run(() -> removedBelow = below)
         .orElse(why -> pauseAfter("cannot remove old entries of the change feed", why));
   }
@@ -151,7 +163,7 @@ public final class FeedUpkeep implements NodeService {
         .await(ended -> node.engine().maintenance().salvage(TABLE, Answer.ended(ended)))
         .then(() -> {
           Set<Long> files = damage.quarantinedFiles(TABLE);
-          floorOfDamage = entries.nextStamp() + marginNanos();
+          countAsLost();
           return steps()
               .until(() -> entries.state().floor() >= floorOfDamage, LOOK_EVERY_NANOS)
               .io(answer -> damage.forgetQuarantined(TABLE, files, answer));

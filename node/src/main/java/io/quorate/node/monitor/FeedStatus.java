@@ -91,13 +91,14 @@ public record FeedStatus(NodeCore node, FeedConsumers consumers) implements Mult
         .toList();
   }
 
-  /** Returns the warnings for an operator who removes a node. */
-  public List<String> warningsOfRemoval() {
+  /** Returns the warnings for an operator who removes some nodes at once. */
+  public List<String> warningsOfRemoval(int nodes) {
     List<String> warnings = new ArrayList<>();
     for (FeedLag lag : lags()) {
-      if (lag.consumers() > 0 && localReplicas(lag.keyspace()) == 1) {
+      long replicas = localReplicas(lag.keyspace());
+      if (lag.consumers() > 0 && replicas > 0 && nodes > replicas / 2) {
         warnings.add(
-            "the consumers of %s will have to begin again: it has only one replica"
+            "the consumers of %s may have to begin again: the nodes that leave could be a quorum"
                 .formatted(name(lag)));
       } else if (lag.lagSeconds() > BEHIND_SECONDS) {
         warnings.add(

@@ -18,6 +18,7 @@ import java.util.concurrent.atomic.LongAdder;
 public final class StorageReports implements StorageEvents {
   private final Tasks tasks;
   private final LongAdder corruptions = new LongAdder();
+  private Runnable damagedLog = () -> {};
   private final LongAdder refusals = new LongAdder();
   private final LongAdder failedWork = new LongAdder();
 
@@ -58,21 +59,31 @@ public final class StorageReports implements StorageEvents {
     StorageEvents.super.tableQuarantined(file, reason);
   }
 
+  /** Sets a task that runs before the replay deletes a damaged commit log. It may block. */
+  public synchronized void onDamagedLog(Runnable task) {
+    damagedLog = task;
+  }
+
+  private synchronized void countDamagedLog() {
+    corruptions.increment();
+    damagedLog.run();
+  }
+
   @Override
   public void commitLogDamaged(Path segment, long position, long length, Path setAside) {
-    corruptions.increment();
+    countDamagedLog();
     StorageEvents.super.commitLogDamaged(segment, position, length, setAside);
   }
 
   @Override
   public void commitLogSegmentMissing(Path segment, Path successor) {
-    corruptions.increment();
+    countDamagedLog();
     StorageEvents.super.commitLogSegmentMissing(segment, successor);
   }
 
   @Override
   public void commitLogRecordUnreadable(Path segment, long position, String reason, Path setAside) {
-    corruptions.increment();
+    countDamagedLog();
     StorageEvents.super.commitLogRecordUnreadable(segment, position, reason, setAside);
   }
 

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
 
 /** Finds the tables that receive the rows of one import. Used by the thread of the import. */
 public final class ImportTargets implements SnapshotImport.Targets {
@@ -27,7 +28,8 @@ public final class ImportTargets implements SnapshotImport.Targets {
   private final ClusterMetadata metadata;
   private final Map<UUID, SavedSchema> schemasByHost = new HashMap<>();
   private final Map<String, List<TokenRange>> ownedByKeyspace = new HashMap<>();
-  private boolean onlyVerifies;
+  private final Set<UUID> targets = ConcurrentHashMap.newKeySet();
+  private volatile boolean onlyVerifies;
 
   /**
    * @param merges true to accept that deleted rows come back
@@ -74,6 +76,9 @@ public final class ImportTargets implements SnapshotImport.Targets {
                   + " run ALTER TABLE %1$s WITH cdc = false")
               .formatted(table));
     }
+    if (!onlyVerifies) {
+      targets.add(table.id());
+    }
     RestoredTable restored = new RestoredTable(renamed, table);
     List<String> conflicts = restored.conflicts();
     if (!conflicts.isEmpty()) {
@@ -90,6 +95,11 @@ public final class ImportTargets implements SnapshotImport.Targets {
         ownedByKeyspace.computeIfAbsent(
             table.keyspace(), keyspace -> metadata.ownedTokens(node.hostId(), keyspace)),
         merges ? PurgedTombstones.IGNORED : purged(table));
+  }
+
+  /** Returns whether a table has got a change feed since its import began. Called on any thread. */
+  boolean haveFeed() {
+    return targets.stream().anyMatch(node.metadata().feeds()::has);
   }
 
   private SavedSchema schema(Origin origin) throws IOException {

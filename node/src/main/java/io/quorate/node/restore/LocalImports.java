@@ -7,6 +7,8 @@ import io.quorate.metadata.ClusterMetadata;
 import io.quorate.node.backup.BackupFolder;
 import io.quorate.node.config.BackupConfig;
 import io.quorate.node.core.NodeCore;
+import io.quorate.node.data.FeedUpkeep;
+import io.quorate.node.repair.ImportAdmission;
 import io.quorate.sstable.row.TokenRange;
 import io.quorate.sstable.snapshot.Exports;
 import io.quorate.sstable.snapshot.SnapshotImport;
@@ -27,6 +29,7 @@ import java.util.concurrent.Executor;
 public final class LocalImports {
   private final NodeCore node;
   private final ObjectStore store;
+  private final FeedUpkeep feed;
   private final Runnable rowsImported;
 
   /** Reads manifests and logs. A slow store must not hold up the shared pool. */
@@ -37,7 +40,8 @@ public final class LocalImports {
     T from(Exports folder) throws IOException;
   }
 
-  LocalImports(NodeCore node, ObjectStore store, Runnable rowsImported) {
+  LocalImports(NodeCore node, ObjectStore store, FeedUpkeep feed, Runnable rowsImported) {
+    this.feed = feed;
     this.node = node;
     this.store = store;
     this.rowsImported = rowsImported;
@@ -120,13 +124,20 @@ public final class LocalImports {
             request,
             Answer.of(
                 imported -> {
-                  rowsImported();
+                  ended(request);
                   answer.succeeded(imported);
                 },
                 failure -> {
-                  rowsImported(); // some tables may have got their rows
+                  ended(request); // some tables may have got their rows
                   answer.failed(failure);
                 }));
+  }
+
+  private void ended(SnapshotImport.Request request) {
+    rowsImported();
+    if (request.targets() instanceof ImportTargets targets && targets.haveFeed()) {
+      feed.noteUnseenRows();
+    }
   }
 
   /** Records that the other replicas may lack rows that were imported here. */

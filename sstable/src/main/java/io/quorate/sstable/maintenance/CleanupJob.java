@@ -90,6 +90,9 @@ final class CleanupJob extends CompactionJob {
 
   @Override
   long spaceBytes() {
+    if (owned.isEmpty()) {
+      return 0;
+    }
     long pinnedBytes =
         inputs.stream().filter(files.pinned()::contains).mapToLong(this::ownedBytes).sum();
     return inputs.stream().mapToLong(this::ownedBytes).sum()

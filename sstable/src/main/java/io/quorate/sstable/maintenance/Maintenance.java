@@ -118,6 +118,20 @@ public final class Maintenance {
         .toList();
   }
 
+  /** Deletes the SSTables whose timestamps are all below a bound. This needs no disk space. */
+  public void dropOld(UUID tableId, long belowMicros, Answer<Done, IOException> answer) {
+    request(
+        StorageTask.Kind.CLEANUP,
+        tableId,
+        answer,
+        (table, task) ->
+            table.version().tables().stream()
+                .filter(sstable -> sstable.statistics().maxTimestampMicros() < belowMicros)
+                .<CompactionJob>map(
+                    old -> new CleanupJob(files, table, List.of(old), List.of(), task))
+                .toList());
+  }
+
   /**
    * Cancels the cleanups that have begun. Called before this node fetches rows: it would not fetch
    * a row that it still has, and that such a cleanup is about to remove.

@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
+import java.util.zip.CRC32C;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -183,6 +184,33 @@ class ChangeStatementTest {
     }
     assertThat(feed.catchUp().stream().distinct()).hasSize(20);
     assertThat(feed.pages).isBetween(4, 20);
+  }
+
+  @Test
+  void aLongPartitionKeyInEachRowEndsThePageEarly() {
+    run("CREATE TABLE keyed (k blob, c int, PRIMARY KEY (k, c))");
+    PreparedStatement insert = session.prepare("INSERT INTO keyed (k, c) VALUES (?, ?)");
+    ByteBuffer key = ByteBuffer.allocate(60_000);
+    IntStream.range(0, 200).forEach(c -> session.execute(insert.bind(key, c)));
+    run("ALTER TABLE keyed WITH cdc = true");
+    Follower feed = new Follower("SELECT * FROM keyed", 1_000);
+    assertThat(feed.catchUp()).hasSize(200);
+    assertThat(feed.pages).as("of the scan").isGreaterThan(3);
+    session.execute("DELETE FROM keyed USING TIMESTAMP 1 WHERE k = ?", key);
+    assertThat(feed.catchUp()).contains("row 60000B 0", "row 60000B 199");
+    assertThat(feed.pages).as("of the clear").isGreaterThan(2);
+  }
+
+  @Test
+  void aCursorOfAnotherClusterIsInvalidAlthoughItsEpochNeverComes() {
+    run("CREATE TABLE moved (k int PRIMARY KEY) WITH cdc = true");
+    Follower feed = Follower.fromNow("SELECT * FROM moved", 10);
+    ByteBuffer cursor = ByteBuffer.allocate(feed.cursor.remaining()).put(feed.cursor);
+    int epochAt = 1 + 8 + 16 + 8 + 2 + "datacenter1".length() + 16;
+    CRC32C crc = new CRC32C();
+    crc.update(cursor.putLong(epochAt, 50_000).array(), 0, cursor.capacity() - 4);
+    feed.cursor = cursor.putInt(cursor.capacity() - 4, (int) crc.getValue()).flip();
+    assertThatThrownBy(feed::catchUp).hasMessageContaining("valid: it belongs to another cluster");
   }
 
   @Test
