@@ -229,7 +229,9 @@ void licences(Map<String, String> entries, List<Path> jars, Path directory, Stri
   }
   write(directory.resolve("README"), list.toString());
   for (Map.Entry<String, String> text : texts.entrySet()) {
-    write(directory.resolve(text.getKey()), text.getValue());
+    if (list.indexOf(text.getKey().replace(".txt", "")) >= 0) {
+      write(directory.resolve(text.getKey()), text.getValue());
+    }
   }
   for (Matcher named = Pattern.compile("\\((\\S+\\.txt)\\)").matcher(list); named.find(); ) {
     if (!texts.containsKey(named.group(1))) {
