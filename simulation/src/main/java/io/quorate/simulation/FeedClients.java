@@ -187,10 +187,13 @@ final class FeedClients implements Actor {
 
   /** Little happens in the middle of a long run and after the faults, which keeps a run cheap. */
   long pauseMillis(int most) {
-    long second = TimeUnit.NANOSECONDS.toSeconds(run.world.nowNanos() - beganNanos);
-    boolean isNight = second >= 6 && second < run.recipe.seconds() - 24;
-    int factor = run.faults.areOver() ? 8 : isNight && run.recipe.seconds() > 60 ? 20 : 1;
+    int factor = run.faults.areOver() ? 8 : isNight() ? 20 : 1;
     return 1 + random.nextInt(most * Math.max(factor, run.crowd()));
+  }
+
+  private boolean isNight() {
+    long second = TimeUnit.NANOSECONDS.toSeconds(run.world.nowNanos() - beganNanos);
+    return run.recipe.seconds() > 60 && second >= 6 && second < run.recipe.seconds() - 24;
   }
 
   /** Returns the time for which a consumer is down. */
@@ -286,7 +289,8 @@ final class FeedClients implements Actor {
   }
 
   private void write() {
-    int k = random.nextInt(plain.partitions);
+    // A later write of a row would hide that a sleeping consumer has missed an earlier one.
+    int k = random.nextInt(isNight() ? 3 : plain.partitions);
     int c = random.nextInt(plain.rows);
     Cell one = RandomQuery.any(plain.cells(cell -> cell.k() == k), random);
     switch (random.nextInt(20)) {

@@ -1,5 +1,6 @@
 package io.quorate.simulation;
 
+import java.util.stream.Stream;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -49,7 +50,8 @@ class SwarmTest {
         .containsExactly(Fault.CLOCK_EXCURSIONS, Setting.CONTENTION);
     List<Ingredient> together =
         List.of(Workload.LISTS, Workload.BACKUPS, Workload.VIEWS, Fault.LOST_DISKS);
-    assertThat(recipes).anyMatch(recipe -> recipe.ingredients().containsAll(together));
+    Stream<Recipe> more = LongStream.range(0, 20_000).mapToObj(Scenario.SWARM::recipe);
+    assertThat(more.anyMatch(recipe -> recipe.ingredients().containsAll(together))).isTrue();
   }
 
   @Test

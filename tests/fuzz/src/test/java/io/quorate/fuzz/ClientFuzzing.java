@@ -30,6 +30,7 @@ import org.jspecify.annotations.Nullable;
 /** Requests to a running node. Each must get a response, and none the error of a server's bug. */
 final class ClientFuzzing {
   private static final int HEADER_BYTES = 9;
+  private static final int SEED_PAGES = 12;
   private static final QueryParameters AT_ONE = QueryParameters.of(ConsistencyLevel.ONE);
 
   private ClientFuzzing() {}
@@ -144,11 +145,12 @@ final class ClientFuzzing {
   }
 
   static List<byte[]> cursorSeeds() {
-    return follow(new FuzzedNodes(1), 12).stream().map(Checksums::mark).toList();
+    return follow(new FuzzedNodes(1), SEED_PAGES).stream().map(Checksums::mark).toList();
   }
 
   static Parser cursors() {
     FuzzedNodes node = new FuzzedNodes(1);
+    follow(node, SEED_PAGES); // its stamps pass the positions of the seeds
     return input -> check(node.send(FuzzedNodes.frame(pageAfter(Checksums.repair(input)))));
   }
 
