@@ -40,8 +40,8 @@ class FeedSimulationTest {
   void aConsumerThatDoesNotStoreItsFirstCursorKeepsDeletedRows() {
     ScenarioRuns.detect(
         "G1",
-        1,
-        30,
+        11,
+        60,
         seed -> Simulation.run(calm(seed, 200).with(NegativeControl.FIRST_CURSOR_UNSTORED)));
   }
 

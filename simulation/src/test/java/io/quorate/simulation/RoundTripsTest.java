@@ -61,9 +61,9 @@ class RoundTripsTest {
 
   @Test
   void aTransactionOnTwoPartitionsTakesThreeAndTwoIfItOnlyReads() {
-    // A repair round changes the metadata, and a request may wait for such a change.
-    regions = new RegionsCluster(3, 2, cluster -> cluster.setRepairInterval(0));
     prepare();
+    // The first repair round changes the metadata, and a request may wait for such a change.
+    regions.runSeconds(20);
     for (int key = 0; key < 24; key += 4) {
       for (int side = 0; side < 2; side++) {
         SimulatedHost host = regions.host(side, key);
