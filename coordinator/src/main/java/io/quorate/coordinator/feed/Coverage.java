@@ -8,6 +8,7 @@ import io.quorate.metadata.NodeInfo;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.sstable.row.TokenRange;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -55,7 +56,7 @@ final class Coverage {
   }
 
   /** Returns all nodes that own rows or are about to. Former owners keep their entries. */
-  SortedMap<UUID, NodeInfo> nodes() {
+  Map<UUID, NodeInfo> nodes() {
     return nodes;
   }
 
@@ -107,7 +108,7 @@ final class Coverage {
     }
     // The former owners are not known. Any quorum may have consisted of absent nodes.
     long missing = nodes.keySet().stream().filter(isPresent.negate()).count();
-    long removed = now.removed - covered.removed;
+    int removed = now.removed - covered.removed;
     return missing + removed < Math.min(covered.quorum, now.quorum);
   }
 }

@@ -21,6 +21,7 @@ import io.quorate.sstable.row.ReadLimits;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
@@ -61,7 +62,7 @@ final class PageCoordination implements NamedRows.Listener {
   private final Answer<ChangePage, RequestFailure> answer;
   private final MemoryHold held;
 
-  private final SortedMap<UUID, Tail> tails = new TreeMap<>();
+  private final Map<UUID, Tail> tails = new TreeMap<>();
   private final SortedSet<UUID> lost;
 
   /** The nodes whose tails may still arrive. */

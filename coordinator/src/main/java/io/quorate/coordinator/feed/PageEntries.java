@@ -11,7 +11,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.PriorityQueue;
 import java.util.Set;
-import java.util.SortedMap;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
@@ -73,7 +72,7 @@ final class PageEntries {
   /**
    * @param maxNames the first entry is taken even if it has more names
    */
-  PageEntries(SortedMap<UUID, Tail> tails, int maxNames) {
+  PageEntries(Map<UUID, Tail> tails, int maxNames) {
     PriorityQueue<Source> oldest =
         new PriorityQueue<>(Comparator.comparingLong(source -> source.next().micros()));
     tails.forEach((node, tail) -> sources.put(node, new Source(node, tail)));

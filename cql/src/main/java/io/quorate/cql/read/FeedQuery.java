@@ -45,6 +45,7 @@ public record FeedQuery(@Nullable Expression cursor) {
     TO,
     BOUNDS;
 
+    @SuppressWarnings("EnumOrdinal")
     int slot(ColumnSlots slots) {
       return slots.columns().size() + ordinal();
     }
