@@ -65,7 +65,14 @@ final class BackupClients extends SimulatedBackups implements Actor {
   @Override
   public void begin(Simulation run) {
     run.repeat(200, this::write);
-    run.repeat(4_800, () -> atSomeNode(this::act));
+    run.repeat(
+        4_800,
+        () -> {
+          // A backup with a sick node takes minutes, and some command would always cancel it.
+          if (!run.awaitsBackup()) {
+            atSomeNode(this::act);
+          }
+        });
     run.repeat(1_000 * run.crowd(), () -> run.faults.disks.spareStore(() -> checkKept(false)));
     run.repeat(2_000 * run.crowd(), this::sweepLate);
   }
