@@ -55,6 +55,7 @@ final class SerialSimulation {
   private final long[] lastSeen = new long[REGISTERS];
   private final boolean isHectic;
   private boolean losesMessages;
+  private boolean isStarting;
   private int open;
   private long nextValue = 1;
   int applied;
@@ -383,6 +384,10 @@ final class SerialSimulation {
   }
 
   private void disturb() {
+    if (isStarting) { // the start of a node runs the world, and waits for that node
+      nodes.world.after(TimeUnit.MILLISECONDS.toNanos(1), this::disturb);
+      return;
+    }
     Peer victim = anyPeer();
     String name = victim.host.name();
     long duration = random.nextLong(TimeUnit.SECONDS.toNanos(2));
@@ -407,10 +412,12 @@ final class SerialSimulation {
   }
 
   private void powerLoss(Peer victim) {
+    isStarting = true;
     try {
       victim.crashAndStart();
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
+    isStarting = false;
   }
 }
