@@ -17,6 +17,7 @@ import io.quorate.simulation.cluster.MessageTap;
 import io.quorate.simulation.cluster.Registers;
 import io.quorate.simulation.model.History;
 import io.quorate.sstable.transfer.TransferSizes;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -265,6 +266,10 @@ class FeedRacesTest {
     nodes.join();
     commits.lose();
     nodes.run(8_000);
+    List<String> settlers = new ArrayList<>();
+    nodes.hold((from, _, message) -> LostMessages.mayUpdate(message) && !settlers.add(from));
+    nodes.run(3_000);
+    assertThat(settlers).as("nodes that still try to settle").isEmpty();
     nodes.silence(nodes.b);
     nodes.catchUp(nodes.c);
     assertThat(nodes.copy).hasSize(KEYS);

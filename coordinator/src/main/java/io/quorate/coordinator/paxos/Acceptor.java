@@ -96,8 +96,9 @@ public final class Acceptor {
   /** The decisions about intents that need the metadata. */
   interface IntentRules {
     /**
-     * Returns whether the intents of a register concern this node. A former owner ignores them, and
-     * so does a replica outside the data centre that decides: they may never learn of their end.
+     * Returns whether the intents and the open proposal of a register concern this node. A former
+     * owner ignores them, and so does a replica outside the data centre that decides: they may
+     * never learn of their end.
      */
     boolean concern(Partition partition, PaxosRegister register);
 
@@ -413,7 +414,19 @@ public final class Acceptor {
     @Override
     public void settle(Partition partition) {
       // The register may have been restored from other replicas since the proposal was noted.
-      look(List.of(partition), Answer.ended(() -> proposing.settle(partition)));
+      Answer<Done, ReplicaRefusal> settle = Answer.ended(() -> proposing.settle(partition));
+      registers.use(
+          partition,
+          settle,
+          register -> {
+            if (intentRules.concern(partition, register)) {
+              note(partition, register);
+              settle.succeeded(Done.DONE);
+            } else { // no proposer tells this node the outcome, so it would ask for ever
+              open.abandon(partition);
+              note(partition, PaxosRegister.EMPTY);
+            }
+          });
     }
 
     /** Looks whether partitions have open proposals. */
