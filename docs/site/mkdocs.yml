@@ -49,6 +49,7 @@ nav:
       - docs/internals/paxos.md
       - docs/internals/transactions.md
       - docs/internals/repair.md
+      - docs/internals/change-feed.md
       - docs/internals/metadata.md
       - docs/internals/ownership.md
       - docs/internals/storage.md

@@ -17,6 +17,7 @@
  *       io.quorate.metadata.ChangeOutcome}: its result.
  *   <li>{@link io.quorate.metadata.ClusterSettings}: settings that were changed at run time.
  *   <li>{@link io.quorate.metadata.Feature}: names of features that the previous release lacks.
+ *   <li>{@link io.quorate.metadata.ChangeFeeds}: the epoch at which each change feed began.
  *   <li>{@code SchemaRules}: applies the changes of the schema.
  * </ul>
  *

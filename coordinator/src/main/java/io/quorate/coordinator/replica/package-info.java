@@ -3,6 +3,7 @@
  *
  * <ul>
  *   <li>{@code LocalReplica}: reads and writes the rows of this node, from any shard.
+ *   <li>{@code ChangeRecorder}: adds the entry of a change feed to a write.
  *   <li>{@code ReadTurns}: keeps the large reads of one partition from blocking a shard.
  *   <li>{@code ReplicaService}: receives the requests of other coordinators, and checks their
  *       epoch. {@code ReadCodec} and {@code IndexRequest} encode them.

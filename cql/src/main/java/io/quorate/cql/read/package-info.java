@@ -21,6 +21,7 @@
  *   <li>{@code Explanation}: the answer to EXPLAIN.
  *   <li>{@code VectorOrder}: the plan of a vector search. {@code NearestCursor} reads its
  *       candidates, and {@code NearestRows} keeps the nearest ones.
+ *   <li>{@code FeedQuery}: the plan of CHANGES AFTER. {@code FeedExecution} executes one page.
  * </ul>
  *
  * <p>Threading: a plan is immutable. An execution stays on the shard that starts it.

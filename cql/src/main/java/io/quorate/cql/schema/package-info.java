@@ -9,7 +9,7 @@
  *       the limits of names and types.
  *   <li>{@code KeyspaceOptions}: the replication of a keyspace.
  *   <li>{@code TableColumns}: the columns and the primary key of a table. {@code TableProperties}:
- *       its options, with {@code StorageOptions} and {@code RetryPolicies}.
+ *       its options, with {@code StorageOptions}, {@code RetryPolicies} and {@code FeedOption}.
  *   <li>{@code OptionWarnings}: the options without effect. {@code OldSpellings}: those of
  *       Cassandra 2 and 3.
  *   <li>{@code IndexDefinitions}, {@code IndexOptions}: check CREATE INDEX.
