@@ -188,7 +188,7 @@ final class FeedClients implements Actor {
   /** Little happens in the middle of a long run and after the faults, which keeps a run cheap. */
   long pauseMillis(int most) {
     int factor = run.faults.areOver() ? 8 : isNight() ? 20 : 1;
-    return 1 + random.nextInt(most * Math.max(factor, run.crowd()));
+    return 1L + random.nextInt(most * Math.max(factor, run.crowd()));
   }
 
   private boolean isNight() {

@@ -138,14 +138,10 @@ final class FeedConsumer {
     Moment asked = new Moment(clients.tick(), run.cluster.metadata(host), ageMillis);
     boolean isNow = cursor == null && habit == Habit.FROM_NOW;
     boolean isSmall = habit == Habit.ERRATIC && !clients.isResting();
+    int limit = isSmall ? RandomQuery.any(List.of(1, 2, 3, 8, 40), random) : 1_000;
     String cql =
         "%s WHERE token(k) >= %d AND token(k) <= %d CHANGES AFTER %s LIMIT %d"
-            .formatted(
-                table.select(),
-                tokens.first(),
-                tokens.last(),
-                isNow ? "NOW" : "?",
-                isSmall ? RandomQuery.any(List.of(1, 2, 3, 8, 40), random) : 1_000);
+            .formatted(table.select(), tokens.first(), tokens.last(), isNow ? "NOW" : "?", limit);
     BoundValues values =
         isNow
             ? BoundValues.NONE

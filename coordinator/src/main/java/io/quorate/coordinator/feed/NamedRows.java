@@ -20,6 +20,7 @@ import io.quorate.sstable.row.Slice;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.OptionalInt;
 import java.util.UUID;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -71,9 +72,9 @@ final class NamedRows {
   interface Listener {
     /**
      * @param rows about the number of changes in the parts
-     * @param fittingNames the names that were delivered; -1 if all were
+     * @param fittingNames the names that were delivered; empty if all were
      */
-    void delivered(List<ChangePage.Part> parts, int rows, int fittingNames);
+    void delivered(List<ChangePage.Part> parts, int rows, OptionalInt fittingNames);
 
     void foundSilent(List<UUID> namers);
 
@@ -156,7 +157,8 @@ final class NamedRows {
     if (failure != null && parts.isEmpty()) {
       listener.failed(failure);
     } else {
-      listener.delivered(parts, rowCount, haveAllFitted ? -1 : fittingNames);
+      listener.delivered(
+          parts, rowCount, haveAllFitted ? OptionalInt.empty() : OptionalInt.of(fittingNames));
     }
   }
 

@@ -23,6 +23,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -286,9 +287,8 @@ final class PageCoordination implements NamedRows.Listener {
   }
 
   @Override
-  public void delivered(List<ChangePage.Part> parts, int rows, int fittingNames) {
-    int pace =
-        Math.clamp(fittingNames < 0 ? 2 * cursor.pace() : fittingNames, 1, ChangeRead.MAX_ROWS);
+  public void delivered(List<ChangePage.Part> parts, int rows, OptionalInt fittingNames) {
+    int pace = Math.clamp(fittingNames.orElse(2 * cursor.pace()), 1, ChangeRead.MAX_ROWS);
     RangePosition from = cursor.scan();
     if (from == null) {
       finish(parts, pace, null);

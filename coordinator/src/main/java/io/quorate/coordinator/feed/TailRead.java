@@ -58,6 +58,7 @@ final class TailRead {
   private final List<FeedEntry> found = new ArrayList<>();
   private long examinedBytes;
   private int awaitedShards;
+  private boolean hasGivenUp;
   private boolean lacksUpdates;
   private long head;
 
@@ -95,7 +96,7 @@ final class TailRead {
         shard.schedule(
             Math.max(0, (deadlineNanos - replicas.nowNanos()) / 2),
             () -> {
-              awaitedShards = -1;
+              hasGivenUp = true;
               lacksUpdates = true;
               takeHead();
             });
@@ -103,7 +104,7 @@ final class TailRead {
         isApplied ->
             shard.execute(() -> {
               lacksUpdates |= !isApplied;
-              if (--awaitedShards == 0) {
+              if (--awaitedShards == 0 && !hasGivenUp) {
                 patience.cancel();
                 takeHead();
               }

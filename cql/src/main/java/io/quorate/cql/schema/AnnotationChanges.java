@@ -6,7 +6,6 @@ import io.quorate.cql.request.Schema;
 import io.quorate.metadata.Feature;
 import io.quorate.metadata.MetadataChange;
 import io.quorate.metadata.schema.Annotations;
-import io.quorate.metadata.schema.Annotations.Key;
 import io.quorate.metadata.schema.Annotations.Kind;
 import io.quorate.metadata.schema.Annotations.Target;
 import io.quorate.metadata.schema.KeyspaceMetadata;
@@ -34,8 +33,9 @@ final class AnnotationChanges {
     }
     KeyspaceMetadata keyspace =
         schema.existingKeyspace(schema.modifiableKeyspaceOf(statement.object()), "Keyspace");
-    Key key =
-        new Key(statement.kind(), statement.target(), statement.object().name(), statement.part());
+    Annotations.Key key =
+        new Annotations.Key(
+            statement.kind(), statement.target(), statement.object().name(), statement.part());
     String text = text(statement);
     checkExists(key, keyspace);
     if (statement.hasProvider()) {
@@ -80,7 +80,7 @@ final class AnnotationChanges {
     return kind.words().toLowerCase(Locale.ROOT);
   }
 
-  private static void checkExists(Key key, KeyspaceMetadata keyspace) {
+  private static void checkExists(Annotations.Key key, KeyspaceMetadata keyspace) {
     if (key.isIn(keyspace)) {
       return;
     }
@@ -91,7 +91,8 @@ final class AnnotationChanges {
           "Cannot set %s on non-regular table %s: it is a materialized view"
               .formatted(noun(key.kind()), object));
     }
-    boolean hasObject = new Key(key.kind(), key.target().whole(), key.object(), "").isIn(keyspace);
+    boolean hasObject =
+        new Annotations.Key(key.kind(), key.target().whole(), key.object(), "").isIn(keyspace);
     throw RequestException.invalid(
         hasObject
             ? "%s '%s' doesn't exist in %s"

@@ -1,7 +1,7 @@
 package io.quorate.cql.system;
 
 import io.quorate.coordinator.request.ClusterView;
-import io.quorate.metadata.schema.Annotations.Key;
+import io.quorate.metadata.schema.Annotations;
 import io.quorate.metadata.schema.Annotations.Kind;
 import io.quorate.metadata.schema.Annotations.Target;
 import io.quorate.metadata.schema.KeyspaceMetadata;
@@ -39,7 +39,11 @@ record AnnotationTables(ClusterView cluster) {
     if (kind == Kind.COMMENT && target == Target.TABLE) {
       for (TableMetadata table : keyspace.tables().values()) {
         if (!table.options().comment().isEmpty()) {
-          add(new Key(kind, target, table.name(), ""), table.options().comment(), keyspace, rows);
+          add(
+              new Annotations.Key(kind, target, table.name(), ""),
+              table.options().comment(),
+              keyspace,
+              rows);
         }
       }
     }
@@ -53,7 +57,8 @@ record AnnotationTables(ClusterView cluster) {
         });
   }
 
-  private static void add(Key key, String text, KeyspaceMetadata keyspace, VirtualTable.Rows rows) {
+  private static void add(
+      Annotations.Key key, String text, KeyspaceMetadata keyspace, VirtualTable.Rows rows) {
     boolean isOfType = key.target().whole() == Target.TYPE;
     rows.begin()
         .set("object_type", key.target() == Target.TYPE ? "UDT" : key.target().name())
