@@ -61,12 +61,19 @@ record FeedEntry(long stamp, long micros, long token, byte[] key, List<Name> nam
     return out.toBytes();
   }
 
+  /** Returns the token of an entry without decoding its names. */
+  static long tokenOf(byte[] value) {
+    ByteReader in = new ByteReader();
+    in.over(value, Long.BYTES, value.length - Long.BYTES);
+    return Murmur3.token(in.readBytes(in.readUnsignedShort()));
+  }
+
   /**
    * @throws RuntimeException if the value is malformed
    */
-  static FeedEntry decode(long stamp, byte[] value, int offset, int length) {
+  static FeedEntry decode(long stamp, byte[] value) {
     ByteReader in = new ByteReader();
-    in.over(value, offset, length);
+    in.over(value, 0, value.length);
     long micros = in.readLong();
     byte[] key = in.readBytes(in.readUnsignedShort());
     List<Name> names = new ArrayList<>(1);

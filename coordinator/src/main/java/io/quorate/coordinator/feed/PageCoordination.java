@@ -113,6 +113,9 @@ final class PageCoordination implements NamedRows.Listener {
     // Each name is on about two quorums of nodes. Twice a node's share allows for uneven keys.
     int share = 2 * (2 * quorum.required() * maxNames() / live.size());
     int limit = Math.max(MIN_TAIL_ENTRIES, Math.min(share, maxNames()));
+    // The tails must leave memory for the rows that they name.
+    long memoryBytes = replicas.memory().limitBytes() / 4 / live.size();
+    int maxBytes = (int) Math.min(memoryBytes, TailRequest.MAX_BYTES);
     for (NodeInfo node : live) {
       long series = cursor.position(node.hostId()).series();
       long position = cursor.position(node.hostId()).stamp();
@@ -127,6 +130,7 @@ final class PageCoordination implements NamedRows.Listener {
               position,
               series,
               limit,
+              maxBytes,
               quorum.awaitedUpdates(timeoutNanos)),
           epoch,
           replicas.nowNanos() + timeoutNanos,
@@ -149,14 +153,19 @@ final class PageCoordination implements NamedRows.Listener {
   }
 
   private void answered(NodeInfo node, Tail tail) {
-    if (awaited.remove(node.hostId())) {
-      held.add(tail.sizeBytes());
-      tails.put(node.hostId(), tail.after(cursor.position(node.hostId())));
-      if (tail.isLost()) {
-        lost.add(node.hostId());
-      }
-      awaitOthers();
+    if (!awaited.remove(node.hostId())) {
+      return;
     }
+    if (!held.takeAnswer(tail.sizeBytes())) {
+      endWaiting();
+      failed(RequestFailure.noMemory());
+      return;
+    }
+    tails.put(node.hostId(), tail.after(cursor.position(node.hostId())));
+    if (tail.isLost()) {
+      lost.add(node.hostId());
+    }
+    awaitOthers();
   }
 
   private void refused(NodeInfo node, ReplicaRefusal why) {
@@ -188,11 +197,15 @@ final class PageCoordination implements NamedRows.Listener {
     return coverage.covers(cursor.covered(), isPresent);
   }
 
-  private void useTails() {
+  private void endWaiting() {
     awaited.clear();
     if (stragglers != null) {
       stragglers.cancel();
     }
+  }
+
+  private void useTails() {
+    endWaiting();
     if (coverage.unavailable(tails::containsKey).isPresent()) {
       failed(tooFewTails());
     } else if (isFirst()) {

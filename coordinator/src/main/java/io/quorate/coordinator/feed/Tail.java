@@ -68,8 +68,6 @@ record Tail(
   }
 
   private static FeedEntry readEntry(ByteBuf in) {
-    long stamp = in.readLong();
-    byte[] value = Wire.readBytes32(in);
-    return FeedEntry.decode(stamp, value, 0, value.length);
+    return FeedEntry.decode(in.readLong(), Wire.readBytes32(in));
   }
 }

@@ -19,6 +19,7 @@ import io.quorate.sstable.row.RowReader;
 import io.quorate.sstable.row.Slice;
 import io.quorate.sstable.row.TokenRange;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
@@ -37,11 +38,10 @@ import java.util.function.Consumer;
  * <p>Owned by the shard that received the request.
  */
 final class TailRead {
-  private static final int MAX_ANSWER_BYTES = 1 << 20;
-
   /** Limits the work if most entries are of other tokens. */
   private static final int MAX_EXAMINED_BYTES = 8 << 20;
 
+  private static final int EXAMINED_BYTES_PER_ENTRY = 128;
   private static final int MIN_STEP_ENTRIES = 32;
 
   private final FeedService feed;
@@ -55,7 +55,8 @@ final class TailRead {
   /** The stamp up to which each lane was read. */
   private final SortedMap<Integer, Long> lanes = new TreeMap<>();
 
-  private final List<FeedEntry> found = new ArrayList<>();
+  private final List<Found> found = new ArrayList<>();
+  private long foundBytes;
   private long examinedBytes;
   private int awaitedShards;
   private boolean hasGivenUp;
@@ -64,6 +65,10 @@ final class TailRead {
 
   /** The stamp after which the lanes are read. */
   private long start;
+
+  /** An entry as it is stored. Decoded, it may take fifteen times the memory. */
+  @SuppressWarnings("ArrayRecordComponent") // never compared
+  private record Found(long stamp, long token, byte[] value) {}
 
   /**
    * @param epoch of the metadata with which the page was planned. This node has applied it
@@ -204,42 +209,51 @@ final class TailRead {
 
   private boolean hasEnough(long upTo) {
     return examinedBytes > MAX_EXAMINED_BYTES
+        || foundBytes > request.maxBytes()
         || found.stream().filter(entry -> entry.stamp() <= upTo).count() >= request.limit();
   }
 
   private void add(int lane, ReadResult rows) {
     FragmentReader entries = new FragmentReader().reset(rows.fragment());
     RowReader cell = new RowReader();
+    long fullAtBytes = foundBytes + request.maxBytes() / lanes.size();
+    byte[] reached = rows.reached();
+    long upTo = reached == null ? head : FeedLog.stampOf(reached, 0);
     while (entries.next() != FragmentReader.Entry.END) {
       if (!entries.row(cell).nextCell()) {
         answer.failed(new ReplicaRefusal("an entry of the change feed cannot be read"));
         return;
       }
       long stamp = FeedLog.stampOf(entries.bytes(), entries.keyOffset());
-      FeedEntry entry =
-          FeedEntry.decode(stamp, cell.bytes(), cell.valueOffset(), cell.valueLength());
-      examinedBytes += entry.sizeBytes();
+      if (foundBytes > fullAtBytes) {
+        upTo = stamp - 1;
+        break;
+      }
+      int offset = cell.valueOffset();
+      byte[] value = Arrays.copyOfRange(cell.bytes(), offset, offset + cell.valueLength());
+      Found entry = new Found(stamp, FeedEntry.tokenOf(value), value);
+      examinedBytes += EXAMINED_BYTES_PER_ENTRY + value.length;
       if (request.origin().tokens().contains(entry.token())) {
         found.add(entry);
+        foundBytes += value.length;
       }
     }
-    byte[] reached = rows.reached();
-    lanes.put(lane, reached == null ? head : FeedLog.stampOf(reached, 0));
+    lanes.put(lane, upTo);
     readOn();
   }
 
   private void finish(long readUpTo) {
-    found.sort(Comparator.comparingLong(FeedEntry::stamp));
+    found.sort(Comparator.comparingLong(Found::stamp));
     List<FeedEntry> entries = new ArrayList<>();
     long upTo = readUpTo;
     long bytes = 0;
-    for (FeedEntry entry : found) {
-      if (entry.stamp() > upTo || entries.size() == request.limit() || bytes > MAX_ANSWER_BYTES) {
+    for (Found entry : found) {
+      if (entry.stamp() > upTo || entries.size() == request.limit() || bytes > request.maxBytes()) {
         upTo = Math.min(upTo, entry.stamp() - 1);
         break;
       }
-      entries.add(entry);
-      bytes += entry.sizeBytes();
+      entries.add(FeedEntry.decode(entry.stamp(), entry.value()));
+      bytes += entries.getLast().sizeBytes();
     }
     // The floor is read last: it rises before entries are removed.
     long series = feed.log.state().first();

@@ -12,13 +12,14 @@ import java.util.UUID;
  *
  * <pre>
  * READ_FEED := node id | consumer i64 | table id | since i64 | data centre text | tokens range
- *            | position i64 | series i64 | limit i32 | awaited updates
+ *            | position i64 | series i64 | limit i32 | max bytes i32 | awaited updates
  * </pre>
  *
  * @param node the asked node. Its replacement may have the same address
  * @param position a stamp, or one of the constants
  * @param series as in {@link FeedCursor.Position}
  * @param limit the number of entries after which the answer may end
+ * @param maxBytes the size after which the answer ends. It has at least one entry
  */
 record TailRequest(
     UUID node,
@@ -26,7 +27,10 @@ record TailRequest(
     long position,
     long series,
     int limit,
+    int maxBytes,
     AwaitedUpdates updates) {
+
+  static final int MAX_BYTES = 1 << 20;
 
   /** The position of a node that has joined since the first page. All its entries are wanted. */
   static final long OF_NEW_NODE = 0;
@@ -44,6 +48,7 @@ record TailRequest(
     if (position < HEAD || limit < 1 || limit > ChangeRead.MAX_ROWS) {
       throw new IllegalArgumentException(limit + " entries after position " + position);
     }
+    maxBytes = Math.clamp(maxBytes, 1, MAX_BYTES);
   }
 
   boolean isFirst() {
@@ -53,7 +58,7 @@ record TailRequest(
   void write(ByteBuf out) {
     Wire.writeId(out, node);
     origin.write(out);
-    out.writeLong(position).writeLong(series).writeInt(limit);
+    out.writeLong(position).writeLong(series).writeInt(limit).writeInt(maxBytes);
     ReadCodec.writeUpdates(out, updates);
   }
 
@@ -63,6 +68,7 @@ record TailRequest(
         FeedCursor.Origin.read(in),
         in.readLong(),
         in.readLong(),
+        in.readInt(),
         in.readInt(),
         ReadCodec.readUpdates(in));
   }
