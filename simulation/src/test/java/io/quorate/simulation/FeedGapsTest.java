@@ -3,8 +3,10 @@ package io.quorate.simulation;
 import static io.quorate.protocol.Response.Failure.INVALID_CURSOR;
 import static io.quorate.simulation.FeedCluster.INCOMPLETE;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIOException;
 
 import io.quorate.coordinator.internode.Verb;
+import io.quorate.environment.Answer;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.metadata.MetadataChange;
 import io.quorate.metadata.RestoreOrder.PresentRows;
@@ -12,14 +14,28 @@ import io.quorate.metadata.RestoreScope;
 import io.quorate.metadata.roles.Permission;
 import io.quorate.metadata.roles.Resource;
 import io.quorate.metadata.roles.Role;
+import io.quorate.node.monitor.NodeParts;
+import io.quorate.node.restore.ImportTargets;
+import io.quorate.node.restore.LocalImports;
+import io.quorate.node.restore.RestoreSource;
+import io.quorate.protocol.ConsistencyLevel;
+import io.quorate.protocol.QueryParameters;
+import io.quorate.protocol.Response;
 import io.quorate.simulation.FeedCluster.Gate;
+import io.quorate.simulation.cluster.CqlClient;
 import io.quorate.simulation.cluster.Registers;
 import io.quorate.simulation.cluster.SimulatedBackups;
 import io.quorate.simulation.cluster.SimulatedRestore;
 import io.quorate.simulation.model.History;
+import io.quorate.sstable.snapshot.SnapshotImport;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.HashSet;
+import java.util.HexFormat;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
@@ -223,6 +239,58 @@ class FeedGapsTest {
     nodes.cursor = null;
     nodes.catchUp(nodes.c);
     assertThat(nodes.copy).hasSize(20);
+  }
+
+  /** An import is one task of the simulator, so this test takes its steps by hand. */
+  @Test
+  void anImportFailsIfItsTableGetsAFeedMeanwhile() throws IOException {
+    FeedCluster nodes =
+        new FeedCluster(false, cluster -> cluster.setBackups(SimulatedBackups.config(0)));
+    writeRows(nodes, 0);
+    assertThat(new SimulatedBackups(nodes.cluster).backUp(nodes.a, "full")).isEmpty();
+    Map<LocalImports, SnapshotImport.Request> begun = new LinkedHashMap<>();
+    for (SimulatedHost host : nodes.cluster.hosts()) {
+      NodeParts parts = nodes.cluster.node(host).parts();
+      LocalImports imports = parts.restore().imports();
+      RestoreScope scope = new RestoreScope("ks", "t", null, null);
+      RestoreSource source = RestoreSource.of(imports.folder(""), "full", null, scope);
+      ImportTargets targets = new ImportTargets(parts.core(), source, true, Set.of());
+      begun.put(imports, targets.request(false, false));
+      targets.of(source.folder().named(source.backup()).getFirst().origin(), "ks.t");
+    }
+    nodes.execute(nodes.a, "ALTER TABLE ks.t WITH cdc = true");
+    nodes.run(200);
+    nodes.catchUp(nodes.c);
+    begun.forEach((imports, request) -> {
+      assertThatIOException().isThrownBy(request.targets()::confirm).withMessageContaining("miss");
+      imports.begin(request, Answer.ended(() -> {}));
+    });
+    nodes.run(5_000);
+    nodes.catchUp(nodes.c); // no rows were added, so no node counts as lost
+  }
+
+  /** The entries of each shard are more than one tail may hold. */
+  @Test
+  void largeEntriesAreReadInSteps() {
+    FeedCluster nodes = new FeedCluster(true, cluster -> cluster.setMemtableBytes(16 << 20));
+    nodes.execute(nodes.a, "CREATE TABLE ks.w (k int, c text, PRIMARY KEY (k, c)) WITH cdc = true");
+    Set<Object> keys = new HashSet<>();
+    String position = "NOW";
+    for (boolean isComplete = false; !isComplete; ) {
+      String select = "SELECT k, c FROM ks.w CHANGES AFTER " + position;
+      Response page = nodes.send(nodes.c, select, QueryParameters.of(ConsistencyLevel.ONE)).get();
+      assertThat(page).isInstanceOf(Response.Rows.class);
+      List<List<Object>> rows = CqlClient.values((Response.Rows) page);
+      List<Object> end = rows.removeLast();
+      rows.forEach(row -> keys.add(row.get(1)));
+      isComplete = !position.equals("NOW") && (Boolean) end.get(4);
+      for (int k = 0; position.equals("NOW") && k < 100; k++) {
+        nodes.execute(
+            nodes.a, "INSERT INTO ks.w (k, c) VALUES (%d, '%s')".formatted(k, "x".repeat(30_000)));
+      }
+      position = "0x" + HexFormat.of().formatHex(((ByteBuffer) end.get(3)).array());
+    }
+    assertThat(keys).hasSize(100);
   }
 
   @Test

@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListMap;
 
 /** Finds the tables that receive the rows of one import. Used by the thread of the import. */
 public final class ImportTargets implements SnapshotImport.Targets {
@@ -28,8 +28,9 @@ public final class ImportTargets implements SnapshotImport.Targets {
   private final ClusterMetadata metadata;
   private final Map<UUID, SavedSchema> schemasByHost = new HashMap<>();
   private final Map<String, List<TokenRange>> ownedByKeyspace = new HashMap<>();
-  private final Set<UUID> targets = ConcurrentHashMap.newKeySet();
+  private final Map<UUID, TableMetadata> targets = new ConcurrentSkipListMap<>();
   private volatile boolean onlyVerifies;
+  private volatile boolean isConfirmed;
 
   /**
    * @param merges true to accept that deleted rows come back
@@ -70,14 +71,9 @@ public final class ImportTargets implements SnapshotImport.Targets {
     if (table == null) {
       throw new IOException("table " + renamed + " is not here; create it first");
     }
-    if (!onlyVerifies && node.metadata().feeds().has(table.id())) {
-      throw new IOException(
-          ("the change feed of %1$s would miss the imported rows. Use 'nodetool restore', or first"
-                  + " run ALTER TABLE %1$s WITH cdc = false")
-              .formatted(table));
-    }
     if (!onlyVerifies) {
-      targets.add(table.id());
+      refuseFeed(table);
+      targets.put(table.id(), table);
     }
     RestoredTable restored = new RestoredTable(renamed, table);
     List<String> conflicts = restored.conflicts();
@@ -97,9 +93,28 @@ public final class ImportTargets implements SnapshotImport.Targets {
         merges ? PurgedTombstones.IGNORED : purged(table));
   }
 
-  /** Returns whether a table has got a change feed since its import began. Called on any thread. */
-  boolean haveFeed() {
-    return targets.stream().anyMatch(node.metadata().feeds()::has);
+  private void refuseFeed(TableMetadata table) throws IOException {
+    if (node.metadata().feeds().has(table.id())) {
+      throw new IOException(
+          ("the change feed of %1$s would miss the imported rows. Use 'nodetool restore', or first"
+                  + " run ALTER TABLE %1$s WITH cdc = false")
+              .formatted(table));
+    }
+  }
+
+  @Override
+  public void confirm() throws IOException {
+    for (TableMetadata table : targets.values()) {
+      refuseFeed(table);
+    }
+    isConfirmed = true;
+  }
+
+  /**
+   * Returns whether a table has got a change feed just while it got its rows. Called on any thread.
+   */
+  boolean haveUnseenRows() {
+    return isConfirmed && targets.keySet().stream().anyMatch(node.metadata().feeds()::has);
   }
 
   private SavedSchema schema(Origin origin) throws IOException {

@@ -135,7 +135,7 @@ public final class LocalImports {
 
   private void ended(SnapshotImport.Request request) {
     rowsImported();
-    if (request.targets() instanceof ImportTargets targets && targets.haveFeed()) {
+    if (request.targets() instanceof ImportTargets targets && targets.haveUnseenRows()) {
       feed.noteUnseenRows();
     }
   }

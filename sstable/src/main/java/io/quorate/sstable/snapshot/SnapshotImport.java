@@ -110,6 +110,13 @@ public final class SnapshotImport {
      * @throws IOException when there is no table that can take the rows, with the reason
      */
     Target of(SnapshotManifest.Origin origin, String table) throws IOException;
+
+    /**
+     * Called just before the tables get their rows.
+     *
+     * @throws IOException if one of them must no longer get any, with the reason
+     */
+    default void confirm() throws IOException {}
   }
 
   /**
@@ -295,7 +302,7 @@ public final class SnapshotImport {
                 : replay(later, replayed, task);
       }
       refuseDeletedRows(pieces); // more tombstones may have been purged meanwhile
-
+      request.targets().confirm();
     } catch (IOException e) {
       staged.values().forEach(one -> tableFiles.discard(one.sstables()));
       throw e;
