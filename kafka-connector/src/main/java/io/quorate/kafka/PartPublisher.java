@@ -154,7 +154,7 @@ final class PartPublisher {
         records.add(new Tombstone(schemas.key(step.change(), removal.key()), removal, offset));
       } else {
         steps.remove();
-        if (!step.isByRemovals()) {
+        if (!step.needsOnlyTombstones()) {
           records.add(record(step.change()));
         }
       }

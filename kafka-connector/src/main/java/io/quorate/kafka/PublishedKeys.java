@@ -20,6 +20,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The keys that a topic may have, in a table of the cluster. The feed names only the bounds of a
@@ -38,7 +40,11 @@ import org.jspecify.annotations.Nullable;
  * <p>Owned by the thread of its task, except for {@link #removeLater}.
  */
 final class PublishedKeys {
+  private static final Logger LOG = LoggerFactory.getLogger(PublishedKeys.class);
   private static final int MAX_OPEN_REQUESTS = 128;
+
+  /** A key of the table has at most 65,535 bytes, of which the topic takes some. */
+  private static final int MAX_KEY_BYTES = 65_000;
 
   /** Each deletion of a page holds this many keys in memory. */
   private static final int KEYS_PER_READ = 200;
@@ -62,9 +68,9 @@ final class PublishedKeys {
    * A change, and the keys that it removes from the topic.
    *
    * @param removals reads further keys when they are needed
-   * @param isByRemovals true if the change needs no other record than their tombstones
+   * @param needsOnlyTombstones true if the change needs no other record than their tombstones
    */
-  record Step(Change change, Iterator<Removal> removals, boolean isByRemovals) {}
+  record Step(Change change, Iterator<Removal> removals, boolean needsOnlyTombstones) {}
 
   /**
    * @param table as CQL; null if no keys are noted
@@ -86,6 +92,9 @@ final class PublishedKeys {
         .forEach(row -> remaining.add(List.of(row.key().partitionBytes(), row.key().rowBytes())));
     List<Step> steps = new ArrayList<>(changes.size());
     for (Change change : changes) {
+      if (isWanted(change) && !fits(change)) {
+        LOG.warn("a key of topic {} is too long to be noted; no clear will remove it", topic);
+      }
       ResultPage found = isNoted(change) ? results.next() : null;
       if (found == null || !isDeletion(change)) {
         steps.add(new Step(change, Collections.emptyIterator(), false));
@@ -104,7 +113,17 @@ final class PublishedKeys {
   }
 
   private boolean isNoted(Change change) {
+    return isWanted(change) && fits(change);
+  }
+
+  private boolean isWanted(Change change) {
     return table != null && (change.kind() == Change.Kind.CLEAR || change.key().hasClustering());
+  }
+
+  private static boolean fits(Change change) {
+    return change.key().partitionBytes().remaining() <= MAX_KEY_BYTES
+        && change.key().rowBytes().remaining() <= MAX_KEY_BYTES
+        && change.end().rowBytes().remaining() <= MAX_KEY_BYTES;
   }
 
   private static boolean isDeletion(Change change) {
