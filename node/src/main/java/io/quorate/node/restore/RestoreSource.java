@@ -462,10 +462,11 @@ public final class RestoreSource {
           return access.lacks(Permission.MODIFY, written);
         }
       }
-      // A permission on a new table with the old name proves nothing: its creator has them all.
+      // A permission on the name of a dropped table or of its keyspace proves nothing: a role that
+      // creates them again gets all permissions on them.
       Resource resource =
           original == null
-              ? Resource.allTables(table.keyspace())
+              ? Resource.ALL_KEYSPACES
               : Resource.table(table.keyspace(), table.name());
       TableMetadata namesake = cluster.table(table.keyspace(), table.name());
       boolean hasMasks =

@@ -49,7 +49,7 @@ class RestorePermissionsTest {
       admin.execute("GRANT ALL PERMISSIONS ON KEYSPACE hers TO olga");
       assertThat(node.tool(1, with(restore, "ks.t", "--as", "hers.t")))
           .contains("no SELECT permission");
-      admin.execute("GRANT SELECT ON KEYSPACE ks TO olga");
+      admin.execute("GRANT SELECT ON ALL KEYSPACES TO olga");
       assertThat(node.tool(1, restore)).contains("no rows were restored", "no CREATE permission");
       admin.execute("GRANT CREATE ON KEYSPACE ks TO olga");
       assertThat(node.tool(1, restore)).contains("no rows were restored", "no ALTER permission");
@@ -146,6 +146,15 @@ class RestorePermissionsTest {
       admin.execute("DROP TABLE ks.t");
       assertThat(node.tool(0, with(tool, "restore", "one", "ks.t")))
           .contains("ks.t may have got masks between the backup and a DROP");
+
+      // The creator of a keyspace has all permissions on it, but not on an earlier namesake.
+      admin.execute("DROP KEYSPACE ks");
+      admin.execute("REVOKE SELECT ON ALL KEYSPACES FROM anna");
+      admin.execute("CREATE KEYSPACE ks WITH replication = {'class': 'NetworkTopologyStrategy'}");
+      admin.execute("GRANT ALL PERMISSIONS ON KEYSPACE ks TO anna");
+      assertThat(node.tool(1, asAnna)).contains("no SELECT permission on <all keyspaces>");
+      assertThat(node.tool(1, with(asAnna, "--as", "public.hers", "--merge")))
+          .contains("no SELECT permission on <all keyspaces>");
     }
   }
 
