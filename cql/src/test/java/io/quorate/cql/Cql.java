@@ -58,6 +58,7 @@ public final class Cql {
   long nanosPerReading;
 
   private long passedNanos;
+  int nowInSeconds = QueryParameters.NO_NOW;
   int pageSize;
   byte @Nullable [] pagingState;
   ConsistencyLevel level = ConsistencyLevel.ONE;
@@ -159,7 +160,7 @@ public final class Cql {
         ConsistencyLevel.SERIAL,
         QueryParameters.NO_TIMESTAMP,
         null,
-        QueryParameters.NO_NOW,
+        nowInSeconds,
         requestId == null ? null : new CustomPayload(requestId, null));
   }
 

@@ -91,6 +91,37 @@ class GuardrailsTest {
   }
 
   @Test
+  void aTimestampIsComparedWithTheClockOfTheNode() {
+    cql.nowInSeconds = 1;
+    assertThat(cql.error("DELETE FROM t USING TIMESTAMP 1000000 WHERE k = 0"))
+        .contains("minimum_timestamp");
+  }
+
+  /** A tombstone cannot have such a time, and a broken invariant stops the node. */
+  @Test
+  void aNegativeNowInSecondsIsRefused() {
+    cql.nowInSeconds = -1;
+    assertThat(cql.error("DELETE FROM t WHERE k = 0")).contains("now_in_seconds");
+  }
+
+  /** Read repair would store the tombstones of values that have not expired yet. */
+  @Test
+  void aReadCannotLetValuesExpireEarly() {
+    cql.run("INSERT INTO t (k, c, v) VALUES (0, 0, 'lease') USING TTL 10");
+    cql.nowInSeconds = Math.toIntExact(cql.wallSeconds + 30);
+    assertThat(cql.rows("SELECT ttl(v) FROM t")).containsExactly("10");
+    cql.nowInSeconds += 3_600;
+    assertThat(cql.error("SELECT v FROM t")).contains("now_in_seconds");
+
+    // A test of an application can still choose its times in the past.
+    cql.nowInSeconds = 100;
+    cql.run("INSERT INTO t (k, c, v) VALUES (1, 0, 'old') USING TTL 10");
+    assertThat(cql.rows("SELECT v FROM t WHERE k = 1")).hasSize(1);
+    cql.nowInSeconds = 110;
+    assertThat(cql.rows("SELECT v FROM t WHERE k = 1")).isEmpty();
+  }
+
+  @Test
   void aReadCountsTheDeletedRowsThatItPasses() {
     for (int c = 0; c < 5; c++) {
       cql.run("DELETE FROM t WHERE k = 1 AND c = " + c);

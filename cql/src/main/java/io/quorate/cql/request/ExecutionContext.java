@@ -26,6 +26,9 @@ import org.jspecify.annotations.Nullable;
  * Owned by one shard at a time. It may be passed to another shard that executes the statement.
  */
 public final class ExecutionContext implements ScalarFunction.Context {
+  /** The clock of a client may be ahead of this node's clock by this time. */
+  private static final int MAX_LEAD_SECONDS = 60;
+
   private final NodeServices node;
   private final @Nullable CausalSession session;
   private final MemoryBudget.Account memory;
@@ -87,13 +90,29 @@ public final class ExecutionContext implements ScalarFunction.Context {
         parameters,
         parameters.values(),
         QueryParameters.NO_TIMESTAMP,
-        parameters.nowSeconds() == QueryParameters.NO_NOW
-            ? node.clock().wallSeconds()
-            : parameters.nowSeconds(),
+        expirySeconds(parameters.nowSeconds(), node.clock().wallSeconds()),
         ElementIds.of(node.timeUuids()),
         new ChangeSize(),
         new Work(node.clock()),
         receiver);
+  }
+
+  /**
+   * Returns the time by which values expire. It is never in the future: a read turns expired values
+   * into tombstones, and read repair would store these.
+   *
+   * @param given the {@code now_in_seconds} of the request
+   */
+  private static long expirySeconds(int given, long clockSeconds) {
+    if (given == QueryParameters.NO_NOW) {
+      return clockSeconds;
+    }
+    if (given < 0 || given > clockSeconds + MAX_LEAD_SECONDS) {
+      throw RequestException.invalid(
+          "now_in_seconds is %d, but must be from 0 to the present time, which is %d"
+              .formatted(given, clockSeconds));
+    }
+    return Math.min(given, clockSeconds);
   }
 
   private static @Nullable CausalSession session(
@@ -256,7 +275,9 @@ public final class ExecutionContext implements ScalarFunction.Context {
 
   /** Checks and records a timestamp that the client has given to a write. */
   public void useClientTimestamp(long micros, TableMetadata table) {
-    guardrails().checkTimestamp(micros, table, this);
+    boolean hasOwnTime = parameters.nowSeconds() != QueryParameters.NO_NOW;
+    long clockSeconds = hasOwnTime ? node.clock().wallSeconds() : nowSeconds;
+    guardrails().checkTimestamp(micros, clockSeconds, table, this);
     if (micros < nowSeconds * 1_000_000) { // spares most writes a reading of the clock
       node.backdatedWrites().add(table.id(), micros);
     }

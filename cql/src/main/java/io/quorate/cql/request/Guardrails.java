@@ -72,8 +72,9 @@ public record Guardrails(
   public record Timestamps(Threshold ahead, Threshold behind) {}
 
   /** Checks a timestamp of a client: that of {@code USING TIMESTAMP}, or that of the driver. */
-  void checkTimestamp(long micros, TableMetadata table, ExecutionContext context) {
-    long leadMillis = micros / 1_000 - context.nowSeconds() * 1_000;
+  void checkTimestamp(
+      long micros, long clockSeconds, TableMetadata table, ExecutionContext context) {
+    long leadMillis = micros / 1_000 - clockSeconds * 1_000;
     Reaction reaction =
         leadMillis > 0
             ? timestamps.ahead.reaction(leadMillis)
