@@ -4,9 +4,11 @@ import io.quorate.migrate.schema.Catalog.Entry;
 import java.io.IOException;
 import java.io.Reader;
 import java.io.Writer;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Properties;
@@ -82,6 +84,9 @@ public final class Leftovers {
     Path next = file.resolveSibling(file.getFileName() + ".new");
     try (Writer writer = Files.newBufferedWriter(next)) {
       seen.store(writer, null);
+    }
+    try (FileChannel channel = FileChannel.open(next, StandardOpenOption.WRITE)) {
+      channel.force(true); // an empty file would hide the roles that the source has dropped
     }
     Files.move(next, file, StandardCopyOption.ATOMIC_MOVE);
     return remarks;
