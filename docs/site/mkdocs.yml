@@ -28,6 +28,7 @@ nav:
   - Reference:
       - docs/cql.md
       - docs/limits.md
+      - docs/known-limits.md
       - docs/promises.md
       - docs/performance.md
       - docs/costs.md
