@@ -6,8 +6,11 @@ import io.quorate.coordinator.replica.Reconciliation;
 import io.quorate.coordinator.request.StatementOutcome;
 import io.quorate.environment.Invariant;
 import io.quorate.metadata.ClusterMetadata;
+import io.quorate.metadata.schema.RowCopies;
+import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.sstable.row.FragmentMerger;
 import io.quorate.sstable.row.FragmentReader;
+import io.quorate.sstable.row.Mutation;
 import io.quorate.sstable.row.ReadLimits;
 import io.quorate.sstable.row.ReadResult;
 import java.util.ArrayList;
@@ -16,6 +19,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.UUID;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -47,6 +51,9 @@ public final class StepBatch {
   private boolean readsMajority;
   private boolean provesRows;
   private boolean changesList;
+
+  /** The {@link RowCopies} of the changes. The size of the list bounds only their own bytes. */
+  private long copiedBytes;
 
   /**
    * @param intents the list of the latest chosen proposal
@@ -148,6 +155,9 @@ public final class StepBatch {
     found = input.rows().fragment();
     input.outcomes().forEach(each -> known.put(each.statement(), each));
     for (Entry each : steps) {
+      if (copiedBytes >= RowCopies.FULL_BATCH_BYTES) {
+        break; // the later locks wait too, because they may need a resolution that is left out
+      }
       if (each.receiver == null) {
         continue; // it was released or has expired while the rows were read
       }
@@ -284,6 +294,8 @@ public final class StepBatch {
     if (intent.writes() && !intent.attempt().hasLostRows(metadata, partition.table())) {
       byte[] change = SerialRows.fragment(intent.mutation());
       changes.add(change);
+      TableMetadata schema = Objects.requireNonNull(metadata.table(partition.table()));
+      copiedBytes += RowCopies.bytes(schema, Mutation.of(intent.mutation()));
       if (readsRows()) {
         found = new FragmentMerger().begin().add(found).add(change).merge();
       }

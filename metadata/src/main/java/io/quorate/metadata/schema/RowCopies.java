@@ -17,6 +17,9 @@ public final class RowCopies {
   /** The limit for the copies of one mutation. */
   public static final long MAX_BYTES = 64 << 20;
 
+  /** A batch of mutations that become one takes no further one once it has this many copies. */
+  public static final long FULL_BATCH_BYTES = MAX_BYTES / 4;
+
   /** Copies of a key up to this length are at most a few times as large as the smallest rows. */
   private static final int SHORT_KEY_BYTES = 64;
 
