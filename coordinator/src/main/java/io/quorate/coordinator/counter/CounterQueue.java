@@ -16,6 +16,7 @@ import io.quorate.environment.Answer;
 import io.quorate.environment.Done;
 import io.quorate.environment.Shard;
 import io.quorate.metadata.ClusterMetadata;
+import io.quorate.metadata.schema.RowCopies;
 import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.QueryParameters;
@@ -25,6 +26,7 @@ import io.quorate.sstable.row.ReadLimits;
 import io.quorate.sstable.row.ReadResult;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
@@ -34,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <ol>
  *   <li>Read the totals of this node's own part.
- *   <li>Add the amounts of all waiting increments, and write the new totals. Now the next batch can
+ *   <li>Add the amounts of the waiting increments, and write the new totals. Now the next batch can
  *       begin.
  *   <li>When the totals are in the commit log, send them to the other replicas, as an ordinary
  *       write. If they left earlier and the log refused them, this node would continue from the
@@ -93,12 +95,13 @@ final class CounterQueue {
     }
     ConsistencyLevel level = waiting.getFirst().level();
     Batch batch = new Batch(level, metadata, table);
-    for (Increment increment : waiting) {
+    for (Iterator<Increment> all = waiting.iterator(); all.hasNext() && !batch.isFull(); ) {
+      Increment increment = all.next();
       if (increment.level() == level) {
+        all.remove();
         batch.add(increment);
       }
     }
-    waiting.removeIf(increment -> increment.level() == level);
     batch.begin();
   }
 
@@ -117,6 +120,9 @@ final class CounterQueue {
     /** The amounts, and later the totals. */
     private @Nullable CounterUpdate sum;
 
+    private long incrementBytes;
+    private long copiedBytes;
+
     Batch(ConsistencyLevel level, ClusterMetadata metadata, TableMetadata table) {
       this.level = level;
       this.metadata = metadata;
@@ -131,11 +137,19 @@ final class CounterQueue {
         return;
       }
       increments.add(increment);
+      incrementBytes += increment.update().mutation().fragmentLength();
+      copiedBytes += RowCopies.bytes(table, increment.update().mutation());
       if (sum == null) {
         sum = increment.update();
       } else {
         sum.add(increment.update());
       }
+    }
+
+    /** The totals are one mutation, and several times as large as the amounts. */
+    boolean isFull() {
+      return incrementBytes >= replicas.local().maxMutationBytes() / 16
+          || copiedBytes >= RowCopies.FULL_BATCH_BYTES;
     }
 
     void begin() {

@@ -1,18 +1,25 @@
 package io.quorate.coordinator.counter;
 
+import static io.quorate.coordinator.SimulatedReplicas.TABLE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.coordinator.SimulatedReplicas;
 import io.quorate.coordinator.SimulatedReplicas.Peer;
+import io.quorate.coordinator.quorum.HintedMutation;
+import io.quorate.coordinator.request.Coordinator.TableMutation;
+import io.quorate.coordinator.request.RequestContext;
 import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.environment.Done;
 import io.quorate.environment.simulated.RecordedAnswer;
 import io.quorate.environment.simulated.Seeds;
 import io.quorate.metadata.MetadataChange;
 import io.quorate.metadata.schema.Replication;
+import io.quorate.metadata.schema.RowCopies;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.ErrorDetails;
+import io.quorate.protocol.Murmur3;
 import io.quorate.protocol.WriteType;
+import io.quorate.sstable.row.FragmentWriter;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -48,6 +55,38 @@ class CounterTest {
     for (Peer peer : nodes.peers) {
       assertThat(peer.counter(KEY, ConsistencyLevel.ONE)).isEqualTo(3 * (20 - 5));
     }
+  }
+
+  /** As one mutation, these few bytes would take 120 MB in the memtable of each replica. */
+  @Test
+  void incrementsUnderALongKeyAreWrittenInSeveralBatches() throws IOException {
+    SimulatedReplicas nodes = threeReplicas();
+    nodes.dead.add(nodes.peer(3).info.hostId());
+    Peer leader = nodes.peer(1);
+    byte[] key = new byte[60_000];
+    List<RecordedAnswer<Done, RequestFailure>> answers = new ArrayList<>();
+    leader.onShard(() -> {
+      for (int number = 0; number < 20; number++) {
+        FragmentWriter rows = new FragmentWriter().begin(TABLE.id(), Murmur3.token(key), key);
+        for (int row = 0; row < 100; row++) {
+          rows.beginRow(new byte[] {0x40, (byte) number, (byte) row})
+              .cell(1, null, 1, new byte[Long.BYTES])
+              .endRow();
+        }
+        answers.add(new RecordedAnswer<>());
+        leader.coordinator.writeCounters(
+            List.of(new TableMutation(TABLE, rows.finish(), true)),
+            new RequestContext(ConsistencyLevel.ONE, leader.deadline()),
+            answers.getLast());
+      }
+    });
+    nodes.run(MOMENT_NANOS);
+
+    // The hints for the dead replica show the mutations.
+    assertThat(leader.hints)
+        .map(hint -> RowCopies.bytes(TABLE, HintedMutation.decode(hint).mutation()))
+        .hasSizeGreaterThan(1)
+        .allMatch(bytes -> bytes <= RowCopies.MAX_BYTES);
   }
 
   @Test
