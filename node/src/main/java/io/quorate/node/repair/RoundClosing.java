@@ -87,8 +87,7 @@ final class RoundClosing {
 
   Procedure close() {
     // A step that has to wait fails with the thing that it waits for. The attempt then begins at
-    // its
-    // top, because hints or damage may have come since.
+    // its top, because hints or damage may have come since.
     Procedure attempt =
         steps()
             .then(this::awaitHintsAndRefills)
