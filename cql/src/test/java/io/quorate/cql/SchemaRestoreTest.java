@@ -119,6 +119,18 @@ class SchemaRestoreTest {
   }
 
   @Test
+  void aUserTypeGetsAFieldWhoseTypeIsRestoredToo() {
+    registerNode(Feature.KNOWN.toArray(String[]::new));
+    apply(new MetadataChange.EnableFeatures(Feature.KNOWN));
+    run("CREATE TYPE phone (n text); CREATE TYPE person (a text, p frozen<phone>)");
+    backup = List.copyOf(metadata().keyspaces());
+    run("DROP TYPE person; DROP TYPE phone; CREATE TYPE person (a text)");
+
+    assertThat(plan().steps().getLast().notes())
+        .containsExactly("added p to the user type ks.person");
+  }
+
+  @Test
   void aDropIsUndoneUpToTheDropInTheBackup() {
     run("ALTER TABLE t DROP again USING TIMESTAMP 20; ALTER TABLE t DROP f");
     RestoredTable restored = restore();

@@ -8,9 +8,12 @@ import io.quorate.metadata.schema.LifetimeLimits;
 import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.metadata.schema.UserTypes;
 import io.quorate.metadata.schema.ViewMetadata;
+import io.quorate.protocol.types.CqlType;
 import io.quorate.protocol.types.CqlType.UserType;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -166,13 +169,8 @@ final class SchemaRules {
                   + table.keyspace()
                   + "\"");
     }
-    for (ColumnMetadata column : table.columns()) {
-      for (UserType used : UserTypes.in(column.type())) {
-        UserType known = keyspace.type(used.name());
-        if (known == null || !known.freeze().equals(used.freeze())) {
-          return new ChangeOutcome.Conflict();
-        }
-      }
+    if (!hasUserTypes(keyspace, typesOf(table))) {
+      return new ChangeOutcome.Conflict();
     }
     KeyspaceMetadata annotated =
         keyspace.withAnnotations(keyspace.annotations().with(create.annotations()));
@@ -187,8 +185,35 @@ final class SchemaRules {
             || !alter.before().equals(keyspace.table(alter.before().name()))
             || !acceptsIndexes(keyspace, alter.after())
             || !acceptsViews(keyspace, alter.after())
+            || addsOutdatedType(keyspace, typesOf(alter.before()), typesOf(alter.after()))
         ? new ChangeOutcome.Conflict()
         : schemaWith(LifetimeLimits.altered(keyspace.with(alter.after()), alter.after()));
+  }
+
+  private static List<CqlType> typesOf(TableMetadata table) {
+    return table.columns().stream().map(ColumnMetadata::type).toList();
+  }
+
+  /** Returns whether a keyspace has the user types that some types contain, with these fields. */
+  private static boolean hasUserTypes(KeyspaceMetadata keyspace, List<CqlType> types) {
+    return types.stream()
+        .flatMap(type -> UserTypes.in(type).stream())
+        .allMatch(used -> {
+          UserType known = keyspace.type(used.name());
+          return known != null && known.freeze().equals(used.freeze());
+        });
+  }
+
+  /**
+   * Returns whether a new column or field has a user type that was altered or dropped since the
+   * change was planned. Release 0.1.0 applies such a change, and all members must reach the same
+   * result. So the check begins when the upgrade is finalized, which each of its features shows.
+   */
+  private boolean addsOutdatedType(
+      KeyspaceMetadata keyspace, List<CqlType> before, List<CqlType> after) {
+    Set<CqlType> known = new HashSet<>(before);
+    return metadata.features().contains(Feature.CONSTRAINTS)
+        && !hasUserTypes(keyspace, after.stream().filter(type -> !known.contains(type)).toList());
   }
 
   /** Returns whether no other table has an index of the same name. */
@@ -243,12 +268,16 @@ final class SchemaRules {
           ? new ChangeOutcome.Unchanged()
           : new ChangeOutcome.Invalid("A user type with name '" + type.name() + "' already exists");
     }
-    return schemaWith(keyspace.withNewType(type, nextEpoch));
+    return addsOutdatedType(keyspace, List.of(), type.fieldTypes())
+        ? new ChangeOutcome.Conflict()
+        : schemaWith(keyspace.withNewType(type, nextEpoch));
   }
 
   ChangeOutcome alterType(MetadataChange.AlterType alter) {
     KeyspaceMetadata keyspace = keyspaces.get(alter.after().keyspace());
-    if (keyspace == null || !alter.before().equals(keyspace.type(alter.before().name()))) {
+    if (keyspace == null
+        || !alter.before().equals(keyspace.type(alter.before().name()))
+        || addsOutdatedType(keyspace, alter.before().fieldTypes(), alter.after().fieldTypes())) {
       return new ChangeOutcome.Conflict();
     }
     boolean grows = alter.after().fieldNames().size() > alter.before().fieldNames().size();

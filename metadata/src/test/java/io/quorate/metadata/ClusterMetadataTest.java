@@ -173,6 +173,39 @@ class ClusterMetadataTest {
         .isInstanceOf(ChangeOutcome.Invalid.class);
   }
 
+  /** Otherwise a column could have a type that does not exist, or other fields than its type. */
+  @Test
+  void aChangeThatWasPlannedWithAnOutdatedTypeConflicts() {
+    UserType phone = new UserType("ks", "phone", List.of("number"), List.of(Scalar.TEXT), false);
+    List<MetadataChange> uses =
+        List.of(
+            new MetadataChange.AlterTable(TABLE, TABLE.withColumn("p", phone, Kind.REGULAR)),
+            new MetadataChange.CreateType(
+                new UserType("ks", "person", List.of("p"), List.of(phone.freeze()), false), false),
+            new MetadataChange.AlterType(
+                ADDRESS,
+                ADDRESS.withFields(List.of("street", "p"), List.of(Scalar.TEXT, phone.freeze()))));
+    MetadataChange finalization = new MetadataChange.EnableFeatures(Feature.KNOWN);
+    ClusterMetadata planned = applied(schema(), new MetadataChange.CreateType(phone, false));
+    List<MetadataChange> rivals =
+        List.of(
+            new MetadataChange.DropType("ks", "phone", false),
+            new MetadataChange.AlterType(
+                phone, phone.withFields(List.of("digits"), phone.fieldTypes())));
+
+    for (MetadataChange use : uses) {
+      assertThat(applied(planned, finalization).apply(use))
+          .isInstanceOf(ChangeOutcome.Applied.class);
+      for (MetadataChange rival : rivals) {
+        ClusterMetadata changed = applied(planned, rival);
+        assertThat(applied(changed, finalization).apply(use))
+            .isEqualTo(new ChangeOutcome.Conflict());
+        // Before the finalization, the result must be that of release 0.1.0.
+        assertThat(changed.apply(use)).isInstanceOf(ChangeOutcome.Applied.class);
+      }
+    }
+  }
+
   /**
    * The bytes of a partition key determine the owners of its rows. A new field would change these
    * bytes.

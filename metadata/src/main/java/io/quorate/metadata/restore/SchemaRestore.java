@@ -213,7 +213,11 @@ public final class SchemaRestore {
     if (present == null) {
       UserType type = (UserType) current(saved);
       types.put(type.name(), type);
-      steps.add(new Step(new MetadataChange.CreateType(type, true), List.of()));
+      MetadataChange change = new MetadataChange.CreateType(type, true);
+      steps.add(new Step(change, List.of()));
+      if (cluster.apply(change) instanceof ChangeOutcome.Applied applied) {
+        cluster = applied.metadata(); // a new field of another type may need this one
+      }
     } else if (present.fieldNames().size() < saved.fieldNames().size()) {
       addFields(saved, present);
     }
