@@ -19,6 +19,7 @@ class OptionsTest {
   private static final Map<String, String> ACTING =
       Map.of(
           "bloom_filter_fp_chance", "0.2",
+          "cdc", "true",
           "comment", "'x'",
           "compaction",
               "{'class': 'TimeWindowCompactionStrategy', 'min_threshold': 3, 'compaction_window_size': 2}",
@@ -31,7 +32,6 @@ class OptionsTest {
           Map.entry("additional_write_policy", "'ALWAYS'"),
           Map.entry("allow_auto_snapshot", "false"),
           Map.entry("caching", "{'rows_per_partition': 10}"),
-          Map.entry("cdc", "true"), // before the upgrade is finalized
           Map.entry("crc_check_chance", "0.5"),
           Map.entry("dclocal_read_repair_chance", "0.1"),
           Map.entry("extensions", "{'a': 0x01}"),
@@ -68,6 +68,8 @@ class OptionsTest {
   /** A new option fails here until it is known to act, or has a warning. */
   @Test
   void eachOptionOfATableActsOrWarns() {
+    assertNamed(warningsOfTable("cdc = true"), "cdc");
+    cql.finalizeUpgrade();
     Set<String> shown = new TreeSet<>();
     ((Response.Rows) cql.run("SELECT * FROM system_schema.tables"))
         .metadata()

@@ -16,7 +16,8 @@ class ExpectedTokensTest {
     assertThat(after("SELECT a").words()).containsExactly("AS", "FROM");
     assertThat(after("SELECT a").symbols()).contains(",", "*").doesNotContain("=", ")");
     assertThat(after("SELECT * FROM t").words())
-        .containsExactly("ALLOW", "BYPASS", "GROUP", "LIMIT", "ORDER", "PER", "USING", "WHERE");
+        .containsExactly(
+            "ALLOW", "BYPASS", "CHANGES", "GROUP", "LIMIT", "ORDER", "PER", "USING", "WHERE");
     assertThat(after("").words()).contains("SELECT", "INSERT", "CREATE").doesNotContain("FROM");
   }
 
