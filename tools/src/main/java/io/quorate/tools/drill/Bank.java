@@ -6,9 +6,7 @@ import io.quorate.node.api.SnapshotAnswers.BackupStatus;
 import io.quorate.node.config.NodeConfig;
 import io.quorate.tools.cli.AdminClient;
 import io.quorate.tools.cli.CommandFailed;
-import io.quorate.tools.cli.Pause;
 import io.quorate.tools.cluster.FaultProxy;
-import io.quorate.tools.cluster.FaultProxy.Link;
 import io.quorate.tools.cluster.LocalCluster;
 import io.quorate.tools.cluster.NodeDirectory;
 import io.quorate.tools.nodetool.ClusterRestore;
@@ -17,7 +15,6 @@ import java.io.Writer;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.SplittableRandom;
 
 /**
  * Runs a {@link BankWorkload} while random nodes are killed, suspended and cut off in turn. A node
@@ -26,13 +23,9 @@ import java.util.SplittableRandom;
  */
 final class Bank extends Drill {
   private static final String BACKUP = "bank";
-  private static final int FAULT_KINDS = 3;
-  private static final int LONGEST_FAULT_MILLIS = 6_000;
   private static final Duration START_LIMIT = Duration.ofSeconds(Stage.TIMEOUT_SECONDS);
 
-  private final SplittableRandom random = new SplittableRandom();
-  private volatile String cutNode = "";
-  private int faults;
+  private final RandomFaults faults = new RandomFaults();
 
   Bank() {
     super("bank", "transactions move money during kills, pauses, cuts, a join and a backup");
@@ -44,9 +37,7 @@ final class Bank extends Drill {
   }
 
   private void addProxy(NodeDirectory node) {
-    FaultProxy.configure(node);
-    proxies.add(
-        new FaultProxy(node.config(), name -> name.equals(cutNode) ? Link.CUT : Link.HEALTHY));
+    proxies.add(faults.proxyFor(node));
   }
 
   @Override
@@ -64,7 +55,7 @@ final class Bank extends Drill {
       long before = bank.acknowledged();
       report.promise(
           Stage.await(() -> bank.acknowledged() > before),
-          "transfers go on after " + faults + " faults");
+          "transfers go on after " + faults.count() + " faults");
     }
     bank.report(report);
     step(
@@ -85,30 +76,7 @@ final class Bank extends Drill {
   private void disturb(Stage stage) {
     long begin = System.nanoTime();
     do {
-      NodeDirectory victim = stage.nodes().get(random.nextInt(stage.nodes().size()));
-      long millis = random.nextLong(Math.min(LONGEST_FAULT_MILLIS, stage.holdNanos() / 1_000_000));
-      String text = victim.name() + " is %s for " + millis + " ms";
-      switch (faults++ % FAULT_KINDS) {
-        case 0 -> {
-          stage.report().progress(text.formatted("killed, and stays down"));
-          stage.cluster().kill(victim);
-          Pause.millis(millis);
-        }
-        case 1 -> {
-          stage.report().progress(text.formatted("suspended"));
-          victim.pause(true);
-          Pause.millis(millis);
-          victim.pause(false);
-        }
-        default -> {
-          stage.report().progress(text.formatted("cut off"));
-          cutNode = victim.config().internode().brief();
-          Pause.millis(millis);
-          cutNode = "";
-        }
-      }
-      stage.start(stage.nodes());
-      Pause.millis(random.nextInt(1_000));
+      faults.strike(stage, stage.nodes());
     } while (System.nanoTime() - begin < stage.holdNanos() / 3);
   }
 

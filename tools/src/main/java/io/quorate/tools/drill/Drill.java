@@ -5,6 +5,7 @@ import io.quorate.tools.cluster.NodeDirectory;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /** A fault or an operation on a cluster under load, and the checks of what must hold meanwhile. */
 abstract class Drill {
@@ -25,6 +26,11 @@ abstract class Drill {
   /** Returns whether the drill cuts nodes off, which needs a {@link NodeNetwork}. */
   boolean needsNetwork() {
     return false;
+  }
+
+  /** Returns why the drill cannot run on this machine; null if it can. */
+  @Nullable String unsupported() {
+    return needsNetwork() ? NodeNetwork.unsupported() : null;
   }
 
   /** Returns the settings of each node of the cluster. */

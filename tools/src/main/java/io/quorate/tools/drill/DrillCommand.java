@@ -35,7 +35,7 @@ import picocli.CommandLine.Spec;
     description = {
       "Causes faults in a new cluster under load, and measures the effects.",
       "Drills: leader-killed, cut, slow-node, rolling-restart, all-killed, rack-replaced,"
-          + " disk-lost, bank, congested-link, slow-disk; by default all."
+          + " disk-lost, bank, congested-link, slow-disk, aging; by default all."
           + " Prints a timeline, request metrics and the checked guarantees; fails when one was"
           + " violated, but not for a missed speed goal."
           + " The drill 'cut' needs root and the command 'ip'.",
@@ -56,7 +56,8 @@ public final class DrillCommand implements Callable<Integer> {
   @Option(
       names = "--duration",
       paramLabel = "SECONDS",
-      description = "minimum duration of a fault; bank: of all faults (default: ${DEFAULT-VALUE})")
+      description =
+          "minimum duration of a fault; bank, aging: of the run (default: ${DEFAULT-VALUE})")
   private int durationSeconds = 5;
 
   @Option(
@@ -72,6 +73,9 @@ public final class DrillCommand implements Callable<Integer> {
       paramLabel = "N",
       description = "disk-lost: how often the disk is lost (default: ${DEFAULT-VALUE})")
   private int times = 10;
+
+  @Option(names = "--chart", paramLabel = "FILE", description = "aging: draw its figures as SVG")
+  private @Nullable Path chart;
 
   @Option(
       names = "--address",
@@ -132,7 +136,8 @@ public final class DrillCommand implements Callable<Integer> {
             new DiskLost(times),
             new Bank(),
             new CongestedLink(),
-            new SlowDisk());
+            new SlowDisk(),
+            new Aging(chart));
     if (wanted.equals("all")) {
       return drills;
     }
@@ -148,7 +153,7 @@ public final class DrillCommand implements Callable<Integer> {
     Report report = new Report(drill.name, out);
     out.println();
     out.println(drill.name + ": " + drill.title);
-    String unsupported = drill.needsNetwork() ? NodeNetwork.unsupported() : null;
+    String unsupported = drill.unsupported();
     if (unsupported != null) {
       report.skip(unsupported);
     } else {

@@ -135,6 +135,16 @@ class DrillTest {
 
   @Test
   @Tag("soak")
+  void anAgingClusterIsMeasured() throws Exception {
+    assertThat(drill("aging", 40).at("vitals").elements())
+        .hasSize(3 * 6 + 2)
+        .filteredOn(trend -> trend.text("kind").matches("(?i)heap|threads|open_files|metadata"))
+        .hasSize(3 * 4)
+        .allMatch(trend -> trend.real("last") > 1);
+  }
+
+  @Test
+  @Tag("soak")
   void transactionsSucceedOnSlowDisks() throws Exception {
     assertThat(drill("slow-disk", 3).at("loads").elements())
         .filteredOn(load -> load.text("load").startsWith("2.0 s"))
