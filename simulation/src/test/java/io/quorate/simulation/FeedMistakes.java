@@ -140,7 +140,7 @@ final class FeedMistakes {
               new Edit(
                   PAGE,
                   "tail == null ? before :",
-                  "tail == null && ON ? new FeedCursor.Position(tails.firstEntry().getValue().upTo() - 100_000_000, 0) : $")),
+                  "tail == null && ON ? new FeedCursor.Position(tails.values().iterator().next().upTo() - 100_000_000, 0) : $")),
           bySeeds(
               "HALF_AN_ENTRY_ADVANCES",
               "G1",

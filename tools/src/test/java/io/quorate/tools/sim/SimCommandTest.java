@@ -74,7 +74,7 @@ class SimCommandTest {
     SimSearch.Summary summary = search.run(2, SimSearch.HANG, (scenario, seed) -> seed != 7);
 
     assertThat(summary.scenarios())
-        .hasSize(11)
+        .hasSize(Scenario.values().length)
         .allMatch(line -> line.seeds() == 3 && line.failures() == 1);
   }
 
