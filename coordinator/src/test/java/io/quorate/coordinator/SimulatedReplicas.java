@@ -236,6 +236,7 @@ public final class SimulatedReplicas {
               environment.clock()::wallMicros);
       local =
           new LocalReplica(
+              environment.clock(),
               environment.shards(),
               engine,
               new MaybeWaiting(barrier),

@@ -6,6 +6,7 @@ import io.quorate.coordinator.request.Coordinator.RangeRows;
 import io.quorate.coordinator.request.Neighbours;
 import io.quorate.coordinator.request.ScanReducer;
 import io.quorate.environment.Answer;
+import io.quorate.environment.Clock;
 import io.quorate.environment.Done;
 import io.quorate.environment.MemoryBudget;
 import io.quorate.environment.Shard;
@@ -55,6 +56,7 @@ public final class LocalReplica {
       new ReplicaRefusal(
           ReplicaRefusal.Kind.OVERLOADED, "this partition gets too many large reads at once");
 
+  private final Clock clock;
   private final Shards shards;
   private final StorageEngine engine;
   private final MemoryBudget.Account memory;
@@ -72,6 +74,7 @@ public final class LocalReplica {
    * @param memory accounts for rows that are in transit from the owning shard to the calling one
    */
   public LocalReplica(
+      Clock clock,
       Shards shards,
       StorageEngine engine,
       ReadBarrier barrier,
@@ -79,6 +82,7 @@ public final class LocalReplica {
       ChangeRecorder recorder,
       ScanReducer.Factory reducers,
       MemoryBudget.Account memory) {
+    this.clock = clock;
     this.reducers = reducers;
     this.barrier = barrier;
     this.guard = guard;
@@ -418,7 +422,7 @@ public final class LocalReplica {
   /** Searches a vector index in any part of the ring. */
   public void search(
       VectorRequest request, long deadlineNanos, Answer<Neighbours, ReplicaRefusal> answer) {
-    new ReplicaSearch(this, shards, request, deadlineNanos, answer).start(barrier);
+    new ReplicaSearch(this, clock, shards, request, deadlineNanos, answer).start(barrier);
   }
 
   private final class IndexWalk implements Answer<Candidates, ReadFailure> {

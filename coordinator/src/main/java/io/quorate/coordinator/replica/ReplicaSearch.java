@@ -4,6 +4,7 @@ import io.quorate.coordinator.internode.ReplicaRefusal;
 import io.quorate.coordinator.request.Neighbours;
 import io.quorate.coordinator.request.Neighbours.Neighbour;
 import io.quorate.environment.Answer;
+import io.quorate.environment.Clock;
 import io.quorate.environment.Shard;
 import io.quorate.environment.Shards;
 import io.quorate.sstable.ReadCommand;
@@ -55,6 +56,7 @@ final class ReplicaSearch {
   private static final int MAX_KEY_BYTES = 8 << 20;
 
   private final LocalReplica local;
+  private final Clock clock;
   private final Shards shards;
   private final Shard home;
   private final VectorRequest request;
@@ -74,11 +76,13 @@ final class ReplicaSearch {
 
   ReplicaSearch(
       LocalReplica local,
+      Clock clock,
       Shards shards,
       VectorRequest request,
       long deadlineNanos,
       Answer<Neighbours, ReplicaRefusal> answer) {
     this.local = local;
+    this.clock = clock;
     this.shards = shards;
     this.home = shards.currentOrFirst();
     this.request = request;
@@ -131,6 +135,10 @@ final class ReplicaSearch {
   }
 
   private void advance() {
+    if (clock.nanos() - deadlineNanos > 0) {
+      fail(new ReplicaRefusal("the search has timed out"));
+      return;
+    }
     if (named.isAbandoned() || keyBytes > MAX_KEY_BYTES) {
       answer.succeeded(Neighbours.ABANDONED);
       return;

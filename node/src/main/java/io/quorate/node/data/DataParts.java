@@ -67,6 +67,7 @@ public record DataParts(
             () -> node.clock().wallMicros() - clock.offsetMicros());
     LocalReplica local =
         new LocalReplica(
+            node.clock(),
             environment.shards(),
             node.engine(),
             barrier,
