@@ -294,15 +294,22 @@ public final class Snapshots {
         .forEach((id, named) -> {
           Table table = tables.get(id);
           if (table != null) {
-            kept.add(new Kept(table, named, table.retainAll()));
+            kept.add(new Kept(table, named, table.retainVersion()));
           }
         });
     boolean isCurrent = request.isCurrent().getAsBoolean();
     run(task, answer, () -> make(request, beganMillis, kept, isCurrent, task));
   }
 
-  /** The SSTables of a table, retained until the snapshot is complete. */
-  private record Kept(Table table, Named named, List<SSTable> sstables) {}
+  /**
+   * The SSTables of a table, retained until the snapshot is complete. The snapshot lacks those that
+   * are quarantined in this version, even if the table gets their rows back meanwhile.
+   */
+  private record Kept(Table table, Named named, Version version) {
+    List<SSTable> sstables() {
+      return version.tables();
+    }
+  }
 
   private SnapshotManifest make(
       Request request, long beganMillis, List<Kept> kept, boolean isCurrent, StorageTask task)
@@ -321,7 +328,7 @@ public final class Snapshots {
       }
       remove(request.name());
       SnapshotManifest manifest = write(request, beganMillis, kept, target, task);
-      keepNewest(request.series(), request.keep());
+      keepNewest(manifest, request.keep());
       clearExpired();
       return manifest;
     } finally {
@@ -389,15 +396,8 @@ public final class Snapshots {
             kept.table().id(),
             kept.table().settings(),
             kept.table().generation(),
-            new Version(kept.sstables(), missing(kept)).listed())
+            kept.version().listed())
         .store(files, target);
-  }
-
-  /** Quarantined SSTables, which the snapshot does not have. */
-  private static List<TableManifest.Listed> missing(Kept kept) {
-    return kept.table().version().quarantined().stream()
-        .filter(aside -> kept.sstables().stream().noneMatch(s -> s.number() == aside.number()))
-        .toList();
   }
 
   private SavedTable describe(Kept kept, Map<Long, DataFile> known, StorageTask task)
@@ -423,7 +423,7 @@ public final class Snapshots {
               false,
               0));
     }
-    for (TableManifest.Listed aside : missing(kept)) {
+    for (TableManifest.Listed aside : kept.version().quarantined()) {
       described.add(
           new DataFile(aside.number(), 0, 0, aside.minToken(), aside.maxToken(), true, 0));
     }
@@ -619,13 +619,16 @@ public final class Snapshots {
     }
   }
 
-  private void keepNewest(String series, int keep) throws IOException {
-    if (series.isEmpty() || keep <= 0) {
+  /** The new snapshot stays in any case. If the clock has gone back, it looks like an old one. */
+  private void keepNewest(SnapshotManifest made, int keep) throws IOException {
+    if (made.series().isEmpty() || keep <= 0) {
       return;
     }
-    List<SnapshotManifest> same =
-        manifests().stream().filter(manifest -> manifest.series().equals(series)).toList();
-    for (SnapshotManifest old : same.subList(0, Math.max(0, same.size() - keep))) {
+    List<SnapshotManifest> others =
+        manifests().stream()
+            .filter(each -> each.series().equals(made.series()) && !each.name().equals(made.name()))
+            .toList();
+    for (SnapshotManifest old : others.subList(0, Math.max(0, others.size() + 1 - keep))) {
       remove(old.name());
     }
   }

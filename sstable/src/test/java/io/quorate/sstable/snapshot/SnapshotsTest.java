@@ -7,6 +7,7 @@ import io.quorate.environment.CorruptFileException;
 import io.quorate.environment.simulated.PowerLoss;
 import io.quorate.environment.simulated.RecordedAnswer;
 import io.quorate.sstable.EngineFixture;
+import io.quorate.sstable.RepairState;
 import io.quorate.sstable.compaction.CompactionSettings;
 import io.quorate.sstable.row.TokenRange;
 import io.quorate.sstable.snapshot.SnapshotExport.Exported;
@@ -218,6 +219,36 @@ class SnapshotsTest {
         .as("and the next snapshot says that it lacks it")
         .anyMatch(SnapshotManifest.DataFile::missing);
     assertThat(verify("s")).hasSize(1);
+
+    RepairState state = fixture.engine.repairState();
+    Request healed =
+        new Request(
+            "healed",
+            "",
+            0,
+            0,
+            origin(HOST),
+            Map.of(EngineFixture.TABLE, new Named(NAME, ALL)),
+            () -> {
+              state.forgetQuarantined(
+                  EngineFixture.TABLE,
+                  state.quarantinedFiles(EngineFixture.TABLE),
+                  Answer.ended(() -> {}));
+              return true;
+            });
+    this.<SnapshotManifest>ask(to -> snapshots().create(healed, to)).value();
+    assertThat(verify("healed")).as("its rows came back after the files were chosen").hasSize(1);
+  }
+
+  @Test
+  void aSeriesKeepsItsNewSnapshotAfterTheClockHasGoneBack() {
+    fill(0, 30);
+    for (String name : List.of("old", "new")) {
+      this.<SnapshotManifest>ask(to -> snapshots().create(request(name, "daily", 1, 0), to))
+          .value();
+      fixture.host.jumpClock(-TimeUnit.HOURS.toMicros(1));
+    }
+    assertThat(names()).containsExactly("new");
   }
 
   @Test
