@@ -208,7 +208,7 @@ final class BackupClients extends SimulatedBackups implements Actor {
 
   private void checkLeftovers(boolean hasLogs) {
     Set<String> rest = new TreeSet<>(bucket.keys());
-    rest.remove("OWNER");
+    rest.removeIf(key -> key.equals("OWNER") || key.startsWith("heartbeats/"));
     // Archived logs belong to no single backup. PointInTimeTest checks when they are deleted.
     rest.removeIf(key -> hasLogs && key.contains("/log/"));
     try {

@@ -3,6 +3,7 @@ package io.quorate.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.environment.simulated.SimulatedBucket;
+import io.quorate.environment.simulated.SimulatedFileSystem;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.metadata.BackupSchedule;
 import io.quorate.metadata.KeptBackup;
@@ -401,6 +402,33 @@ class BackupFaultsTest {
   }
 
   @Test
+  void aClusterFromCopiesOfTheDisksDeletesNoBackupOfTheOriginal() throws IOException {
+    BackupCluster backups = start(1, 1, any -> {});
+    SimulatedHost host = first(backups);
+    backups.backUp(host, "one");
+    host.kill();
+    SimulatedFileSystem copy = new SimulatedFileSystem(backups.world.random(), "copy");
+    copy.copy(host.disk());
+    backups.cluster.start(host);
+    backups.world.runFor(TimeUnit.SECONDS.toNanos(10));
+    assertThat(backups.backUp(host, "two")).as("after a restart").isEmpty();
+
+    host.kill();
+    host.disk().copy(copy);
+    backups.cluster.start(host);
+    backups.world.runFor(TimeUnit.SECONDS.toNanos(10));
+    String failure = backups.backUp(host, "three");
+    backups.world.runFor(TimeUnit.SECONDS.toNanos(70));
+    assertThat(backups.sealed()).containsExactly("one", "two");
+    assertThat(failure).contains("a copy", "take-over");
+
+    assertThat(backups.command(host, BackupControl::takeOver)).isEmpty();
+    assertThat(backups.backUp(host, "three")).isEmpty();
+    backups.awaitIdle();
+    assertThat(backups.bucket.keys()).containsAll(backups.objectsOf("two"));
+  }
+
+  @Test
   void directoriesThatAreNotSharedAreRefused() {
     BackupCluster backups =
         start(3, 3, cluster -> cluster.setBackups(new BackupConfig(Path.of("/backups"), null, 0)));
@@ -423,6 +451,8 @@ class BackupFaultsTest {
 
     backups.cluster.start(backups.cluster.hosts().get(1));
     backups.awaitIdle();
-    assertThat(backups.bucket.keys()).containsExactly("OWNER");
+    assertThat(backups.bucket.keys())
+        .filteredOn(key -> !key.startsWith("heartbeats/"))
+        .containsExactly("OWNER");
   }
 }

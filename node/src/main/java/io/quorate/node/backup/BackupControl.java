@@ -221,7 +221,7 @@ public final class BackupControl {
   }
 
   private BackupChange takeOver(BackupState state) throws IOException {
-    boolean isOwn = ownFolder.isOwnAndReadable(state);
+    boolean isOwn = ownFolder.isOwnAndReadable(state) && !ownFolder.isUsedByOriginal(state);
     UUID folderId =
         isOwn ? Objects.requireNonNull(state.folderId()) : node.environment().random().nextUuid();
     if (!isOwn) {

@@ -29,6 +29,7 @@ import org.jspecify.annotations.Nullable;
  * <pre>
  * OWNER                    says which cluster may write and delete here
  * &lt;name&gt;@&lt;number&gt;.json     the manifest of a backup; written last, and deleted first
+ * heartbeats/              tell a cluster from its clones; see {@link FolderHeartbeat}
  * &lt;host id&gt;/backups/       the exports of a node; see {@link Exports}
  * </pre>
  *
@@ -53,6 +54,9 @@ public final class BackupFolder {
   private final ObjectStore store;
   private final Exports exports;
 
+  /** Null in a folder that is only read. */
+  private final @Nullable FolderHeartbeat heartbeat;
+
   /**
    * The content of {@code OWNER}.
    *
@@ -76,7 +80,12 @@ public final class BackupFolder {
    * @param folder empty for the folder of this cluster
    */
   public BackupFolder(ObjectStore store, String folder) {
+    this(store, folder, null);
+  }
+
+  BackupFolder(ObjectStore store, String folder, @Nullable FolderHeartbeat heartbeat) {
     this.store = store;
+    this.heartbeat = heartbeat;
     this.exports = new Exports(store, folder, this::exportsOf);
   }
 
@@ -166,6 +175,21 @@ public final class BackupFolder {
               + " If that cluster is gone, "
               + TAKE_OVER);
     }
+    if (isUsedByOriginal(state)) {
+      throw new Refusal(
+          "this node runs on a copy of a disk, and the original has used "
+              + this
+              + " since: choose another folder. If the original is gone, then at this node "
+              + TAKE_OVER);
+    }
+  }
+
+  /**
+   * Returns whether this node runs on a copy of a disk, whose original has gone on writing here.
+   */
+  boolean isUsedByOriginal(BackupState state) throws IOException {
+    UUID id = state.folderId();
+    return heartbeat != null && id != null && heartbeat.isCopy(id);
   }
 
   /** Makes a folder that nobody has used the folder of a cluster that has no backups yet. */

@@ -33,7 +33,8 @@ public record BackupParts(
     BackupConfig config = node.config().backups();
     ObjectStore store = config.open(Encryption.forData(node.environment(), encryption));
     PauseMember pauses = new PauseMember(node, data.serial());
-    BackupFolder folder = new BackupFolder(store, "");
+    FolderHeartbeat heartbeat = new FolderHeartbeat(node, store);
+    BackupFolder folder = new BackupFolder(store, "", heartbeat);
     Throttle throttle = new Throttle(node.clock(), config.bytesPerSecond());
     node.settings().follow(now -> now.backups().bytesPerSecond(), throttle::limitTo);
     BackupMember member =
@@ -46,6 +47,6 @@ public record BackupParts(
         store,
         new BackupControl(node, folder, member, sweeper, throttle),
         archiver,
-        List.of(archiver, pauses, member, sweeper, new BackupLeader(node, downtime)));
+        List.of(heartbeat, archiver, pauses, member, sweeper, new BackupLeader(node, downtime)));
   }
 }
