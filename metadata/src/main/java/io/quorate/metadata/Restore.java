@@ -72,9 +72,8 @@ public record Restore(
    * The state that is restored.
    *
    * @param time an instant in UTC; empty for the state of the backup
-   * @param hasTransactions true if a time is restored, and its tables have been in transactions
    */
-  public record Source(String backup, String time, boolean hasTransactions) implements Finding {}
+  public record Source(String backup, String time) implements Finding {}
 
   /**
    * The parts of the backup that nodes have found. Their directories may differ.

@@ -104,7 +104,7 @@ final class RestoreRules {
             nodes,
             nodes,
             down,
-            new Source(order.backup(), "", false),
+            new Source(order.backup(), ""),
             Found.NOTHING,
             new Plan(new TreeSet<>(), false, false),
             new Losses(0, 0),

@@ -31,6 +31,7 @@ import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.QueryParameters;
 import io.quorate.protocol.Response;
 import io.quorate.simulation.cluster.CqlClient;
+import io.quorate.simulation.cluster.MessageTap;
 import io.quorate.simulation.cluster.SimulatedCluster;
 import io.quorate.simulation.cluster.SimulatedRestore;
 import io.quorate.sstable.snapshot.Exports;
@@ -49,6 +50,8 @@ import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -277,6 +280,64 @@ class PointInTimeTest {
     assertThat(execute("SELECT sum(v) FROM late.locks")).containsExactly("4");
     assertThat(execute("SELECT k FROM late.plain")).containsExactly("-2");
     assertThat(execute("SELECT n FROM late.counts")).isEqualTo(execute("SELECT n FROM ks.counts"));
+  }
+
+  /** The log of one node has its part of a batch on the other side of the restored time. */
+  @ParameterizedTest
+  @CsvSource({"-400, -200", "400, 200"})
+  void clocksThatDifferSplitNoBatch(long aheadMillis, long restoredMillis) throws IOException {
+    beginWithOneReplica(() -> {});
+    cluster.hosts().getLast().jumpClock(1_000 * aheadMillis);
+    runFor(1);
+    long time = nowMicros() + 1_000 * restoredMillis;
+    for (int batch = 0; batch < 8; batch++) {
+      execute(wideBatch(batch));
+    }
+    runFor(1);
+    execute(wideBatch(8));
+
+    restore(source(time, "copy"), false);
+
+    assertThat(execute("SELECT count(*) FROM copy.wide")).containsExactly("" + 8 * 20);
+  }
+
+  @Test
+  void aBatchFromBeforeTheBackupIsCompleted() throws IOException {
+    LostMessages messages = new LostMessages();
+    beginWithOneReplica(() -> cluster.filterMessaging(messages::filter));
+    messages.lose(
+        (from, to, message) -> MessageTap.isMutation(message) || MessageTap.isHint(message));
+    client.send(
+        cluster.hosts().getFirst(),
+        wideBatch(0),
+        QueryParameters.of(ConsistencyLevel.ONE),
+        _ -> {});
+    runFor(4);
+    backUp("second");
+    runFor(1);
+    long time = nowMicros();
+    assertThat(execute("SELECT k FROM ks.wide")).as("before its replay").hasSizeBetween(1, 19);
+
+    restore(source(time, "copy"), false);
+
+    assertThat(execute("SELECT k FROM copy.wide")).hasSize(20);
+  }
+
+  private void beginWithOneReplica(Runnable beforeStart) {
+    begin(7, beforeStart);
+    end();
+    execute("DROP KEYSPACE ks");
+    execute(
+        "CREATE KEYSPACE ks WITH replication = {'class': 'SimpleStrategy', 'replication_factor': 1}");
+    execute("CREATE TABLE ks.wide (k int PRIMARY KEY)");
+    runFor(1);
+  }
+
+  /** Returns a batch with 20 partitions, so that each node has some. */
+  private static String wideBatch(int number) {
+    return IntStream.range(20 * number, 20 * (number + 1))
+        .mapToObj("INSERT INTO ks.wide (k) VALUES (%d);"::formatted)
+        .collect(Collectors.joining(" ", "BEGIN BATCH ", " APPLY BATCH"));
   }
 
   @Test

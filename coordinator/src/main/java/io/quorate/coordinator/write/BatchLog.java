@@ -350,6 +350,51 @@ public final class BatchLog {
             refusal -> answer.accept(true)));
   }
 
+  /**
+   * Writes all entries to the commit log again. A restore to a point in time reads the archived log
+   * from its backup on, and must also find the batches that began earlier.
+   *
+   * @param answer called on the current shard
+   */
+  public void logAgain(Answer<Done, ReplicaRefusal> answer) {
+    logAgain(RangePosition.startOf(Long.MIN_VALUE), answer);
+  }
+
+  private void logAgain(@Nullable RangePosition from, Answer<Done, ReplicaRefusal> answer) {
+    if (from == null) {
+      answer.succeeded(Done.DONE);
+    } else {
+      readEntries(from, Answer.of(page -> logAgain(page, 0, answer), answer::failed));
+    }
+  }
+
+  private void logAgain(RangeRows page, int first, Answer<Done, ReplicaRefusal> answer) {
+    for (int index = first; index < page.partitions().size(); index++) {
+      BatchEntry entry = entryToComplete(page.partitions().get(index));
+      if (entry != null) {
+        int next = index + 1;
+        local.apply(
+            entry.mutation(), Answer.of(done -> logAgain(page, next, answer), answer::failed));
+        return;
+      }
+    }
+    logAgain(page.next(), answer);
+  }
+
+  /** Returns an entry if a replay would send all of its mutations; otherwise null. */
+  private @Nullable BatchEntry entryToComplete(PartitionRows partition) {
+    try {
+      BatchEntry entry = BatchEntry.of(partition);
+      return entry == null
+              || entry.decoded().stream().anyMatch(each -> mayUndoDeletions(each, entry))
+          ? null
+          : entry;
+    } catch (RuntimeException bug) {
+      report(bug);
+      return null;
+    }
+  }
+
   private boolean mayBeBefore(long epoch, PartitionRows partition) {
     try {
       BatchEntry entry = BatchEntry.of(partition);

@@ -134,7 +134,6 @@ final class RestoreCodec {
         out.writeByte(1);
         out.writeUTF(source.backup());
         out.writeUTF(source.time());
-        out.writeBoolean(source.hasTransactions());
       }
       case Restore.Found found -> {
         out.writeByte(2);
@@ -164,7 +163,7 @@ final class RestoreCodec {
     Restore.Finding finding =
         switch (code) {
           case 0 -> null;
-          case 1 -> new Restore.Source(in.readText(), in.readText(), in.readBoolean());
+          case 1 -> new Restore.Source(in.readText(), in.readText());
           case 2 ->
               new Restore.Found(
                   in.readUuids(),

@@ -3,9 +3,12 @@ package io.quorate.node.backup;
 import static io.quorate.node.core.Procedure.NOTHING;
 import static io.quorate.node.core.Procedure.steps;
 
+import io.quorate.coordinator.internode.ReplicaRefusal;
+import io.quorate.coordinator.write.BatchLog;
 import io.quorate.environment.Answer;
 import io.quorate.environment.Backoff;
 import io.quorate.environment.CorruptFileException;
+import io.quorate.environment.Done;
 import io.quorate.environment.FileFailure;
 import io.quorate.environment.ObjectStore;
 import io.quorate.environment.Throttle;
@@ -73,6 +76,7 @@ public final class BackupMember implements NodeService {
   private final BackupFolder folder;
   private final ObjectStore store;
   private final PauseMember pauses;
+  private final BatchLog batches;
   private final @Nullable Supplier<MasterKeys> keys;
   private final Throttle throttle;
   private final Executor thread;
@@ -92,12 +96,14 @@ public final class BackupMember implements NodeService {
       NodeCore node,
       BackupFolder folder,
       PauseMember pauses,
+      BatchLog batches,
       @Nullable Supplier<MasterKeys> keys,
       Throttle throttle) {
     this.node = node;
     this.folder = folder;
     this.store = folder.store();
     this.pauses = pauses;
+    this.batches = batches;
     this.keys = keys;
     this.throttle = throttle;
     this.worker = node.worker();
@@ -214,8 +220,22 @@ public final class BackupMember implements NodeService {
       worker.start(
           node.catchUp()
               .retry(backoff::nextNanos, _ -> {})
+              .then(this::logBatches)
               .run(this::work)
+              .ifFailed(why -> failed(new IOException(why), false))
               .onlyWhile(() -> isWanted() && !isReported));
+    }
+
+    private Procedure logBatches() {
+      if (backup.step() != RunningBackup.Step.UPLOADING
+          || node.engine().archive().position() == null) {
+        return NOTHING;
+      }
+      return steps()
+          .<Done, ReplicaRefusal>ask(
+              batches::logAgain,
+              refusal -> "cannot archive the batch log: " + refusal.why(),
+              _ -> NOTHING);
     }
 
     private void work() {

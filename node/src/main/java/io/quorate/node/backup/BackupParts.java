@@ -39,7 +39,12 @@ public record BackupParts(
     node.settings().follow(now -> now.backups().bytesPerSecond(), throttle::limitTo);
     BackupMember member =
         new BackupMember(
-            node, folder, pauses, encryption == null ? null : encryption::keys, throttle);
+            node,
+            folder,
+            pauses,
+            data.batches(),
+            encryption == null ? null : encryption::keys,
+            throttle);
     LogArchiver archiver = new LogArchiver(node, folder, data.clock()::offsetMicros);
     node.ring().onChange(node.engine().archive()::noteChange);
     BackupSweeper sweeper = new BackupSweeper(node, folder);

@@ -3,6 +3,7 @@ package io.quorate.node.restore;
 import io.quorate.coordinator.lock.Intent;
 import io.quorate.coordinator.write.BatchLog;
 import io.quorate.environment.CorruptFileException;
+import io.quorate.environment.MissingKeyException;
 import io.quorate.metadata.schema.InternalTable;
 import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.node.backup.ArchivedLogs.Part;
@@ -16,7 +17,6 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -41,9 +41,6 @@ final class ArchivedWrites implements LaterWrites {
 
   /** The epoch of the last truncation of each restored table. */
   private final Map<UUID, Long> truncations = new HashMap<>();
-
-  /** An entry in the batch log of a node. */
-  private record Batch(UUID host, long token) {}
 
   ArchivedWrites(RestoreSource source, LogHistory history, ImportTargets targets) {
     this.source = source;
@@ -91,7 +88,7 @@ final class ArchivedWrites implements LaterWrites {
     private final boolean skipDamaged;
     private final Sink sink;
     private final Set<Part> damaged = new HashSet<>();
-    private final Map<Batch, BatchLog.Stored> batches = new LinkedHashMap<>();
+    private final ArchivedBatches batches = new ArchivedBatches(history.lastMicros());
     private final boolean hasTransactions = source.hasTransactions();
     private final ArchivedTransactions transactions =
         new ArchivedTransactions(truncations.keySet(), history.backupFence(), history.lastMicros());
@@ -104,6 +101,7 @@ final class ArchivedWrites implements LaterWrites {
 
     int run() throws IOException {
       long certainMicros = hasTransactions ? transactions.earliestCut() : history.lastMicros();
+      readAround(history.batchesMicros(), history.firstMicros() - 1, this::addBatch);
       for (Part part : history.partsWithWrites()) {
         read(part, 0, certainMicros, this::deliver);
         task.advance(part.storedBytes());
@@ -111,7 +109,8 @@ final class ArchivedWrites implements LaterWrites {
       if (hasTransactions) {
         readEnd(certainMicros);
       }
-      for (BatchLog.Stored batch : batches.values()) {
+      findLastBatches(certainMicros);
+      for (BatchLog.Stored batch : batches.inProgress()) {
         for (Mutation mutation : batch.mutations()) {
           complete(mutation, batch.epoch());
         }
@@ -131,7 +130,7 @@ final class ArchivedWrites implements LaterWrites {
       for (Part part : parts) {
         read(part, afterMicros, history.lastMicros(), this::addRegisters);
       }
-      readAhead();
+      readAround(history.lastMicros(), aheadMicros(), this::addRegisters);
       for (Part part : parts) {
         read(part, afterMicros, history.lastMicros(), this::trace);
       }
@@ -147,15 +146,44 @@ final class ArchivedWrites implements LaterWrites {
       }
     }
 
-    private void readAhead() throws IOException {
-      long untilMicros = history.lastMicros() + RestoreSource.SKEW_MICROS;
-      for (Part part : history.laterParts(untilMicros)) {
+    private long aheadMicros() {
+      return history.lastMicros() + RestoreSource.SKEW_MICROS;
+    }
+
+    private void findLastBatches(long afterMicros) throws IOException {
+      readAround(afterMicros, aheadMicros(), this::addBatch);
+      if (batches.needsTraces()) {
+        readAround(
+            history.lastMicros() - RestoreSource.SKEW_MICROS,
+            history.lastMicros(),
+            (host, micros, epoch, table, bytes) -> {
+              if (isRestored(table, epoch)) {
+                batches.trace(mutation(bytes));
+              }
+            });
+      }
+    }
+
+    /** Reads a window of time that may reach before the backup, or beyond the restored time. */
+    private void readAround(long afterMicros, long untilMicros, Writes writes) throws IOException {
+      for (Part part : history.partsAround(afterMicros, untilMicros)) {
         try {
-          readIntact(part, history.lastMicros(), untilMicros, this::addRegisters);
-        } catch (CorruptFileException e) {
-          // The restored time is the way around such damage. Other replicas have these proposals.
-          LOG.warn("the restore does without a later part: {}", e.getMessage());
+          readIntact(part, afterMicros, untilMicros, writes);
+        } catch (CorruptFileException | MissingKeyException e) {
+          // Only the key of a part from before the backup may have been retired.
+          if (e instanceof MissingKeyException && part.untilMicros() >= history.firstMicros()) {
+            throw e;
+          }
+          // Another backup or time is the way around such a part. Other nodes have these entries.
+          LOG.warn("the restore does without a part of a log: {}", e.getMessage());
         }
+      }
+    }
+
+    private void addBatch(UUID host, long micros, long epoch, UUID table, ByteBuffer bytes)
+        throws IOException {
+      if (table.equals(InternalTable.BATCH_LOG.id())) {
+        batches.add(host, micros, mutation(bytes));
       }
     }
 
@@ -178,7 +206,7 @@ final class ArchivedWrites implements LaterWrites {
     private void read(Part part, long afterMicros, long untilMicros, Writes writes)
         throws IOException {
       try {
-        readIntact(part, afterMicros, untilMicros, writes);
+        readIntact(part, Math.max(afterMicros, history.firstMicros() - 1), untilMicros, writes);
       } catch (CorruptFileException e) {
         if (!skipDamaged) {
           throw e;
@@ -217,8 +245,7 @@ final class ArchivedWrites implements LaterWrites {
       if (isRestored(table, epoch)) {
         sink.accept(mutation(bytes));
       } else if (table.equals(InternalTable.BATCH_LOG.id())) {
-        Mutation entry = mutation(bytes);
-        batches.compute(new Batch(host, entry.token()), (batch, before) -> BatchLog.stored(entry));
+        batches.add(host, micros, mutation(bytes));
       } else if (hasTransactions && micros <= transactions.earliestCut()) {
         addRegisters(host, micros, epoch, table, bytes);
       }

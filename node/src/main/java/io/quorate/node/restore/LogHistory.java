@@ -6,6 +6,7 @@ import io.quorate.metadata.ChangeOutcome;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.metadata.RestoreScope;
+import io.quorate.metadata.RunningBackup;
 import io.quorate.metadata.codec.MetadataCodec;
 import io.quorate.metadata.schema.KeyspaceMetadata;
 import io.quorate.metadata.schema.Replication;
@@ -25,6 +26,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -52,6 +54,7 @@ final class LogHistory {
   private final RestoreScope scope;
   private final long firstMicros;
   private final long lastMicros;
+  private final long batchesMicros;
   private final long backupFence;
   private final List<Part> parts = new ArrayList<>();
   private final LogCoverage coverage = new LogCoverage();
@@ -100,6 +103,13 @@ final class LogHistory {
     this.backupFence = base.transactions().fence();
     this.firstMicros = Collections.min(beganMicros.values());
     this.lastMicros = lastMicros;
+    RunningBackup backup = base.backups().running();
+    this.batchesMicros =
+        Math.clamp(
+            (backup == null ? firstMicros : 1_000 * backup.createdMillis())
+                - RestoreSource.SKEW_MICROS,
+            firstMicros - ArchivedLogs.MARGIN_MICROS,
+            firstMicros - RestoreSource.SKEW_MICROS);
     // Only members count. The folder may also have logs of a cluster that has taken it over.
     Set<UUID> members = new HashSet<>();
     for (ClusterMetadata ahead = base; ahead != null; ahead = next(ahead)) {
@@ -371,14 +381,34 @@ final class LogHistory {
         .toList();
   }
 
-  /** Returns the parts with writes from after the end of this history, up to a time. */
-  List<Part> laterParts(long untilMicros) throws IOException {
-    List<Part> later = new ArrayList<>();
-    for (NodeInfo member : metadata.members()) {
-      later.addAll(logs.parts(member.hostId(), lastMicros + 1, untilMicros));
+  /**
+   * Returns the parts with writes that reach into a window of time, which may end after this
+   * history.
+   */
+  List<Part> partsAround(long afterMicros, long untilMicros) throws IOException {
+    Set<Part> found = new LinkedHashSet<>(parts);
+    if (untilMicros > lastMicros) {
+      for (NodeInfo member : metadata.members()) {
+        found.addAll(logs.parts(member.hostId(), lastMicros + 1, untilMicros));
+      }
     }
-    later.removeIf(part -> part.content() == Content.NOTHING);
-    return later;
+    return found.stream()
+        .filter(part -> part.content() != Content.NOTHING)
+        .filter(part -> part.untilMicros() > afterMicros && part.fromMicros() < untilMicros)
+        .toList();
+  }
+
+  /** Returns the time at which the first snapshot of the backup began. */
+  long firstMicros() {
+    return firstMicros;
+  }
+
+  /**
+   * Returns the time after which the logs have each batch that is in progress during the backup.
+   * The nodes log the entries of older batches again before their snapshots.
+   */
+  long batchesMicros() {
+    return batchesMicros;
   }
 
   /** Returns the time at which this history ends. */
@@ -386,9 +416,9 @@ final class LogHistory {
     return lastMicros;
   }
 
-  /** Delivers the entries of a part that belong to this history, and to a window of time. */
+  /** Delivers the entries of a part that belong to a window of time. */
   void read(Part part, long afterMicros, long untilMicros, ArchivePart.Entries entries)
       throws IOException {
-    logs.read(part, Math.max(firstMicros, afterMicros + 1), untilMicros, entries);
+    logs.read(part, afterMicros + 1, untilMicros, entries);
   }
 }

@@ -164,16 +164,16 @@ final class RestoreTurn {
     RestoreSource.refuseFuture(order.time(), node.clock());
     RestoreSource source = RestoreSource.named(folder, order.backup(), order.time(), order.scope());
     refuseGaps(source);
-    return new Restore.Source(
-        source.backup(), String.valueOf(source.time()), source.hasTransactions());
+    return new Restore.Source(source.backup(), String.valueOf(source.time()));
   }
 
   /**
-   * Each node decides which transactions it restores, from the logs around the restored time. So
-   * these logs must be complete before the first node reads them, even that of a slow clock.
+   * Each node decides which batches and transactions it restores, from the logs around the restored
+   * time. So these logs must be complete before the first node reads them, even that of a slow
+   * clock.
    */
   private Procedure archiveLaterWrites() {
-    if (!restore.source().hasTransactions()) {
+    if (restore.source().time().isEmpty()) {
       return NOTHING;
     }
     long spanMicros = 2 * RestoreSource.SKEW_MICROS;

@@ -17,7 +17,8 @@
  *   <li>{@code SchemaRestoration}: the changes of the schema, the roles and the settings.
  *   <li>{@code LocalImports}: reads backups, and imports their rows. {@code ImportTargets}: the
  *       tables that get the rows. {@code ArchivedWrites}: the rows from the logs. {@code
- *       ArchivedTransactions}: the transactions that are in progress at the restored time.
+ *       ArchivedBatches} and {@code ArchivedTransactions}: the logged batches and the transactions
+ *       that are in progress at the restored time.
  * </ul>
  *
  * <p>Invariants:
