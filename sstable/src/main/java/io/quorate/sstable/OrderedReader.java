@@ -76,6 +76,7 @@ final class OrderedReader {
         (each.indexes().contains(command.signature()) ? indexed : lacking.tables()).add(each);
       }
     }
+    boolean hasEnded;
     try {
       search.search(active, effort);
       for (Memtable frozen : memtables.frozen) {
@@ -94,14 +95,23 @@ final class OrderedReader {
         }
         search.search(scanned, effort);
       }
-      if (searchResident(indexed)) {
-        answer.succeeded(search.result());
-      } else {
-        searchOnPool(indexed);
-      }
+      hasEnded = searchResident(indexed);
     } catch (IOException e) {
       owner.readFailed(table, e, answer);
+      return;
+    } catch (RuntimeException bug) {
+      met(bug);
+      return;
     }
+    if (hasEnded) {
+      answer.succeeded(search.result());
+    } else {
+      searchOnPool(indexed);
+    }
+  }
+
+  private void met(RuntimeException bug) {
+    owner.readFailed(memtables.table, null, command.tokens().getFirst().first(), bug, answer);
   }
 
   /** Searches the SSTables on the shard. Returns false if that would take too long. */
@@ -138,6 +148,9 @@ final class OrderedReader {
           .search(command.signature(), search, effort, Integer.MAX_VALUE, buffers.reuse(), true);
     } catch (IOException e) {
       owner.shard().execute(() -> owner.readFailed(memtables.table, e, answer));
+      return true;
+    } catch (RuntimeException bug) {
+      met(bug);
       return true;
     }
     if (left.hasNext()) {
