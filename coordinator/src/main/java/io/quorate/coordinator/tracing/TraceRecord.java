@@ -40,6 +40,9 @@ public record TraceRecord(
   /** The parameter with the name of the client's role. */
   public static final String ROLE = "role";
 
+  /** The parameter that tells the client's role from a later one with the same name. */
+  public static final String ROLE_ID = "role_id";
+
   /** Longer texts are cut, so that each fits into a message and a line. */
   private static final int MAX_TEXT_LENGTH = 4_000;
 
@@ -120,6 +123,12 @@ public record TraceRecord(
     byte[] bytes = new byte[length];
     in.readBytes(bytes);
     return bytes;
+  }
+
+  /** Returns whether the client had a role. A node of release 0.1.0 notes only its name. */
+  public boolean isOf(String name, UUID id) {
+    return role().equals(name)
+        && parameters.getOrDefault(ROLE_ID, id.toString()).equals(id.toString());
   }
 
   /** Returns the role of the client; empty if the client has not logged in. */

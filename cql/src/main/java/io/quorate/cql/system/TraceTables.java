@@ -85,7 +85,7 @@ final class TraceTables {
     boolean hasEnded = trace.durationMicros() != TraceRecord.RUNNING;
     VirtualTable.Row row =
         rows.begin()
-            .ownedBy(trace.role())
+            .ownedBy(reader -> trace.isOf(reader.name(), reader.id()))
             .set("session_id", trace.id())
             .set("command", "QUERY")
             .set("duration", hasEnded ? trace.durationMicros() : null)
@@ -113,7 +113,7 @@ final class TraceTables {
       lastSteps = Math.max(lastSteps + 1, steps);
       VirtualTable.Row row =
           rows.begin()
-              .ownedBy(trace.role())
+              .ownedBy(reader -> trace.isOf(reader.name(), reader.id()))
               .set("session_id", trace.id())
               .set("event_id", TimeUuid.of(lastSteps, trace.id().getLeastSignificantBits()))
               .set("activity", event.activity())

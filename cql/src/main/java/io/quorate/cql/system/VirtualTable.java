@@ -20,6 +20,7 @@ import java.util.UUID;
 import java.util.function.BiConsumer;
 import java.util.function.BiPredicate;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** A table whose rows are computed for each query. Immutable, safe for concurrent use. */
@@ -47,8 +48,8 @@ public final class VirtualTable {
     private final TableMetadata table;
     private final byte[] @Nullable [] values;
 
-    /** The role that may read this row without a permission; null if all roles may. */
-    private @Nullable String owner;
+    /** Selects the role that may read this row without a permission; null if all roles may. */
+    private @Nullable Predicate<Access> owner;
 
     /** The table whose keys this row shows; null if it shows none. */
     private @Nullable TableMetadata keysOf;
@@ -71,7 +72,7 @@ public final class VirtualTable {
         return has(access, Permission.SELECT, keysOf)
             && (!isMasked || has(access, Permission.UNMASK, keysOf));
       }
-      return owner == null || owner.equals(access.name()) || has(access, Permission.SELECT, table);
+      return owner == null || owner.test(access) || has(access, Permission.SELECT, table);
     }
 
     private static boolean has(Access access, Permission permission, TableMetadata on) {
@@ -84,7 +85,7 @@ public final class VirtualTable {
       return this;
     }
 
-    Row ownedBy(String role) {
+    Row ownedBy(Predicate<Access> role) {
       owner = role;
       return this;
     }

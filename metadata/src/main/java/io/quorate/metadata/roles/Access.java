@@ -38,6 +38,10 @@ public final class Access {
     return role.name();
   }
 
+  public UUID id() {
+    return role.id();
+  }
+
   public RoleLimits limits() {
     return role.limits();
   }

@@ -1,5 +1,6 @@
 package io.quorate.node.clients;
 
+import io.quorate.coordinator.tracing.Trace;
 import io.quorate.protocol.ErrorCode;
 import io.quorate.protocol.Response;
 import java.util.function.Consumer;
@@ -26,6 +27,9 @@ interface Admission {
 
   /** Returns the role of the client; empty if it has not logged in. */
   String role();
+
+  /** Notes the role of the client in a trace, so that this role may read it. */
+  default void own(Trace trace) {}
 
   /** Ends the connection if its role may no longer log in. */
   void rolesChanged();

@@ -1,5 +1,7 @@
 package io.quorate.node.clients;
 
+import io.quorate.coordinator.tracing.Trace;
+import io.quorate.coordinator.tracing.TraceRecord;
 import io.quorate.environment.Clock;
 import io.quorate.environment.Network.Connection;
 import io.quorate.environment.Timer;
@@ -147,6 +149,14 @@ final class ClientLogin implements Admission {
   @Override
   public String role() {
     return login == null ? "" : login.role().name();
+  }
+
+  @Override
+  public void own(Trace trace) {
+    if (login != null) {
+      trace.parameter(TraceRecord.ROLE, login.role().name());
+      trace.parameter(TraceRecord.ROLE_ID, login.role().id().toString());
+    }
   }
 
   @Override

@@ -6,7 +6,6 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.PooledByteBufAllocator;
 import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.coordinator.tracing.Trace;
-import io.quorate.coordinator.tracing.TraceRecord;
 import io.quorate.cql.request.ExecutedStatement;
 import io.quorate.cql.request.RequestKind;
 import io.quorate.cql.request.ResponseReceiver;
@@ -482,8 +481,8 @@ final class CqlConnection implements Handler {
     gate.started(1);
     inFlight++;
     Trace trace = tracer.begin(envelope, request, connection.remote(), receivedNanos);
-    if (trace != null && !admission.role().isEmpty()) {
-      trace.parameter(TraceRecord.ROLE, admission.role());
+    if (trace != null) {
+      admission.own(trace);
     }
     UnderWay underWay = new UnderWay(envelope, isPrepared(request), trace);
     requestBytes += underWay.bytes;

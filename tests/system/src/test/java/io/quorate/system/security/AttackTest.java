@@ -313,6 +313,22 @@ class AttackTest {
     }
   }
 
+  @Test
+  void aNewRoleDoesNotSeeTheTracesOfItsDroppedNamesake() throws IOException {
+    create("namesake");
+    cluster.node(1).running().parts().clients().tracing().setProbability(1);
+    try (RawClient first = as("namesake", FIRST)) {
+      first.ask(query("SELECT * FROM shop.orders WHERE id = 16180"));
+      cluster.node(1).running().parts().clients().tracing().setProbability(0);
+      assertThat(traces(first)).contains("16180");
+    }
+    administer("DROP ROLE namesake");
+    create("namesake");
+    try (RawClient second = as("namesake", FIRST)) {
+      assertThat(traces(second)).doesNotContain("16180");
+    }
+  }
+
   private static String traces(RawClient client) {
     return rows(client, "SELECT * FROM system_traces.sessions").toString()
         + rows(client, "SELECT * FROM system_traces.events");
