@@ -228,6 +228,23 @@ class SchemaRestoreTest {
   }
 
   @Test
+  void aVectorIndexIsNotCreatedBeforeTheUpgradeIsFinalized() {
+    ClusterMetadata notFinalized = metadata();
+    registerNode(Feature.KNOWN.toArray(String[]::new));
+    cql.finalizeUpgrade();
+    run("ALTER TABLE t ADD e vector<float, 2>; CREATE INDEX ann ON t (e) USING 'sai'");
+    backup = MetadataCodec.decodeSchema(MetadataCodec.encodeSchema(metadata().keyspaces()));
+    cql.coordinator.metadata = notFinalized;
+
+    assertThat(restore().present().hasVectorIndex()).isFalse();
+    assertThat(plan().differences()).singleElement().asString().contains("ann", "not finalized");
+
+    registerNode(Feature.KNOWN.toArray(String[]::new));
+    cql.finalizeUpgrade();
+    assertThat(restore().present().hasVectorIndex()).isTrue();
+  }
+
+  @Test
   void constraintsAndAnnotationsComeBackAfterTheUpgradeIsFinalized() {
     run("DROP TABLE t");
     ClusterMetadata notFinalized = metadata();

@@ -41,6 +41,7 @@ import org.jspecify.annotations.Nullable;
  * <p>A plan is computed once, by one thread. After some of its changes, a new plan has the rest.
  */
 public final class SchemaRestore {
+  private static final String NOT_FINALIZED = "the upgrade is not finalized";
 
   private final Supplier<UUID> tableIds;
   private final List<Step> steps = new ArrayList<>();
@@ -378,7 +379,9 @@ public final class SchemaRestore {
         continue;
       }
       String obstacle =
-          obstacle(index, column.type().equals(current(saved.column(old).type())), indexes);
+          old.isOfVectors(saved) && !cluster.features().contains(Feature.VECTOR_SEARCH)
+              ? NOT_FINALIZED
+              : obstacle(index, column.type().equals(current(saved.column(old).type())), indexes);
       if (obstacle == null) {
         indexes.add(index);
         indexNames.add(index.name());
@@ -437,7 +440,7 @@ public final class SchemaRestore {
 
   private @Nullable String obstacle(TableMetadata view, TableMetadata table, int otherViews) {
     if (!cluster.features().contains(Feature.VIEWS)) {
-      return "the upgrade is not finalized";
+      return NOT_FINALIZED;
     }
     if (tableNames.contains(view.name())) {
       return "a table or another view has its name";
