@@ -21,6 +21,7 @@ import io.quorate.metadata.BackupOrder;
 import io.quorate.metadata.ChangeOutcome;
 import io.quorate.metadata.MetadataChange;
 import io.quorate.metadata.MetadataChange.BeginTransition;
+import io.quorate.metadata.RestoreOrder.PresentRows;
 import io.quorate.metadata.RestoreScope;
 import io.quorate.metadata.Transition;
 import io.quorate.node.RunningNode;
@@ -280,6 +281,22 @@ class PointInTimeTest {
     assertThat(execute("SELECT sum(v) FROM late.locks")).containsExactly("4");
     assertThat(execute("SELECT k FROM late.plain")).containsExactly("-2");
     assertThat(execute("SELECT n FROM late.counts")).isEqualTo(execute("SELECT n FROM ks.counts"));
+  }
+
+  @Test
+  void aDroppedColumnComesBackWithItsComment() throws IOException {
+    begin(7);
+    end();
+    execute("ALTER TABLE ks.locks ADD v int");
+    execute("COMMENT ON COLUMN ks.locks.v IS 'the owner'");
+    backUp("second");
+    execute("ALTER TABLE ks.locks DROP v");
+
+    RestoreScope scope = new RestoreScope("ks", "locks", null, null);
+    SimulatedRestore.run(cluster, "second", scope, PresentRows.REPLACE);
+
+    assertThat(cluster.metadata().keyspaces())
+        .anyMatch(each -> each.annotations().texts().containsValue("the owner"));
   }
 
   /** The log of one node has its part of a batch on the other side of the restored time. */

@@ -101,8 +101,11 @@ public final class SchemaRestoration {
       exposures.addAll(source.exposures(cluster));
     }
     left.addAll(plan.steps());
-    left.removeIf(
-        step -> stage == Stage.CREATE && step.change() instanceof MetadataChange.AlterTable);
+    if (stage == Stage.CREATE
+        && left.removeIf(step -> step.change() instanceof MetadataChange.AlterTable)) {
+      // A comment may belong to a column that only the next stage brings back.
+      left.removeIf(step -> step.change() instanceof MetadataChange.Annotate);
+    }
     conflicts.addAll(plan.conflicts());
     differences.addAll(plan.differences());
     List<TableMetadata> existing =
