@@ -55,6 +55,24 @@ final class Authorization {
     }
   }
 
+  /**
+   * Checks a statement whose {@code now_in_seconds} lies in the future. A read turns the values
+   * that expire until then into tombstones, and read repair stores these.
+   */
+  static void checkEarlyExpiry(Plan plan, Access access) {
+    SelectPlan select =
+        switch (plan) {
+          case Plan.Read read -> read.select();
+          case Plan.Explained explained -> explained.select();
+          default -> null; // needs MODIFY anyway, or reads by the clock of a node
+        };
+    if (select != null && !Permissions.has(access, MODIFY, select.table())) {
+      throw RequestException.unauthorized(
+          "User %s has no MODIFY permission on table %s, cannot read with a future now_in_seconds"
+              .formatted(access.name(), select.table()));
+    }
+  }
+
   private static void check(SelectPlan select, Access access) {
     Permissions.require(access, SELECT, select.table());
     if (select.table().hasMasks()) {

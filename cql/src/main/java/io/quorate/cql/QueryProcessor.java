@@ -367,6 +367,9 @@ public final class QueryProcessor {
     QueryParameters parameters = values == given.values() ? given : given.withValues(values);
     ExecutionContext context = context(parameters, client, answer);
     Authorization.check(statement.plan(), context.access());
+    if (context.looksAhead()) {
+      Authorization.checkEarlyExpiry(statement.plan(), context.access());
+    }
     if (!statement.timeouts().isEmpty()) {
       boolean isWrite =
           statement.plan() instanceof Plan.Write

@@ -1,5 +1,6 @@
 package io.quorate.cql;
 
+import io.quorate.cql.request.ClientState;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.cql.request.Guardrails;
@@ -106,14 +107,19 @@ class GuardrailsTest {
 
   /** Read repair would store the tombstones of values that have not expired yet. */
   @Test
-  void aReadCannotLetValuesExpireEarly() {
+  void onlyAWriterCanLetValuesExpireEarly() {
+    ClientState administrator = cql.client;
     cql.run("INSERT INTO t (k, c, v) VALUES (0, 0, 'lease') USING TTL 10");
-    cql.nowInSeconds = Math.toIntExact(cql.wallSeconds + 30);
-    assertThat(cql.rows("SELECT ttl(v) FROM t")).containsExactly("10");
-    cql.nowInSeconds += 3_600;
-    assertThat(cql.error("SELECT v FROM t")).contains("now_in_seconds");
+    cql.run("CREATE ROLE anna WITH LOGIN = true");
+    cql.run("GRANT SELECT ON t TO anna");
+    cql.logIn("anna");
+    cql.nowInSeconds = Math.toIntExact(cql.wallSeconds);
+    assertThat(cql.rows("SELECT ttl(v) FROM t WHERE k = 0")).containsExactly("10");
+    cql.nowInSeconds += 30;
+    assertThat(cql.error("SELECT v FROM t WHERE k = 0")).contains("no MODIFY", "now_in_seconds");
+    cql.client = administrator;
+    assertThat(cql.rows("SELECT v FROM t WHERE k = 0")).isEmpty();
 
-    // A test of an application can still choose its times in the past.
     cql.nowInSeconds = 100;
     cql.run("INSERT INTO t (k, c, v) VALUES (1, 0, 'old') USING TTL 10");
     assertThat(cql.rows("SELECT v FROM t WHERE k = 1")).hasSize(1);

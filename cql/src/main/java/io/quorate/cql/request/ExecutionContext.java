@@ -26,9 +26,6 @@ import org.jspecify.annotations.Nullable;
  * Owned by one shard at a time. It may be passed to another shard that executes the statement.
  */
 public final class ExecutionContext implements ScalarFunction.Context {
-  /** The clock of a client may be ahead of this node's clock by this time. */
-  private static final int MAX_LEAD_SECONDS = 60;
-
   private final NodeServices node;
   private final @Nullable CausalSession session;
   private final MemoryBudget.Account memory;
@@ -98,8 +95,7 @@ public final class ExecutionContext implements ScalarFunction.Context {
   }
 
   /**
-   * Returns the time by which values expire. It is never in the future: a read turns expired values
-   * into tombstones, and read repair would store these.
+   * Returns the time by which values expire.
    *
    * @param given the {@code now_in_seconds} of the request
    */
@@ -107,12 +103,10 @@ public final class ExecutionContext implements ScalarFunction.Context {
     if (given == QueryParameters.NO_NOW) {
       return clockSeconds;
     }
-    if (given < 0 || given > clockSeconds + MAX_LEAD_SECONDS) {
-      throw RequestException.invalid(
-          "now_in_seconds is %d, but must be from 0 to the present time, which is %d"
-              .formatted(given, clockSeconds));
+    if (given < 0) {
+      throw RequestException.invalid("now_in_seconds is " + given + ", but cannot be negative");
     }
-    return Math.min(given, clockSeconds);
+    return given;
   }
 
   private static @Nullable CausalSession session(
@@ -273,12 +267,21 @@ public final class ExecutionContext implements ScalarFunction.Context {
     return micros;
   }
 
+  /** Returns whether the request has a {@code now_in_seconds} that lies in the future. */
+  public boolean looksAhead() {
+    return nowSeconds > clockSeconds();
+  }
+
+  private long clockSeconds() {
+    boolean hasOwnTime = parameters.nowSeconds() != QueryParameters.NO_NOW;
+    return hasOwnTime ? node.clock().wallSeconds() : nowSeconds;
+  }
+
   /** Checks and records a timestamp that the client has given to a write. */
   public void useClientTimestamp(long micros, TableMetadata table) {
-    boolean hasOwnTime = parameters.nowSeconds() != QueryParameters.NO_NOW;
-    long clockSeconds = hasOwnTime ? node.clock().wallSeconds() : nowSeconds;
+    long clockSeconds = clockSeconds();
     guardrails().checkTimestamp(micros, clockSeconds, table, this);
-    if (micros < nowSeconds * 1_000_000) { // spares most writes a reading of the clock
+    if (micros < clockSeconds * 1_000_000) { // spares most writes a reading of the clock
       node.backdatedWrites().add(table.id(), micros);
     }
   }
