@@ -184,7 +184,7 @@ public final class SmallRows {
                 result -> values.put(host.name(), value.applyAsLong(result.fragment())),
                 failure -> values.put(host.name(), -1L));
         cluster
-            .shard(host, Shards.ownerIndex(token, 2))
+            .shard(host, Shards.ownerIndex(token, host.shardCount()))
             .execute(() -> node.engine().read(read, answer));
         world.runUntil(() -> values.containsKey(host.name()), cluster.limit(TIMEOUT_NANOS));
         values.putIfAbsent(host.name(), -1L);
