@@ -396,7 +396,8 @@ final class FeedConsumer {
 
   private void checkCause(Moment asked, Cursor invalid) {
     int replicas = datacenter.equals(Setting.REMOTE) ? 2 : run.recipe.replicas();
-    int quorum = run.has(Fault.REPLICATION_CHANGES) ? 1 : replicas / 2 + 1;
+    // With so many gaps, no quorum is left (F6).
+    int fatalGaps = run.has(Fault.REPLICATION_CHANGES) ? 1 : Math.ceilDiv(replicas, 2);
     boolean mayHaveExpired =
         run.has(Setting.SHORT_RETENTION)
             && asked.ageMillis - invalid.covered.ageMillis + 2 * START_MILLIS
@@ -404,7 +405,7 @@ final class FeedConsumer {
                     - (invalid.covered.time < invalid.beginning.answered ? 120_000 : 0);
     run.story.count("expired_cursors", mayHaveExpired ? 1 : 0);
     if (table.interruptedAt() <= invalid.beginning.leastEpoch
-        && suspects(invalid).size() < quorum
+        && suspects(invalid).size() < fatalGaps
         && !mayHaveExpired) {
       violate("G5", "its cursor is invalid without a cause: " + lastAnswer);
     }
