@@ -86,6 +86,7 @@ class LongKeysTest {
     SimulatedHost last = cluster.hosts().getLast();
     cluster.hosts().forEach(other -> world.links().cut(last.name(), other.name()));
     writeRows();
+    world.runFor(SECONDS.toNanos(20)); // until the connections break, and lose the writes
     world.links().heal();
     world.runFor(SECONDS.toNanos(5));
 
