@@ -44,50 +44,50 @@
     <compiler.lint>-Xlint:all,-processing,-serial,-options,-classfile,-requires-automatic,-exports,-this-escape</compiler.lint>
     <compiler.warnings>-Werror</compiler.warnings>
 
-    <netty.version>4.2.18.Final</netty.version>
+    <netty.version>4.2.22.Final</netty.version>
     <!-- The version in Spring Boot 3.0.0. The driver must work with it. -->
     <older-netty.version>4.1.85.Final</older-netty.version>
-    <tcnative.version>2.0.84.Final</tcnative.version>
-    <aws-sdk.version>2.59.7</aws-sdk.version>
-    <bouncycastle.version>1.86</bouncycastle.version>
+    <tcnative.version>2.0.86.Final</tcnative.version>
+    <aws-sdk.version>2.61.5</aws-sdk.version>
+    <bouncycastle.version>1.87</bouncycastle.version>
     <caffeine.version>3.3.1</caffeine.version>
     <big-math.version>2.3.2</big-math.version>
-    <re2j.version>1.8</re2j.version>
+    <re2j.version>1.9</re2j.version>
     <bcrypt.version>0.10.2</bcrypt.version>
-    <lz4.version>1.13.0</lz4.version>
-    <zstd.version>1.5.7-28</zstd.version>
+    <lz4.version>1.16.0</lz4.version>
+    <zstd.version>1.6.0-3</zstd.version>
     <jctools.version>4.0.7</jctools.version>
-    <micrometer.version>1.17.2</micrometer.version>
+    <micrometer.version>1.18.1</micrometer.version>
     <picocli.version>4.7.7</picocli.version>
     <reactive-streams.version>1.0.4</reactive-streams.version>
-    <jline.version>4.5.0</jline.version>
+    <jline.version>4.7.1</jline.version>
     <antlr.version>4.13.2</antlr.version>
     <native-protocol.version>1.5.3</native-protocol.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <roaringbitmap.version>1.6.29</roaringbitmap.version>
-    <jackson-jr.version>2.20.1</jackson-jr.version>
+    <jackson-jr.version>2.23.1</jackson-jr.version>
     <snakeyaml.version>3.2</snakeyaml.version>
     <slf4j.version>2.0.20</slf4j.version>
-    <logback.version>1.6.6</logback.version>
-    <codemirror.version>5.65.19</codemirror.version>
+    <logback.version>1.6.10</logback.version>
+    <codemirror.version>5.65.21</codemirror.version>
     <uplot.version>1.6.30</uplot.version>
     <jspecify.version>1.0.1</jspecify.version>
 
     <junit.version>6.1.3</junit.version>
     <assertj.version>3.27.7</assertj.version>
-    <awaitility.version>4.3.0</awaitility.version>
-    <archunit.version>1.5.0</archunit.version>
+    <awaitility.version>4.4.1</awaitility.version>
+    <archunit.version>1.5.1</archunit.version>
     <jmh.version>1.37</jmh.version>
     <lincheck.version>3.7</lincheck.version>
     <jazzer.version>0.30.0</jazzer.version>
     <testcontainers.version>2.0.5</testcontainers.version>
     <java-driver.version>4.19.3</java-driver.version>
-    <spring-data-cassandra.version>5.2.0</spring-data-cassandra.version>
-    <kubernetes-model.version>7.9.0</kubernetes-model.version>
+    <spring-data-cassandra.version>5.2.1</spring-data-cassandra.version>
+    <kubernetes-model.version>7.9.1</kubernetes-model.version>
 
-    <jacoco.version>0.8.15</jacoco.version>
-    <errorprone.version>2.50.0</errorprone.version>
-    <nullaway.version>0.14.3</nullaway.version>
+    <jacoco.version>0.8.16</jacoco.version>
+    <errorprone.version>2.54.0</errorprone.version>
+    <nullaway.version>0.14.4</nullaway.version>
     <google-java-format.version>2.0.0</google-java-format.version>
 
     <!-- False in the modules that applications use. Only these are published. -->
