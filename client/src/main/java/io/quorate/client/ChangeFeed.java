@@ -81,6 +81,9 @@ public final class ChangeFeed {
    * @param cursor that of {@link FeedPage#cursor}. Null begins a new copy, with all existing rows
    */
   public ChangeFeed after(byte @Nullable [] cursor) {
+    if (cursor == null) {
+      columns = null; // the table may have been created again, with another primary key
+    }
     this.cursor = cursor == null ? null : cursor.clone();
     return this;
   }

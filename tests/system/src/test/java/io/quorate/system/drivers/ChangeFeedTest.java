@@ -193,6 +193,26 @@ class ChangeFeedTest {
   }
 
   @Test
+  void aNewCopyHasTheKeysOfATableThatWasCreatedAgain() throws InterruptedException {
+    String create = "CREATE TABLE again (k int, c int, PRIMARY KEY (k, c)) WITH cdc = true";
+    run(create);
+    ChangeFeed feed = session.changes("SELECT * FROM again");
+    catchUp(feed);
+    run(
+        "DROP TABLE again",
+        create + " AND CLUSTERING ORDER BY (c DESC)",
+        "INSERT INTO again (k, c) VALUES (0, 1)",
+        "INSERT INTO again (k, c) VALUES (0, 9)");
+    assertThatThrownBy(feed::next).isInstanceOf(InvalidCursorError.class);
+    catchUp(feed.after(null));
+
+    run("DELETE FROM again WHERE k = 0 AND c > 5");
+    assertThat(catchUp(feed))
+        .anyMatch(change -> change.covers(feed.key(0, 9)))
+        .noneMatch(change -> change.kind() == Change.Kind.CLEAR && change.covers(feed.key(0, 1)));
+  }
+
+  @Test
   void aFeedWaitsUntilItsNodeIsBack(@TempDir Path directory) throws Exception {
     try (TestCluster cluster = new TestCluster(directory).startNodes(1);
         Session own = cluster.connect(1)) {
