@@ -1,8 +1,8 @@
 package io.quorate.cql;
 
-import io.quorate.cql.request.ClientState;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.cql.request.ClientState;
 import io.quorate.cql.request.Guardrails;
 import io.quorate.cql.request.Guardrails.Reaction;
 import io.quorate.cql.request.Guardrails.Threshold;
