@@ -26,6 +26,7 @@ final class Lint {
               "-Xep:InlineMeSuggester:OFF",
               "-Xep:StringSplitter:OFF",
               "-Xep:ArrayRecordComponent:OFF",
+              "-Xep:MixedMutabilityReturnType:OFF",
               "-Xep:FutureReturnValueIgnored:OFF"));
 
   void main(String[] arguments) throws Exception {

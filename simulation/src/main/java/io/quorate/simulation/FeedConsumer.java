@@ -298,9 +298,11 @@ final class FeedConsumer {
 
   /** Compares a row with a bound, in the order of the table. */
   private int compare(Cell cell, @Nullable Object bound, int withoutBound) {
-    return bound instanceof List<?> values
-        ? Integer.compare(cell.c(), (Integer) values.getFirst()) * (table.isDescending ? -1 : 1)
-        : withoutBound;
+    if (!(bound instanceof List<?> values)) {
+      return withoutBound;
+    }
+    int c = (Integer) values.getFirst();
+    return table.isDescending ? Integer.compare(c, cell.c()) : Integer.compare(cell.c(), c);
   }
 
   private void checkSecret(@Nullable Long value, @Nullable Object secret) {

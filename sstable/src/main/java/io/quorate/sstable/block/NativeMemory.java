@@ -15,6 +15,7 @@ public final class NativeMemory implements SegmentAllocator {
   private final Arena arena;
   private final Cleaner.Cleanable cleanable;
 
+  @SuppressWarnings("MustBeClosedChecker") // by free, or by the cleaner
   public NativeMemory() {
     // Memory of Arena.ofAuto would count against the JVM's limit for direct buffers.
     this(Arena.ofShared());

@@ -187,13 +187,14 @@ final class ArchiveReader {
       add(new Doubt(note.wallMicros() - Doubt.TOLERANCE_MICROS, part.untilMicros()));
     }
     part.advanceTo(note.wallMicros(), note.epoch());
-    if (note.kind() == LogNote.Kind.CHANGE) {
-      part.addChange(note.content());
-    } else if (note.kind() == LogNote.Kind.IMPORT) {
-      part.addImport(note.content());
-    } else if (note.kind() == LogNote.Kind.DOUBT) {
-      ByteBuffer span = ByteBuffer.wrap(note.content());
-      add(new Doubt(span.getLong(), span.getLong()));
+    switch (note.kind()) {
+      case CHANGE -> part.addChange(note.content());
+      case IMPORT -> part.addImport(note.content());
+      case DOUBT -> {
+        ByteBuffer span = ByteBuffer.wrap(note.content());
+        add(new Doubt(span.getLong(), span.getLong()));
+      }
+      default -> {} // has only its time
     }
     return null;
   }
