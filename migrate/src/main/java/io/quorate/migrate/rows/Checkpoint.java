@@ -111,14 +111,6 @@ public final class Checkpoint {
     write();
   }
 
-  /** Forgets the migration, because the target now belongs to its clients. */
-  public void finish() throws IOException {
-    state.clear();
-    if (file != null) {
-      Files.deleteIfExists(file);
-    }
-  }
-
   private synchronized void write() throws IOException {
     if (file != null) {
       Path next = file.resolveSibling(file.getFileName() + ".new");

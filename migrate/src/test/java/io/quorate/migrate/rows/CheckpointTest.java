@@ -68,13 +68,6 @@ class CheckpointTest {
   }
 
   @Test
-  void aFinishedMigrationIsForgotten() throws IOException {
-    checkpoint.finish();
-    assertThat(file).doesNotExist();
-    assertThat(checkpoint.hasBegun(TABLE)).isFalse();
-  }
-
-  @Test
   void aDamagedFileIsRefused() throws IOException {
     Files.writeString(file, "at.0.shop.orders=12x");
     assertThatThrownBy(() -> Checkpoint.read(file))

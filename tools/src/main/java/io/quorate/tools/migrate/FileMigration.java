@@ -128,7 +128,7 @@ final class FileMigration implements AutoCloseable {
     if (isLast && !asksSource) {
       migration.require(Hidden.DELETED_ROWS.in("the files"));
     }
-    Checkpoint checkpoint = Checkpoint.read(options.state.resolve("files-checkpoint"));
+    Checkpoint checkpoint = Checkpoint.read(options.state.resolve(Migration.FILES_CHECKPOINT));
     List<Job> jobs = jobs(tables, true);
     List<CassandraFile> all =
         tables.stream().flatMap(each -> each.source().files().stream()).toList();
@@ -153,7 +153,7 @@ final class FileMigration implements AutoCloseable {
     PassResult compared = asksSource ? compareWithSource() : null;
     if (isLast) {
       release();
-      checkpoint.finish();
+      Migration.forget(options);
     } else if (!jobs.isEmpty()) {
       migration.say("the target keeps its tombstones until a run with --last");
     }

@@ -77,7 +77,7 @@ public final class MigrateCommand implements Callable<Integer> {
   }
 
   private int copyByCql(Migration migration) throws IOException, InterruptedException {
-    Checkpoint checkpoint = Checkpoint.read(options.state.resolve("checkpoint"));
+    Checkpoint checkpoint = Checkpoint.read(options.state.resolve(Migration.CQL_CHECKPOINT));
     if (!skipsRows) {
       return copy(migration, checkpoint);
     }
@@ -172,7 +172,7 @@ public final class MigrateCommand implements Callable<Integer> {
         prepare(migration, checkpoint); // compares them again
       }
       if (changes == 0) {
-        return finish(migration, result, checkpoint);
+        return finish(migration, result);
       }
       if (changes > PROGRESS * lastChanges) {
         migration.say(STILL_HELD);
@@ -190,7 +190,7 @@ public final class MigrateCommand implements Callable<Integer> {
     return tables.stream().map(each -> List.of(each.identity(), each.schema().columns())).toList();
   }
 
-  private int finish(Migration migration, PassResult last, Checkpoint checkpoint)
+  private int finish(Migration migration, PassResult last)
       throws IOException, InterruptedException {
     if (last.failed() > 0) {
       migration.say(STILL_HELD);
@@ -199,7 +199,7 @@ public final class MigrateCommand implements Callable<Integer> {
     }
     migration.schema().addConstraints();
     migration.schema().release();
-    checkpoint.finish();
+    Migration.forget(options);
     return migration
         .conclusion()
         .exitCode(

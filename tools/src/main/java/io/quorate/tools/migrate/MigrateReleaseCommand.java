@@ -6,7 +6,6 @@ import io.quorate.node.api.Json;
 import io.quorate.tools.cli.CommandFailed;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
-import java.nio.file.Files;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -32,8 +31,7 @@ final class MigrateReleaseCommand implements Callable<Integer> {
         FileChannel _ = Migration.lock(options)) {
       ClusterSchema schema = ClusterSchema.read(target.catalog());
       options.chosen().check(schema, target.side());
-      // Clients may use the target from now on, so a later copy has to ask for --overwrite.
-      Files.deleteIfExists(options.state.resolve("checkpoint"));
+      Migration.forget(options);
       int tables = SchemaMove.release(target, schema, options.chosen()::has);
       spec.commandLine()
           .getOut()

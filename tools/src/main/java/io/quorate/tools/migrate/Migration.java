@@ -29,6 +29,7 @@ import java.io.PrintStream;
 import java.io.PrintWriter;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
@@ -52,6 +53,9 @@ final class Migration implements AutoCloseable {
 
   /** No pass compares these. They change a read only after a further write. */
   static final String NEVER_COMPARED = "tombstones, row markers, write times of counters";
+
+  static final String CQL_CHECKPOINT = "checkpoint";
+  static final String FILES_CHECKPOINT = "files-checkpoint";
 
   private final MigrateOptions options;
   private final PrintWriter out;
@@ -235,6 +239,15 @@ final class Migration implements AutoCloseable {
       throw new CommandFailed("another migration runs with the state in " + options.state);
     }
     return file;
+  }
+
+  /**
+   * Deletes the checkpoints of both kinds of copies. Clients may use the target from now on, so a
+   * later copy has to ask for {@code --overwrite}.
+   */
+  static void forget(MigrateOptions options) throws IOException {
+    Files.deleteIfExists(options.state.resolve(CQL_CHECKPOINT));
+    Files.deleteIfExists(options.state.resolve(FILES_CHECKPOINT));
   }
 
   Path report() {
