@@ -92,10 +92,10 @@ final class DeletionWriter {
         + (bound.isInclusive() && bound.prefix().size() == depth + 1 ? "=" : "");
   }
 
-  /** Spares the static row. The empty value comes first in both orders. */
+  /** Spares the static row. The empty value is the least of each type. */
   private List<Where> allRows(Where partition) {
     Column column = table.clustering().getFirst();
-    return List.of(partition.and(column, column.isDescending() ? "<=" : ">=", MovedCell.NO_BYTES));
+    return List.of(partition.and(column, ">=", MovedCell.NO_BYTES));
   }
 
   private void send(Where where, long micros) {

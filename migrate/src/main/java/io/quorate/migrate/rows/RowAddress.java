@@ -75,8 +75,7 @@ public final class RowAddress implements Comparable<RowAddress> {
       }
       order = Arrays.equals(left, right) ? 0 : compare(column.type(), left, right);
       if (order != 0) {
-        // An empty value comes first in both orders.
-        return column.isDescending() && left.length > 0 && right.length > 0 ? -order : order;
+        return column.isDescending() ? -order : order;
       }
     }
     return 0;

@@ -58,6 +58,16 @@ class RowDifferenceTest {
         target == null ? null : new MovedRow(address, List.of(target)));
   }
 
+  /** With another order than that of a scan, a copy would add to a counter twice. */
+  @Test
+  void anEmptyValueIsTheLastInDescendingOrder() {
+    List<Column> key = List.of(new Column("k", INT, false));
+    TableLayout table =
+        new TableLayout("ks.t", key, List.of(new Column("c", INT, true)), List.of(), List.of());
+    assertThat(new RowAddress(table, List.of(bytes(1)), List.of(NO_BYTES)))
+        .isGreaterThan(new RowAddress(table, List.of(bytes(1)), List.of(bytes(-5))));
+  }
+
   @Test
   void valuesAndWriteTimesAreCompared() {
     assertThat(compare(cell(1, 10), cell(1, 10)).isEqual()).isTrue();

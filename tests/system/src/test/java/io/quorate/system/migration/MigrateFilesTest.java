@@ -4,7 +4,17 @@ import static io.quorate.protocol.ConsistencyLevel.ONE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.client.Session;
+import io.quorate.migrate.rows.Checkpoint;
+import io.quorate.migrate.rows.CqlCluster;
+import io.quorate.migrate.rows.Findings;
+import io.quorate.migrate.rows.Pass;
+import io.quorate.migrate.rows.RowAddress;
+import io.quorate.migrate.rows.StoredItem;
+import io.quorate.migrate.rows.StoredRows;
+import io.quorate.migrate.rows.TableLayout;
+import io.quorate.migrate.rows.TableMerge;
 import io.quorate.node.Patience;
+import io.quorate.protocol.types.CqlType;
 import io.quorate.system.Clients;
 import io.quorate.system.InProcessNode;
 import io.quorate.system.Subnet;
@@ -17,10 +27,12 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
@@ -28,6 +40,7 @@ import java.util.stream.Stream;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -347,6 +360,60 @@ class MigrateFilesTest {
     target.execute("UPDATE old.visits SET n = n + 1 WHERE k = 0 AND c = 0");
     Files.delete(scratch.resolve("state/copied-files"));
     assertThat(migrate(1, words.toArray())).contains("counters that differ", "--overwrite");
+  }
+
+  /** After the end of a migration, the target belongs to its clients. */
+  @Test
+  void aLaterCopyDoesNotResetCounters() throws IOException {
+    Object[] words = {"--only", "old.visits", "--snapshot", "second", "--files", unpack("nb")};
+    migrate(0, words);
+    migrate(0, "release");
+    target.execute("UPDATE old.visits SET n = n + 1 WHERE k = 0 AND c = 0");
+    Files.delete(scratch.resolve("state/copied-files"));
+    assertThat(migrate(1, words)).contains("counters that differ", "--overwrite");
+
+    Path ofCopyByCql = Files.writeString(scratch.resolve("state/checkpoint"), "table.t=1");
+    migrate(0, Stream.concat(Stream.of(words), Stream.of("--overwrite", "--last")).toArray());
+    assertThat(ofCopyByCql).doesNotExist();
+  }
+
+  @Test
+  void aRangeWithoutBoundsDeletesAllRowsInDescendingOrder() throws Exception {
+    target.execute(
+        "CREATE TABLE old.d (k text, c text, s int static, PRIMARY KEY (k, c))"
+            + " WITH CLUSTERING ORDER BY (c DESC)");
+    for (String c : List.of("", "a")) {
+      target.execute("INSERT INTO old.d (k, c, s) VALUES ('k', ?, 1) USING TIMESTAMP 1", c);
+    }
+    TableLayout table =
+        new TableLayout(
+            "old.d",
+            List.of(new TableLayout.Column("k", CqlType.Scalar.TEXT, false)),
+            List.of(new TableLayout.Column("c", CqlType.Scalar.TEXT, true)),
+            List.of(new TableLayout.Column("s", CqlType.Scalar.INT, false)),
+            List.of());
+    StoredItem.Bound open = new StoredItem.Bound(List.of(), true);
+    RowAddress partition = new RowAddress(table, List.of(new byte[] {'k'}), null);
+    Queue<StoredItem> left =
+        new ArrayDeque<>(List.of(new StoredItem.RangeDeletion(partition, open, open, 2)));
+    StoredRows files =
+        (_, _, _) ->
+            new StoredRows.Items() {
+              @Override
+              public @Nullable StoredItem next() {
+                return left.poll();
+              }
+
+              @Override
+              public void close() {}
+            };
+    CqlCluster cluster = new CqlCluster("the target", target, ONE, 1);
+    Pass.Table work = new Pass.Table("d", 1, found -> new TableMerge(table, files, cluster, found));
+    new Pass(List.of(work), new Findings(_ -> {}, _ -> true), Checkpoint.inMemory())
+        .run(1, _ -> true);
+    assertThat(target.execute("SELECT c, s FROM old.d").rows())
+        .map(row -> row.value(0) + " " + row.value(1))
+        .containsExactly("null 1");
   }
 
   /** Cassandra reads these with other classes, which need other libraries. */
