@@ -138,7 +138,7 @@ public final class FileSearch {
 
   private static Place place(Path directory) throws IOException {
     Kind kind =
-        name(parent(directory)).equals("snapshots")
+        isSnapshot(directory)
             ? Kind.SNAPSHOT
             : name(directory).equals("backups") ? Kind.BACKUPS : Kind.LIVE;
     Path table =
@@ -155,6 +155,16 @@ public final class FileSearch {
         ? new Place(directory, kind, created.group(1), created.group(2), id)
         : new Place(
             directory, kind, name(parent(table)), id.isEmpty() ? name(table) : named.group(1), id);
+  }
+
+  /** A keyspace may be named "snapshots", too. */
+  private static boolean isSnapshot(Path directory) {
+    return name(parent(directory)).equals("snapshots")
+        && (!hasTableId(directory) || hasTableId(parent(parent(directory))));
+  }
+
+  private static boolean hasTableId(Path directory) {
+    return TABLE_AND_ID.matcher(name(directory)).matches();
   }
 
   /** Chooses among the live files, the snapshots and the backups below one directory. */
