@@ -25,10 +25,13 @@ import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.PosixFileAttributeView;
+import java.nio.file.attribute.PosixFilePermission;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Set;
 import java.util.StringJoiner;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -164,6 +167,9 @@ public final class CopyTo {
       try (Writer out =
           new BufferedWriter(
               new OutputStreamWriter(new FileOutputStream(part.toFile()), encoder))) {
+        if (!isDirect) {
+          keepPermissions(target, part);
+        }
         copy(out, maxRows);
       }
       if (!isDirect) {
@@ -172,6 +178,18 @@ public final class CopyTo {
     } finally {
       if (!isDirect) {
         Files.deleteIfExists(part);
+      }
+    }
+  }
+
+  /** The export must not open a private file to other users. */
+  private static void keepPermissions(Path older, Path part) throws IOException {
+    if (Files.exists(older)
+        && Files.getFileAttributeView(older, PosixFileAttributeView.class) != null) {
+      Set<PosixFilePermission> permissions = Files.getPosixFilePermissions(older);
+      // Some file systems, such as FAT, refuse each change.
+      if (!permissions.equals(Files.getPosixFilePermissions(part))) {
+        Files.setPosixFilePermissions(part, permissions);
       }
     }
   }

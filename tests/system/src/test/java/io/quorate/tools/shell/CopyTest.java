@@ -17,6 +17,7 @@ import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -376,6 +377,15 @@ class CopyTest {
     run("CONSISTENCY ONE;");
     assertThat(Path.of(file)).hasContent("1,2,lamp\n");
     assertThat(Path.of(file + ".part")).doesNotExist();
+  }
+
+  @Test
+  void anExportKeepsThePermissionsOfTheFileThatItReplaces() throws Exception {
+    Path file = Path.of(file("private.csv", "older"));
+    Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-------"));
+    run("COPY orders TO '" + file + "';");
+    assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file)))
+        .isEqualTo("rw-------");
   }
 
   /** Devices such as /dev/stdout are links, too. */
