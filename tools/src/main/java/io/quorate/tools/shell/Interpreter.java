@@ -508,7 +508,7 @@ final class Interpreter implements AutoCloseable {
     traceId = page.traceId();
     Screen target = capture.target();
     List<ColumnSpec> columns = page.columns();
-    if (hasStatements(page)) {
+    if (StatementSplitter.firstWord(statement).startsWith("DESC") && hasStatements(page)) {
       describe(page, UnaryOperator.identity(), target.out());
       return;
     }

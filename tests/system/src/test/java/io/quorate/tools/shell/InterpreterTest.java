@@ -101,6 +101,12 @@ class InterpreterTest {
   }
 
   @Test
+  void aSelectIsNotTakenForADescription() {
+    assertThat(run("SELECT placed, item AS create_statement FROM shop.orders;"))
+        .contains("2 | chair");
+  }
+
+  @Test
   void rowsThatDoNotFitTheTerminalAreExpanded() {
     String wide = "SELECT customer, placed AS \"%s\" FROM shop.orders;".formatted("p".repeat(67));
     assertThat(run(wide)).startsWith(" customer | ppp").contains("\n anna     | ");
