@@ -49,6 +49,9 @@ public final class LocalCluster {
   /** True once a node has refused the password in the directory, which may have been changed. */
   private volatile boolean isDenied;
 
+  /** Guarded by this. */
+  private boolean hasEnded;
+
   /**
    * @param directory has a subdirectory for each node
    * @param heap of each node, as in {@code -Xmx}
@@ -245,11 +248,7 @@ public final class LocalCluster {
       if (running.isEmpty()) {
         logStarts.put(node, node.logLength());
       }
-      processes.put(
-          node,
-          running.isPresent()
-              ? running.get()
-              : node.start(launcher, heap, commandPrefix.apply(node)));
+      processes.put(node, running.isPresent() ? running.get() : startProcess(node));
     }
     // After the others have been started.
     requireInService(wanted.stream().filter(node -> !logStarts.containsKey(node)).toList());
@@ -278,7 +277,7 @@ public final class LocalCluster {
         }
         // It was killed shortly before, and has only now ended.
         logStarts.put(node, node.logLength());
-        process.setValue(node.start(launcher, heap, commandPrefix.apply(node)));
+        process.setValue(startProcess(node));
       }
       String missing = missing(wanted);
       if (missing.isEmpty()) {
@@ -311,7 +310,20 @@ public final class LocalCluster {
   /** Starts a node that does not run, and does not wait for it. */
   public void launch(NodeDirectory node) {
     requireFreePorts(node, node.config());
-    node.start(launcher, heap, commandPrefix.apply(node));
+    startProcess(node);
+  }
+
+  private synchronized ProcessHandle startProcess(NodeDirectory node) {
+    if (hasEnded) {
+      throw new CommandFailed("the command was stopped");
+    }
+    return node.start(launcher, heap, commandPrefix.apply(node));
+  }
+
+  /** Kills all nodes, and keeps other threads from starting them again. For a shutdown hook. */
+  public synchronized void end() {
+    hasEnded = true;
+    kill(nodes());
   }
 
   static Path relative(Path path) {

@@ -69,6 +69,9 @@ public final class DemoCommand implements Callable<Integer> {
       play(cluster, out);
       return 0;
     }
+    if (!keep) {
+      Runtime.getRuntime().addShutdownHook(new Thread(cluster::end, "stop the tour"));
+    }
     TourOutput output = new TourOutput(out);
     boolean ended = false;
     try {

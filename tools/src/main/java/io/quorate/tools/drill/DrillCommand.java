@@ -180,7 +180,7 @@ public final class DrillCommand implements Callable<Integer> {
             node -> network == null ? List.of() : network.commandPrefix(node));
     Runnable clear =
         () -> {
-          cluster.kill(cluster.nodes());
+          cluster.end();
           if (network != null) {
             network.close();
           }

@@ -266,7 +266,7 @@ final class RestoreDrillCommand implements Callable<Integer> {
     LocalCluster cluster = scratch;
     scratch = null;
     if (cluster != null) {
-      cluster.kill(cluster.nodes());
+      cluster.end();
       cluster.delete();
     }
   }

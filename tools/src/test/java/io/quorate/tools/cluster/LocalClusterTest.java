@@ -149,6 +149,15 @@ class LocalClusterTest {
     }
   }
 
+  /** Otherwise a drill that is being stopped would start the nodes that were just killed. */
+  @Test
+  void anEndedClusterStartsNoNode() {
+    LocalCluster cluster = cluster();
+    cluster.create(layout());
+    cluster.end();
+    assertThatThrownBy(() -> cluster.launch(cluster.node(1))).hasMessage("the command was stopped");
+  }
+
   /** A zombie keeps its process ID until its parent reaps it, which some containers never do. */
   @Test
   void anEndedProcessIsNotANode() throws Exception {
