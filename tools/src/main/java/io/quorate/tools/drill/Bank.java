@@ -57,6 +57,7 @@ final class Bank extends Drill {
           Stage.await(() -> bank.acknowledged() > before),
           "transfers go on after " + faults.count() + " faults");
     }
+    stage.requireRunning();
     bank.report(report);
     step(
         report,
@@ -83,7 +84,7 @@ final class Bank extends Drill {
   private void join(Stage stage) {
     stage.cluster().createNew(stage.nodes().size() + 1, null, Stage.SETTINGS);
     addProxy(stage.nodes().getLast());
-    stage.start(stage.nodes());
+    stage.start(List.of(stage.nodes().getLast()));
   }
 
   private static void backUp(Stage stage) {
@@ -104,6 +105,7 @@ final class Bank extends Drill {
     PrintWriter nowhere = new PrintWriter(Writer.nullWriter());
     LocalCluster copy =
         new LocalCluster(stage.cluster().directory().resolve("restored"), "256m", nowhere);
+    Runtime.getRuntime().addShutdownHook(new Thread(copy::end, "end the restored cluster"));
     try {
       String backups = Json.write(old.backups().directory().toAbsolutePath().toString());
       copy.startNew(1, old.listenAddress(), Map.of("backup_directory", backups), START_LIMIT);
@@ -122,7 +124,7 @@ final class Bank extends Drill {
                 transfersBeforeBackup);
       }
     } finally {
-      copy.kill(copy.nodes());
+      copy.end();
     }
   }
 }

@@ -32,6 +32,7 @@ final class RandomFaults {
    * @param mortal the nodes that may be killed
    */
   void strike(Stage stage, List<NodeDirectory> mortal) {
+    stage.requireRunning();
     int kind = count++ % KINDS;
     List<NodeDirectory> victims = kind == 0 ? mortal : stage.nodes();
     NodeDirectory victim = victims.get(random.nextInt(victims.size()));
@@ -56,7 +57,9 @@ final class RandomFaults {
         cutNode = "";
       }
     }
-    stage.start(stage.nodes());
+    // A start of any other node would hide its crash.
+    stage.start(kind == 0 ? List.of(victim) : List.of());
+    stage.requireRunning();
     Pause.millis(random.nextInt(1_000));
   }
 }

@@ -321,6 +321,15 @@ final class Stage implements AutoCloseable {
     cluster.start(nodes, START_LIMIT);
   }
 
+  /** Aborts the drill if a node has crashed. To be called while the drill has stopped none. */
+  void requireRunning() {
+    for (NodeDirectory node : nodes()) {
+      if (node.process().isEmpty()) {
+        throw new CommandFailed(node.name() + " has stopped by itself");
+      }
+    }
+  }
+
   /** Gives a node that was killed an empty disk and another address. */
   void renew(NodeDirectory node) {
     cluster.deleteData(node);

@@ -1,6 +1,7 @@
 package io.quorate.tools.drill;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
 import io.quorate.client.Statement;
@@ -18,6 +19,7 @@ import java.io.StringWriter;
 import java.io.Writer;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -152,9 +154,9 @@ class DrillTest {
         .allMatch(load -> load.real("max_ms") > 2_000, "has waited for a sync");
   }
 
-  /** Negative control: the test deletes a row during the drill, which must report a lost write. */
+  /** Negative control: the test deletes a row during the drill, and then kills a node. */
   @Test
-  void theDrillDetectsALostWrite() {
+  void theDrillDetectsALostWriteAndACrash() {
     PrintWriter nowhere = new PrintWriter(Writer.nullWriter());
     LocalCluster cluster = new LocalCluster(directory.resolve("nodes"), "256m", nowhere);
     Report report = new Report("lost write", nowhere);
@@ -178,6 +180,10 @@ class DrillTest {
               Statement.of("DELETE FROM " + Stage.TABLE + " WHERE id = " + key)
                   .withConsistency(ConsistencyLevel.ALL));
       stage.verifyWrites(System.nanoTime());
+
+      cluster.kill(cluster.node(1));
+      assertThatThrownBy(() -> new RandomFaults().strike(stage, List.of(cluster.node(3))))
+          .hasMessage("node1 has stopped by itself");
     } finally {
       cluster.kill(cluster.nodes());
     }
