@@ -4,6 +4,7 @@ import io.quorate.client.Change;
 import io.quorate.client.ChangeFeed;
 import io.quorate.client.ConnectionError;
 import io.quorate.client.FeedPage;
+import io.quorate.client.InvalidCursorError;
 import io.quorate.client.PrimaryKey;
 import io.quorate.client.RequestError;
 import io.quorate.client.Row;
@@ -38,6 +39,9 @@ final class MixedWorkload implements AutoCloseable {
   private static final int CLIENTS = 4;
   private static final int KEYS = 500;
   private static final long CHURN_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(20);
+
+  /** The latency of a failed request. Otherwise a cluster that refuses requests would look fast. */
+  private static final long FAILED_MICROS = TimeUnit.SECONDS.toMicros(10);
 
   private static final String SCHEMA =
       """
@@ -133,7 +137,7 @@ final class MixedWorkload implements AutoCloseable {
           while (!stopped) {
             try {
               step.run();
-            } catch (RequestError | ConnectionError failure) {
+            } catch (RuntimeException failure) {
               failed(failure);
             }
             pause.run();
@@ -187,7 +191,12 @@ final class MixedWorkload implements AutoCloseable {
 
   private synchronized void failed(RuntimeException failure) {
     failed++;
-    bugs += failure instanceof RequestError error && BUGS.contains(error.code()) ? 1 : 0;
+    recentMicros.recordValue(FAILED_MICROS);
+    boolean isBug =
+        failure instanceof RequestError error
+            ? BUGS.contains(error.code())
+            : !(failure instanceof ConnectionError);
+    bugs += isBug ? 1 : 0;
     errors.merge(ErrorText.describe(failure), 1, Integer::sum);
   }
 
@@ -207,6 +216,7 @@ final class MixedWorkload implements AutoCloseable {
 
   /** Compares the copy with its table, and adds the results. The clients must have stopped. */
   synchronized void report(Report report) {
+    boolean hasCaughtUp = awaitEqualCopy();
     long served = latencyMicros.getTotalCount();
     report.load(
         new SteadyLoad.Totals(
@@ -222,10 +232,16 @@ final class MixedWorkload implements AutoCloseable {
             Map.copyOf(errors)));
     report.promise(
         bugs == 0 && served > 0, "%,d of %,d requests were invalid or met a bug", bugs, served);
-    report.promise(
-        Stage.await(() -> consume() && Set.copyOf(copy.values()).equals(carts())),
-        "the consumer's %,d rows equal their table",
-        copy.size());
+    report.promise(hasCaughtUp, "the consumer's %,d rows equal their table", copy.size());
+  }
+
+  private boolean awaitEqualCopy() {
+    try {
+      return Stage.await(() -> consume() && Set.copyOf(copy.values()).equals(carts()));
+    } catch (InvalidCursorError failure) {
+      failed(failure);
+      return false;
+    }
   }
 
   private Set<List<Integer>> carts() {
