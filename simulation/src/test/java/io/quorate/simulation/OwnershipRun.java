@@ -290,7 +290,11 @@ final class OwnershipRun {
   }
 
   void await(String what, BooleanSupplier condition) {
-    boolean met = world.runUntil(condition, TimeUnit.SECONDS.toNanos(120));
+    await(what, 120, condition);
+  }
+
+  void await(String what, int seconds, BooleanSupplier condition) {
+    boolean met = world.runUntil(condition, TimeUnit.SECONDS.toNanos(seconds));
     assertThat(met).as("seed %d: %s; %s", world.seed(), what, transition()).isTrue();
   }
 

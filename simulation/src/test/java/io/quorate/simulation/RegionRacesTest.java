@@ -106,7 +106,12 @@ class RegionRacesTest {
 
   @Test
   void anUpdateThatAReadHasNotShownIsNeverCompleted() {
-    messages.lose((from, to, message) -> from.equals(relay.name()));
+    messages.lose((from, to, message) -> {
+      if (isFar(from) && MessageTap.isToAcceptor(message)) {
+        relay = named(from); // each proposal chooses its relay
+      }
+      return isFar(from);
+    });
     regions.send(proposer, swap(1, 2), LOCAL_QUORUM, SERIAL, result -> {});
     regions.world.runFor(TimeUnit.MILLISECONDS.toNanos(150)); // only the relay accepts
     proposer.crash();

@@ -197,7 +197,8 @@ class TransitionStepsTest {
     run.work(8);
     SimulatedHost newNode = run.cluster.addHost();
     run.cluster.start(newNode);
-    run.await("it has joined", () -> run.cluster.serves(newNode) && run.transition() == null);
+    // Each lost page of a fetch costs 10 s.
+    run.await("it has joined", 600, () -> run.cluster.serves(newNode) && run.transition() == null);
     run.world.links().unreliable(0, 0, 0);
     run.stopWork();
     return run.missing().size();
