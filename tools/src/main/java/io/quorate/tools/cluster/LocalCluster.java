@@ -18,6 +18,7 @@ import java.io.PrintWriter;
 import java.nio.channels.FileChannel;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
@@ -87,10 +88,35 @@ public final class LocalCluster {
   }
 
   static List<NodeDirectory> nodes(Path directory) {
-    return IntStream.iterate(1, number -> number + 1)
-        .mapToObj(number -> new NodeDirectory(directory, number))
-        .takeWhile(NodeDirectory::exists)
-        .toList();
+    List<NodeDirectory> nodes =
+        IntStream.iterate(1, number -> number + 1)
+            .mapToObj(number -> new NodeDirectory(directory, number))
+            .takeWhile(NodeDirectory::exists)
+            .toList();
+    if (!nodes.isEmpty()) {
+      requireTrustedOwner(directory, System.getProperty("user.name", "?"), System.getenv());
+    }
+    return nodes;
+  }
+
+  /**
+   * Another user could plant a cluster whose configuration names any of our files as its password,
+   * and so have it sent to a port.
+   *
+   * @param user of this process; "?" if it has no name, as in some containers
+   */
+  static void requireTrustedOwner(Path directory, String user, Map<String, String> variables) {
+    String owner;
+    try {
+      owner = Files.getOwner(directory, LinkOption.NOFOLLOW_LINKS).getName();
+    } catch (IOException e) {
+      throw new CommandFailed("cannot read " + directory + ": " + e, e);
+    }
+    if (!user.equals("?") && !owner.equals(user) && !owner.equals(variables.get("SUDO_USER"))) {
+      throw new CommandFailed(
+          "the cluster in %s belongs to the user %s: run the command as that user, or elsewhere"
+              .formatted(directory, owner));
+    }
   }
 
   /**

@@ -92,6 +92,23 @@ class LocalClusterTest {
   }
 
   @Test
+  void theClusterOfAnotherUserIsRefused() throws IOException {
+    String owner = Files.getOwner(directory).getName();
+    LocalCluster.requireTrustedOwner(directory, owner, Map.of());
+    LocalCluster.requireTrustedOwner(directory, "admin", Map.of("SUDO_USER", owner));
+    assertThatThrownBy(() -> LocalCluster.requireTrustedOwner(directory, "admin", Map.of()))
+        .hasMessageContaining("belongs to the user " + owner);
+
+    assumeTrue(owner.equals("root"), "only root can give a directory away");
+    Files.createFile(Files.createDirectory(directory.resolve("node1")).resolve("quorate.yaml"));
+    Files.setOwner(
+        directory,
+        directory.getFileSystem().getUserPrincipalLookupService().lookupPrincipalByName("nobody"));
+    assertThatThrownBy(() -> Contact.loginAt(directory, "127.0.0.1", PORT))
+        .hasMessageContaining("belongs to the user nobody");
+  }
+
+  @Test
   void aNewClusterUsesFreeAddresses() throws Exception {
     assumeTrue(HAS_ADDRESSES, "needs more loopback addresses than 127.0.0.1");
     assertThat(cluster().addresses(OWN, null, 2).first()).isEqualTo("127.0.0.1");
