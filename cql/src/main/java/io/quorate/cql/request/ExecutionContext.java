@@ -279,9 +279,8 @@ public final class ExecutionContext implements ScalarFunction.Context {
 
   /** Checks and records a timestamp that the client has given to a write. */
   public void useClientTimestamp(long micros, TableMetadata table) {
-    long clockSeconds = clockSeconds();
-    guardrails().checkTimestamp(micros, clockSeconds, table, this);
-    if (micros < clockSeconds * 1_000_000) { // spares most writes a reading of the clock
+    guardrails().checkTimestamp(micros, clockSeconds(), table, this);
+    if (micros < nowSeconds * 1_000_000) { // spares most writes a reading of the clock
       node.backdatedWrites().add(table.id(), micros);
     }
   }
