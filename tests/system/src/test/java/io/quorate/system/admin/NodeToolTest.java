@@ -372,7 +372,7 @@ class NodeToolTest {
         .containsPattern("io\\.quorate\\.node\\.RunningNode +TRACE");
     assertThat(fails(1, "setlogginglevel io.quorate.raft loud")).contains("'loud' is no level");
     assertThat(fails(1, "setlogginglevel Nothing INFO")).contains("there is no logger 'Nothing'");
-    assertThat(tool("setlogginglevel io.quorate.raft")).doesNotContain("DEBUG");
+    assertThat(tool("setlogginglevel io.quorate.raft")).doesNotContain("io.quorate.raft");
     assertThat(tool("setlogginglevel")).isEqualTo(before);
     assertThat(tool("getlogginglevels")).isEqualTo(before);
   }
