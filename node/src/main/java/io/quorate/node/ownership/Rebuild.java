@@ -18,12 +18,11 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Fetches the rows of this node from another data centre, after its own data centre was added to
- * the replication of a keyspace and therefore has no rows yet. Fetches each range from a majority
- * of its replicas in the other data centre, so that every node that has completed its rebuild has
- * all writes that were acknowledged at LOCAL_QUORUM there, or at QUORUM. Concurrent writes reach
- * this node directly: by then the other replicas know the new owners, and refuse requests of
- * coordinators that do not.
+ * Fetches the rows of this node once more, from another data centre. Fetches each range from a
+ * majority of its replicas in the other data centre, so that every node that has completed its
+ * rebuild has all writes that were acknowledged at LOCAL_QUORUM there, or at QUORUM. Concurrent
+ * writes reach this node directly: by then the other replicas know the new owners, and refuse
+ * requests of coordinators that do not.
  *
  * <p>Owned by the first shard.
  */

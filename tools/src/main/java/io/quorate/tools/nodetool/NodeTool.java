@@ -631,7 +631,7 @@ public final class NodeTool implements Callable<Integer> {
   @Command(
       description = {
         "Streams the rows that the contacted node owns from another data centre.",
-        "Run it at each node of a data centre that was added to the replication of keyspaces."
+        "A new data centre does not need it: the change of replication copies the rows."
       })
   int rebuild(
       @Parameters(index = "0", paramLabel = "SOURCE_DC") String source,
