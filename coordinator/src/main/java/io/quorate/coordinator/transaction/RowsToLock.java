@@ -2,8 +2,12 @@ package io.quorate.coordinator.transaction;
 
 import io.quorate.coordinator.replica.Reconciliation;
 import io.quorate.coordinator.request.Transaction.Part;
+import io.quorate.metadata.schema.TableMetadata;
+import io.quorate.sstable.row.FragmentReader;
+import io.quorate.sstable.row.FragmentReader.Entry;
 import io.quorate.sstable.row.ReadLimits;
 import io.quorate.sstable.row.ReadResult;
+import io.quorate.sstable.row.RowReader;
 import io.quorate.sstable.row.Slice;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,7 +24,7 @@ import java.util.function.Consumer;
  *
  * @param shortened the scans that {@code rows} does not cover, each cut to its covered beginning
  */
-record RowsToLock(ReadLimits rows, List<ReadLimits> shortened) {
+record RowsToLock(TableMetadata table, ReadLimits rows, List<ReadLimits> shortened) {
   private static final int MAX_SPARE_DOUBLINGS = 10;
 
   /** Returns all rows that a part may need. */
@@ -31,11 +35,12 @@ record RowsToLock(ReadLimits rows, List<ReadLimits> shortened) {
   private static RowsToLock of(Part part, List<ReadLimits> scans, List<ReadLimits> shortened) {
     ReadLimits named = part.rows();
     if (scans.isEmpty()) {
-      return new RowsToLock(named, shortened);
+      return new RowsToLock(part.table(), named, shortened);
     }
     List<Slice> slices = new ArrayList<>(named.slices());
     scans.forEach(scan -> slices.addAll(scan.slices()));
     return new RowsToLock(
+        part.table(),
         new ReadLimits(
             Slice.union(slices),
             named.includeStatic(),
@@ -66,7 +71,12 @@ record RowsToLock(ReadLimits rows, List<ReadLimits> shortened) {
           scan.withLiveRows(rows).withCells(part.rows().cells()),
           found -> {
             byte[] reached = found.reached();
-            if (reached == null || found.liveRows() < scan.liveRows()) {
+            // Hidden rows first cause a miss, because the whole range may be too large to lock.
+            boolean isEnough =
+                2 * misses < MAX_SPARE_DOUBLINGS
+                    ? found.liveRows() >= scan.liveRows()
+                    : hasAllRows(part.table(), found.fragment(), scan);
+            if (reached == null || !isEnough) {
               covered.add(scan);
             } else {
               covered.add(scan.upTo(reached));
@@ -84,8 +94,38 @@ record RowsToLock(ReadLimits rows, List<ReadLimits> shortened) {
 
   /** Returns whether each scan finds all its rows among those that were locked. */
   boolean suffice(byte[] fragment, long nowSeconds) {
-    return shortened.stream()
-        .allMatch(scan ->
-            Reconciliation.limited(fragment, scan.at(nowSeconds)).liveRows() >= scan.liveRows());
+    return shortened.stream().allMatch(scan -> hasAllRows(table, fragment, scan.at(nowSeconds)));
+  }
+
+  /** Returns whether a fragment has as many rows as a scan needs, without the hidden ones. */
+  private static boolean hasAllRows(TableMetadata table, byte[] fragment, ReadLimits scan) {
+    ReadResult all = Reconciliation.limited(fragment, scan.withLiveRows(Integer.MAX_VALUE));
+    int visible = all.liveRows();
+    FragmentReader rows = new FragmentReader().reset(all.fragment());
+    for (Entry entry = rows.next(); entry != Entry.END; entry = rows.next()) {
+      if (entry == Entry.ROW
+          && !rows.isStaticRow()
+          && isHidden(table, rows.row(new RowReader()), scan.nowSeconds())) {
+        visible--;
+      }
+    }
+    return visible >= scan.liveRows();
+  }
+
+  /** Returns whether a row is live only by cells of dropped columns. Replicas count such a row. */
+  private static boolean isHidden(TableMetadata table, RowReader row, long nowSeconds) {
+    if (row.hasLiveness() && !row.livenessExpired(nowSeconds)) {
+      return false;
+    }
+    boolean isLive = false;
+    while (row.nextCell()) {
+      if (row.isLiveCell(nowSeconds)) {
+        if (row.timestampMicros() > table.hiddenUpToMicros(row.columnId())) {
+          return false;
+        }
+        isLive = true;
+      }
+    }
+    return isLive;
   }
 }
