@@ -525,7 +525,9 @@ public final class ClusterMetadata {
 
   /** Lets the pauses of transactions follow a change of the tables or of the running backup. */
   private ClusterMetadata followedByPauses() {
-    return transactions.tables().isEmpty() ? this : with(PauseRules.follow(this), epoch);
+    return transactions.tables().isEmpty() && transactions.pauses().isEmpty()
+        ? this
+        : with(PauseRules.follow(this), epoch);
   }
 
   /** Returns the tables that have a change feed. Called for each write. */

@@ -232,6 +232,19 @@ class PauseRulesTest {
   }
 
   @Test
+  void thePauseOfABackupDoesNotOutliveItAfterTheLastTableWasDropped() {
+    apply(new TransactionChange.Admit(ids(ACCOUNTS)));
+    apply(new TransactionChange.PauseForDrop("ks", "accounts", ids()));
+    report(A, B, C);
+    beginBackup(false);
+    assertThat(apply(DROP)).isInstanceOf(ChangeOutcome.Applied.class);
+
+    apply(new BackupChange.Restart(backup()));
+
+    assertThat(metadata.transactions().pauses()).isEmpty();
+  }
+
+  @Test
   void aBackupThatAcceptsGapsGoesOnWithoutAMajority() {
     apply(new TransactionChange.Admit(ids(ACCOUNTS)));
     beginBackup(true);
