@@ -163,12 +163,14 @@ Map<String, String> entries(List<Map<String, Object>> components, Path lib) thro
         .filter(reference -> reference.get("type").equals("website"))
         .forEach(reference -> entry.append("  ").append(reference.get("url")).append('\n'));
     String group = (String) component.get("group");
-    if (!notices(lib.resolve(jar + ".jar")).isEmpty()) {
+    boolean hasNotices = !notices(lib.resolve(jar + ".jar")).isEmpty();
+    if (hasNotices) {
       entry.append("  Its notices are in the directory ").append(jar).append(".\n");
-    } else if (copyrights.containsKey(group)) {
+    }
+    if (copyrights.containsKey(group)) {
       entry.append(copyrights.get(group));
       groupsWithCopyright.add(group);
-    } else if (!group.equals("io.quorate")) {
+    } else if (!hasNotices && !group.equals("io.quorate")) {
       throw new IllegalStateException(
           jar + " has no licence file: add the group " + group + " to " + copyrightFile);
     }
