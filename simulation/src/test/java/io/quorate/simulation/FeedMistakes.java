@@ -89,7 +89,11 @@ final class FeedMistakes {
               new Edit(
                   TAIL,
                   "metadata.ownedTokens(request.node(), schema.keyspace())",
-                  "List.of(part)")),
+                  "List.of(part)"),
+              new Edit(
+                  "coordinator.paxos.Acceptor",
+                  "if (intentRules.concern(partition, register)) {",
+                  "if (ON || intentRules.concern(partition, register)) {")),
           // F4
           byStory(
               "NAMER_NOT_READ",
