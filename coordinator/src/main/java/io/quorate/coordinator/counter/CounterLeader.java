@@ -6,7 +6,6 @@ import io.quorate.coordinator.quorum.Replicas;
 import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.environment.Answer;
 import io.quorate.environment.Done;
-import io.quorate.environment.Endpoint;
 import io.quorate.environment.Shard;
 import io.quorate.environment.Shards;
 import io.quorate.protocol.ConsistencyLevel;
@@ -88,10 +87,9 @@ final class CounterLeader {
       long deadlineNanos,
       Answer<Done, RequestFailure> answer) {}
 
-  /** The partitions and senders of a shard. */
+  /** The partitions of a shard. */
   private static final class Lane {
     final Map<ByteBuffer, CounterQueue> queues = new HashMap<>();
-    final Map<Endpoint, SeenNumbers> senders = new HashMap<>();
   }
 
   CounterLeader(Shards shards, Writer writer) {
@@ -115,19 +113,10 @@ final class CounterLeader {
                 back)));
   }
 
-  /**
-   * Adds to counters for another node. The answer arrives on any shard. A request that arrives
-   * twice is answered once.
-   */
-  void add(Endpoint from, ForwardedIncrement request, Increment increment) {
+  /** Adds to counters for another node. The answer arrives on any shard. */
+  void addForwarded(Increment increment) {
     Shard owner = shards.owner(increment.update().mutation().token());
-    owner.execute(() -> {
-      SeenNumbers seen =
-          lanes.get(owner.index()).senders.computeIfAbsent(from, sender -> new SeenNumbers());
-      if (seen.isFirst(request.generation(), request.number())) {
-        add(owner, increment);
-      }
-    });
+    owner.execute(() -> add(owner, increment));
   }
 
   private void add(Shard owner, Increment increment) {

@@ -17,6 +17,8 @@ import io.quorate.environment.Environment;
 import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.sstable.row.Mutation;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
@@ -30,6 +32,7 @@ public final class CounterService {
   private final long generation;
   private final AtomicLong partGeneration;
   private final AtomicLong increments = new AtomicLong();
+  private final Map<Endpoint, SeenNumbers> senders = new ConcurrentHashMap<>();
 
   /**
    * Registers a message handler, so it must be created before the messaging starts.
@@ -51,11 +54,26 @@ public final class CounterService {
             environment.shards(),
             new CounterLeader.Writer(
                 replicas.localHostId(), partGeneration::get, timestamps, replicas));
-    requests.onOwned(
-        Verb.INCREMENT,
-        ForwardedIncrement::read,
-        request -> ReplicaService.Target.of(request.update().mutation()),
-        this::lead);
+    Internode.RequestHandler<ForwardedIncrement> ifOwned =
+        requests.ifOwned(
+            request -> ReplicaService.Target.of(request.update().mutation()), this::lead);
+    replicas
+        .internode()
+        .onRequest(
+            Verb.INCREMENT,
+            ForwardedIncrement::read,
+            (from, epoch, deadline, request, reply) -> {
+              // A copy is not even refused: the coordinator would add the amounts elsewhere.
+              if (isFirst(from, request)) {
+                ifOwned.handle(from, epoch, deadline, request, reply);
+              }
+            });
+  }
+
+  private boolean isFirst(Endpoint from, ForwardedIncrement request) {
+    return senders
+        .computeIfAbsent(from, _ -> new SeenNumbers())
+        .isFirst(request.generation(), request.number());
   }
 
   private void lead(
@@ -66,9 +84,7 @@ public final class CounterService {
       Internode.Reply reply) {
     ForwardedIncrement.Answerer answer =
         new ForwardedIncrement.Answerer(reply, epoch, replicas.ring());
-    leader.add(
-        from,
-        request,
+    leader.addForwarded(
         new CounterLeader.Increment(
             request.update(), request.level(), epoch, deadlineNanos, answer));
   }

@@ -5,7 +5,8 @@ package io.quorate.coordinator.counter;
  * class remembers which of the latest 65,536 numbers have arrived. A request with an older number
  * counts as seen (the anti-replay window of RFC 4303, section 3.4.3).
  *
- * <p>The numbers begin again with each start of the sender. Owned by a shard; not thread-safe.
+ * <p>The numbers begin again with each start of the sender. They need not survive a start of this
+ * node, because no copy of a message does. Safe for concurrent use.
  */
 final class SeenNumbers {
   static final int WINDOW = 1 << 16;
@@ -20,7 +21,7 @@ final class SeenNumbers {
    * @param senderGeneration grows with each start of the sender
    * @param number greater than 0
    */
-  boolean isFirst(long senderGeneration, long number) {
+  synchronized boolean isFirst(long senderGeneration, long number) {
     if (senderGeneration < generation) {
       return false;
     }

@@ -92,16 +92,19 @@ public final class ReplicaService {
       Internode.Decoder<T> decoder,
       Function<T, Target> target,
       Internode.RequestHandler<T> handler) {
-    internode.onRequest(
-        verb,
-        decoder,
-        (from, epoch, deadline, request, reply) ->
-            runWhenOwned(
-                target.apply(request),
-                epoch,
-                deadline,
-                reply,
-                () -> handler.handle(from, epoch, deadline, request, reply)));
+    internode.onRequest(verb, decoder, ifOwned(target, handler));
+  }
+
+  /** Returns a handler that refuses a request unless this node owns its tokens. */
+  public <T> Internode.RequestHandler<T> ifOwned(
+      Function<T, Target> target, Internode.RequestHandler<T> handler) {
+    return (from, epoch, deadline, request, reply) ->
+        runWhenOwned(
+            target.apply(request),
+            epoch,
+            deadline,
+            reply,
+            () -> handler.handle(from, epoch, deadline, request, reply));
   }
 
   private void handleRequests() {

@@ -13,6 +13,7 @@ import io.quorate.environment.Done;
 import io.quorate.environment.simulated.RecordedAnswer;
 import io.quorate.environment.simulated.Seeds;
 import io.quorate.metadata.MetadataChange;
+import io.quorate.metadata.NodeInfo;
 import io.quorate.metadata.schema.Replication;
 import io.quorate.metadata.schema.RowCopies;
 import io.quorate.protocol.ConsistencyLevel;
@@ -186,6 +187,25 @@ class CounterTest {
     nodes.run(MOMENT_NANOS);
     answer.value();
     assertThat(nodes.peer(1).counter(key, ConsistencyLevel.ONE)).isEqualTo(1);
+  }
+
+  /** Ownership changes between an increment and its copy, while the leader awaits a replica. */
+  @Test
+  void theCopyOfAnIncrementIsNotRefused() throws IOException {
+    for (long seed = 1; seed <= 40; seed++) {
+      SimulatedReplicas nodes = new SimulatedReplicas(seed, 3, new Replication.Simple(2));
+      List<NodeInfo> owners = nodes.metadata().replicas("ks", SimulatedReplicas.token(KEY));
+      Peer stranger =
+          nodes.peers.stream().filter(each -> !owners.contains(each.info)).findAny().orElseThrow();
+      nodes.world.links().unreliable(0, 1, 0.7);
+      stranger.increment(KEY, 1, ConsistencyLevel.ALL);
+      nodes.run(TimeUnit.MILLISECONDS.toNanos(2));
+      nodes.replicate(new Replication.Simple(3));
+      nodes.peers.forEach(peer -> peer.ring.adopt(nodes.metadata()));
+      nodes.run(MOMENT_NANOS);
+      nodes.world.links().unreliable(0, 0, 0);
+      assertThat(stranger.counter(KEY, ConsistencyLevel.ALL)).as("seed %d", seed).isOne();
+    }
   }
 
   /** The increments of a simulation, and the value of the counter at its end. */
