@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /** The faults of links and of single messages. {@link Fault} describes each of them. */
 final class NetworkFaults {
@@ -201,13 +202,26 @@ final class NetworkFaults {
     run.faults.endAfter(millis, () -> rules.remove(gap));
   }
 
+  private @Nullable RunningNode processAt(Endpoint address) {
+    return cluster.hosts().stream()
+        .filter(host -> host.name().equals(address.host()))
+        .findFirst()
+        .map(cluster::process)
+        .orElse(null);
+  }
+
   private void sendCopy(Sent sent, int afterMillis) {
     byte[] copy = ByteBufUtil.getBytes(sent.bytes);
     RunningNode sender = cluster.process(sent.from);
+    // No real copy outlives the process that receives the original. Only increments rely on that.
+    boolean isIncrement = MessageTap.isIncrement(sent.bytes);
+    RunningNode receiver = isIncrement ? processAt(sent.to) : null;
     run.after(
         afterMillis,
         () -> {
-          if (sender != null && cluster.process(sent.from) == sender) {
+          if (sender != null
+              && cluster.process(sent.from) == sender
+              && (!isIncrement || (receiver != null && processAt(sent.to) == receiver))) {
             cluster
                 .shard(sent.from, 0)
                 .execute(() -> sent.link.send(sent.to, Unpooled.wrappedBuffer(copy)));

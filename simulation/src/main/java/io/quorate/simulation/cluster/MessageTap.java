@@ -17,6 +17,7 @@ public class MessageTap implements Messaging {
   private static final int HINT = 8;
   private static final int PAXOS = 9;
   private static final int SERIAL_STATEMENT = 10;
+  private static final int INCREMENT = 11;
   private static final int READ_REGISTERS = 14;
   private static final int TRANSACTION_STEP = 31;
   private static final int READ_FEED = 41;
@@ -32,6 +33,10 @@ public class MessageTap implements Messaging {
   /** Returns whether a message is a write to a replica. */
   public static boolean isMutation(ByteBuf message) {
     return message.getByte(0) == REQUEST && message.getByte(1) == MUTATION;
+  }
+
+  public static boolean isIncrement(ByteBuf message) {
+    return message.getByte(0) == REQUEST && message.getByte(1) == INCREMENT;
   }
 
   public static boolean isReadOfRegisters(ByteBuf message) {
