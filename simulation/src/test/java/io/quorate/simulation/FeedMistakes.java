@@ -87,9 +87,7 @@ final class FeedMistakes {
               "FORMER_OWNER_WAITS",
               RACES::aFormerOwnerDoesNotWaitForItsOpenProposals,
               new Edit(
-                  TAIL,
-                  "metadata.ownedTokens(request.node(), schema.keyspace())",
-                  "List.of(part)"),
+                  TAIL, "metadata.ownedTokens(request.node(), schema.keyspace())", "List.of(part)"),
               new Edit(
                   "coordinator.paxos.Acceptor",
                   "if (intentRules.concern(partition, register)) {",
