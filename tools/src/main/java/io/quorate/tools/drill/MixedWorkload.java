@@ -52,7 +52,7 @@ final class MixedWorkload implements AutoCloseable {
         WHERE k IS NOT NULL AND c IS NOT NULL PRIMARY KEY (c, k)
       CREATE TABLE drill.readings (k int, at timeuuid, v int, PRIMARY KEY (k, at)) \
         WITH default_time_to_live = 60 AND compaction = {'class': 'TimeWindowCompactionStrategy', \
-        'compaction_window_unit': 'MINUTES'}
+        'compaction_window_unit': 'MINUTES', 'expired_sstable_check_frequency_seconds': 30}
       CREATE TABLE drill.visits (k int PRIMARY KEY, n counter)
       CREATE TABLE drill.locks (k int PRIMARY KEY, owner int)
       CREATE TABLE drill.points (k int PRIMARY KEY, v vector<float, 3>)
