@@ -319,6 +319,20 @@ class PointInTimeTest {
   }
 
   @Test
+  void aLaterBatchThatRepeatsAWriteOfAnEarlierOneIsNotRestored() throws IOException {
+    beginWithOneReplica(() -> {});
+    String repeated = "INSERT INTO ks.wide (k) VALUES (-1) USING TIMESTAMP 5; APPLY";
+    execute(wideBatch(0).replace("APPLY", repeated));
+    long time = nowMicros() + 100_000;
+    runFor(1);
+    execute(wideBatch(1).replace("APPLY", repeated));
+
+    restore(source(time, "copy"), false);
+
+    assertThat(execute("SELECT k FROM copy.wide")).hasSize(21);
+  }
+
+  @Test
   void aBatchFromBeforeTheBackupIsCompleted() throws IOException {
     LostMessages messages = new LostMessages();
     beginWithOneReplica(() -> cluster.filterMessaging(messages::filter));

@@ -73,6 +73,17 @@ final class ArchivedBatches {
         .toList();
   }
 
+  /**
+   * Forgets the traces that an earlier batch explains, such as one with the same {@code USING
+   * TIMESTAMP}. Called once all entries are added.
+   */
+  void forgetExplainedTraces() {
+    begun.values().stream()
+        .flatMap(batch -> batch.mutations().stream())
+        .flatMap(mutation -> traces(mutation).stream())
+        .forEach(later::remove);
+  }
+
   /** Returns whether a batch from after the restored time may have a trace before it. */
   boolean needsTraces() {
     return !later.isEmpty();

@@ -152,6 +152,7 @@ final class ArchivedWrites implements LaterWrites {
 
     private void findLastBatches(long afterMicros) throws IOException {
       readAround(afterMicros, aheadMicros(), this::addBatch);
+      batches.forgetExplainedTraces();
       if (batches.needsTraces()) {
         readAround(
             history.lastMicros() - RestoreSource.SKEW_MICROS,
