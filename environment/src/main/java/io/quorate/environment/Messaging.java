@@ -5,9 +5,9 @@ import java.io.IOException;
 
 /**
  * Messages between nodes, without guarantee: a message can be delayed, duplicated, reordered or
- * lost, but not altered. Its copies never reach two processes, such as a node before and after a
- * restart, because a message is written to one connection only. A sender that needs an answer sets
- * a timeout. Safe for use from every shard.
+ * lost, but not altered. A message is written to one connection only. So a message and its
+ * duplicate never reach two processes, such as a node before and after a restart. A sender that
+ * needs an answer sets a timeout. Safe for use from every shard.
  */
 public interface Messaging {
 
