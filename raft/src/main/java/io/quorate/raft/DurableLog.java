@@ -185,6 +185,7 @@ final class DurableLog {
       begin();
       if (snapshot.index() > snapshotIndex) {
         writeSnapshot(snapshot);
+        beginNextSegment(); // so that the next snapshot, at the latest, covers the present one
       }
       // Oldest first, so that a crash leaves no gap in the log.
       while (!closed.isEmpty() && closed.peekFirst().lastIndex() <= snapshotIndex) {
@@ -218,7 +219,7 @@ final class DurableLog {
     StoredFile full = Objects.requireNonNull(active, "the log was closed");
     Segment segment = new Segment(activePath, lastIndex);
     try {
-      startSegment(false);
+      startSegment(snapshotIndex > 0 && snapshotIndex >= lastIndex);
     } catch (DiskFullException e) {
       return;
     }

@@ -97,9 +97,41 @@ class DurableLogTest {
     files.losePower();
 
     LogRecovery recovery = read(files);
-    assertThat(files.list(DIRECTORY).size()).isLessThan(before - 4);
+    assertThat(files.list(DIRECTORY).size()).isLessThanOrEqualTo(before - 4);
     assertThat(recovery.snapshot()).isEqualTo(snapshot(400, 1));
     assertThat(recovery.entries()).hasSize(100).first().isEqualTo(entry(401, 1));
+  }
+
+  @Test
+  void snapshotsKeepASmallLogFromGrowing() throws IOException {
+    DurableLog log = new DurableLog(files, DIRECTORY, 8 << 20, read(files));
+    for (long index = 1; index <= 500; index++) {
+      log.append(null, new HardState(1, null, index - 1), List.of(entry(index, 1)));
+      if (index % 10 == 0) {
+        log.saveSnapshot(snapshot(index - 1, 1));
+      }
+    }
+    files.losePower();
+
+    long bytes = 0;
+    for (Path file : files.files()) {
+      bytes += files.readAll(file).length;
+    }
+    assertThat(bytes).isLessThan(2_000);
+    assertThat(read(files).entries()).containsExactly(entry(500, 1));
+  }
+
+  @Test
+  void theLossOfASnapshotThatCoversAllEntriesIsNoticed() throws IOException {
+    DurableLog log = open(files);
+    log.append(null, new HardState(1, null, 2), List.of(entry(1, 1), entry(2, 1)));
+    log.saveSnapshot(snapshot(2, 1));
+    log.close();
+    files.delete(DurableLog.snapshotPath(DIRECTORY));
+
+    assertThatThrownBy(() -> read(files))
+        .isInstanceOf(LogCorruption.class)
+        .hasMessageContaining("is missing or older");
   }
 
   @Test
