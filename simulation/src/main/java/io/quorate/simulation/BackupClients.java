@@ -223,8 +223,9 @@ final class BackupClients extends SimulatedBackups implements Actor {
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
-    if (!rest.isEmpty() || bucket.unfinishedUploads() > 0) {
-      story.violate("left over: " + rest + ", and " + bucket.unfinishedUploads() + " uploads");
+    bucket.unfinishedUploads().forEach(key -> rest.add("an upload of " + key));
+    if (!rest.isEmpty()) {
+      story.violate("left over: " + rest);
     }
   }
 

@@ -2,6 +2,7 @@ package io.quorate.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.environment.Bucket;
 import io.quorate.environment.simulated.SimulatedBucket;
 import io.quorate.environment.simulated.SimulatedFileSystem;
 import io.quorate.environment.simulated.SimulatedHost;
@@ -94,6 +95,23 @@ class BackupFaultsTest {
     assertThat(touched).doesNotContainAnyElementsOf(old);
     assertThat(backups.sealed()).containsExactly("two");
     assertThat(backups.missingAfterRestore("two", keys(40))).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"heartbeats/", "/log/"})
+  void aNodeAbortsTheUploadThatItsCrashHasLeft(String part) throws IOException {
+    BackupCluster backups = start(1, 1, cluster -> cluster.setArchiveInterval(500));
+    assertThat(backups.backUp(first(backups), "one")).isEmpty();
+    backups.world.runFor(TimeUnit.SECONDS.toNanos(3));
+    String key =
+        backups.bucket.keys().stream().filter(any -> any.contains(part)).findFirst().orElseThrow();
+    first(backups).crash();
+    backups.bucket.open(new Bucket("backups", "", null, null, null)).upload(key + "0", 0);
+
+    assertThat(backups.bucket.unfinishedUploads()).hasSize(1);
+    backups.cluster.start(first(backups));
+    backups.world.runFor(TimeUnit.SECONDS.toNanos(20));
+    assertThat(backups.bucket.unfinishedUploads()).isEmpty();
   }
 
   @Test

@@ -80,9 +80,9 @@ public final class SimulatedBucket {
     return List.copyOf(objects.keySet());
   }
 
-  /** Returns the number of uploads that were neither completed nor aborted. */
-  public int unfinishedUploads() {
-    return uploads.size();
+  /** Returns the keys of the uploads that were neither completed nor aborted. */
+  public List<String> unfinishedUploads() {
+    return uploads.stream().map(upload -> upload.fullKey).toList();
   }
 
   /** Returns a client for a folder of this bucket. */

@@ -149,6 +149,11 @@ public record ArchivedLogs(Exports folder) {
     return part;
   }
 
+  /** Frees the space of the uploads that a node has not finished. Only that node may call this. */
+  void abortUploads(UUID host) throws IOException {
+    folder.store().abortUploads(logOf(host));
+  }
+
   /**
    * Delivers the entries of a part that were logged in a window of time.
    *

@@ -41,6 +41,7 @@ final class FolderHeartbeat implements NodeService {
   private static final CheckedFile FORMAT =
       new CheckedFile("the heartbeat for the folder of backups", 0x5142_4854, 1);
   private static final int INTERVAL_SECONDS = 60;
+  private static final int RETRY_SECONDS = 5;
 
   private final NodeCore node;
   private final ObjectStore store;
@@ -56,6 +57,9 @@ final class FolderHeartbeat implements NodeService {
 
   /** The same if that beat has succeeded; otherwise null. It saves requests to the store. */
   private volatile @Nullable UUID confirmedId;
+
+  /** Whether a crash or a failure may have interrupted a beat. Owned by the thread. */
+  private boolean mayHaveUploads = true;
 
   FolderHeartbeat(NodeCore node, ObjectStore store) {
     this.node = node;
@@ -86,7 +90,10 @@ final class FolderHeartbeat implements NodeService {
       worker.start(
           steps()
               .on(thread, () -> beat(state, id))
-              .ifFailed(why -> BackupMember.LOG.debug("no heartbeat in the store: {}", why)));
+              .ifFailed(why -> {
+                secondsLeft = RETRY_SECONDS;
+                BackupMember.LOG.debug("no heartbeat in the store: {}", why);
+              }));
     }
   }
 
@@ -98,12 +105,18 @@ final class FolderHeartbeat implements NodeService {
     List<Long> stored = storedCounters(id);
     long counter = ownCounter(stored);
     if (counter >= greatest(stored)) {
+      boolean followsInterruption = mayHaveUploads;
+      mayHaveUploads = true;
       FORMAT.write(files, file, ByteBuffer.allocate(Long.BYTES).putLong(0, counter + 1));
       store.put(folderOf(id) + "/" + (counter + 1), new byte[0]);
       confirmedId = id;
       for (long old : stored) {
         store.delete(folderOf(id) + "/" + old);
       }
+      if (followsInterruption) {
+        store.abortUploads(folderOf(id));
+      }
+      mayHaveUploads = false;
     }
   }
 

@@ -80,6 +80,9 @@ public final class LogArchiver implements NodeService {
   /** The last uploaded part. Owned by the thread. */
   private @Nullable Part lastPart;
 
+  /** Whether a crash or a failure may have interrupted an upload. Owned by the thread. */
+  private boolean mayHaveUploads = true;
+
   private final AtomicLong failures = new AtomicLong();
   private final AtomicLong gaps = new AtomicLong();
   private volatile @Nullable String failure;
@@ -225,6 +228,8 @@ public final class LogArchiver implements NodeService {
       }
       return;
     }
+    boolean followsInterruption = mayHaveUploads;
+    mayHaveUploads = true;
     Read read;
     do {
       read = archive.read(end, this::isArchived);
@@ -248,6 +253,10 @@ public final class LogArchiver implements NodeService {
                 + read.gap());
       }
     } while (read.next().segmentId() != end.segmentId() || read.next().offset() != end.offset());
+    if (followsInterruption) {
+      logs.abortUploads(node.hostId());
+    }
+    mayHaveUploads = false;
   }
 
   /**
