@@ -52,7 +52,11 @@ final class SimulatedMessaging implements Messaging {
       pipe.send(
           new Connection(host.name(), lane, to.host(), traffic),
           FRAME_BYTES + bytes.length,
-          () -> deliver(own, to, lane, bytes, pipe.delayNanos()));
+          () -> {
+            if (host.messaging() == this) { // the queue is in the memory of the sender
+              deliver(own, to, lane, bytes, pipe.delayNanos());
+            }
+          });
     }
   }
 
