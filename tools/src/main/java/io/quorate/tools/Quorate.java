@@ -120,6 +120,10 @@ public final class Quorate implements Callable<Integer> {
       CommandSpec below = above.subcommand().commandSpec();
       for (OptionSpec given : above.matchedOptions()) {
         OptionSpec own = below.findOption(given.longestName());
+        if (own == null && above.commandSpec().userObject() instanceof BenchCommand) {
+          throw new ParameterException(
+              below.commandLine(), "'" + below.name() + "' has no option " + given.longestName());
+        }
         if (own != null && !own.inherited() && !own.usageHelp()) {
           throw new ParameterException(
               below.commandLine(), "put " + given.longestName() + " after '" + below.name() + "'");

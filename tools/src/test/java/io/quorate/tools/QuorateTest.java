@@ -65,6 +65,8 @@ class QuorateTest {
     assertThat(run("-h", "10.0.0.1", "nodetool", "status")).isEqualTo(2);
     assertThat(run("bench", "-h", "10.0.0.1", "suite")).isEqualTo(2);
     assertThat(err.toString()).contains("put --host after 'suite'");
+    assertThat(run("bench", "--consistency", "ONE", "feed")).isEqualTo(2);
+    assertThat(err.toString()).contains("'feed' has no option --consistency");
     assertThat(out.toString()).isEmpty();
     assertShortHost(Quorate.commandLine());
   }

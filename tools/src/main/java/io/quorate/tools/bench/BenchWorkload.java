@@ -4,6 +4,7 @@ import io.quorate.client.PreparedStatement;
 import io.quorate.client.Session;
 import io.quorate.client.Statement;
 import io.quorate.protocol.ConsistencyLevel;
+import io.quorate.tools.cli.CommandFailed;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -135,6 +136,20 @@ final class BenchWorkload {
     session.execute(
         "CREATE KEYSPACE IF NOT EXISTS %s WITH replication = {'class': 'SimpleStrategy', 'replication_factor': %s}"
             .formatted(keyspace, replication));
+    // The default, 1, stands for any factor: it need not be repeated in each run.
+    if (replication > 1
+        && !session
+            .execute(
+                "SELECT replication FROM system_schema.keyspaces WHERE keyspace_name = '%s'"
+                    .formatted(keyspace))
+            .rows()
+            .stream()
+            .map(row -> row.getMap("replication", String.class, String.class))
+            .allMatch(options -> options.containsValue(String.valueOf(replication)))) {
+      throw new CommandFailed(
+          "the keyspace %s has another replication factor: choose another --keyspace"
+              .formatted(keyspace));
+    }
   }
 
   /** Creates the table with tags and its index if they do not exist. */

@@ -35,7 +35,8 @@ import picocli.CommandLine.Spec;
     sortOptions = false,
     description = {
       "Measures the change feed: the cost of a write with cdc, the delay of a change,",
-      "and how fast a consumer catches up. Replaces the tables of its keyspace."
+      "and how fast a consumer catches up.",
+      "Replaces the tables bench_plain and bench_followed."
     })
 final class FeedBenchCommand implements Callable<Integer> {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
@@ -134,9 +135,9 @@ final class FeedBenchCommand implements Callable<Integer> {
 
     Run(Session session) {
       this.session = session;
-      this.plain = create("plain", false);
-      this.followed = create("followed", true);
-      String select = "SELECT * FROM " + keyspace + ".followed CHANGES AFTER ";
+      this.plain = create("bench_plain", false);
+      this.followed = create("bench_followed", true);
+      String select = "SELECT * FROM " + keyspace + ".bench_followed CHANGES AFTER ";
       this.changes = session.prepare(select + "? LIMIT 5000");
       this.cursor = session.execute(select + "NOW").rows().getLast().getByteBuffer("[cursor]");
     }

@@ -293,6 +293,9 @@ final class SuiteServer implements AutoCloseable {
   }
 
   private LoadGenerator.Source requests(SuiteShape shape) {
+    if (shape == SuiteShape.YCSB_D || shape == SuiteShape.YCSB_E) {
+      forget(shape.table); // or the inserts of the next run would be overwrites
+    }
     return shape.requests(client, plan.rows(), ycsb);
   }
 

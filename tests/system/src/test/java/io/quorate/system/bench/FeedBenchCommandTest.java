@@ -26,6 +26,9 @@ class FeedBenchCommandTest {
         Clients.admin(SharedNode.ADDRESS).get("/v1/overview", Map.of(), ClusterOverview.class);
     assertThat(overview.feeds())
         .singleElement()
-        .matches(feed -> feed.table().equals("followed") && feed.consumers() == 1);
+        .matches(feed -> feed.table().equals("bench_followed") && feed.consumers() == 1);
+
+    assertThat(Clients.run(1, (words + " --replication 3").split(" ")))
+        .contains("has another replication factor");
   }
 }
