@@ -1,5 +1,7 @@
 package io.quorate.tools.drill;
 
+import io.quorate.client.Session;
+import io.quorate.client.Statement;
 import io.quorate.environment.real.PrivateFiles;
 import io.quorate.node.api.Json;
 import io.quorate.node.api.SnapshotAnswers.BackupStatus;
@@ -17,8 +19,11 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.IntFunction;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,6 +39,14 @@ final class Aging extends Drill {
   /** In a shorter run, caches, feeds and backups are still filling after its first third. */
   private static final int JUDGED_MINUTES = 45;
 
+  /** More than the 8,192 proposals that the metadata ring remembers, to detect retries. */
+  private static final int METADATA_CHANGES = 8_500;
+
+  /** More than the 16,384 conditional updates that each shard remembers, to detect duplicates. */
+  private static final int UPDATES_PER_SHARD = 18_000;
+
+  private static final int FILLING_IN_FLIGHT = 32;
+
   private static final Map<String, String> SETTINGS =
       Map.of(
           "repair_interval", "1m",
@@ -44,7 +57,7 @@ final class Aging extends Drill {
           "metadata_snapshot_entries", "100",
           "block_cache_bytes", "8388608",
           "canary_interval", "1s",
-          "trace_probability", "0.01",
+          "trace_probability", "0.1",
           "audit_log", "true");
 
   private final RandomFaults faults = new RandomFaults();
@@ -91,6 +104,10 @@ final class Aging extends Drill {
     Report report = stage.report();
     AdminClient admin = Stage.admin(stage.nodes().getFirst());
     admin.post("/v1/backup/schedule", Map.of("every_seconds", "120", "keep", "2"));
+    long minutes = TimeUnit.NANOSECONDS.toMinutes(stage.holdNanos());
+    if (minutes >= JUDGED_MINUTES) {
+      fillHistories(stage);
+    }
     BankWorkload bank = new BankWorkload(stage.driver(), Math.ceilDiv(stage.perSecond(), 10));
     MixedWorkload mixed;
     try (bank) {
@@ -101,7 +118,6 @@ final class Aging extends Drill {
     }
     bank.report(report);
     mixed.report(report);
-    long minutes = TimeUnit.NANOSECONDS.toMinutes(stage.holdNanos());
     report.fact("vitals", vitals.trends());
     if (minutes < JUDGED_MINUTES) {
       report.progress("growth is judged only from --duration %d on", 60 * JUDGED_MINUTES);
@@ -112,6 +128,32 @@ final class Aging extends Drill {
     }
     if (chart != null) {
       draw(chart, "Three nodes for %d minutes, with %d faults".formatted(minutes, faults.count()));
+    }
+  }
+
+  /**
+   * Fills the bounded lists in which nodes remember recent requests. The load would need hours for
+   * that, and their growth would look like a leak, or hide one.
+   */
+  private static void fillHistories(Stage stage) {
+    Session session = stage.driver();
+    session.execute("CREATE TABLE drill.filler (k int PRIMARY KEY, v int)");
+    session.execute("CREATE ROLE filler");
+    stage.report().progress("filling the nodes' lists of recent requests");
+    repeat(session, METADATA_CHANGES, i -> "ALTER ROLE filler WITH LOGIN = " + (i % 2 == 0));
+    int shards = stage.nodes().stream().mapToInt(node -> node.config().shards()).sum();
+    repeat(
+        session,
+        shards * UPDATES_PER_SHARD,
+        i -> "DELETE FROM drill.filler WHERE k = " + i % 1_000 + " IF EXISTS");
+  }
+
+  private static void repeat(Session session, int count, IntFunction<String> statement) {
+    for (int first = 0; first < count; first += FILLING_IN_FLIGHT) {
+      IntStream.range(first, first + FILLING_IN_FLIGHT)
+          .mapToObj(i -> session.executeAsync(Statement.of(statement.apply(i))))
+          .toList()
+          .forEach(CompletableFuture::join);
     }
   }
 
