@@ -35,6 +35,7 @@ import io.quorate.coordinator.write.BatchLog;
 import io.quorate.coordinator.write.WriteCoordination;
 import io.quorate.environment.Answer;
 import io.quorate.environment.Done;
+import io.quorate.environment.Shard;
 import io.quorate.environment.Shards;
 import io.quorate.metadata.ChangeOutcome;
 import io.quorate.metadata.ClusterMetadata;
@@ -494,6 +495,16 @@ public final class RingCoordinator implements Coordinator {
     } else {
       ring.change(change, deadlineNanos, answer);
     }
+  }
+
+  @Override
+  public void catchUp(long deadlineNanos, Answer<ClusterMetadata, RequestFailure> answer) {
+    Shard caller = shards.currentOrFirst();
+    ring.catchUp(
+        deadlineNanos,
+        () -> caller.execute(() -> answer.succeeded(ring.metadata())),
+        why ->
+            caller.execute(() -> answer.failed(ring.unavailable("nothing was changed: " + why))));
   }
 
   @Override

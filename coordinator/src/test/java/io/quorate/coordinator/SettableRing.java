@@ -64,6 +64,11 @@ public final class SettableRing implements MetadataRing {
   }
 
   @Override
+  public RequestFailure unavailable(String message) {
+    return RequestFailure.metadataUnavailable(message, 1, 0);
+  }
+
+  @Override
   public void catchUp(long deadlineNanos, Runnable done, Consumer<String> failed) {
     if (hasMajority) {
       done.run();

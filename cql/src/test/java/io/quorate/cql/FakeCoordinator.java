@@ -600,6 +600,11 @@ final class FakeCoordinator implements Coordinator, Traces {
   }
 
   @Override
+  public void catchUp(long deadlineNanos, Answer<ClusterMetadata, RequestFailure> answer) {
+    answer.succeeded(metadata());
+  }
+
+  @Override
   public void awaitAdoption(long deadlineNanos, Answer<List<NodeInfo>, RequestFailure> answer) {
     answer.succeeded(List.of());
   }

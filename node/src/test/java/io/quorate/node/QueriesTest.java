@@ -138,6 +138,47 @@ class QueriesTest {
   }
 
   @Test
+  void aNodeThatIsBehindDoesNotSkipAChangeOfTheSchema() {
+    start();
+    int behind = 0;
+    for (int i = 0; i < 12; i++) {
+      Client first = clients.get(i % 3);
+      Client second = clients.get((i + 1) % 3);
+      String table = "ks.t" + i;
+      first.run("CREATE TABLE " + table + " (k int PRIMARY KEY, v int)");
+      world.runFor(TimeUnit.SECONDS.toNanos(1));
+      first.run(i < 6 ? "DROP TABLE " + table : "ALTER TABLE " + table + " WITH comment = 'new'");
+      behind += second.epoch() < first.epoch() ? 1 : 0;
+      String undo =
+          i < 6
+              ? "CREATE TABLE IF NOT EXISTS " + table + " (k int PRIMARY KEY)"
+              : "ALTER TABLE " + table + " WITH comment = ''";
+      assertThat(second.run(undo)).as(undo).isInstanceOf(Response.SchemaChanged.class);
+    }
+    assertThat(behind).as("times that the second node was behind").isGreaterThan(3);
+  }
+
+  @Test
+  void aNodeThatIsCutOffDoesNotVouchForItsSchema() {
+    start();
+    Client cutOff = clients.getFirst();
+    String create = "CREATE TABLE IF NOT EXISTS ks.t (k int PRIMARY KEY, v int)";
+    cutOff.run(create);
+    assertThat(cutOff.run(create)).isEqualTo(Response.VoidResult.INSTANCE);
+    world.links().partition(List.of("10.0.0.1"), List.of("10.0.0.2", "10.0.0.3"));
+    world.runFor(TimeUnit.SECONDS.toNanos(10));
+    assertThat(clients.get(1).run("CREATE INDEX by_v ON ks.t (v)"))
+        .isInstanceOf(Response.SchemaChanged.class);
+
+    assertThat(code(cutOff.run("DROP INDEX IF EXISTS ks.by_v"))).isEqualTo(ErrorCode.UNAVAILABLE);
+    assertThat(cutOff.run("DROP INDEX ks.by_v")).asString().contains("schema may be old");
+    assertThat(cutOff.run(create))
+        .isInstanceOf(Response.VoidResult.class)
+        .asString()
+        .contains("schema may be old");
+  }
+
+  @Test
   void invalidStatementsAreRefusedWithoutAMetadataQuorum() {
     start();
     assertThat(code(clients.get(1).run("SELECT * FROM ks.none"))).isEqualTo(ErrorCode.INVALID);

@@ -27,6 +27,10 @@ public sealed interface Response {
     /** The start of the message after which the consumer of a change feed has to begin again. */
     public static final String INVALID_CURSOR = "The cursor is no longer valid: ";
 
+    /** The end of a message that may be wrong, because the node may have missed a change. */
+    public static final String OLD_METADATA =
+        "(This node cannot reach the metadata ring, so its schema may be old.)";
+
     public Failure(ErrorCode code, String message) {
       this(code, message, ErrorDetails.None.INSTANCE);
     }

@@ -43,6 +43,14 @@ public interface ClusterView {
       MetadataChange change, long deadlineNanos, Answer<ChangeOutcome, RequestFailure> answer);
 
   /**
+   * Waits until this node has all changes of the metadata that were committed before the call.
+   *
+   * @param answer receives the metadata. It fails if the ring has no majority that this node
+   *     reaches
+   */
+  void catchUp(long deadlineNanos, Answer<ClusterMetadata, RequestFailure> answer);
+
+  /**
    * Waits until all live nodes use the present metadata of this node, also after a restart.
    *
    * @param answer receives the nodes that are down. It fails if a live node does not confirm

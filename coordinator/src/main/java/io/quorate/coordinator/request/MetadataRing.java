@@ -42,6 +42,9 @@ public interface MetadataRing {
    */
   void catchUp(long deadlineNanos, Runnable done, Consumer<String> failed);
 
+  /** Returns the failure of a request that needs a majority of the voters, and lacks it. */
+  RequestFailure unavailable(String message);
+
   /**
    * Calls {@code onNewer} on some shard with each version of the metadata that this node applies,
    * in order.

@@ -20,6 +20,8 @@ import io.quorate.protocol.ErrorCode;
 import io.quorate.protocol.ErrorDetails;
 import io.quorate.protocol.Response;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,6 +30,8 @@ import org.jspecify.annotations.Nullable;
  * another statement has succeeded. Stateless, safe for concurrent use.
  */
 public final class SchemaChanges {
+  private static final long CREATE_PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(2);
+
   private final ClusterView cluster;
   private final Clock clock;
   private final KeyspaceChanges keyspaces;
@@ -69,8 +73,18 @@ public final class SchemaChanges {
     if (isFirst) {
       ofOptions.texts().forEach(answer::warns);
     }
+    Consumer<ClusterMetadata> attemptWith =
+        now -> {
+          Schema newer = new Schema(now, schema.system(), schema.currentKeyspace());
+          Errors.answering(
+              answer, () -> attempt(statement, newer, client, deadlineNanos, context, false));
+        };
     if (planned == null) {
-      answer.accept(Response.VoidResult.INSTANCE);
+      if (isFirst) {
+        confirmNoEffect(statement, deadlineNanos, attemptWith, answer);
+      } else {
+        answer.accept(Response.VoidResult.INSTANCE);
+      }
       return;
     }
     cluster.change(
@@ -107,12 +121,7 @@ public final class SchemaChanges {
                           + " done; try again"));
               return;
             }
-            Schema newer = new Schema(now, schema.system(), schema.currentKeyspace());
-            Errors.answering(
-                answer,
-                () ->
-                    SchemaChanges.this.attempt(
-                        statement, newer, client, deadlineNanos, context, false));
+            attemptWith.accept(now);
           }
 
           @Override
@@ -120,6 +129,32 @@ public final class SchemaChanges {
             answer.accept(failure.response());
           }
         });
+  }
+
+  /**
+   * Repeats a statement that has no effect on this node's schema, which may be old. Applications
+   * create their tables at each start, so CREATE succeeds also if the ring cannot confirm it.
+   */
+  private void confirmNoEffect(
+      ParsedStatement.SchemaStatement statement,
+      long deadlineNanos,
+      Consumer<ClusterMetadata> attemptWith,
+      ResponseReceiver answer) {
+    boolean creates =
+        statement instanceof ParsedStatement.CreateTable
+            || statement instanceof ParsedStatement.CreateIndex
+            || statement instanceof ParsedStatement.CreateView;
+    long now = clock.nanos();
+    cluster.catchUp(
+        creates ? now + Math.min(deadlineNanos - now, CREATE_PATIENCE_NANOS) : deadlineNanos,
+        Answer.of(
+            attemptWith,
+            failure ->
+                answer.accept(
+                    creates
+                        ? new Response.VoidResult(
+                            List.of("It exists already. " + Response.Failure.OLD_METADATA))
+                        : failure.response())));
   }
 
   private static List<String> warnings(PlannedChange planned, ClusterMetadata now) {

@@ -26,6 +26,7 @@ import java.net.InetSocketAddress;
 import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -184,7 +185,7 @@ public final class Queries {
             && !failure.message().startsWith(QueryParameters.EXECUTED_BEFORE)
             && !isRetry) {
           isRetry = true;
-          tryAgainWhenNewer(response);
+          tryAgainWhenNewer(failure);
           return;
         }
         if (statement != null) {
@@ -204,20 +205,23 @@ public final class Queries {
         }
       }
 
-      private void tryAgainWhenNewer(Response refusal) {
+      private void tryAgainWhenNewer(Response.Failure refusal) {
         Shard shard = environment.shards().currentOrFirst();
-        Runnable tryAgain =
-            () ->
+        Consumer<String> tryAgain =
+            message ->
                 ring.whenPublished(() ->
                     shard.execute(() -> {
                       if (ring.metadata().epoch() > epoch) {
                         processAgain();
                       } else {
-                        accept(refusal);
+                        accept(new Response.Failure(refusal.code(), message, refusal.details()));
                       }
                     }));
         ring.catchUp(
-            environment.clock().nanos() + CATCH_UP_NANOS, tryAgain, unreachable -> tryAgain.run());
+            environment.clock().nanos() + CATCH_UP_NANOS,
+            () -> tryAgain.accept(refusal.message()),
+            unreachable ->
+                tryAgain.accept(refusal.message() + " " + Response.Failure.OLD_METADATA));
       }
 
       /** Handles exceptions of the retry, which the connection does not see. */

@@ -229,7 +229,8 @@ public final class RaftMetadataRing implements MetadataRing, StateMachine {
     return status.voters().size() / 2 + 1;
   }
 
-  private RequestFailure unavailable(String message) {
+  @Override
+  public RequestFailure unavailable(String message) {
     RaftStatus status = raft().status();
     long alive =
         metadata.members().stream()

@@ -13,6 +13,7 @@ import io.quorate.client.SessionBuilder;
 import io.quorate.client.Statement;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.ErrorCode;
+import io.quorate.protocol.Response;
 import io.quorate.tools.cli.ErrorText;
 import io.quorate.tools.cli.Pause;
 import io.quorate.tools.cluster.SteadyLoad;
@@ -87,7 +88,7 @@ final class MixedWorkload implements AutoCloseable {
       """
       DROP TABLE IF EXISTS drill.brief
       DROP ROLE IF EXISTS guest
-      CREATE TABLE IF NOT EXISTS drill.brief (k int PRIMARY KEY, v int) \
+      CREATE TABLE drill.brief (k int PRIMARY KEY, v int) \
         WITH allow_auto_snapshot = false AND cdc = true
       CREATE INDEX IF NOT EXISTS ON drill.brief (v)
       INSERT INTO drill.brief (k, v) VALUES (1, 1) IF NOT EXISTS
@@ -195,6 +196,7 @@ final class MixedWorkload implements AutoCloseable {
     boolean isBug =
         failure instanceof RequestError error
             ? BUGS.contains(error.code())
+                && !ErrorText.describe(error).contains(Response.Failure.OLD_METADATA)
             : !(failure instanceof ConnectionError);
     bugs += isBug ? 1 : 0;
     errors.merge(ErrorText.describe(failure), 1, Integer::sum);
