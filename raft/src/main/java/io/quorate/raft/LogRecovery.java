@@ -199,7 +199,7 @@ final class LogRecovery {
     lastNumber = number;
     int at = HEADER_BYTES;
     while (at < bytes.limit()) {
-      ByteBuffer payload = frameAt(bytes, at, isFirst && at == HEADER_BYTES);
+      ByteBuffer payload = frameAt(bytes, at, lastSequence == 0);
       if (payload == null) {
         if (!isLast || hasLaterFrame(bytes, at)) {
           throw new LogCorruption(path + " is corrupt at byte " + at);

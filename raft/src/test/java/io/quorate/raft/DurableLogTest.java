@@ -134,6 +134,21 @@ class DurableLogTest {
         .hasMessageContaining("is missing or older");
   }
 
+  /** One crash leaves a segment without a frame. Another one ends the deletions just before it. */
+  @Test
+  void theFirstSegmentMayHaveOnlyItsHeader() throws IOException {
+    open(files).append(null, new HardState(1, null, 1), List.of(entry(1, 1)));
+    open(files).close();
+    files.shorten(DurableLog.segmentPath(DIRECTORY, 2), DurableLog.HEADER_BYTES);
+    DurableLog log = open(files);
+    log.append(null, null, List.of(entry(2, 1)));
+    byte[] empty = files.readAll(DurableLog.segmentPath(DIRECTORY, 2));
+    log.saveSnapshot(snapshot(1, 1));
+    write("log-0000000002.raft", Unpooled.wrappedBuffer(empty));
+
+    assertThat(read(files).entries()).containsExactly(entry(2, 1));
+  }
+
   @Test
   void aSnapshotOfTheLeaderReplacesTheLog() throws IOException {
     DurableLog log = open(files);
