@@ -116,7 +116,8 @@ final class BackupControlApi {
             Objects.requireNonNullElse(table, ""),
             false,
             request.isTrue("partial"));
-    snapshots.caughtUp(
+    LaterSteps.caughtUp(
+        node,
         reply,
         () -> {
           SnapshotContents.checkExists(node.metadata(), keyspace, table);

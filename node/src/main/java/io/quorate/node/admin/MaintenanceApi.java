@@ -78,11 +78,17 @@ final class MaintenanceApi {
     server.post(
         "/v1/upgradesstables",
         each((table, ended) -> maintenance().upgrade(table.id(), Answer.ended(ended))));
-    server.post(
-        "/v1/cleanup",
-        each((table, ended) ->
-            maintenance().cleanup(table.id(), owned(table.keyspace()), Answer.ended(ended))));
+    server.post("/v1/cleanup", this::cleanup);
     server.post("/v1/repair", this::repair);
+  }
+
+  /** Needs current and durable metadata, for the reasons that {@link Cleanup} gives. */
+  private void cleanup(Request request, Consumer<Reply> reply) {
+    AdminServer.Route route =
+        each((table, ended) ->
+            maintenance().cleanup(table.id(), owned(table.keyspace()), Answer.ended(ended)));
+    Runnable begin = () -> LaterSteps.attempt(reply, () -> route.handle(request, reply));
+    LaterSteps.caughtUp(node, reply, () -> node.ring().whenDurable(begin));
   }
 
   private void repair(Request request, Consumer<Reply> reply) {

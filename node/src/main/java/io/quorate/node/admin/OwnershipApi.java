@@ -76,7 +76,9 @@ final class OwnershipApi {
     server.post("/v1/move", this::move);
     server.post("/v1/rebuild", this::rebuild);
     server.post("/v1/removenode", this::remove);
-    server.post("/v1/transition/cancel", this::cancel);
+    server.post(
+        "/v1/transition/cancel",
+        (request, reply) -> LaterSteps.caughtUp(node, reply, () -> cancel(request, reply)));
     server.post("/v1/transition/skip", this::skip);
   }
 

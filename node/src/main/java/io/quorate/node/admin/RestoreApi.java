@@ -91,10 +91,11 @@ final class RestoreApi {
     server.get("/v1/restore/times", reading(RestoreApi::times));
     server.get("/v1/restore", reading(this::plan));
     server.get("/v1/backup", reading(this::describe));
-    server.get("/v1/epoch", (request, reply) -> snapshots.caughtUp(reply, () -> epochs(reply)));
+    server.get(
+        "/v1/epoch", (request, reply) -> LaterSteps.caughtUp(node, reply, () -> epochs(reply)));
     server.post(
         "/v1/restore/schema",
-        (request, reply) -> snapshots.caughtUp(reply, () -> restoreSchema(request, reply)));
+        (request, reply) -> LaterSteps.caughtUp(node, reply, () -> restoreSchema(request, reply)));
   }
 
   /** Finds the answer to a request in the directory that it names. Blocks. */

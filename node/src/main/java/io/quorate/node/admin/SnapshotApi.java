@@ -101,9 +101,9 @@ final class SnapshotApi {
     Runnable resolve =
         () -> {
           Exports folder = imports.folder(given);
-          shard.execute(() -> attempt(reply, () -> then.accept(folder)));
+          shard.execute(() -> LaterSteps.attempt(reply, () -> then.accept(folder)));
         };
-    node.environment().background().pool().execute(() -> attempt(reply, resolve));
+    node.environment().background().pool().execute(() -> LaterSteps.attempt(reply, resolve));
   }
 
   /** Reads from the directory that a request names, on a background thread. */
@@ -116,7 +116,7 @@ final class SnapshotApi {
             reply.accept(Reply.error(500, FileFailure.describe(e)));
           }
         };
-    imports.reader().execute(() -> attempt(reply, read));
+    imports.reader().execute(() -> LaterSteps.attempt(reply, read));
   }
 
   private void create(Request request, Consumer<Reply> reply) {
@@ -141,29 +141,6 @@ final class SnapshotApi {
             contents.origin(),
             contents.tables());
     this.<SnapshotManifest>begin(request, reply, answer -> snapshots().create(wanted, answer));
-  }
-
-  /**
-   * Runs {@code then} when this node has applied all metadata changes that were committed before
-   * the call.
-   *
-   * @param then may refuse the request by an {@link IllegalArgumentException}
-   */
-  void caughtUp(Consumer<Reply> reply, Runnable then) {
-    Shard shard = node.environment().shards().currentOrFirst();
-    node.catchUp()
-        .run(() -> attempt(reply, then))
-        .ifFailed(
-            why -> reply.accept(Reply.error(503, "the metadata ring does not answer: " + why)))
-        .start(shard);
-  }
-
-  private static void attempt(Consumer<Reply> reply, Runnable action) {
-    try {
-      action.run();
-    } catch (IllegalArgumentException e) {
-      reply.accept(Reply.error(400, String.valueOf(e.getMessage())));
-    }
   }
 
   private static Contents contents(SnapshotManifest manifest) {
@@ -239,7 +216,7 @@ final class SnapshotApi {
     if (request.parameter("epoch") == null) {
       begin.run();
     } else {
-      caughtUp(reply, begin);
+      LaterSteps.caughtUp(node, reply, begin);
     }
   }
 
@@ -258,7 +235,7 @@ final class SnapshotApi {
             .request(request.isTrue("only_verify"), skipsDamaged);
     LongWork<SnapshotImport.Imported> work = answer -> imports.begin(wanted, answer);
     return ImportAdmission.admit(node, wanted)
-        .run(() -> attempt(reply, () -> begin(request, reply, work)))
+        .run(() -> LaterSteps.attempt(reply, () -> begin(request, reply, work)))
         .ifFailed(why -> reply.accept(Reply.error(500, why)));
   }
 
