@@ -149,9 +149,17 @@ public record ArchivedLogs(Exports folder) {
     return part;
   }
 
-  /** Frees the space of the uploads that a node has not finished. Only that node may call this. */
-  void abortUploads(UUID host) throws IOException {
-    folder.store().abortUploads(logOf(host));
+  /**
+   * Frees the space of the uploads that a node has not finished. Only that node may call this.
+   *
+   * @param sinceMicros the time up to which its log was archived. Earlier days are not listed
+   */
+  void abortUploads(UUID host, long sinceMicros) throws IOException {
+    for (String name : folder.store().children(logOf(host))) {
+      if (name.equals(STEPS) || name.equals(DOUBTS) || name.compareTo(day(sinceMicros)) >= 0) {
+        folder.store().abortUploads(logOf(host) + "/" + name);
+      }
+    }
   }
 
   /**

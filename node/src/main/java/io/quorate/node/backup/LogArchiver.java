@@ -229,6 +229,7 @@ public final class LogArchiver implements NodeService {
       return;
     }
     boolean followsInterruption = mayHaveUploads;
+    long sinceMicros = Objects.requireNonNull(archive.position()).wallMicros();
     mayHaveUploads = true;
     Read read;
     do {
@@ -254,7 +255,7 @@ public final class LogArchiver implements NodeService {
       }
     } while (read.next().segmentId() != end.segmentId() || read.next().offset() != end.offset());
     if (followsInterruption) {
-      logs.abortUploads(node.hostId());
+      logs.abortUploads(node.hostId(), sinceMicros);
     }
     mayHaveUploads = false;
   }
