@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.environment.Environment;
 import io.quorate.environment.MemoryBudget;
 import io.quorate.environment.simulated.SimulatedWorld;
+import io.quorate.metadata.ClusterMetadata;
 import io.quorate.node.clients.CqlServer;
 import io.quorate.node.config.ConfigFile;
 import io.quorate.node.config.Machine;
@@ -91,8 +92,12 @@ class QueriesTest {
       return Objects.requireNonNull(node.running());
     }
 
+    ClusterMetadata metadata() {
+      return running().coordinator().metadata();
+    }
+
     long epoch() {
-      return running().coordinator().metadata().epoch();
+      return metadata().epoch();
     }
   }
 
@@ -156,6 +161,28 @@ class QueriesTest {
       assertThat(second.run(undo)).as(undo).isInstanceOf(Response.SchemaChanged.class);
     }
     assertThat(behind).as("times that the second node was behind").isGreaterThan(3);
+  }
+
+  @Test
+  void aNodeThatIsBehindBringsNoOldOptionsOfAKeyspaceBack() {
+    start();
+    String replication = " WITH replication = {'class': 'NetworkTopologyStrategy', %s}";
+    for (int i = 0; i < 6; i++) {
+      Client first = clients.get(i % 3);
+      Client second = clients.get((i + 1) % 3);
+      String name = "k" + i;
+      String datacenter = first.metadata().members().iterator().next().datacenter();
+      first.run("CREATE KEYSPACE " + name + replication.formatted("'" + datacenter + "': 1"));
+      world.runFor(TimeUnit.SECONDS.toNanos(1));
+      first.run("DROP KEYSPACE " + name);
+      second.run("CREATE KEYSPACE " + name + replication.formatted("'replication_factor': 3"));
+      assertThat(second.metadata().replicas(name, 0)).as(name).hasSize(3);
+
+      world.runFor(TimeUnit.SECONDS.toNanos(1));
+      first.run("ALTER KEYSPACE " + name + replication.formatted("'" + datacenter + "': 2"));
+      second.run("ALTER KEYSPACE " + name + " WITH durable_writes = false");
+      assertThat(second.metadata().replicas(name, 0)).as(name).hasSize(2);
+    }
   }
 
   @Test

@@ -97,11 +97,18 @@ abstract class ModelClients implements Actor {
   private boolean hasFailed(String cql, Response response) {
     if (response instanceof Response.Failure failure
         && !EXPECTED.contains(failure.code())
-        && !failure.message().contains("the metadata ring")) {
+        && !isOfMetadataRing(failure.message())) {
       story.violate(
           "unexpected error: " + cql + " fails with " + failure.code() + ": " + failure.message());
     }
     return response instanceof Response.Failure;
+  }
+
+  /** An old schema explains only that a table is unknown. */
+  private static boolean isOfMetadataRing(String message) {
+    return message.endsWith(Response.Failure.OLD_METADATA)
+        ? message.contains("does not exist")
+        : message.contains("the metadata ring");
   }
 
   private void write() {

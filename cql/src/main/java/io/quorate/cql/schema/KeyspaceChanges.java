@@ -32,7 +32,7 @@ final class KeyspaceChanges {
     }
     SchemaLimits.checkKeyspaceName(create.name());
     KeyspaceOptions options =
-        KeyspaceOptions.of(create.name(), create.properties(), schema.metadata());
+        KeyspaceOptions.of(create.name(), null, create.properties(), schema.metadata());
     if (options.replication() == null) {
       throw RequestException.invalid("Missing mandatory option 'replication'");
     }
@@ -68,7 +68,7 @@ final class KeyspaceChanges {
       throw RequestException.invalid("Keyspace '" + alter.name() + "' doesn't exist");
     }
     KeyspaceOptions options =
-        KeyspaceOptions.of(alter.name(), alter.properties(), schema.metadata());
+        KeyspaceOptions.of(alter.name(), old, alter.properties(), schema.metadata());
     Replication replication = options.replication();
     MetadataChange.AlterKeyspace change =
         new MetadataChange.AlterKeyspace(

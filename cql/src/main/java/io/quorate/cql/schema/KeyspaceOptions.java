@@ -22,14 +22,21 @@ record KeyspaceOptions(
   /** No cluster has so many nodes in a data centre. A higher factor is a mistake. */
   private static final int MAX_FACTOR = 1_000;
 
+  /**
+   * @param old the keyspace that is altered; null for a new one
+   */
   static KeyspaceOptions of(
-      String keyspace, Map<String, Object> properties, ClusterMetadata metadata) {
+      String keyspace,
+      @Nullable KeyspaceMetadata old,
+      Map<String, Object> properties,
+      ClusterMetadata metadata) {
     Replication replication = null;
     Boolean durableWrites = null;
     SyncMode commitLogSync = null;
     for (Map.Entry<String, Object> property : properties.entrySet()) {
       switch (property.getKey()) {
-        case "replication" -> replication = replication(keyspace, property.getValue(), metadata);
+        case "replication" ->
+            replication = replication(keyspace, old, property.getValue(), metadata);
         case "durable_writes" ->
             durableWrites = TableProperties.bool("durable_writes", property.getValue());
         case "commitlog_sync" -> commitLogSync = commitLogSync(property.getValue());
@@ -72,14 +79,14 @@ record KeyspaceOptions(
     return sync;
   }
 
-  private static Replication replication(String keyspace, Object value, ClusterMetadata metadata) {
+  private static Replication replication(
+      String keyspace, @Nullable KeyspaceMetadata old, Object value, ClusterMetadata metadata) {
     Map<String, String> options = TableProperties.map("replication", value);
     String strategy = options.remove("class");
     if (strategy == null) {
       throw RequestException.config("Missing replication strategy class");
     }
     String name = strategy.substring(strategy.lastIndexOf('.') + 1);
-    KeyspaceMetadata old = metadata.keyspace(keyspace);
     if (old == null && options.isEmpty()) {
       options.put("replication_factor", "1");
     } else if (old != null && (options.isEmpty() || options.containsKey("replication_factor"))) {

@@ -21,6 +21,7 @@ import io.quorate.protocol.ErrorDetails;
 import io.quorate.protocol.Response;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -52,7 +53,14 @@ public final class SchemaChanges {
       ClientState client,
       long deadlineNanos,
       ExecutionContext context) {
-    attempt(statement, schema, client, deadlineNanos, context, true);
+    attempt(statement, schema, client, deadlineNanos, context, Turn.FIRST);
+  }
+
+  /** Only in the first attempt can the schema lack a change that was complete before it. */
+  private enum Turn {
+    FIRST,
+    CAUGHT_UP,
+    AFTER_CONFLICT
   }
 
   private void attempt(
@@ -61,30 +69,32 @@ public final class SchemaChanges {
       ClientState client,
       long deadlineNanos,
       ExecutionContext context,
-      boolean isFirst) {
+      Turn turn) {
     ResponseReceiver answer = context.receiver();
     Access access = client.access(schema.metadata().roles());
     SchemaAuthorization.check(statement, schema, access);
     OptionWarnings ofOptions = new OptionWarnings();
     PlannedChange planned = plan(statement, schema, context, ofOptions);
+    BiConsumer<ClusterMetadata, Turn> attemptWith =
+        (now, next) -> {
+          Schema newer = new Schema(now, schema.system(), schema.currentKeyspace());
+          Errors.answering(
+              answer, () -> attempt(statement, newer, client, deadlineNanos, context, next));
+        };
+    // The ring checks all other plans. An altered keyspace keeps the options that this node knows.
+    if (turn == Turn.FIRST
+        && (planned == null || statement instanceof ParsedStatement.AlterKeyspace)) {
+      catchUp(statement, deadlineNanos, now -> attemptWith.accept(now, Turn.CAUGHT_UP), answer);
+      return;
+    }
     if (planned != null) {
       FeedOption.check(planned.change(), schema.metadata(), ofOptions);
     }
-    if (isFirst) {
+    if (turn != Turn.AFTER_CONFLICT) {
       ofOptions.texts().forEach(answer::warns);
     }
-    Consumer<ClusterMetadata> attemptWith =
-        now -> {
-          Schema newer = new Schema(now, schema.system(), schema.currentKeyspace());
-          Errors.answering(
-              answer, () -> attempt(statement, newer, client, deadlineNanos, context, false));
-        };
     if (planned == null) {
-      if (isFirst) {
-        confirmNoEffect(statement, deadlineNanos, attemptWith, answer);
-      } else {
-        answer.accept(Response.VoidResult.INSTANCE);
-      }
+      answer.accept(Response.VoidResult.INSTANCE);
       return;
     }
     cluster.change(
@@ -121,7 +131,7 @@ public final class SchemaChanges {
                           + " done; try again"));
               return;
             }
-            attemptWith.accept(now);
+            attemptWith.accept(now, Turn.AFTER_CONFLICT);
           }
 
           @Override
@@ -132,13 +142,13 @@ public final class SchemaChanges {
   }
 
   /**
-   * Repeats a statement that has no effect on this node's schema, which may be old. Applications
-   * create their tables at each start, so CREATE succeeds also if the ring cannot confirm it.
+   * Gets the current schema. Applications create their tables at each start, so a CREATE without
+   * effect succeeds also if the ring does not answer.
    */
-  private void confirmNoEffect(
+  private void catchUp(
       ParsedStatement.SchemaStatement statement,
       long deadlineNanos,
-      Consumer<ClusterMetadata> attemptWith,
+      Consumer<ClusterMetadata> then,
       ResponseReceiver answer) {
     boolean creates =
         statement instanceof ParsedStatement.CreateTable
@@ -148,7 +158,7 @@ public final class SchemaChanges {
     cluster.catchUp(
         creates ? now + Math.min(deadlineNanos - now, CREATE_PATIENCE_NANOS) : deadlineNanos,
         Answer.of(
-            attemptWith,
+            then,
             failure ->
                 answer.accept(
                     creates
