@@ -21,6 +21,9 @@ import java.util.function.Consumer;
 
 /** Checks that a cluster recovers within fixed times after its faults have ended. */
 final class Liveness {
+  /** A lock for which nobody waits lasts for ten leases, and a lease for at most 30 s. */
+  private static final int UNWANTED_LOCK_SECONDS = 300;
+
   private static final int METADATA_SECONDS = 10;
   private static final int RESTART_SECONDS = 60;
   private static final int REPAIR_SECONDS = 120;
@@ -87,21 +90,35 @@ final class Liveness {
   }
 
   void awaitNoLocksOrIntents() {
+    List<String> unwanted = new ArrayList<>();
     run.await(
         Simulation.PROGRESS_SECONDS,
-        () -> remainders().isEmpty(),
-        () -> "locks or intents remain: " + remainders());
+        () -> remainders(unwanted).isEmpty(),
+        () -> "locks or intents remain: " + remainders(unwanted));
+    if (!unwanted.isEmpty()) {
+      run.await(
+          UNWANTED_LOCK_SECONDS,
+          () -> remainders(unwanted).isEmpty() && unwanted.isEmpty(),
+          () -> "locks or intents remain: " + remainders(unwanted) + unwanted);
+    }
   }
 
-  /** Returns the locks of all nodes, and the intents and commit records of their own rows. */
-  private List<String> remainders() {
+  /**
+   * Returns the locks of all nodes, and the intents and commit records of their own rows.
+   *
+   * @param unwanted is set to the locks for which nobody waits. They are not in the result
+   */
+  private List<String> remainders(List<String> unwanted) {
+    unwanted.clear();
     List<String> found = new ArrayList<>();
     for (SimulatedHost host : List.copyOf(cluster.hosts())) {
       if (cluster.serves(host)) {
         RingCoordinator node = cluster.node(host).coordinator();
         Consumer<ReplicaRefusal> refused = why -> found.add(host.name() + " refuses: " + why);
         ask(host, node.serial()::lockedPartitions, refused)
-            .forEach(each -> found.add(host.name() + " has " + each));
+            .forEach(each ->
+                (each.locks() > 0 && each.waiting() == 0 ? unwanted : found)
+                    .add(host.name() + " has " + each));
         for (HeldIntent intent : ask(host, node.serial()::intents, refused)) {
           if (owns(node, intent.partition())) {
             found.add(host.name() + " has " + intent);
