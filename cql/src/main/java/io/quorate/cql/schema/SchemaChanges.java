@@ -31,6 +31,7 @@ import org.jspecify.annotations.Nullable;
  * another statement has succeeded. Stateless, safe for concurrent use.
  */
 public final class SchemaChanges {
+  /** If the ring needs longer, a CREATE without effect warns that the schema may be old. */
   private static final long CREATE_PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(2);
 
   private final ClusterView cluster;

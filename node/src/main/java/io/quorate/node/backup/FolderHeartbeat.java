@@ -58,7 +58,7 @@ final class FolderHeartbeat implements NodeService {
   /** The same if that beat has succeeded; otherwise null. It saves requests to the store. */
   private volatile @Nullable UUID confirmedId;
 
-  /** Whether a crash or a failure may have interrupted a beat. Owned by the thread. */
+  /** True if a crash or a failure may have interrupted a beat. Owned by the thread. */
   private boolean mayHaveUploads = true;
 
   FolderHeartbeat(NodeCore node, ObjectStore store) {

@@ -80,7 +80,7 @@ public final class LogArchiver implements NodeService {
   /** The last uploaded part. Owned by the thread. */
   private @Nullable Part lastPart;
 
-  /** Whether a crash or a failure may have interrupted an upload. Owned by the thread. */
+  /** True if a crash or a failure may have interrupted an upload. Owned by the thread. */
   private boolean mayHaveUploads = true;
 
   private final AtomicLong failures = new AtomicLong();
