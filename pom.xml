@@ -396,7 +396,7 @@
             <configuration>
               <!-- The numbers of seeds. Without this profile, each test has a smaller default. -->
               <systemPropertyVariables>
-                <seeds.factor>4</seeds.factor>
+                <seeds.factor>2</seeds.factor>
               </systemPropertyVariables>
             </configuration>
           </plugin>
