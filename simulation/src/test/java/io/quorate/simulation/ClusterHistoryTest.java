@@ -1,14 +1,10 @@
 package io.quorate.simulation;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.concurrent.TimeUnit.HOURS;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.netty.buffer.Unpooled;
-import io.quorate.environment.Endpoint;
 import io.quorate.environment.simulated.SimulatedHost;
-import io.quorate.environment.simulated.SimulatedNetwork;
 import io.quorate.environment.simulated.SimulatedWorld;
 import io.quorate.node.api.ClusterAnswers.Combined;
 import io.quorate.node.api.HistoryAnswers.Event;
@@ -18,7 +14,6 @@ import io.quorate.raft.RaftRole;
 import io.quorate.simulation.cluster.SimulatedCluster;
 import java.io.IOException;
 import java.util.List;
-import java.util.Objects;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -84,18 +79,6 @@ class ClusterHistoryTest {
   }
 
   private Combined get(SimulatedHost host, String path) throws IOException {
-    StringBuilder response = new StringBuilder();
-    SimulatedNetwork.Stream stream =
-        SimulatedNetwork.connect(
-            world,
-            new Endpoint(host.name(), 7080),
-            bytes -> response.append(bytes.toString(UTF_8)),
-            () -> {});
-    String request = "GET /v1/cluster/" + path + " HTTP/1.1\r\nHost: " + host.name() + "\r\n\r\n";
-    Objects.requireNonNull(stream).write(Unpooled.copiedBuffer(request, UTF_8));
-    assertThat(world.runUntil(() -> response.toString().endsWith("}\n"), SECONDS.toNanos(2)))
-        .as("a whole answer: %s", response)
-        .isTrue();
-    return Json.read(response.substring(response.indexOf("\r\n\r\n")), Combined.class);
+    return Json.read(AdminRequests.send(world, host, "GET /v1/cluster/" + path, 2), Combined.class);
   }
 }

@@ -2,10 +2,7 @@ package io.quorate.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.netty.buffer.Unpooled;
-import io.quorate.environment.Endpoint;
 import io.quorate.environment.simulated.SimulatedHost;
-import io.quorate.environment.simulated.SimulatedNetwork;
 import io.quorate.environment.simulated.SimulatedWorld;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.MetadataChange;
@@ -31,7 +28,6 @@ import io.quorate.simulation.cluster.StalledFetches;
 import io.quorate.simulation.model.History;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -250,31 +246,12 @@ class WhatWorksTest {
     return shares;
   }
 
-  /** Asks the admin port of a node, as the console does. */
   private WhatWorks panel(SimulatedHost host) {
-    StringBuilder response = new StringBuilder();
-    SimulatedNetwork.Stream http =
-        Objects.requireNonNull(
-            SimulatedNetwork.connect(
-                world,
-                new Endpoint(host.name(), 7080),
-                bytes -> {
-                  response.append(bytes.toString(StandardCharsets.UTF_8));
-                  bytes.release();
-                },
-                () -> {}));
-    http.write(
-        Unpooled.copiedBuffer(
-            "GET /v1/overview HTTP/1.1\r\nHost: " + host.name() + "\r\n\r\n",
-            StandardCharsets.UTF_8));
-    world.runFor(2 * SECOND);
-    http.close();
+    String overview = AdminRequests.send(world, host, "GET /v1/overview", 2);
     try {
-      return Objects.requireNonNull(
-          Json.read(response.substring(response.indexOf("\r\n\r\n")), ClusterOverview.class)
-              .works());
+      return Objects.requireNonNull(Json.read(overview, ClusterOverview.class).works());
     } catch (IOException e) {
-      throw new AssertionError(response.toString(), e);
+      throw new AssertionError(overview, e);
     }
   }
 

@@ -1,11 +1,13 @@
 package io.quorate.node.admin;
 
+import io.quorate.environment.Shard;
 import io.quorate.node.admin.AdminServer.Reply;
 import io.quorate.node.core.NodeCore;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
 /**
- * The steps of a request that run after its route has returned. As a route, a step may refuse the
+ * The steps of a request that run after its route has returned. Like a route, a step may refuse the
  * request by an {@link IllegalArgumentException}.
  */
 final class LaterSteps {
@@ -21,6 +23,26 @@ final class LaterSteps {
         .ifFailed(
             why -> reply.accept(Reply.error(503, "the metadata ring does not answer: " + why)))
         .start(node.environment().shards().currentOrFirst());
+  }
+
+  /** Runs a step on this shard when the node's present metadata are on its disk. */
+  static void durable(NodeCore node, Consumer<Reply> reply, Runnable step) {
+    AtomicBoolean isOpen = new AtomicBoolean(true);
+    Runnable giveUp =
+        () -> {
+          if (isOpen.getAndSet(false)) {
+            reply.accept(
+                Reply.error(503, "this node cannot store its metadata: its disk is full or slow"));
+          }
+        };
+    Shard shard = node.environment().shards().currentOrFirst();
+    shard.schedule(node.ringDeadlineNanos() - node.clock().nanos(), giveUp);
+    node.ring()
+        .whenDurable(() -> {
+          if (isOpen.getAndSet(false)) {
+            attempt(reply, step);
+          }
+        });
   }
 
   static void attempt(Consumer<Reply> reply, Runnable step) {

@@ -84,11 +84,16 @@ final class MaintenanceApi {
 
   /** Needs current and durable metadata, for the reasons that {@link Cleanup} gives. */
   private void cleanup(Request request, Consumer<Reply> reply) {
-    AdminServer.Route route =
-        each((table, ended) ->
-            maintenance().cleanup(table.id(), owned(table.keyspace()), Answer.ended(ended)));
-    Runnable begin = () -> LaterSteps.attempt(reply, () -> route.handle(request, reply));
-    LaterSteps.caughtUp(node, reply, () -> node.ring().whenDurable(begin));
+    LaterSteps.caughtUp(
+        node,
+        reply,
+        () -> {
+          ClusterMetadata settled = node.metadata();
+          AdminServer.Route route =
+              each((table, ended) ->
+                  maintenance().cleanup(table.id(), kept(settled, table), Answer.ended(ended)));
+          LaterSteps.durable(node, reply, () -> route.handle(request, reply));
+        });
   }
 
   private void repair(Request request, Consumer<Reply> reply) {
@@ -167,13 +172,12 @@ final class MaintenanceApi {
   }
 
   /** Returns the source of the tokens whose rows this node keeps. */
-  private Supplier<List<TokenRange>> owned(String keyspace) {
-    ClusterMetadata metadata = node.metadata();
+  private Supplier<List<TokenRange>> kept(ClusterMetadata settled, TableMetadata table) {
     UUID self = node.hostId();
-    if (metadata.node(self) == null || !node.life().isNormal()) {
+    if (settled.node(self) == null || !node.life().isNormal()) {
       throw new IllegalArgumentException("this node has not joined the ring");
     }
-    return () -> Cleanup.keptTokens(node.metadata(), self, keyspace);
+    return Cleanup.orOwned(node, table, Cleanup.keptTokens(settled, self, table.keyspace()));
   }
 
   private interface Action {

@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -147,7 +148,7 @@ public final class Cleanup implements NodeService {
         // On a full disk the flush fails, and the cleanup is needed all the more.
         .await(ended -> engine.flush(table.id(), Answer.ended(ended)))
         .io(answer ->
-            engine.maintenance().cleanup(table.id(), () -> orOwned(table, tokens), answer))
+            engine.maintenance().cleanup(table.id(), orOwned(node, table, tokens), answer))
         .run(() -> lookAfter(DELAY_NANOS))
         .ifFailed(why -> {
           log.warn("cannot yet remove the rows of {} that this node does not own: {}", table, why);
@@ -155,8 +156,17 @@ public final class Cleanup implements NodeService {
         });
   }
 
-  private List<TokenRange> orOwned(TableMetadata table, List<TokenRange> tokens) {
-    List<TokenRange> owned = keptTokens(node.metadata(), node.hostId(), table.keyspace());
-    return Stream.concat(tokens.stream(), owned.stream()).toList();
+  /**
+   * Returns the source of the tokens that a cleanup keeps. It may begin much later, so it keeps
+   * also the tokens that the node owns then.
+   *
+   * @param tokens those that the node keeps according to durable metadata
+   */
+  public static Supplier<List<TokenRange>> orOwned(
+      NodeCore node, TableMetadata table, List<TokenRange> tokens) {
+    return () -> {
+      List<TokenRange> owned = keptTokens(node.metadata(), node.hostId(), table.keyspace());
+      return Stream.concat(tokens.stream(), owned.stream()).toList();
+    };
   }
 }
