@@ -164,6 +164,27 @@ class QueriesTest {
   }
 
   @Test
+  void aNodeThatIsBehindDoesNotClaimThatADroppedViewExists() {
+    start();
+    String create =
+        "CREATE MATERIALIZED VIEW ks.by_v AS SELECT * FROM ks.t"
+            + " WHERE k IS NOT NULL AND v IS NOT NULL PRIMARY KEY (v, k)";
+    clients.getFirst().run("CREATE TABLE ks.t (k int PRIMARY KEY, v int)");
+    clients.getFirst().run(create);
+    int behind = 0;
+    for (int i = 0; i < 6; i++) {
+      Client first = clients.get(i % 3);
+      Client second = clients.get((i + 1) % 3);
+      world.runFor(TimeUnit.SECONDS.toNanos(1));
+      first.run("DROP MATERIALIZED VIEW ks.by_v");
+      behind += second.epoch() < first.epoch() ? 1 : 0;
+      assertThat(second.run(create)).isInstanceOf(Response.SchemaChanged.class);
+      assertThat(code(second.run(create))).isEqualTo(ErrorCode.ALREADY_EXISTS);
+    }
+    assertThat(behind).as("times that the second node was behind").isPositive();
+  }
+
+  @Test
   void aNodeThatIsBehindBringsNoOldOptionsOfAKeyspaceBack() {
     start();
     String replication = " WITH replication = {'class': 'NetworkTopologyStrategy', %s}";

@@ -32,9 +32,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Passes the requests of connections to the query processor. A request may be invalid with the
  * metadata of this node, but valid with newer metadata, for example if it uses a table that was
- * just created through another node. Before such a request is refused, this node therefore catches
- * up with the metadata ring, and retries the request if there was a change. Answered statements go
- * to the audit log.
+ * just created through another node, or creates a view that was just dropped. Before such a request
+ * is refused, this node therefore catches up with the metadata ring, and retries the request if
+ * there was a change. Answered statements go to the audit log.
  *
  * <p>Safe for concurrent use; a session is not.
  */
@@ -181,7 +181,7 @@ public final class Queries {
       @Override
       public void accept(Response response) {
         if (response instanceof Response.Failure failure
-            && failure.code() == ErrorCode.INVALID
+            && (failure.code() == ErrorCode.INVALID || failure.code() == ErrorCode.ALREADY_EXISTS)
             && !failure.message().startsWith(QueryParameters.EXECUTED_BEFORE)
             && !isRetry) {
           isRetry = true;
