@@ -185,7 +185,7 @@ final class DurableLog {
       begin();
       if (snapshot.index() > snapshotIndex) {
         writeSnapshot(snapshot);
-        beginNextSegment(); // so that the next snapshot, at the latest, covers the present one
+        beginNextSegment(); // the closed one is deleted now, or at the next snapshot
       }
       // Oldest first, so that a crash leaves no gap in the log.
       while (!closed.isEmpty() && closed.peekFirst().lastIndex() <= snapshotIndex) {

@@ -22,7 +22,7 @@ import java.util.function.Consumer;
 /** Checks that a cluster recovers within fixed times after its faults have ended. */
 final class Liveness {
   /** A lock for which nobody waits lasts for ten leases, and a lease for at most 30 s. */
-  private static final int UNWANTED_LOCK_SECONDS = 300;
+  private static final int UNCONTENDED_LOCK_SECONDS = 300;
 
   private static final int METADATA_SECONDS = 10;
   private static final int RESTART_SECONDS = 60;
@@ -90,26 +90,26 @@ final class Liveness {
   }
 
   void awaitNoLocksOrIntents() {
-    List<String> unwanted = new ArrayList<>();
+    List<String> uncontended = new ArrayList<>();
     run.await(
         Simulation.PROGRESS_SECONDS,
-        () -> remainders(unwanted).isEmpty(),
-        () -> "locks or intents remain: " + remainders(unwanted));
-    if (!unwanted.isEmpty()) {
+        () -> remainders(uncontended).isEmpty(),
+        () -> "locks or intents remain: " + remainders(uncontended));
+    if (!uncontended.isEmpty()) {
       run.await(
-          UNWANTED_LOCK_SECONDS,
-          () -> remainders(unwanted).isEmpty() && unwanted.isEmpty(),
-          () -> "locks or intents remain: " + remainders(unwanted) + unwanted);
+          UNCONTENDED_LOCK_SECONDS,
+          () -> remainders(uncontended).isEmpty() && uncontended.isEmpty(),
+          () -> "locks or intents remain: " + remainders(uncontended) + uncontended);
     }
   }
 
   /**
    * Returns the locks of all nodes, and the intents and commit records of their own rows.
    *
-   * @param unwanted is set to the locks for which nobody waits. They are not in the result
+   * @param uncontended is set to the locks for which nobody waits. They are not in the result
    */
-  private List<String> remainders(List<String> unwanted) {
-    unwanted.clear();
+  private List<String> remainders(List<String> uncontended) {
+    uncontended.clear();
     List<String> found = new ArrayList<>();
     for (SimulatedHost host : List.copyOf(cluster.hosts())) {
       if (cluster.serves(host)) {
@@ -117,7 +117,7 @@ final class Liveness {
         Consumer<ReplicaRefusal> refused = why -> found.add(host.name() + " refuses: " + why);
         ask(host, node.serial()::lockedPartitions, refused)
             .forEach(each ->
-                (each.locks() > 0 && each.waiting() == 0 ? unwanted : found)
+                (each.locks() > 0 && each.waiting() == 0 ? uncontended : found)
                     .add(host.name() + " has " + each));
         for (HeldIntent intent : ask(host, node.serial()::intents, refused)) {
           if (owns(node, intent.partition())) {

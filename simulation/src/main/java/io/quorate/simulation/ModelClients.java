@@ -104,7 +104,7 @@ abstract class ModelClients implements Actor {
     return response instanceof Response.Failure;
   }
 
-  /** An old schema explains only that a table is unknown. */
+  /** An old schema excuses only the error that a table does not exist. */
   private static boolean isOfMetadataRing(String message) {
     return message.endsWith(Response.Failure.OLD_METADATA)
         ? message.contains("does not exist")

@@ -57,7 +57,7 @@ public final class SchemaChanges {
     attempt(statement, schema, client, deadlineNanos, context, Turn.FIRST);
   }
 
-  /** Only in the first attempt can the schema lack a change that was complete before it. */
+  /** The attempts of a statement. In the first one, the local schema may be old. */
   private enum Turn {
     FIRST,
     CAUGHT_UP,
@@ -82,7 +82,8 @@ public final class SchemaChanges {
           Errors.answering(
               answer, () -> attempt(statement, newer, client, deadlineNanos, context, next));
         };
-    // The ring checks all other plans. An altered keyspace keeps the options that this node knows.
+    // The ring checks all other plans. But ALTER KEYSPACE copies the options that it does not name,
+    // so it needs the current schema.
     if (turn == Turn.FIRST
         && (planned == null || statement instanceof ParsedStatement.AlterKeyspace)) {
       catchUp(statement, deadlineNanos, now -> attemptWith.accept(now, Turn.CAUGHT_UP), answer);
