@@ -91,8 +91,9 @@ final class Liveness {
 
   void awaitNoLocksOrIntents() {
     List<String> uncontended = new ArrayList<>();
+    // Damaged registers are restored only when the next repair round has been closed.
     run.await(
-        Simulation.PROGRESS_SECONDS,
+        run.has(Fault.DAMAGED_REGISTERS) ? REPAIR_SECONDS : Simulation.PROGRESS_SECONDS,
         () -> remainders(uncontended).isEmpty(),
         () -> "locks or intents remain: " + remainders(uncontended));
     if (!uncontended.isEmpty()) {
