@@ -357,7 +357,7 @@ public sealed interface MetadataChange {
     /** A node has completed a step of a pause. */
     record Report(long pause, long stepEpoch, UUID hostId) implements TransactionChange {}
 
-    /** A pause drains without nodes that are down. */
+    /** A pause drains without nodes that are down, or that cannot list their intents. */
     record LeaveOut(long pause, SortedSet<UUID> down) implements TransactionChange {}
 
     /** A pause has lasted too long, and ends. Its backup begins again. */

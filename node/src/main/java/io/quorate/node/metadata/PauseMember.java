@@ -19,6 +19,7 @@ import io.quorate.node.core.Worker;
 import io.quorate.node.state.NodeService;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -50,6 +51,9 @@ public final class PauseMember implements NodeService {
 
   private static final long WATCH_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
   private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+
+  /** The time after which a node leaves a pause, if it cannot list its intents. */
+  private static final long UNREADABLE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
   /** An intent of this age would probably outlast a pause. */
   private static final long BLOCKED_NANOS = TimeUnit.SECONDS.toNanos(3);
@@ -97,9 +101,25 @@ public final class PauseMember implements NodeService {
       if (isNewStep && pause.step() == TransactionPause.Step.DRAINING) {
         // Before its report, this node must refuse the proposals from before the pause, also those
         // that wait on a shard, and also after a restart.
-        worker.start(node.settle().run(() -> whenEmpty(pause, () -> report(pause))));
+        worker.start(node.settle().run(() -> drain(pause)));
       }
     }
+  }
+
+  /**
+   * Reports when this node has no intents. If it cannot list them, as with damaged registers, the
+   * pause drains without it: the other replicas know all committed transactions.
+   */
+  private void drain(TransactionPause pause) {
+    whenEmpty(pause, () -> report(pause));
+    MetadataChange leave =
+        new TransactionChange.LeaveOut(pause.number(), new TreeSet<>(Set.of(node.hostId())));
+    worker.start(
+        steps()
+            .sleep(UNREADABLE_NANOS)
+            .then(() -> withIntents(pause, _ -> NOTHING))
+            .orElse(_ -> node.proposeWhile(() -> isAwaited(pause), leave))
+            .onlyWhile(() -> isAwaited(pause)));
   }
 
   /** Returns whether a pause is still at its step, and waits for this node. */
@@ -124,7 +144,6 @@ public final class PauseMember implements NodeService {
   public void whenEmpty(TransactionPause pause, Runnable then) {
     worker.start(
         withIntents(pause, held -> held.isEmpty() ? NOTHING : fail("there are intents"))
-            // The pause expires if the registers stay unreadable.
             .retry(() -> POLL_NANOS, _ -> {})
             .run(then)
             .onlyWhile(() -> isAwaited(pause)));
