@@ -138,6 +138,8 @@ public final class DamagedRegisters implements NodeService {
     private void requestRound() {
       forgottenEpoch = node.metadata().epoch();
       rounds.data().lacking().add(node.hostId(), forgottenEpoch);
+      trouble = "it waits for the next repair round";
+      state.explainDamage(TABLE, trouble);
     }
 
     /** Waits until replicas refuse the requests that this node has forgotten. */
