@@ -6,7 +6,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.metadata.schema.InternalTable;
 import io.quorate.simulation.cluster.Accounts;
+import io.quorate.simulation.cluster.StalledFetches;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -15,17 +17,14 @@ import org.junit.jupiter.api.Test;
  * DROP, until it has restored them.
  */
 class PauseWithDamageTest {
-  private final RoundsCluster nodes = new RoundsCluster(3, 4, 6);
-
-  private List<String> execute(String cql) {
-    return new Accounts(nodes.cluster, "none", 0).execute(nodes.first, cql);
-  }
-
   @Test
-  void aPauseDrainsWithoutTheNode() throws IOException {
+  void aDropEndsWithoutTheNode() throws IOException {
+    RoundsCluster nodes = new RoundsCluster(3, 4, 6);
+    Accounts client = new Accounts(nodes.cluster, "none", 0);
     SimulatedHost last = nodes.cluster.hosts().getLast();
-    execute("CREATE TABLE ks.other (k int PRIMARY KEY, v bigint)");
-    execute(
+    client.execute(nodes.first, "CREATE TABLE ks.other (k int PRIMARY KEY, v bigint)");
+    client.execute(
+        nodes.first,
         "BEGIN TRANSACTION UPDATE ks.t SET v = 7 WHERE k = 1;"
             + " UPDATE ks.other SET v = 7 WHERE k = 2; COMMIT TRANSACTION");
     nodes.compact();
@@ -35,10 +34,40 @@ class PauseWithDamageTest {
     nodes.restart(last);
     nodes.world.runFor(SECONDS.toNanos(3));
 
-    execute("DROP TABLE ks.other");
+    client.execute(nodes.first, "DROP TABLE ks.other");
 
     assertThat(nodes.isDamaged(last)).isTrue();
     assertThat(nodes.metadata().transactions().pauses()).isEmpty();
-    assertThat(execute("SELECT v FROM ks.t WHERE k = 1")).containsExactly("7");
+    assertThat(client.execute(nodes.first, "SELECT v FROM ks.t WHERE k = 1")).containsExactly("7");
+  }
+
+  @Test
+  void aBackupEndsWithoutTheNode() throws IOException {
+    BackupCluster backups =
+        new BackupCluster(
+            1,
+            3,
+            3,
+            cluster -> {
+              StalledFetches fetches = new StalledFetches(cluster.world());
+              fetches.stall(Long.MAX_VALUE / 2);
+              cluster.filterMessaging((_, messaging) -> fetches.filter(messaging));
+            });
+    SimulatedHost first = backups.cluster.hosts().getFirst();
+    SimulatedHost last = backups.cluster.hosts().getLast();
+    List<Boolean> transfers = new ArrayList<>();
+    Accounts bank = new Accounts(backups.cluster, "bank", 4);
+    bank.open(first);
+    bank.transfer(first, true, transfers::add);
+    backups.await(() -> !transfers.isEmpty());
+    backups.writeFile(0, 1);
+    last.kill();
+    RoundsCluster.flipBits(last, InternalTable.REGISTERS.id());
+    backups.cluster.start(last);
+    backups.await(() -> backups.cluster.serves(last));
+    backups.world.runFor(SECONDS.toNanos(5));
+
+    assertThat(backups.backUp(first, "one")).isEmpty();
+    assertThat(backups.cluster.node(last).engine().repairState().damagedTokens()).isNotEmpty();
   }
 }

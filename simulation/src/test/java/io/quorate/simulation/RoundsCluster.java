@@ -172,13 +172,17 @@ final class RoundsCluster {
 
   /** Damages each SSTable of a table, and returns when the node has noticed it. */
   void damage(SimulatedHost host, UUID tableId) throws IOException {
+    flipBits(host, tableId);
+    cluster.node(host).engine().maintenance().verify(tableId, Answer.ended(() -> {}));
+    await(() -> isDamaged(host));
+  }
+
+  static void flipBits(SimulatedHost host, UUID tableId) throws IOException {
     for (Path file : host.disk().files()) {
       if (file.toString().matches(".*/tables/" + tableId + "/.*[.]sst")) {
         host.disk().flipBit(file, 8 * 20);
       }
     }
-    cluster.node(host).engine().maintenance().verify(tableId, Answer.ended(() -> {}));
-    await(() -> isDamaged(host));
   }
 
   boolean isDamaged(SimulatedHost host) {
