@@ -42,6 +42,32 @@ class PauseWithDamageTest {
   }
 
   @Test
+  void aDropEndsWithoutARunningNodeThatCannotRemoveAnIntent() throws IOException {
+    RoundsCluster nodes = new RoundsCluster(3, 4, 6);
+    Accounts client = new Accounts(nodes.cluster, "bank", 2);
+    SimulatedHost last = nodes.cluster.hosts().getLast();
+    client.open(nodes.first);
+    List<Boolean> transfers = new ArrayList<>();
+    client.transfer(nodes.first, true, transfers::add);
+    nodes.await(() -> transfers.size() == 1);
+    nodes.compact();
+    nodes.fetches.stall(Long.MAX_VALUE / 2);
+
+    client.transfer(nodes.first, true, transfers::add);
+    nodes.await(() -> transfers.size() == 2);
+    nodes.messages.lose((from, to, message) ->
+        (from.equals(last.name()) || to.equals(last.name())) && LostMessages.mayUpdate(message));
+    nodes.damage(last, InternalTable.REGISTERS.id());
+    nodes.world.runFor(SECONDS.toNanos(6)); // it has removed the registers from its memory
+    nodes.messages.heal();
+
+    client.execute(nodes.first, "DROP KEYSPACE bank");
+
+    assertThat(nodes.isDamaged(last)).isTrue();
+    assertThat(nodes.metadata().transactions().pauses()).isEmpty();
+  }
+
+  @Test
   void aBackupEndsWithoutTheNode() throws IOException {
     BackupCluster backups =
         new BackupCluster(

@@ -11,6 +11,7 @@ import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.MetadataChange;
 import io.quorate.metadata.MetadataChange.TransactionChange;
 import io.quorate.metadata.TransactionPause;
+import io.quorate.metadata.schema.InternalTable;
 import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.node.core.NodeCore;
 import io.quorate.node.core.Procedure;
@@ -52,7 +53,7 @@ public final class PauseMember implements NodeService {
   private static final long WATCH_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
   private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
-  /** The time after which a node leaves a pause, if it cannot list its intents. */
+  /** The time after which a node leaves a pause, if it cannot list or remove its intents. */
   private static final long UNREADABLE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
   /** An intent of this age would probably outlast a pause. */
@@ -107,8 +108,9 @@ public final class PauseMember implements NodeService {
   }
 
   /**
-   * Reports when this node has no intents. If it cannot list them, as with damaged registers, the
-   * pause drains without it: the other replicas know all committed transactions.
+   * Reports when this node has no intents. With damaged registers it may be unable to list them, or
+   * to remove them. The pause then drains without it: the other replicas know all committed
+   * transactions.
    */
   private void drain(TransactionPause pause) {
     whenEmpty(pause, () -> report(pause));
@@ -117,9 +119,15 @@ public final class PauseMember implements NodeService {
     worker.start(
         steps()
             .sleep(UNREADABLE_NANOS)
-            .then(() -> withIntents(pause, _ -> NOTHING))
+            .then(() -> withIntents(pause, held -> held.isEmpty() ? NOTHING : checkRegisters()))
             .orElse(_ -> node.proposeWhile(() -> isAwaited(pause), leave))
             .onlyWhile(() -> isAwaited(pause)));
+  }
+
+  private Procedure checkRegisters() {
+    return node.engine().repairState().damagedTokens().containsKey(InternalTable.REGISTERS.id())
+        ? fail("the registers are damaged")
+        : NOTHING;
   }
 
   /** Returns whether a pause is still at its step, and waits for this node. */
