@@ -323,6 +323,8 @@ final class BackupRules {
     } else if (metadata.layoutEpoch() > backup.epoch()) {
       // The replicas at the time of the snapshots are not known any more.
       restart(backup, leftOut);
+    } else if (PauseRules.splitsTransactions(metadata, backup, leftOut.keySet())) {
+      restart(backup, leftOut);
     } else {
       goOnIfEnoughNodes(
           without(backup, host, backup.exported(), leftOut, backup.excused(), backup.keyIds()));

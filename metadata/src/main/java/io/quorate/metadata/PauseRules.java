@@ -7,6 +7,7 @@ import io.quorate.metadata.schema.Replication;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.UUID;
@@ -216,6 +217,23 @@ final class PauseRules {
     return metadata.rangesWithQuorumIn(pause.absent(), keyspacesOf(pause));
   }
 
+  /**
+   * Returns whether a backup that leaves out some nodes may have a part of a transaction. The
+   * snapshot of a node that was absent from the pause does not count, because it has not drained.
+   */
+  static boolean splitsTransactions(
+      ClusterMetadata metadata, RunningBackup backup, Set<UUID> leftOut) {
+    TransactionPause pause = metadata.transactions().pauseOf(backup);
+    return pause != null
+        && new PauseRules(metadata, metadata.epoch()).hasGaps(pause, backup, leftOut);
+  }
+
+  private boolean hasGaps(TransactionPause pause, RunningBackup backup, Set<UUID> leftOut) {
+    SortedSet<UUID> missing = new TreeSet<>(pause.absent());
+    missing.addAll(leftOut);
+    return !backup.order().acceptsGaps() && !gaps(pause.withAbsent(missing)).isEmpty();
+  }
+
   /** Begins to drain. Earlier reports do not count, because they have an older fence. */
   private void drain(TransactionPause pause) {
     SortedSet<UUID> awaited = new TreeSet<>();
@@ -263,7 +281,8 @@ final class PauseRules {
     absent.addAll(leave.down());
     TransactionPause pause = before.withAbsent(absent);
     RunningBackup backup = pause.backup() == 0 ? null : uploading();
-    if (gaps(pause).isEmpty()) {
+    if (gaps(pause).isEmpty()
+        && (backup == null || !hasGaps(pause, backup, backup.leftOut().keySet()))) {
       drain(pause);
     } else if (backup != null && backup.order().acceptsGaps()) {
       replace(pause.at(Step.WAIVED, epoch, new TreeSet<>()));

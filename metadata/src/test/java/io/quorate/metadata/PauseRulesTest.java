@@ -232,6 +232,50 @@ class PauseRulesTest {
   }
 
   @Test
+  void aBackupBeginsAgainIfItLosesANodeThatHasDrainedForAnAbsentOne() {
+    apply(new TransactionChange.Admit(ids(ACCOUNTS)));
+    beginBackup(false);
+    long first = backup();
+    report(A, B, C);
+    apply(new TransactionChange.LeaveOut(pause().number(), ids(A)));
+    report(B, C);
+    report(A, B, C);
+    assertThat(pause().step()).isEqualTo(Step.ENDED);
+
+    apply(new BackupChange.LeaveOut(first, B, "its upload has failed"));
+
+    assertThat(pause().backup()).isEqualTo(first + 1).isEqualTo(backup());
+    assertThat(pause().awaited()).containsExactly(A, C);
+  }
+
+  @Test
+  void aBackupThatLacksOneNodeDoesNotDrainWithoutAnother() {
+    apply(new TransactionChange.Admit(ids(ACCOUNTS)));
+    beginBackup(false);
+    long first = backup();
+    apply(new BackupChange.LeaveOut(first, B, "its disk is full"));
+    report(A, C);
+
+    apply(new TransactionChange.LeaveOut(pause().number(), ids(A)));
+
+    assertThat(pause().backup()).isEqualTo(first + 1).isEqualTo(backup());
+  }
+
+  @Test
+  void aBackupGoesOnIfTheSameNodeIsAbsentAndLeftOut() {
+    apply(new TransactionChange.Admit(ids(ACCOUNTS)));
+    beginBackup(false);
+    long first = backup();
+    report(A, B, C);
+    apply(new TransactionChange.LeaveOut(pause().number(), ids(C)));
+    apply(new BackupChange.LeaveOut(first, C, "it is down"));
+    report(A, B);
+
+    assertThat(backup()).isEqualTo(first);
+    assertThat(pause().step()).isEqualTo(Step.DRAINED);
+  }
+
+  @Test
   void thePauseOfABackupDoesNotOutliveItAfterTheLastTableWasDropped() {
     apply(new TransactionChange.Admit(ids(ACCOUNTS)));
     apply(new TransactionChange.PauseForDrop("ks", "accounts", ids()));
