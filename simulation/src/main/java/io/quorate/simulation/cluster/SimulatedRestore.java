@@ -51,7 +51,13 @@ public final class SimulatedRestore {
     cluster.world().runUntil(() -> !last(cluster).isRunning(), cluster.limit(LIMIT_NANOS));
     Restore restore = last(cluster);
     if (restore.isRunning() || !restore.failures().isEmpty()) {
-      throw new IllegalStateException("the restore fails: " + restore);
+      throw new IllegalStateException(
+          "the restore %s at the step %s: %s; %s"
+              .formatted(
+                  restore.isRunning() ? "stays" : "fails",
+                  restore.step(),
+                  restore.failures(),
+                  restore.order()));
     }
   }
 

@@ -13,6 +13,8 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -70,6 +72,9 @@ public final class CommitLog {
   private final Shards shards;
   private final List<LogAppender> appenders = new ArrayList<>();
   private final Backoff backoff;
+
+  /** The changes of the metadata that the log's thread has not written yet. */
+  private final Queue<byte[]> waitingChanges = new ConcurrentLinkedQueue<>();
 
   /**
    * True if no task of this log is queued or runs. The next shard that hands over a batch queues
@@ -206,14 +211,25 @@ public final class CommitLog {
     });
   }
 
+  /**
+   * Logs a change of the metadata, before the first write of its epoch. Safe for concurrent use.
+   */
+  void noteChange(byte[] change) {
+    waitingChanges.add(change);
+    thread.execute(() -> {
+      byte[] next = waitingChanges.poll();
+      if (next != null) { // otherwise a round has written it
+        writeAlone(LogNote.Kind.CHANGE, next);
+      }
+    });
+  }
+
   private @Nullable LogNote writeAlone(LogNote.Kind kind, byte[] content) {
     if (refusal != null) {
       return null;
     }
     try {
-      boolean fits = LogNote.HEAD_BYTES + content.length <= options.maxRecordBytes();
-      LogNote note =
-          fits ? writeNote(kind, content) : writeNote(LogNote.Kind.GAP, LogNote.NO_CONTENT);
+      LogNote note = writeNote(kind, archive.epoch(), content);
       writer.endRound();
       // The log of the metadata ring has each change, and a start applies it again.
       if (kind != LogNote.Kind.CHANGE) {
@@ -226,8 +242,20 @@ public final class CommitLog {
     }
   }
 
-  private LogNote writeNote(LogNote.Kind kind, byte[] content) throws IOException {
-    LogNote note = new LogNote(kind, clock.wallMicros(), archive.epoch(), content);
+  /** Gives the writes of a round their time and their epoch. */
+  private void writeNotesOfRound() throws IOException {
+    long epoch = archive.epoch(); // read first, so that its change is waiting or written
+    for (byte[] change = waitingChanges.poll(); change != null; change = waitingChanges.poll()) {
+      writeNote(LogNote.Kind.CHANGE, epoch, change);
+    }
+    writeNote(LogNote.Kind.TIME, epoch, LogNote.NO_CONTENT);
+  }
+
+  private LogNote writeNote(LogNote.Kind kind, long epoch, byte[] content) throws IOException {
+    if (LogNote.HEAD_BYTES + content.length > options.maxRecordBytes()) {
+      return writeNote(LogNote.Kind.GAP, epoch, LogNote.NO_CONTENT);
+    }
+    LogNote note = new LogNote(kind, clock.wallMicros(), epoch, content);
     byte[] payload = note.encode();
     makeRoom(CommitLogFormat.RECORD_HEAD_BYTES + payload.length);
     writer.head(-payload.length, CommitLogFormat.crc(payload, 0, payload.length));
@@ -408,7 +436,7 @@ public final class CommitLog {
         endSegment();
       }
       if (archive.position() != null) {
-        writeNote(LogNote.Kind.TIME, LogNote.NO_CONTENT);
+        writeNotesOfRound();
       }
       boolean sync = false;
       for (LogBatch batch : round) {
@@ -565,7 +593,7 @@ public final class CommitLog {
     try {
       beginNext();
       if (archive.position() != null) {
-        writeNote(LogNote.Kind.GAP, LogNote.NO_CONTENT);
+        writeNote(LogNote.Kind.GAP, archive.epoch(), LogNote.NO_CONTENT);
       }
       refusal = null;
       backoff.reset();

@@ -136,7 +136,7 @@ public final class CommitLogArchive {
     // A start applies old changes again.
     if (archived != null && changeEpoch > archived.epoch()) {
       ByteBuffer content = ByteBuffer.allocate(Long.BYTES + change.length);
-      log().note(LogNote.Kind.CHANGE, content.putLong(changeEpoch).put(change).array(), end -> {});
+      log().noteChange(content.putLong(changeEpoch).put(change).array());
     }
   }
 

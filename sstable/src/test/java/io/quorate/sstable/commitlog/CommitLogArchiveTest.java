@@ -145,6 +145,44 @@ class CommitLogArchiveTest {
     assertThat(archived).isEqualTo(5);
   }
 
+  /** A restore to a time between the two would need a change that it does not find. */
+  @Test
+  void aChangeIsLoggedBeforeTheFirstWriteOfItsEpoch() throws IOException {
+    CommitLogArchive archive = fixture.engine.archive();
+    for (int epoch = 1; epoch <= 20; epoch++) {
+      List<?> outcomes = fixture.send(fixture.mutation(TABLE, "key", "value"));
+      for (int step = 0; step < epoch; step++) { // the change meets each stage of the write
+        fixture.world.step();
+      }
+      archive.noteChange(epoch, new byte[1]);
+      archive.useEpoch(epoch);
+      fixture.world.runUntil(() -> !outcomes.isEmpty(), 1_000_000_000L);
+    }
+
+    ArchivePart part = archive.read(end(), (table, mutation) -> true).part();
+    List<Long> changes = new ArrayList<>();
+    ArchivePart.read(
+        part.encode(part.fromMicros()),
+        Path.of("part"),
+        part.untilMicros(),
+        0,
+        Long.MAX_VALUE,
+        new ArchivePart.Entries() {
+          @Override
+          public void change(long wallMicros, long epoch, byte[] change) {
+            changes.add(epoch);
+          }
+
+          @Override
+          public void write(long wallMicros, long epoch, ByteBuffer mutation) {
+            assertThat(epoch).isLessThanOrEqualTo(changes.size());
+            archived++;
+          }
+        });
+    assertThat(changes).hasSize(20).isSorted();
+    assertThat(archived).isEqualTo(20);
+  }
+
   @Test
   void partsAreCompressed() throws IOException {
     write(50);
