@@ -34,6 +34,10 @@ import org.jspecify.annotations.Nullable;
 final class Aging extends Drill {
   private static final int SAMPLES = 120;
   private static final int SAMPLES_PER_FAULT = 3;
+
+  /** A trend needs this many. On a busy machine, they can take longer than a short run. */
+  private static final int FEWEST_SAMPLES = 3;
+
   private static final long SHORTEST_SAMPLE_NANOS = TimeUnit.SECONDS.toNanos(3);
 
   /** In a shorter run, caches, feeds and backups are still filling after its first third. */
@@ -160,7 +164,9 @@ final class Aging extends Drill {
   private void age(Stage stage, MixedWorkload mixed) {
     long begin = System.nanoTime();
     long everyNanos = Math.max(SHORTEST_SAMPLE_NANOS, stage.holdNanos() / SAMPLES);
-    for (int sample = 1; System.nanoTime() - begin < stage.holdNanos(); sample++) {
+    for (int sample = 1;
+        sample <= FEWEST_SAMPLES || System.nanoTime() - begin < stage.holdNanos();
+        sample++) {
       Pause.untilNanos(begin + sample * everyNanos);
       double minutes = (System.nanoTime() - begin) / 60e9;
       vitals.add(Vitals.Kind.LATENCY, "cluster", minutes, mixed.takeMedianMillis());
