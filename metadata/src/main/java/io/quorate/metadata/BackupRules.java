@@ -185,7 +185,8 @@ final class BackupRules {
                   : ", or transactions could not be paused,")
               + " during each of "
               + MAX_ATTEMPTS
-              + " attempts");
+              + " attempts"
+              + reasons(next));
     } else {
       goOnIfEnoughNodes(next);
     }

@@ -3,6 +3,7 @@ package io.quorate.simulation;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.environment.Answer;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.metadata.schema.InternalTable;
 import io.quorate.simulation.cluster.Accounts;
@@ -10,6 +11,7 @@ import io.quorate.simulation.cluster.StalledFetches;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -41,6 +43,7 @@ class PauseWithDamageTest {
     assertThat(client.execute(nodes.first, "SELECT v FROM ks.t WHERE k = 1")).containsExactly("7");
   }
 
+  /** The node finds the damage when the pause has already lasted for two seconds. */
   @Test
   void aDropEndsWithoutARunningNodeThatCannotRemoveAnIntent() throws IOException {
     RoundsCluster nodes = new RoundsCluster(3, 4, 6);
@@ -57,9 +60,17 @@ class PauseWithDamageTest {
     nodes.await(() -> transfers.size() == 2);
     nodes.messages.lose((from, to, message) ->
         (from.equals(last.name()) || to.equals(last.name())) && LostMessages.mayUpdate(message));
-    nodes.damage(last, InternalTable.REGISTERS.id());
-    nodes.world.runFor(SECONDS.toNanos(6)); // it has removed the registers from its memory
-    nodes.messages.heal();
+    UUID registers = InternalTable.REGISTERS.id();
+    RoundsCluster.flipBits(last, registers);
+    nodes.world.after(
+        SECONDS.toNanos(2),
+        () ->
+            nodes
+                .cluster
+                .node(last)
+                .engine()
+                .maintenance()
+                .verify(registers, Answer.ended(() -> {})));
 
     client.execute(nodes.first, "DROP KEYSPACE bank");
 

@@ -59,6 +59,9 @@ public final class PauseMember implements NodeService {
   /** An intent of this age would probably outlast a pause. */
   private static final long BLOCKED_NANOS = TimeUnit.SECONDS.toNanos(3);
 
+  private static final String BLOCKED = "a transaction is blocked; see 'nodetool transactions'";
+  private static final String DAMAGED = "its Paxos registers are damaged";
+
   private final NodeCore node;
   private final Worker worker;
   private final SerialService serial;
@@ -117,17 +120,19 @@ public final class PauseMember implements NodeService {
     MetadataChange leave =
         new TransactionChange.LeaveOut(pause.number(), new TreeSet<>(Set.of(node.hostId())));
     worker.start(
-        steps()
-            .sleep(UNREADABLE_NANOS)
-            .then(() -> withIntents(pause, held -> held.isEmpty() ? NOTHING : checkRegisters()))
+        failWhenStuck(pause)
             .orElse(_ -> node.proposeWhile(() -> isAwaited(pause), leave))
             .onlyWhile(() -> isAwaited(pause)));
   }
 
-  private Procedure checkRegisters() {
-    return node.engine().repairState().damagedTokens().containsKey(InternalTable.REGISTERS.id())
-        ? fail("the registers are damaged")
-        : NOTHING;
+  private Procedure failWhenStuck(TransactionPause pause) {
+    Function<List<HeldIntent>, Procedure> judge =
+        held -> !held.isEmpty() && hasDamagedRegisters() ? fail(DAMAGED) : failWhenStuck(pause);
+    return steps().sleep(UNREADABLE_NANOS).then(() -> withIntents(pause, judge));
+  }
+
+  private boolean hasDamagedRegisters() {
+    return node.engine().repairState().damagedTokens().containsKey(InternalTable.REGISTERS.id());
   }
 
   /** Returns whether a pause is still at its step, and waits for this node. */
@@ -164,7 +169,7 @@ public final class PauseMember implements NodeService {
         pause,
         held ->
             held.stream().anyMatch(each -> each.ageNanos() > blockedNanos)
-                ? fail("a transaction is blocked; see 'nodetool transactions'")
+                ? fail(hasDamagedRegisters() ? DAMAGED : BLOCKED)
                 : NOTHING);
   }
 
