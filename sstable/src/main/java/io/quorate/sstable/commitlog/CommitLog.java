@@ -202,7 +202,7 @@ public final class CommitLog {
    */
   void note(LogNote.Kind kind, byte[] content, Consumer<@Nullable Position> then) {
     thread.execute(() -> {
-      LogNote note = writeAlone(kind, content);
+      LogNote note = writeAlone(kind, writeWaitingChanges(), content);
       then.accept(
           note == null
               ? null
@@ -211,25 +211,31 @@ public final class CommitLog {
     });
   }
 
-  /**
-   * Logs a change of the metadata, before the first write of its epoch. Safe for concurrent use.
-   */
+  /** Logs a change of the metadata, before other records of its epoch. Safe for concurrent use. */
   void noteChange(byte[] change) {
     waitingChanges.add(change);
-    thread.execute(() -> {
-      byte[] next = waitingChanges.poll();
-      if (next != null) { // otherwise a round has written it
-        writeAlone(LogNote.Kind.CHANGE, next);
-      }
-    });
+    thread.execute(this::writeWaitingChanges);
   }
 
-  private @Nullable LogNote writeAlone(LogNote.Kind kind, byte[] content) {
+  /** Returns the epoch for the next note. Its change is then written, or part of a gap. */
+  private long writeWaitingChanges() {
+    long epoch = archive.epoch(); // read first: a change waits before its epoch is used
+    for (byte[] change = waitingChanges.poll(); change != null; change = waitingChanges.poll()) {
+      writeAlone(LogNote.Kind.CHANGE, epoch, change);
+    }
+    return epoch;
+  }
+
+  private @Nullable LogNote writeAlone(LogNote.Kind kind, long epoch, byte[] content) {
     if (refusal != null) {
       return null;
     }
     try {
-      LogNote note = writeNote(kind, archive.epoch(), content);
+      boolean fits = LogNote.HEAD_BYTES + content.length <= options.maxRecordBytes();
+      LogNote note =
+          fits
+              ? writeNote(kind, epoch, content)
+              : writeNote(LogNote.Kind.GAP, epoch, LogNote.NO_CONTENT);
       writer.endRound();
       // The log of the metadata ring has each change, and a start applies it again.
       if (kind != LogNote.Kind.CHANGE) {
@@ -242,19 +248,7 @@ public final class CommitLog {
     }
   }
 
-  /** Gives the writes of a round their time and their epoch. */
-  private void writeNotesOfRound() throws IOException {
-    long epoch = archive.epoch(); // read first, so that its change is waiting or written
-    for (byte[] change = waitingChanges.poll(); change != null; change = waitingChanges.poll()) {
-      writeNote(LogNote.Kind.CHANGE, epoch, change);
-    }
-    writeNote(LogNote.Kind.TIME, epoch, LogNote.NO_CONTENT);
-  }
-
   private LogNote writeNote(LogNote.Kind kind, long epoch, byte[] content) throws IOException {
-    if (LogNote.HEAD_BYTES + content.length > options.maxRecordBytes()) {
-      return writeNote(LogNote.Kind.GAP, epoch, LogNote.NO_CONTENT);
-    }
     LogNote note = new LogNote(kind, clock.wallMicros(), epoch, content);
     byte[] payload = note.encode();
     makeRoom(CommitLogFormat.RECORD_HEAD_BYTES + payload.length);
@@ -426,6 +420,7 @@ public final class CommitLog {
   }
 
   private ApplyOutcome write(List<LogBatch> round) {
+    long epoch = writeWaitingChanges();
     Refusal before = refusal;
     if (before != null) {
       return new ApplyOutcome.Unavailable(before.reason());
@@ -436,7 +431,7 @@ public final class CommitLog {
         endSegment();
       }
       if (archive.position() != null) {
-        writeNotesOfRound();
+        writeNote(LogNote.Kind.TIME, epoch, LogNote.NO_CONTENT);
       }
       boolean sync = false;
       for (LogBatch batch : round) {
@@ -592,19 +587,22 @@ public final class CommitLog {
     }
     try {
       beginNext();
-      if (archive.position() != null) {
-        writeNote(LogNote.Kind.GAP, archive.epoch(), LogNote.NO_CONTENT);
-      }
-      refusal = null;
+    } catch (IOException e) {
+      refuse(String.valueOf(e.getMessage()));
+      return;
+    }
+    refusal = null;
+    if (archive.position() != null) {
+      writeAlone(LogNote.Kind.GAP, archive.epoch(), LogNote.NO_CONTENT); // may refuse again
+    }
+    // Writes that nobody waited for are missing in the log. Only the memtables have them.
+    segments.flushAll();
+    if (refusal == null) {
       backoff.reset();
-      // Writes that nobody waited for are missing in the log. Only the memtables have them.
-      segments.flushAll();
       if (!isAcceptanceLogged) {
         isAcceptanceLogged = true;
         events.writesAccepted();
       }
-    } catch (IOException e) {
-      refuse(String.valueOf(e.getMessage()));
     }
   }
 

@@ -123,6 +123,21 @@ class CommitLogArchiveTest {
   }
 
   @Test
+  void refusedRecordsAreAGapAsSoonAsTheLogAcceptsAgain() throws IOException {
+    write(5);
+    fixture.host.disk().capacity(1);
+    while (fixture.engine.status().writeRefusal() == null) {
+      fixture.put(TABLE, "key", "x".repeat(1_000));
+    }
+    fixture.host.disk().capacity(Long.MAX_VALUE);
+    fixture.world.runUntil(() -> fixture.engine.status().writeRefusal() == null, 10_000_000_000L);
+    fixture.host.crash();
+    fixture.reopen();
+    archive();
+    assertThat(gaps).containsExactly("the commit log has refused records");
+  }
+
+  @Test
   void onlyALargeStepBackOfTheClockIsAGap() throws IOException {
     for (long seconds : List.of(1L, 3_600L)) {
       write(5);
@@ -181,6 +196,24 @@ class CommitLogArchiveTest {
         });
     assertThat(changes).hasSize(20).isSorted();
     assertThat(archived).isEqualTo(20);
+  }
+
+  /** A start logs only the changes after the epoch of the archive's position again. */
+  @Test
+  void aChangeIsLoggedBeforeAPositionOfItsEpoch() throws IOException {
+    CommitLogArchive archive = fixture.engine.archive();
+    Position end =
+        fixture
+            .<Position>run(answer -> {
+              archive.markEnd(answer);
+              archive.noteChange(1, new byte[1]);
+              archive.useEpoch(1);
+            })
+            .value();
+
+    assertThat(end.epoch()).isEqualTo(1);
+    assertThat(archive.read(end, (table, mutation) -> true).part().content())
+        .isEqualTo(ArchivePart.Content.CHANGES);
   }
 
   @Test
