@@ -11,12 +11,13 @@ package io.quorate.coordinator.replica;
  * @param timeoutMillis the timeout of the read, for {@code SkippedProposals}; 0 if the read needs
  *     all replicas, because no chosen proposal is skipped by all that have accepted it
  * @param isSynced true if the answer also waits until its rows survive a power loss ({@link
- *     SyncedReads}). Only the change feed asks for this
+ *     SyncedReads}). The change feed and reads with a causal context ask for this
  */
 public record AwaitedUpdates(Scope scope, int timeoutMillis, boolean isSynced) {
   public static final AwaitedUpdates NONE = new AwaitedUpdates(Scope.NONE, 0);
   public static final AwaitedUpdates OF_DATACENTER = new AwaitedUpdates(Scope.OF_DATACENTER, 0);
   public static final AwaitedUpdates ALL = new AwaitedUpdates(Scope.ALL, 0);
+  public static final AwaitedUpdates SYNC = new AwaitedUpdates(Scope.NONE, 0, true);
 
   public enum Scope {
     /** For reads at ONE, which guarantee nothing. */

@@ -11,7 +11,8 @@ import java.util.function.ToLongFunction;
 /**
  * Holds back the rows of a read until the commit log is synced. A read sees a write before its
  * sync, and a power loss of all its replicas then takes the write back. A client reads again, but
- * the consumer of a change feed would keep the lost value: its entries are gone with it.
+ * the consumer of a change feed would keep the lost value: its entries are gone with it. And a
+ * client with a causal context was promised never to read an older value.
  *
  * <p>Safe for concurrent use.
  */
