@@ -15,8 +15,11 @@ import io.quorate.node.RunningNode;
 import io.quorate.node.state.NodeState;
 import io.quorate.raft.RaftRole;
 import io.quorate.simulation.cluster.SimulatedCluster;
+import io.quorate.sstable.StorageEngine;
+import io.quorate.sstable.table.SetAsideWork;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.UUID;
 import java.util.function.Consumer;
 
 /** Checks that a cluster recovers within fixed times after its faults have ended. */
@@ -163,6 +166,7 @@ final class Liveness {
     }
     if (run.has(Workload.DELETES, Fault.DAMAGED_ROWS, Fault.DAMAGED_REGISTERS)) {
       run.faults.disks.findDamage();
+      cluster.serving().forEach(this::resumeComparisons);
       long round = cluster.metadata().repairRounds().compared() + 2;
       run.story.count(
           "equal_after_ms",
@@ -173,6 +177,21 @@ final class Liveness {
                   "the replicas are not compared: "
                       + cluster.metadata().repairRounds()
                       + waiting()));
+    }
+  }
+
+  /**
+   * A node that has crashed during three comparisons of a table pauses them for ten minutes or
+   * more. As an operator would, this ends the pause with a compaction.
+   */
+  private void resumeComparisons(SimulatedHost host) {
+    StorageEngine engine = cluster.node(host).engine();
+    for (SetAsideWork work : engine.status().setAsideWork()) {
+      UUID table = work.tableId();
+      if (table != null && work.what().startsWith("repair rounds are paused")) {
+        run.story.tell(host.name() + " resumes its comparisons");
+        engine.maintenance().compact(table, Answer.ended(() -> {}));
+      }
     }
   }
 

@@ -26,6 +26,9 @@ import java.util.stream.Stream;
  * </ul>
  */
 final class RegisterClients implements Actor {
+  /** A write is on the disk this long after a read could see it, even if the disk stalls. */
+  private static final long SYNC_NANOS = 500_000_000;
+
   private static final int CLIENTS = 4;
 
   private final Simulation run;
@@ -100,7 +103,12 @@ final class RegisterClients implements Actor {
       checkAcknowledged(register, acknowledged.getOrDefault(register, 0L));
     }
     IntStream.range(0, written.length).forEach(this::checkAgreement);
-    history.anomalies(strong).forEach(run.story::violate);
+    long syncNanos = run.cluster.limit(SYNC_NANOS);
+    history
+        .anomalies(
+            strong,
+            read -> run.world.hasCrashBetween(read.beginNanos(), read.endNanos() + syncNanos))
+        .forEach(run.story::violate);
     if (!run.has(Fault.LOST_DISKS, Fault.MEMBERS, Fault.DAMAGED_ROWS)
         && run.story.counted("left_while_down") == 0) {
       Stream.concat(

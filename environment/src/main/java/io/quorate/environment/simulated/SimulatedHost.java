@@ -128,6 +128,7 @@ public final class SimulatedHost {
   private void powerLost() {
     up = false;
     messaging = null;
+    world.crashNanos.add(world.nowNanos());
     world.listening().values().removeIf(listening -> listening.host() == this);
   }
 

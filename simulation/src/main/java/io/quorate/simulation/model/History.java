@@ -9,6 +9,7 @@ import java.util.NavigableMap;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 
 /**
  * The operations of all clients, with their times and results. Each register has a single writer,
@@ -79,8 +80,11 @@ public final class History {
    * Finds violations of strong consistency, for consistency levels whose replica sets always
    * overlap: a read that misses a value which was acknowledged or read before it started, and a
    * read of a value that was not written yet.
+   *
+   * @param isUndoable selects the reads whose value a crash may have taken back before its sync.
+   *     Later reads need to see that value only if its write was acknowledged
    */
-  public List<String> anomalies(Set<ConsistencyLevel> strong) {
+  public List<String> anomalies(Set<ConsistencyLevel> strong, Predicate<Operation> isUndoable) {
     Map<Integer, List<Operation>> byRegister = new TreeMap<>();
     for (Operation operation : operations) {
       byRegister.computeIfAbsent(operation.register(), r -> new ArrayList<>()).add(operation);
@@ -91,7 +95,7 @@ public final class History {
         if (read.kind() == Kind.READ
             && read.outcome() == Outcome.OK
             && strong.contains(read.level())) {
-          anomalies.addAll(anomalies(read, ofOne, strong));
+          anomalies.addAll(anomalies(read, ofOne, strong, isUndoable));
         }
       }
     }
@@ -99,7 +103,10 @@ public final class History {
   }
 
   private static List<String> anomalies(
-      Operation read, List<Operation> ofOne, Set<ConsistencyLevel> strong) {
+      Operation read,
+      List<Operation> ofOne,
+      Set<ConsistencyLevel> strong,
+      Predicate<Operation> isUndoable) {
     List<String> anomalies = new ArrayList<>();
     boolean wasWritten = read.value() == 0;
     for (Operation other : ofOne) {
@@ -110,7 +117,7 @@ public final class History {
           strong.contains(other.level())
               && other.outcome() == Outcome.OK
               && other.endNanos() < read.beginNanos();
-      if (mustBeSeen && other.value() > read.value()) {
+      if (mustBeSeen && other.value() > read.value() && (isWrite || !isUndoable.test(other))) {
         anomalies.add(
             (isWrite ? "stale read: " : "a read returned an older value: ")
                 + read
