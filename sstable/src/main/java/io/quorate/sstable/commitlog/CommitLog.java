@@ -211,7 +211,10 @@ public final class CommitLog {
     });
   }
 
-  /** Logs a change of the metadata, before other records of its epoch. Safe for concurrent use. */
+  /**
+   * Logs a change of the metadata, before the writes and positions of its epoch. Safe for
+   * concurrent use.
+   */
   void noteChange(byte[] change) {
     waitingChanges.add(change);
     thread.execute(this::writeWaitingChanges);
@@ -430,7 +433,8 @@ public final class CommitLog {
         writer.sync();
         endSegment();
       }
-      if (archive.position() != null) {
+      // A round without writes only waits for earlier ones. A note would cost it a sync.
+      if (archive.position() != null && hasWrites(round)) {
         writeNote(LogNote.Kind.TIME, epoch, LogNote.NO_CONTENT);
       }
       boolean sync = false;
@@ -446,6 +450,15 @@ public final class CommitLog {
     } catch (IOException e) {
       return failed(e);
     }
+  }
+
+  private static boolean hasWrites(List<LogBatch> round) {
+    for (LogBatch batch : round) {
+      if (batch.bytes.length() > 0) {
+        return true;
+      }
+    }
+    return false;
   }
 
   private void syncRound() throws SegmentWriter.SyncFailure {

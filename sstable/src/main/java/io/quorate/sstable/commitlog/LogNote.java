@@ -22,7 +22,7 @@ record LogNote(Kind kind, long wallMicros, long epoch, byte[] content) {
 
   /** The kinds, with their codes. Never reuse a code. */
   enum Kind {
-    /** Has no content. Each round of the log begins with one. */
+    /** Has no content. Each round with writes begins with one. */
     TIME(0),
     /** A change of the metadata: its epoch i64, and its bytes. */
     CHANGE(1),

@@ -217,6 +217,22 @@ class CommitLogArchiveTest {
   }
 
   @Test
+  void waitingForASyncWritesNothing() {
+    int first = end().offset();
+    int second = end().offset();
+    List<Object> outcomes = new ArrayList<>();
+    fixture
+        .environment
+        .shards()
+        .owner(0)
+        .execute(() -> fixture.engine.whenSynced(0, SyncStart.AT_ONCE, outcomes::add));
+    fixture.world.runFor(100_000_000L);
+
+    assertThat(outcomes).hasSize(1);
+    assertThat(end().offset() - second).as("only the note of this end").isEqualTo(second - first);
+  }
+
+  @Test
   void partsAreCompressed() throws IOException {
     write(50);
     ArchivePart part = fixture.engine.archive().read(end(), (table, mutation) -> true).part();
