@@ -116,7 +116,7 @@ final class FeedMistakes {
           byStory(
               "NAMED_ROWS_UNSYNCED",
               RACES::aNamedRowSurvivesABlackout,
-              new Edit(REPLICA, "isSynced ? synced", "!ON && $")),
+              new Edit(REPLICA, "isSynced ? afterSync", "!ON && $")),
           byStory(
               "SCANNED_ROWS_UNSYNCED",
               RACES::aScannedRowSurvivesABlackout,

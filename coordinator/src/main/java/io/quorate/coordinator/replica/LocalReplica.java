@@ -257,9 +257,22 @@ public final class LocalReplica {
                         new PartitionRows(command.token(), command.key(), rows.fragment())),
                 answer);
     EngineAnswer found = new EngineAnswer(ofShard, command.token(), guarded);
-    engine.read(
-        command,
-        isSynced ? synced.afterSync(command.token(), ReadResult::sizeBytes, found) : found);
+    engine.read(command, isSynced ? afterSync(found) : found);
+  }
+
+  /** The turn counts the rows when they are read, and not when they are handed out. */
+  private Answer<ReadResult, ReadFailure> afterSync(EngineAnswer found) {
+    Answer<ReadResult, ReadFailure> held =
+        synced.afterSync(
+            found.token(),
+            ReadResult::sizeBytes,
+            Answer.of(found.answer()::succeeded, found::failed));
+    return Answer.of(
+        rows -> {
+          found.turns().served(found.token(), rows.sizeBytes());
+          held.succeeded(rows);
+        },
+        found::failed);
   }
 
   private static <T> Answer<T, ReplicaRefusal> refusingIf(

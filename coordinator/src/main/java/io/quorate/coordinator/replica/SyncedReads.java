@@ -17,7 +17,10 @@ import java.util.function.ToLongFunction;
  * <p>Safe for concurrent use.
  */
 final class SyncedReads {
-  /** The memory of the reads that wait for a disk that hangs. */
+  /**
+   * The memory of the reads that wait for a disk that hangs. Small ones may take twice as much, so
+   * that large ones leave room for them.
+   */
   private static final long MAX_WAITING_BYTES = 16 << 20;
 
   private static final int READ_BYTES = 1 << 10;
@@ -42,7 +45,7 @@ final class SyncedReads {
   }
 
   private <T> void hold(long token, T rows, long bytes, Answer<T, ReadFailure> answer) {
-    if (waitingBytes.get() > MAX_WAITING_BYTES) {
+    if (waitingBytes.get() > (bytes < LocalReplica.LARGE_BYTES ? 2 : 1) * MAX_WAITING_BYTES) {
       answer.failed(TOO_MANY);
       return;
     }
