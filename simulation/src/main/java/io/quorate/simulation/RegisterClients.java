@@ -107,7 +107,10 @@ final class RegisterClients implements Actor {
     history
         .anomalies(
             strong,
-            read -> run.world.hasCrashBetween(read.beginNanos(), read.endNanos() + syncNanos))
+            (earlier, later) ->
+                run.world.hasCrashBetween(
+                    earlier.beginNanos(),
+                    Math.min(earlier.endNanos() + syncNanos, later.endNanos())))
         .forEach(run.story::violate);
     if (!run.has(Fault.LOST_DISKS, Fault.MEMBERS, Fault.DAMAGED_ROWS)
         && run.story.counted("left_while_down") == 0) {

@@ -9,7 +9,7 @@ import java.util.NavigableMap;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.function.Predicate;
+import java.util.function.BiPredicate;
 
 /**
  * The operations of all clients, with their times and results. Each register has a single writer,
@@ -81,10 +81,11 @@ public final class History {
    * overlap: a read that misses a value which was acknowledged or read before it started, and a
    * read of a value that was not written yet.
    *
-   * @param isUndoable selects the reads whose value a crash may have taken back before its sync.
-   *     Later reads need to see that value only if its write was acknowledged
+   * @param isUndoable whether a crash between an earlier and a later read may have taken back the
+   *     value of the earlier one. An acknowledged write must be seen nevertheless
    */
-  public List<String> anomalies(Set<ConsistencyLevel> strong, Predicate<Operation> isUndoable) {
+  public List<String> anomalies(
+      Set<ConsistencyLevel> strong, BiPredicate<Operation, Operation> isUndoable) {
     Map<Integer, List<Operation>> byRegister = new TreeMap<>();
     for (Operation operation : operations) {
       byRegister.computeIfAbsent(operation.register(), r -> new ArrayList<>()).add(operation);
@@ -106,7 +107,7 @@ public final class History {
       Operation read,
       List<Operation> ofOne,
       Set<ConsistencyLevel> strong,
-      Predicate<Operation> isUndoable) {
+      BiPredicate<Operation, Operation> isUndoable) {
     List<String> anomalies = new ArrayList<>();
     boolean wasWritten = read.value() == 0;
     for (Operation other : ofOne) {
@@ -117,7 +118,9 @@ public final class History {
           strong.contains(other.level())
               && other.outcome() == Outcome.OK
               && other.endNanos() < read.beginNanos();
-      if (mustBeSeen && other.value() > read.value() && (isWrite || !isUndoable.test(other))) {
+      if (mustBeSeen
+          && other.value() > read.value()
+          && (isWrite || !isUndoable.test(other, read))) {
         anomalies.add(
             (isWrite ? "stale read: " : "a read returned an older value: ")
                 + read
