@@ -23,6 +23,7 @@ import io.quorate.sstable.row.RowKeys;
 import io.quorate.sstable.row.TokenRange;
 import io.quorate.sstable.row.TokenSet;
 import java.io.IOException;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -563,7 +564,11 @@ public final class SSTable {
       blocks.cached().close();
       blocks.file().close();
       if (obsolete) {
-        Objects.requireNonNull(files).deleteGradually(path());
+        try {
+          Objects.requireNonNull(files).deleteGradually(path());
+        } catch (NoSuchFileException _) {
+          // The directory of a dropped table is deleted without waiting for snapshots.
+        }
       }
     }
   }

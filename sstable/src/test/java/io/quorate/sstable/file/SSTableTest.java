@@ -1,6 +1,7 @@
 package io.quorate.sstable.file;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.environment.CorruptFileException;
@@ -104,6 +105,18 @@ class SSTableTest {
         256 << random.nextInt(5),
         0.01,
         random.nextBoolean());
+  }
+
+  /** A snapshot holds an SSTable that a compaction has replaced, and its table is dropped. */
+  @Test
+  void theLastReferenceMayOutliveTheFile() throws IOException {
+    Random random = Seeds.random(1);
+    write(random, 1, settings(random));
+    SSTable table = SSTable.open(files, FILE, 1, 0, cache, PARTITIONER);
+    table.obsolete();
+    files.delete(FILE);
+
+    assertThatCode(table::release).doesNotThrowAnyException();
   }
 
   @Test
