@@ -26,7 +26,7 @@ import java.util.stream.Stream;
  * </ul>
  */
 final class RegisterClients implements Actor {
-  /** A write is on the disk this long after a read could see it, even if the disk stalls. */
+  /** The assumed time from a read to the sync of its value. A slower sync may cause an alarm. */
   private static final long SYNC_NANOS = 500_000_000;
 
   private static final int CLIENTS = 4;

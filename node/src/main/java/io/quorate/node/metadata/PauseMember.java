@@ -53,7 +53,10 @@ public final class PauseMember implements NodeService {
   private static final long WATCH_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
   private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
-  /** The time after which a node leaves a pause, if it cannot list or remove its intents. */
+  /**
+   * The interval in which a draining node checks whether it can list and remove its intents. It
+   * leaves the pause only after a refusal or with damage, and not because a step is slow.
+   */
   private static final long UNREADABLE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
   /** An intent of this age would probably outlast a pause. */
