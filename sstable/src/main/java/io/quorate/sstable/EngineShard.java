@@ -527,11 +527,15 @@ final class EngineShard {
     }
   }
 
+  /**
+   * Flushes the old memtables. One whose predecessor is not flushed yet grows on. Otherwise a slow
+   * disk would get small memtables faster than it writes them, and each flush would wait longer.
+   */
   private void flushAged() {
     long now = clock.nanos();
     for (TableShard table : tables.values()) {
       if (!table.active.isEmpty()) {
-        if (now - table.activeSinceNanos >= memtableMaxAgeNanos) {
+        if (now - table.activeSinceNanos >= memtableMaxAgeNanos && table.frozen.isEmpty()) {
           freeze(table);
         } else {
           planAging();

@@ -236,8 +236,7 @@ class BackPressureTest {
     }
   }
 
-  @Test
-  void anOldMemtableIsFlushedSoThatItsLogCanBeDeleted() throws IOException {
+  private static EngineFixture flushingAfter(long ageMillis) throws IOException {
     EngineOptions aged =
         new EngineOptions(
             SyncMode.GROUP,
@@ -245,13 +244,33 @@ class BackPressureTest {
             16 << 10,
             1 << 20,
             4 << 20,
-            60_000,
+            ageMillis,
             1 << 20,
             0,
             ReadEffort.DEFAULT,
             RowSizes.DEFAULT);
     EngineFixture fixture = new EngineFixture(aged, 2);
     fixture.createTable(TABLE, TableSettings.DEFAULT);
+    return fixture;
+  }
+
+  @Test
+  void oldMemtablesDoNotQueueUpForASlowDisk() throws IOException {
+    EngineFixture fixture = flushingAfter(1_000);
+    fixture.host.slowSyncs(1_000_000_000L);
+    for (int i = 0; i < 200; i++) {
+      fixture.put("key" + i, "value");
+    }
+    long beganNanos = fixture.world.nowNanos();
+
+    fixture.succeed(fixture.engine::flushAll);
+
+    assertThat(fixture.world.nowNanos() - beganNanos).isLessThan(30_000_000_000L);
+  }
+
+  @Test
+  void anOldMemtableIsFlushedSoThatItsLogCanBeDeleted() throws IOException {
+    EngineFixture fixture = flushingAfter(60_000);
     fixture.put("key", value);
     fixture.world.runFor(50_000_000_000L);
     assertThat(fixture.stats(TABLE).tableCount()).isZero();
