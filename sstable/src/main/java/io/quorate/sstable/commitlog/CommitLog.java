@@ -480,7 +480,7 @@ public final class CommitLog {
       long lastNanos = Math.max(1_000, tookNanos);
       syncs =
           new Syncs(
-              before.count() + 1,
+              before.count() + (usesDisk ? 1 : 0),
               before.nanos() + tookNanos,
               usesDisk ? lastNanos : before.lastNanos(),
               usesDisk ? Math.min(lastNanos, before.lastNanos()) : before.recentNanos(),

@@ -220,6 +220,7 @@ class CommitLogArchiveTest {
   void waitingForASyncWritesNothing() {
     int first = end().offset();
     int second = end().offset();
+    long syncs = fixture.engine.status().commitLogSyncs();
     List<Object> outcomes = new ArrayList<>();
     fixture
         .environment
@@ -229,6 +230,7 @@ class CommitLogArchiveTest {
     fixture.world.runFor(100_000_000L);
 
     assertThat(outcomes).hasSize(1);
+    assertThat(fixture.engine.status().commitLogSyncs()).isEqualTo(syncs);
     assertThat(end().offset() - second).as("only the note of this end").isEqualTo(second - first);
   }
 
