@@ -3,6 +3,7 @@ package io.quorate.sstable.table;
 import io.quorate.environment.CorruptFileException;
 import io.quorate.environment.FileSystem;
 import java.io.IOException;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
 
@@ -51,8 +52,12 @@ public final class TableDirectory {
   /** Removes the files of a dropped table. The next start repeats what fails. */
   public static void remove(FileSystem files, Path directory) throws IOException {
     for (String name : files.list(directory)) {
-      if (!name.equals(DROPPED)) {
-        files.delete(directory.resolve(name));
+      try {
+        if (!name.equals(DROPPED)) {
+          files.delete(directory.resolve(name));
+        }
+      } catch (NoSuchFileException _) {
+        // A snapshot has released a replaced SSTable meanwhile, which deletes it.
       }
     }
     Path dropped = directory.resolve(DROPPED);
