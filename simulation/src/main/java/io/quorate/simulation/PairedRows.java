@@ -7,7 +7,9 @@ import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.node.RunningNode;
 import io.quorate.protocol.Response;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
@@ -39,6 +41,7 @@ final class PairedRows implements Actor {
   private final SimulatedWorld world;
   private final Randomness random;
   private final List<Integer> deleted = new ArrayList<>();
+  private final Set<RunningNode> flushing = new HashSet<>();
   private final boolean deletes;
   private int lastValue;
 
@@ -66,11 +69,15 @@ final class PairedRows implements Actor {
         () -> run.cluster.serving().forEach(host -> compact(run.cluster.node(host))));
   }
 
-  private static void compact(RunningNode node) {
+  /** Waits for the last flush of the node, as an operator does. Its disk may be slow. */
+  private void compact(RunningNode node) {
     TableMetadata table = node.coordinator().metadata().table("lists", "pairs");
-    if (table != null) {
+    if (table != null && flushing.add(node)) {
       Runnable compact =
-          () -> node.engine().maintenance().compact(table.id(), Answer.ended(() -> {}));
+          () -> {
+            flushing.remove(node);
+            node.engine().maintenance().compact(table.id(), Answer.ended(() -> {}));
+          };
       node.engine().flush(table.id(), Answer.ended(compact));
     }
   }
