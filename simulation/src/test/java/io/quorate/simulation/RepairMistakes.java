@@ -4,7 +4,7 @@ import io.quorate.simulation.Mutant.Edit;
 import io.quorate.simulation.PlantedMistake.Trial;
 import java.util.List;
 
-/** Planted mistakes of repair rounds. Each runs with only the faults that provoke it. */
+/** Planted mistakes of repairs. Each runs with only the faults that provoke it. */
 final class RepairMistakes {
   /** The violations that clients could see. A server that only hangs or fails does not count. */
   private static final String WRONG_DATA = " is back: |the replicas differ: row";
@@ -115,7 +115,14 @@ final class RepairMistakes {
               new Edit(
                   "metadata.RoundRules",
                   "purgeableBeforeSeconds(keyspace, token, holders)",
-                  "purgeableBeforeSeconds(keyspace, token, ON ? List.of() : holders)")));
+                  "purgeableBeforeSeconds(keyspace, token, ON ? List.of() : holders)")),
+          new PlantedMistake(
+              "repair.READS_DO_NOT_REPAIR",
+              Trial.of(7, 1, 100, Scenario.STEADY::recipe, "a read returned an older value"),
+              new Edit(
+                  "coordinator.read.ReadCoordination",
+                  "read.table().options().repairsOnRead()",
+                  "false")));
 
   private RepairMistakes() {}
 
