@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.environment.Answer;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.metadata.BackupOrder;
+import io.quorate.metadata.KeptBackup;
 import io.quorate.metadata.RestoreScope;
 import io.quorate.node.backup.BackupFolder;
 import io.quorate.node.restore.RestoreSource;
@@ -27,6 +28,15 @@ class SlowClusterTest {
   /** Each snapshot has to flush twenty tables, which takes longer than the usual limit. */
   @Test
   void aBackupEndsAlthoughItsSnapshotsOutlastAPause() {
+    assertThat(backUpTwentyTables(200, 200).leftOut()).isZero();
+  }
+
+  @Test
+  void aBackupEndsWithoutANodeWhoseSnapshotOutlastsTheLongestPause() {
+    assertThat(backUpTwentyTables(0, 600).leftOut()).isOne();
+  }
+
+  private static KeptBackup backUpTwentyTables(int syncMillis, int lastNodeSyncMillis) {
     RegionsCluster regions =
         new RegionsCluster(
             2,
@@ -42,7 +52,8 @@ class SlowClusterTest {
     }
     regions.fill(2);
     regions.execute(first, RegionsCluster.transfer(0, 1), QUORUM);
-    cluster.hosts().forEach(host -> host.slowSyncs(TimeUnit.MILLISECONDS.toNanos(200)));
+    cluster.hosts().forEach(host -> host.slowSyncs(TimeUnit.MILLISECONDS.toNanos(syncMillis)));
+    cluster.hosts().getLast().slowSyncs(TimeUnit.MILLISECONDS.toNanos(lastNodeSyncMillis));
     for (int i = 0; i < 20; i++) {
       String insert = "INSERT INTO ks.t" + i + " (k, v) VALUES (%d, 0)";
       regions.new Client(first, QUORUM, SERIAL, 1_000, insert::formatted);
@@ -55,6 +66,7 @@ class SlowClusterTest {
             cluster.node(first).parts().backup().control().begin(order, Answer.ended(() -> {})));
 
     await(regions, "backup", () -> !cluster.metadata().backups().kept().isEmpty());
+    return cluster.metadata().backups().kept().getFirst();
   }
 
   @ParameterizedTest
@@ -119,7 +131,7 @@ class SlowClusterTest {
   }
 
   private static void await(RegionsCluster regions, String operation, BooleanSupplier hasEnded) {
-    for (int second = 0; second < 900 && !hasEnded.getAsBoolean(); second++) {
+    for (int second = 0; second < 1_500 && !hasEnded.getAsBoolean(); second++) {
       regions.runSeconds(1);
     }
     assertThat(hasEnded.getAsBoolean()).as(operation).isTrue();

@@ -9,6 +9,7 @@ import io.quorate.coordinator.lock.HeldIntent;
 import io.quorate.coordinator.paxos.SerialService;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.MetadataChange;
+import io.quorate.metadata.MetadataChange.BackupChange;
 import io.quorate.metadata.MetadataChange.TransactionChange;
 import io.quorate.metadata.TransactionPause;
 import io.quorate.metadata.schema.InternalTable;
@@ -220,13 +221,22 @@ public final class PauseMember implements NodeService {
     if (!node.ring().isLeader() || !(isOverdue || leavesOut)) {
       return again;
     }
-    if (isOverdue) {
-      log.warn("a pause of transactions expires; it has waited for {}", pause.awaited());
+    if (!isOverdue) {
+      return node.offer(new TransactionChange.LeaveOut(number, down)).then(again);
     }
-    return node.offer(
-            isOverdue
-                ? new TransactionChange.Expire(number)
-                : new TransactionChange.LeaveOut(number, down))
+    log.warn("a pause of transactions expires; it has waited for {}", pause.awaited());
+    boolean isLongest = awaitsSnapshots && pause.backup() != 0 && slowSnapshots >= MAX_DOUBLINGS;
+    return (isLongest ? leaveOutOfBackup(pause, limitNanos) : NOTHING)
+        .then(node.offer(new TransactionChange.Expire(number)))
         .then(again);
+  }
+
+  /** Lets the backup go on without the awaited nodes, or fail. More pauses would not help. */
+  private Procedure leaveOutOfBackup(TransactionPause pause, long limitNanos) {
+    String why = "its snapshot took more than " + TimeUnit.NANOSECONDS.toSeconds(limitNanos) + " s";
+    return steps()
+        .forEach(
+            pause.awaited(),
+            host -> node.offer(new BackupChange.LeaveOut(pause.backup(), host, why)));
   }
 }
