@@ -32,8 +32,28 @@ class SlowClusterTest {
   }
 
   @Test
-  void aBackupEndsWithoutANodeWhoseSnapshotOutlastsTheLongestPause() {
+  void aBackupEndsWithoutASickNodeWhoseSnapshotIsLate() {
     assertThat(backUpTwentyTables(0, 600).leftOut()).isOne();
+  }
+
+  @Test
+  void aPauseGoesOnWithoutASickNodeThatDrainsLate() {
+    RegionsCluster regions = new RegionsCluster(2, 1, cluster -> cluster.stretchTimeLimits(60));
+    SimulatedCluster cluster = regions.cluster;
+    SimulatedHost first = regions.host(0, 0);
+    regions.fill(2);
+    regions.execute(first, RegionsCluster.transfer(0, 1), QUORUM);
+    cluster.hosts().getLast().slowSyncs(TimeUnit.SECONDS.toNanos(8));
+    String insert = "INSERT INTO ks.t (k, v) VALUES (1%d, 0)";
+    RegionsCluster.Client client =
+        regions.new Client(first, QUORUM, SERIAL, 200, insert::formatted);
+    regions.runSeconds(30);
+    client.stop();
+
+    regions.send(first, "DROP TABLE ks.t", QUORUM, SERIAL, result -> {});
+    regions.runSeconds(15);
+
+    assertThat(cluster.metadata().table("ks", "t")).isNull();
   }
 
   private static KeptBackup backUpTwentyTables(int syncMillis, int lastNodeSyncMillis) {
@@ -131,7 +151,7 @@ class SlowClusterTest {
   }
 
   private static void await(RegionsCluster regions, String operation, BooleanSupplier hasEnded) {
-    for (int second = 0; second < 1_500 && !hasEnded.getAsBoolean(); second++) {
+    for (int second = 0; second < 900 && !hasEnded.getAsBoolean(); second++) {
       regions.runSeconds(1);
     }
     assertThat(hasEnded.getAsBoolean()).as(operation).isTrue();

@@ -11,6 +11,8 @@ import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.MetadataChange;
 import io.quorate.metadata.MetadataChange.BackupChange;
 import io.quorate.metadata.MetadataChange.TransactionChange;
+import io.quorate.metadata.NodeInfo;
+import io.quorate.metadata.RunningBackup;
 import io.quorate.metadata.TransactionPause;
 import io.quorate.metadata.schema.InternalTable;
 import io.quorate.metadata.schema.TableMetadata;
@@ -34,8 +36,8 @@ import org.slf4j.LoggerFactory;
 /**
  * This node's part in each {@link TransactionPause}. It reports when it has no intent or commit
  * record of the paused tables. On the leader of the metadata ring, it also leaves out the nodes
- * that are down, and ends a pause that lasts too long. So a pause does not depend on the node that
- * began it.
+ * that are down, or sick and late, and ends a pause that lasts too long. So a pause does not depend
+ * on the node that began it.
  *
  * <p>Owned by the first shard. Does nothing while there is no pause.
  */
@@ -224,19 +226,39 @@ public final class PauseMember implements NodeService {
     if (!isOverdue) {
       return node.offer(new TransactionChange.LeaveOut(number, down)).then(again);
     }
-    log.warn("a pause of transactions expires; it has waited for {}", pause.awaited());
-    boolean isLongest = awaitsSnapshots && pause.backup() != 0 && slowSnapshots >= MAX_DOUBLINGS;
-    return (isLongest ? leaveOutOfBackup(pause, limitNanos) : NOTHING)
+    log.warn("a pause of transactions is overdue; it has waited for {}", pause.awaited());
+    boolean awaitsSick =
+        !pause.awaited().isEmpty() && pause.awaited().stream().allMatch(this::isSick);
+    if (awaitsSick && pause.step() == TransactionPause.Step.DRAINING) {
+      // The other nodes drain again, and need time for their snapshots.
+      return node.offer(new TransactionChange.LeaveOut(number, pause.awaited()))
+          .then(() -> watch(number, node.clock().nanos()));
+    }
+    return (awaitsSick ? leaveOutOfBackup(metadata, pause) : NOTHING)
         .then(node.offer(new TransactionChange.Expire(number)))
         .then(again);
   }
 
-  /** Lets the backup go on without the awaited nodes, or fail. More pauses would not help. */
-  private Procedure leaveOutOfBackup(TransactionPause pause, long limitNanos) {
-    String why = "its snapshot took more than " + TimeUnit.NANOSECONDS.toSeconds(limitNanos) + " s";
+  private boolean isSick(UUID host) {
+    NodeInfo member = node.metadata().member(host);
+    return member != null && node.internode().peers().isSick(member);
+  }
+
+  /** Lets a backup go on without the nodes that its pause awaits, unless it needs them. */
+  private Procedure leaveOutOfBackup(ClusterMetadata metadata, TransactionPause pause) {
+    RunningBackup backup = metadata.backups().running();
+    if (backup == null || backup.number() != pause.backup()) {
+      return NOTHING;
+    }
+    Set<UUID> without = new TreeSet<>(backup.leftOut().keySet());
+    without.addAll(pause.awaited());
+    if (!metadata.backupGaps(backup.order(), without).isEmpty()) {
+      return NOTHING;
+    }
+    String why = "it is sick, and its snapshot has outlasted the pause of transactions";
     return steps()
         .forEach(
             pause.awaited(),
-            host -> node.offer(new BackupChange.LeaveOut(pause.backup(), host, why)));
+            host -> node.offer(new BackupChange.LeaveOut(backup.number(), host, why)));
   }
 }
