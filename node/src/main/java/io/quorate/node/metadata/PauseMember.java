@@ -252,7 +252,9 @@ public final class PauseMember implements NodeService {
     }
     Set<UUID> without = new TreeSet<>(backup.leftOut().keySet());
     without.addAll(pause.awaited());
-    if (!metadata.backupGaps(backup.order(), without).isEmpty()) {
+    without.addAll(pause.absent());
+    // A backup that accepts gaps would not notice that it needs a node.
+    if (backup.order().acceptsGaps() || !metadata.backupGaps(backup.order(), without).isEmpty()) {
       return NOTHING;
     }
     String why = "it is sick, and its snapshot has outlasted the pause of transactions";
