@@ -255,7 +255,7 @@ public final class Simulation {
    * would never catch up after the faults.
    */
   int indexPauses() {
-    return faults.areOver() ? cluster.timeFactor() : 1;
+    return faults.areOver() ? 4 * cluster.timeFactor() : 1;
   }
 
   void afterEachStep(Consumer<SimulatedHost> watcher) {
