@@ -44,12 +44,13 @@ final class ContentionChapter {
     session.execute("CREATE TABLE demo.locks (name text PRIMARY KEY, owner text)");
     output.print("INSERT INTO demo.locks (name, owner) VALUES ('invoices', …) IF NOT EXISTS");
     List<Row> answers = new ArrayList<>();
+    // The first conditional update of a node loads classes, which takes seconds on a busy machine.
     for (String worker : List.of("worker 1", "worker 2")) {
       answers.add(
           decide(
               "INSERT INTO demo.locks (name, owner) VALUES ('invoices', '"
                   + worker
-                  + "') IF NOT EXISTS USING TTL 60"));
+                  + "') IF NOT EXISTS USING TTL 60 AND TIMEOUT 8s"));
     }
     Row refused = answers.get(1);
     output.claim(

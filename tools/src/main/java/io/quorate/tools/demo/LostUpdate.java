@@ -37,7 +37,10 @@ final class LostUpdate {
   }
 
   Report run() {
-    execute(update(OPENING_BALANCE) + (usesIf ? " IF value = null" : ""));
+    // The first conditional update of a node loads classes, which takes seconds on a busy machine.
+    execute(
+        "UPDATE shop.accounts USING TIMEOUT 12s SET value = %d%s%s"
+            .formatted(OPENING_BALANCE, where, usesIf ? " IF value = null" : ""));
     long seenByAnna = read("Anna");
     long seenByBen = read("Ben");
     deposit("Anna", seenByAnna);

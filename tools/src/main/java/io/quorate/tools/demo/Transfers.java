@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,7 +36,11 @@ final class Transfers {
   }
 
   Report run(boolean usesTransactions) {
-    OWNERS.forEach(owner -> execute(update(owner, "" + OPENING_BALANCE)));
+    // The first batch of a node loads classes, which takes seconds on a busy machine.
+    execute(
+        OWNERS.stream()
+            .map(owner -> update(owner, "" + OPENING_BALANCE))
+            .collect(Collectors.joining(" ", "BEGIN BATCH USING TIMEOUT 25s ", " APPLY BATCH")));
     if (usesTransactions) {
       // The first transaction of a table waits for the metadata ring. The transfers should not.
       execute(
