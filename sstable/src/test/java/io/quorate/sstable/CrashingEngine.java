@@ -237,8 +237,13 @@ final class CrashingEngine {
   /** A write to a partition of the model. */
   record Write(Mutation mutation, ModelTable.Partition partition) {}
 
-  /** Sends writes and waits for them. After a power loss their outcome is unknown. */
-  void apply(List<Write> writes) {
+  /**
+   * Sends writes and waits for them. After a power loss their outcome is unknown.
+   *
+   * @return the writes that were refused because of overload
+   */
+  List<Write> apply(List<Write> writes) {
+    List<Write> refused = new ArrayList<>();
     List<Write> pending = new ArrayList<>(writes);
     for (Write write : writes) {
       Mutation mutation = write.mutation;
@@ -254,6 +259,7 @@ final class CrashingEngine {
                   partition.acknowledge(mutation);
                 } else if (outcome instanceof ApplyOutcome.Overloaded) {
                   partition.unknown.remove(mutation);
+                  refused.add(write);
                 } else {
                   throw new AssertionError(name + ": " + outcome);
                 }
@@ -261,6 +267,7 @@ final class CrashingEngine {
     }
     world.runUntil(() -> pending.isEmpty() || !isUp(), PATIENCE_NANOS);
     assertThat(pending.isEmpty() || !isUp()).as(name + ": writes are answered").isTrue();
+    return refused;
   }
 
   /** Reads; null after a power loss, or when the read failed because of damage. */

@@ -419,7 +419,13 @@ final class EngineModel {
     for (ModelTable.Partition partition : model.partitions().values()) {
       partition.unknown.forEach(m -> writes.add(new CrashingEngine.Write(m, partition)));
     }
-    tested.apply(writes);
+    // A refusal says nothing about the first attempt, which may have taken effect.
+    List<CrashingEngine.Write> refused = tested.apply(writes);
+    for (int seconds = 0; !refused.isEmpty(); seconds++) {
+      assertThat(seconds).as(name + ": seconds of overload").isLessThan(60);
+      tested.world.runFor(1_000_000_000);
+      refused = tested.apply(refused);
+    }
     assertThat(tested.isUp()).as(name).isTrue();
   }
 
