@@ -288,7 +288,7 @@ final class LogRecovery {
                       + lastIndex);
             }
           }
-          case VOTERS -> initialVoters = List.copyOf(Configuration.read(payload));
+          case VOTERS -> initialVoters = Configuration.of(Configuration.read(payload)).voters();
           default -> throw new LogCorruption(path + " has an item of unknown type " + kind);
         }
       }
