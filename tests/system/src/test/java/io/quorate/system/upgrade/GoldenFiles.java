@@ -2,12 +2,17 @@ package io.quorate.system.upgrade;
 
 import static io.quorate.protocol.ConsistencyLevel.ALL;
 import static io.quorate.protocol.ConsistencyLevel.QUORUM;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.client.ChangeFeed;
+import io.quorate.client.FeedPage;
 import io.quorate.client.Session;
 import io.quorate.client.Statement;
 import io.quorate.node.Patience;
 import io.quorate.node.api.Json;
 import io.quorate.node.config.ReleaseVersion;
+import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.system.Clients;
 import io.quorate.system.ForkedNode;
 import io.quorate.system.Subnet;
@@ -22,11 +27,14 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Base64;
+import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Random;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The files of a release: all that three nodes leave behind when they are killed, with their
@@ -34,7 +42,8 @@ import java.util.stream.Stream;
  *
  * <pre>
  *   127.0.243.N/    a node: SSTables with indexes, commit log, hints, Paxos state, Raft log and
- *                   snapshot, history. The older SSTables are plain, and the rest is encrypted
+ *                   snapshot, history. The older SSTables are plain, and the rest is encrypted.
+ *                   Since 0.2.0 also transactions, change feeds and compression dictionaries
  *   backups/        the plain backup "plain", the encrypted backup "encrypted", the archived logs
  *   keys            the encryption key
  *   expected.json   this record: the answers that the release gave
@@ -44,6 +53,7 @@ import java.util.stream.Stream;
  * @param restorable a time at which the contents were {@code atEnd}, and that is archived
  * @param pagingState after the first row of {@link #PAGED}, in hex
  * @param secondPage the row that follows
+ * @param cursor of {@link #BALANCES} before the last two transfers, in hex; null for 0.1.0
  */
 record GoldenFiles(
     String version,
@@ -53,7 +63,8 @@ record GoldenFiles(
     String restorable,
     long killedSeconds,
     String pagingState,
-    String secondPage) {
+    String secondPage,
+    @Nullable String cursor) {
   static final Path FOLDER = Path.of("src/test/golden");
   static final Path OWN = FOLDER.resolve(ReleaseVersion.OWN + ".zip");
 
@@ -63,6 +74,8 @@ record GoldenFiles(
   static final String PASSWORD = "the secret of anna";
   static final Statement PAGED =
       Statement.of("SELECT k, c FROM shop.scalars").withPageSize(1).withConsistency(QUORUM);
+
+  static final String BALANCES = "SELECT k, balance FROM shop.accounts";
 
   /** Small files, and a snapshot of the metadata. */
   static final String PLAIN = "commitlog_segment_bytes: 1048576\nmetadata_snapshot_entries: 40\n";
@@ -110,9 +123,63 @@ record GoldenFiles(
       session.execute("GRANT SELECT ON shop.locks TO reader");
       session.execute("GRANT reader TO anna");
       EveryFeature.write(session, 0, 4, ALL);
+      session.execute(
+          "CREATE TABLE shop.accounts (k int PRIMARY KEY, balance int) WITH cdc = true");
+      for (int k = 0; k < 8; k++) {
+        session.execute(
+            Statement.of("INSERT INTO shop.accounts (k, balance) VALUES (?, 100)", k)
+                .withConsistency(ALL));
+      }
+      transfer(session, 0, 1, ALL);
+      writeWithDictionary(cluster, directory);
       cluster.tool(0, "backup", "plain");
       return Contents.of(session, ALL, searches);
     }
+  }
+
+  /** Fills a table with rows that share a long text, so that its SSTables get a dictionary. */
+  private static void writeWithDictionary(TestCluster cluster, Path directory) throws IOException {
+    byte[] shared = new byte[500];
+    new Random(1).nextBytes(shared);
+    Session session = cluster.session();
+    session.execute("CREATE TABLE shop.letters (k int PRIMARY KEY, body text)");
+    for (int k = 0; k < 1000; k++) {
+      String body = k + HexFormat.of().formatHex(shared);
+      session.execute(
+          Statement.of("INSERT INTO shop.letters (k, body) VALUES (?, ?)", k, body)
+              .withConsistency(ALL));
+    }
+    cluster.atEachNode("flush", "shop", "letters");
+    cluster.atEachNode("compact", "shop", "letters");
+    try (Stream<Path> files = Files.walk(directory)) {
+      assertThat(files.filter(file -> file.toString().endsWith(".sst")))
+          .as("an SSTable has the section of a dictionary")
+          .anySatisfy(file ->
+              assertThat(Files.readString(file, ISO_8859_1).indexOf("dictionary")).isPositive());
+    }
+  }
+
+  /** Moves 10 between two accounts, in a transaction. Each account begins with 100. */
+  static void transfer(Session session, int from, int to, ConsistencyLevel level) {
+    String transaction =
+        """
+        BEGIN TRANSACTION
+          UPDATE shop.accounts SET balance -= 10 WHERE k = ?;
+          UPDATE shop.accounts SET balance += 10 WHERE k = ?;
+        COMMIT TRANSACTION
+        """;
+    session.execute(Statement.of(transaction, from, to).withConsistency(level));
+  }
+
+  /** Applies a feed of {@link #BALANCES} to a copy until it has caught up. Returns the cursor. */
+  static byte[] catchUp(ChangeFeed feed, Map<Integer, Integer> copy) throws InterruptedException {
+    FeedPage page;
+    do {
+      page = feed.next();
+      page.changes()
+          .forEach(change -> copy.put(change.row().getInt("k"), change.row().getInt("balance")));
+    } while (!page.isComplete());
+    return page.cursor();
   }
 
   private static GoldenFiles runEncrypted(
@@ -127,6 +194,8 @@ record GoldenFiles(
       Patience.await().until(() -> first.tool(0, "status").contains("\n3 of "));
       try (Session session = Clients.connect(subnet.address(1))) {
         EveryFeature.write(session, 4, 5, ALL);
+        byte[] cursor = catchUp(session.changes(BALANCES), new HashMap<>());
+        transfer(session, 2, 3, ALL);
         first.tool(0, "settings", "set", "slow_query_log_timeout", "7s");
         first.tool(0, "snapshot", "--tag", "kept");
         first.tool(0, "backup", "encrypted");
@@ -137,6 +206,7 @@ record GoldenFiles(
         third.kill();
         Patience.await().until(() -> first.tool(0, "status").contains("\n2 of "));
         EveryFeature.write(session, 3, 7, QUORUM);
+        transfer(session, 4, 5, QUORUM);
         session.execute("ALTER TYPE shop.phone ADD extension int");
         Contents atEnd = Contents.of(session, QUORUM, searches);
         byte[] state = Objects.requireNonNull(session.execute(PAGED).pagingState());
@@ -151,7 +221,8 @@ record GoldenFiles(
             restorable.toString(),
             Instant.now().getEpochSecond(),
             HexFormat.of().formatHex(state),
-            secondPage);
+            secondPage,
+            HexFormat.of().formatHex(cursor));
       }
     }
   }

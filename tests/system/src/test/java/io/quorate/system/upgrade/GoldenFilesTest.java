@@ -21,8 +21,10 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -92,16 +94,32 @@ class GoldenFilesTest {
       }
       assertThat(cluster.shell("UPDATE shop.locks SET version = 3 WHERE k = 6 IF version = 2"))
           .contains("true");
-      // Before the upgrade is finalized, nodetool drives a restore, as that of 0.1.0 does.
+      if (golden.cursor() != null) {
+        assertTransactionsAndTheFeedGoOn(cluster.session(), golden.cursor());
+      }
       cluster.tool(0, "backup", "unfinalized", "shop.locks");
       assertThat(cluster.tool(0, "restore", "unfinalized", "--replace")).contains(": 1 table");
-      assertThat(cluster.tool(1, "restore", "--status")).contains("no restore was begun");
+      if (golden.version().equals("0.1.0")) {
+        // Before this upgrade is finalized, nodetool drives a restore, as that of 0.1.0 does.
+        assertThat(cluster.tool(1, "restore", "--status")).contains("no restore was begun");
+      } else {
+        assertThat(cluster.tool(0, "restore", "--status")).contains("restored unfinalized");
+      }
       assertThat(cluster.shell("UPDATE shop.locks SET version = 4 WHERE k = 6 IF version = 3"))
           .contains("true");
       cluster.tool(0, "upgrade", "finalize");
     } finally {
       subnet.release();
     }
+  }
+
+  private static void assertTransactionsAndTheFeedGoOn(Session session, String cursor)
+      throws InterruptedException {
+    GoldenFiles.transfer(session, 1, 6, QUORUM);
+    Map<Integer, Integer> changed = new HashMap<>();
+    GoldenFiles.catchUp(
+        session.changes(GoldenFiles.BALANCES).after(HexFormat.of().parseHex(cursor)), changed);
+    assertThat(changed).containsAllEntriesOf(Map.of(1, 100, 2, 90, 3, 110, 4, 90, 5, 110, 6, 110));
   }
 
   private static long pendingHints(TestCluster cluster) {
