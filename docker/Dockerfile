@@ -10,9 +10,11 @@ WORKDIR /source
 COPY . .
 RUN [ -n "$IS_BUILT" ] || { rm -rf tools/target docker/target \
     && mvn -B -ntp -Dquick -pl tools -am package && release/runtime docker/target/jre; }
+RUN mkdir -p docker/target/doc && cp LICENSE docker/target/doc
 
 FROM ${BASE}
 COPY --from=build /source/docker/target/jre /opt/jre
+COPY --from=build /source/docker/target/doc /usr/share/doc/quorate
 COPY --from=build /source/tools/target/lib /opt/quorate/lib
 COPY --from=build /source/tools/target/quorate.jar /opt/quorate/
 COPY quorate docker/entrypoint.sh docker/healthcheck.sh /opt/quorate/
@@ -24,6 +26,7 @@ RUN mkdir -p /var/lib/quorate /var/backups/quorate /etc/quorate \
     && printf '#!/bin/sh\nexec quorate nodetool "$@"\n' > /opt/quorate/nodetool \
     && chmod 755 /opt/quorate/*.sh /opt/quorate/cqlsh /opt/quorate/nodetool \
     && (getent passwd 999 >/dev/null || echo 'quorate:x:999:999::/var/lib/quorate:/bin/false' >> /etc/passwd) \
+    && chmod 750 /var/backups/quorate \
     && chown 999:999 /var/lib/quorate /var/backups/quorate /etc/quorate
 # Optional: without the cache a server takes twice as long to start. A slow machine may not make it.
 RUN timeout 600 quorate startup-cache \
