@@ -16,6 +16,8 @@ import io.quorate.protocol.ErrorCode;
 import io.quorate.protocol.QueryParameters;
 import io.quorate.protocol.Request;
 import io.quorate.protocol.Response;
+import io.quorate.raft.RaftRole;
+import io.quorate.raft.RaftStatus;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -24,10 +26,12 @@ import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * If this breaks, a statement right after CREATE TABLE fails on a node that does not know the table
- * yet.
+ * yet, or a statement fails because of an election.
  */
 class QueriesTest {
   private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(30);
@@ -94,6 +98,10 @@ class QueriesTest {
 
     ClusterMetadata metadata() {
       return running().coordinator().metadata();
+    }
+
+    RaftStatus raft() {
+      return running().raft().status();
     }
 
     long epoch() {
@@ -204,6 +212,30 @@ class QueriesTest {
       second.run("ALTER KEYSPACE " + name + " WITH durable_writes = false");
       assertThat(second.metadata().replicas(name, 0)).as(name).hasSize(2);
     }
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "CREATE TABLE ks.other (k int PRIMARY KEY)",
+        "ALTER KEYSPACE ks WITH durable_writes = false",
+        "BEGIN TRANSACTION DELETE FROM ks.t WHERE k IN (1, 2); COMMIT TRANSACTION"
+      })
+  void aStatementThatNeedsTheMetadataRingWaitsForAnElection(String statement) {
+    start();
+    clients.getFirst().run("CREATE TABLE ks.t (k int PRIMARY KEY, v int)");
+    world.runFor(TimeUnit.SECONDS.toNanos(1));
+    Client follower =
+        clients.stream()
+            .filter(client -> client.raft().role() == RaftRole.FOLLOWER)
+            .findFirst()
+            .orElseThrow();
+    world.links().partition(List.of("10.0.0.1"), List.of("10.0.0.2", "10.0.0.3"));
+    world.links().partition(List.of("10.0.0.2"), List.of("10.0.0.3"));
+    assertThat(world.runUntil(() -> follower.raft().leader() == null, PATIENCE_NANOS)).isTrue();
+    world.links().heal();
+
+    assertThat(follower.run(statement)).isNotInstanceOf(Response.Failure.class);
   }
 
   @Test

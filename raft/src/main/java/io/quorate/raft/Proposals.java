@@ -41,13 +41,15 @@ final class Proposals {
   }
 
   /**
-   * Offers a proposal to the leader, or answers it immediately.
+   * Offers a proposal to the present or the next leader, or answers it immediately.
    *
    * @param running the core, or null when this member is not running
-   * @return whether the proposal was offered
+   * @param expectsLeader whether a leader is known, or likely to be elected soon
+   * @return whether the proposal waits for its answer
    */
   boolean accept(
       @Nullable RaftCore running,
+      boolean expectsLeader,
       RaftProposal proposal,
       long deadlineNanos,
       long tick,
@@ -57,7 +59,7 @@ final class Proposals {
       callback.accept(new Rejected(Refusal.NOT_RUNNING));
     } else if (earlier != null) {
       callback.accept(new Committed(earlier.index(), earlier.result()));
-    } else if (running.leader() == null) {
+    } else if (!expectsLeader) {
       callback.accept(new Rejected(Refusal.NO_LEADER));
     } else if (proposal.command().length > config.maxCommandBytes()) {
       callback.accept(new Rejected(Refusal.TOO_LARGE));

@@ -54,6 +54,9 @@ public final class RaftNode {
 
   private static final int MAX_HAND_OVER_DOUBLINGS = 5;
 
+  /** The election timeouts for which requests wait for a new leader. One vote may be split. */
+  private static final int PATIENCE_ELECTION_TIMEOUTS = 4;
+
   private enum Life {
     NEW,
     STARTING,
@@ -297,8 +300,8 @@ public final class RaftNode {
   public void propose(
       ProposalId id, byte[] command, long deadlineNanos, Consumer<ProposalOutcome> callback) {
     onShard(() -> {
-      if (proposals.accept(
-          running(), new RaftProposal(id, command), deadlineNanos, tick, callback)) {
+      RaftProposal proposal = new RaftProposal(id, command);
+      if (proposals.accept(running(), expectsLeader(), proposal, deadlineNanos, tick, callback)) {
         pumpSoon();
       }
     });
@@ -313,7 +316,7 @@ public final class RaftNode {
       RaftCore running = running();
       if (running == null) {
         callback.accept(new ReadOutcome.Refused(Refusal.NOT_RUNNING));
-      } else if (running.leader() == null) {
+      } else if (!expectsLeader()) {
         callback.accept(new ReadOutcome.Refused(Refusal.NO_LEADER));
       } else if (reads.size() >= config.maxPendingProposals()) {
         callback.accept(new ReadOutcome.Refused(Refusal.OVERLOADED));
@@ -585,6 +588,17 @@ public final class RaftNode {
     return life == Life.RUNNING ? core : null;
   }
 
+  /**
+   * Returns whether this member knows a leader, or has lost one a moment ago. An election or a
+   * transfer then only delays a request. After that moment, a minority refuses requests at once.
+   */
+  private boolean expectsLeader() {
+    RaftCore running = running();
+    boolean isJustLost =
+        leaderChanges > 0 && leaderlessTicks < PATIENCE_ELECTION_TIMEOUTS * config.electionTicks();
+    return running != null && (running.leader() != null || isJustLost);
+  }
+
   // ---------------------------------------------------------------------------------------------
   // Carrying out the core's decisions
 
@@ -603,9 +617,6 @@ public final class RaftNode {
       return;
     }
     try {
-      if (running.leader() == null) {
-        reads.refuseUnconfirmed(Refusal.NO_LEADER);
-      }
       reads.ask(running, tick);
       sendAll(running.takeMessages());
       if (apply(running)) {
@@ -765,8 +776,9 @@ public final class RaftNode {
       if (leaderlessTicks % config.electionTicks() == config.electionTicks() - 1) {
         running.ask(contacts.get());
       }
-      if (leaderlessTicks >= 2 * config.electionTicks()) {
+      if (!expectsLeader()) {
         proposals.failAll(Refusal.NO_LEADER);
+        reads.refuseUnconfirmed(Refusal.NO_LEADER);
       } else if (running.leader() != null) {
         proposals.offerAgain(running, tick);
         reads.askAgain(running, tick - config.electionTicks(), tick);

@@ -2,7 +2,7 @@ package io.quorate.raft;
 
 /** The reason why a request was refused, or why its outcome is unknown. */
 public enum Refusal {
-  /** This member knows no leader: an election is in progress, or it is in a minority partition. */
+  /** This member knows no leader: an election takes long, or it is in a minority partition. */
   NO_LEADER("the metadata ring has no leader that this node can reach"),
   /** Too many requests wait already, here or at the leader. */
   OVERLOADED("too many changes to the metadata ring are waiting"),

@@ -101,6 +101,53 @@ class RaftNodeTest {
     }
   }
 
+  /** If this breaks, statements fail in a healthy cluster whose leader has stalled for a moment. */
+  @Test
+  void requestsDuringAnElectionWaitForTheNewLeader() {
+    for (long seed = 1; seed <= 20; seed++) {
+      SimulatedRing ring = new SimulatedRing(seed, 3, 1, config -> config);
+      ring.bootAll();
+      Member leader = ring.awaitLeader();
+      ring.world.runFor(SECOND);
+      Member asked = other(ring, leader);
+      leader.host.kill();
+      reads.clear();
+      asked.node().readIndex(ring.world.nowNanos() + 5 * SECOND, reads::add); // to the dead leader
+      awaitNoLeader(ring, asked);
+
+      asked.node().readIndex(ring.world.nowNanos() + 5 * SECOND, reads::add);
+      assertThat(propose(ring, asked, "a")).as("seed " + seed).isInstanceOf(Committed.class);
+      ring.world.runFor(SECOND);
+      assertThat(reads).hasSize(2).hasOnlyElementsOfType(ReadOutcome.Confirmed.class);
+      assertThat(asked.machine.words).containsExactly("a");
+    }
+  }
+
+  @Test
+  void requestsThatWaitInVainForALeaderAreRefusedAndHaveNoEffect() {
+    SimulatedRing ring = ring(3, 0);
+    Member leader = ring.awaitLeader();
+    List<String> rest = new ArrayList<>(List.of("n1", "n2", "n3"));
+    rest.remove(leader.id.name());
+    ring.world.links().partition(List.of(leader.id.name()), rest);
+    awaitNoLeader(ring, leader);
+
+    long before = ring.world.nowNanos();
+    leader.node().readIndex(before + 5 * SECOND, reads::add);
+    assertThat(propose(ring, leader, "a")).isEqualTo(new Rejected(Refusal.NO_LEADER));
+    assertThat(reads).containsExactly(new ReadOutcome.Refused(Refusal.NO_LEADER));
+    assertThat(ring.world.nowNanos() - before).isBetween(1_900 * MILLI, 2_100 * MILLI);
+
+    ring.world.links().heal();
+    ring.world.runFor(2 * SECOND);
+    assertThat(propose(ring, leader, "b")).isInstanceOf(Committed.class);
+    assertThat(leader.machine.words).containsExactly("b");
+  }
+
+  private static void awaitNoLeader(SimulatedRing ring, Member at) {
+    assertThat(ring.world.runUntil(() -> at.status().leader() == null, 5 * SECOND)).isTrue();
+  }
+
   @Test
   void theMinorityRefusesProposalsAndTheMajorityContinues() {
     SimulatedRing ring = ring(3, 0);
@@ -108,7 +155,7 @@ class RaftNodeTest {
     List<String> rest = new ArrayList<>(List.of("n1", "n2", "n3"));
     rest.remove(leader.id.name());
     ring.world.links().partition(List.of(leader.id.name()), rest);
-    ring.world.runFor(3 * SECOND);
+    ring.world.runFor(4 * SECOND);
 
     long before = ring.world.nowNanos();
     assertThat(propose(ring, leader, "minority")).isEqualTo(new Rejected(Refusal.NO_LEADER));

@@ -100,7 +100,7 @@ public final class Joining {
 
   private void joinWithNewestMetadata() {
     attempts++;
-    // The long limit is safe: Raft resends lost requests, and fails at once without a leader.
+    // The long limit is safe: Raft resends lost requests, and soon fails without a leader.
     ring.catchUp(
         core.clock().nanos() + RetryTimeout.MAX_NANOS,
         this::join,
