@@ -96,6 +96,16 @@ final class LinkWatch {
       this.node = node;
       this.probe = probe;
     }
+
+    /** The ids are compared first, because {@code equals} begins with the sets of features. */
+    boolean isAmong(Collection<NodeInfo> nodes) {
+      for (NodeInfo other : nodes) {
+        if (other.hostId().equals(node.hostId())) {
+          return other.equals(node);
+        }
+      }
+      return false;
+    }
   }
 
   private final long begunMicros;
@@ -162,12 +172,12 @@ final class LinkWatch {
     tickMicros = nowMicros;
     watched
         .values()
-        .removeIf(each ->
-            each.probe.silenceMicros(nowMicros) > FORGET_MICROS && !regular.contains(each.node));
+        .removeIf(
+            each -> each.probe.silenceMicros(nowMicros) > FORGET_MICROS && !each.isAmong(regular));
     Map<String, Long> nearest = new HashMap<>();
     for (Watched each : watched.values()) {
       each.probe.tick();
-      if (wasPaused || !regular.contains(each.node)) {
+      if (wasPaused || !each.isAmong(regular)) {
         each.probe.expectFrom(nowMicros);
       }
       if (each.probe.isSettled()) {
