@@ -104,7 +104,7 @@
     <test.order>reversealphabetical</test.order>
     <!-- Maven and ./test run the methods of a class in one order, so that ./test repeats a failure. -->
     <test.junit>junit.jupiter.testmethod.order.default=org.junit.jupiter.api.MethodOrderer$MethodName</test.junit>
-    <!-- Test classes are short, so compiling them with C2 costs more than it gives. -->
+    <!-- Most tests are short, so compiling them with C2 costs more than it gives. -->
     <test.jit>-XX:TieredStopAtLevel=1</test.jit>
     <test.jvm.arguments>-Xmx1g -XX:+UseSerialGC -ea --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</test.jvm.arguments>
   </properties>

@@ -12,6 +12,11 @@
   <name>Quorate :: node</name>
   <description>The server</description>
 
+  <properties>
+    <!-- Vector searches run long enough to gain from C2, if it inlines little. -->
+    <test.jit>-XX:FreqInlineSize=50 -XX:InlineSmallCode=500 -XX:MaxInlineLevel=6</test.jit>
+  </properties>
+
   <dependencies>
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-environment</artifactId></dependency>
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-protocol</artifactId></dependency>

@@ -12,6 +12,11 @@
   <name>Quorate :: sstable</name>
   <description>The local storage engine</description>
 
+  <properties>
+    <!-- The models and encryption run long enough to gain from C2, if it inlines little. -->
+    <test.jit>-XX:FreqInlineSize=50 -XX:InlineSmallCode=500 -XX:MaxInlineLevel=6</test.jit>
+  </properties>
+
   <dependencies>
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-environment</artifactId></dependency>
     <dependency><groupId>at.yawk.lz4</groupId><artifactId>lz4-java</artifactId></dependency>
