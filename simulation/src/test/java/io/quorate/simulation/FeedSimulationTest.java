@@ -40,7 +40,7 @@ class FeedSimulationTest {
   void aConsumerThatDoesNotStoreItsFirstCursorKeepsDeletedRows() {
     ScenarioRuns.detect(
         "G1",
-        11,
+        23,
         60,
         seed -> Simulation.run(calm(seed, 200).with(NegativeControl.FIRST_CURSOR_UNSTORED)));
   }

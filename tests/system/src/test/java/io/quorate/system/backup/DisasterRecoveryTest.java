@@ -148,6 +148,7 @@ class DisasterRecoveryTest {
     Path password =
         Files.writeString(directory.resolve(subnet.prefix() + "password"), password(subnet));
     List<String> addresses = IntStream.rangeClosed(1, count).mapToObj(subnet::address).toList();
+    // The segments are small, because each part of the archive decrypts one from its start.
     String settings =
         """
         seeds: %s
@@ -159,6 +160,7 @@ class DisasterRecoveryTest {
         backup_s3_endpoint: %s
         backup_s3_credentials_file: %s
         write_request_timeout_ms: 20000
+        commitlog_segment_bytes: 1048576
         """
             .formatted(
                 addresses,
