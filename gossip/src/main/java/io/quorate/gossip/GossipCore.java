@@ -232,7 +232,12 @@ final class GossipCore {
     }
     if (known != null && sender.generation() < known.generation) {
       // The message is late, or the clock of the sender was set back. Then the sender needs to know
-      // the generation that it has to exceed.
+      // the generation that it has to exceed. Its message may tell this node the same.
+      if (message instanceof Ack2 ack) {
+        ack.deltas().stream()
+            .filter(delta -> delta.hostId().equals(self.hostId))
+            .forEach(this::learn);
+      }
       send(from, new Ack2(sender(), List.of(known.whole())));
       return;
     }
@@ -340,7 +345,7 @@ final class GossipCore {
       return;
     }
     if (ours == self) {
-      refuteLaterGeneration(theirs.generation(), theirs.heartbeat());
+      refute(theirs);
     } else if (theirs.generation() > ours.generation) {
       wanted.add(ours.digest());
       return;
@@ -393,7 +398,7 @@ final class GossipCore {
       return;
     }
     if (delta.hostId().equals(self.hostId)) {
-      refuteLaterGeneration(delta.generation(), delta.heartbeat());
+      refute(delta.digest());
       return;
     }
     PeerState peer = peers.get(delta.hostId());
@@ -423,6 +428,10 @@ final class GossipCore {
     if (isNews) {
       moveAddress(peer, before, member);
     }
+    if (peer.generation > self.generation && member.endpoint().equals(selfMember().endpoint())) {
+      // The clock of the last node at this address was ahead. It would supersede this one for good.
+      exceed(peer.generation);
+    }
     if (isNewLife) {
       peer.heartbeat = delta.heartbeat();
       supersede(member.endpoint());
@@ -440,18 +449,23 @@ final class GossipCore {
   }
 
   /**
-   * Refutes a later generation of this node, which another member has reported. Either this node's
-   * clock was set back, or two processes use copies of its data directory. This node's own state
-   * must win.
+   * Refutes a report about this node, if it is later than this node's own state. Then this node's
+   * clock was set back, two processes use copies of its data directory, or the report is wrong.
    */
-  private void refuteLaterGeneration(long generation, long heartbeat) {
-    boolean isLater =
-        generation > self.generation
-            || (generation == self.generation && heartbeat > self.heartbeat);
-    if (isLater) {
-      self.generation = generation + 1;
-      self.heartbeat = 1;
+  private void refute(Digest reported) {
+    boolean isAhead =
+        reported.heartbeat() > self.heartbeat
+            || reported.attributeVersion() > self.attributeVersion();
+    if (reported.generation() > self.generation
+        || (reported.generation() == self.generation && isAhead)) {
+      exceed(reported.generation());
     }
+  }
+
+  /** Begins a later generation than the given one, so that this node's own state wins. */
+  private void exceed(long generation) {
+    self.generation = generation + 1;
+    self.heartbeat = 1;
   }
 
   // ---------------------------------------------------------------------------------------------

@@ -41,6 +41,12 @@ sealed interface GossipMessage {
       // Most deltas have only a heartbeat.
       attributes = attributes.isEmpty() ? Collections.emptySortedMap() : new TreeMap<>(attributes);
     }
+
+    /** Returns the latest versions in this delta. */
+    Digest digest() {
+      long version = attributes.values().stream().mapToLong(Versioned::version).max().orElse(0);
+      return new Digest(hostId, generation, heartbeat, version);
+    }
   }
 
   /** Starts an exchange with digests of all states that the sender knows. */

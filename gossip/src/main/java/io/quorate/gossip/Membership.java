@@ -147,6 +147,7 @@ public final class Membership {
       if (!isRunning) {
         return;
       }
+      long generation = core.self().generation;
       try {
         core.receive(from, GossipCodec.decode(message), environment.clock().nanos());
       } catch (GossipCodec.Malformed e) {
@@ -154,6 +155,12 @@ public final class Membership {
           log.warn("gossip message from {} is dropped: {}", from, e.getMessage());
         }
         return;
+      }
+      if (core.self().generation != generation && warningLimit.permits()) {
+        log.warn(
+            "{} knows a later state of this node or its address, which this node now overrides; if"
+                + " this repeats, look for a second node with the same address or data directory",
+            from);
       }
       flush();
     });

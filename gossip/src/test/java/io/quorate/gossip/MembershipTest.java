@@ -9,12 +9,14 @@ import io.quorate.environment.Environment;
 import io.quorate.environment.Messaging;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.environment.simulated.SimulatedWorld;
+import io.quorate.gossip.GossipMessage.Versioned;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
@@ -406,6 +408,63 @@ class MembershipTest {
     seen.forget(wiped.id);
     world.runFor(20 * SECOND);
     assertThat(seen.members()).extracting(Member::hostId).doesNotContain(wiped.id);
+  }
+
+  @Test
+  void aNewNodeReplacesOneWhoseClockWasAhead() {
+    SimulatedWorld world = new SimulatedWorld(12);
+    Map<Integer, Node> nodes = cluster(world, 3);
+    Node wiped = node(nodes, 3);
+    wiped.host.kill();
+    wiped.generation = 5;
+    wiped.boot(new UUID(9, 9));
+    world.runFor(2 * SECOND);
+
+    for (Node node : nodes.values()) {
+      assertThat(node.membership.isAlive(new UUID(9, 9))).isTrue();
+      assertThat(node.sees(wiped)).isFalse();
+    }
+    forgetStories(nodes);
+    world.runFor(20 * SECOND);
+    assertQuiet(nodes, world.seed());
+  }
+
+  @Test
+  void aNodeRefutesAnAttributeThatItHasNotSet() {
+    SimulatedWorld world = new SimulatedWorld(12);
+    Map<Integer, Node> nodes = cluster(world, 3);
+    Node victim = node(nodes, 3);
+    Map<String, Versioned> wrong = Map.of(Member.STATUS, new Versioned("SHUTDOWN", 1_000));
+    GossipMessage report =
+        new GossipMessage.Ack2(
+            new GossipMessage.Sender(victim.id, victim.generation, 0),
+            List.of(
+                new GossipMessage.Delta(victim.id, victim.generation, 0, 0, new TreeMap<>(wrong))));
+    node(nodes, 1).membership.receive(victim.endpoint, GossipCodec.encode(report));
+    world.runFor(5 * SECOND);
+
+    assertThat(node(nodes, 1).story).containsSubsequence("down n3", "up n3");
+    assertThat(allSeeAll(nodes)).isTrue();
+  }
+
+  @Test
+  void twoNodesThatKnowLaterGenerationsOfEachOtherMeet() {
+    SimulatedWorld world = new SimulatedWorld(12);
+    GossipCore one = core(world, 1);
+    GossipCore two = core(world, 2);
+    one.receive(endpoint(2), laterLifeOf(two), 0);
+    two.receive(endpoint(1), laterLifeOf(one), 0);
+    converse(one, two, 0, 20 * SECOND);
+
+    assertThat(one.peers()).singleElement().matches(PeerState::isUp);
+    assertThat(two.peers()).singleElement().matches(PeerState::isUp);
+  }
+
+  private static GossipMessage laterLifeOf(GossipCore node) {
+    UUID id = node.self().hostId;
+    return new GossipMessage.Ack2(
+        new GossipMessage.Sender(id, 500, 1),
+        List.of(new GossipMessage.Delta(id, 500, 1, 0, node.self().attributes())));
   }
 
   @Test

@@ -181,7 +181,7 @@ class PeerMessagesTest {
     // By then, requests that received a wrong answer have ended.
     Thread.sleep(500);
     // Forged gossip may say that a node is down, until it refutes that.
-    Patience.await().until(() -> cluster.tool(0, "status").contains("\n3 of "));
+    Patience.await().until(() -> cluster.tool(0, "status"), status -> status.contains("\n3 of "));
     for (int node = 1; node <= 3; node++) {
       try (CqlSession direct = Clients.apache(cluster.address(node)).build()) {
         for (int k = 0; k < 20; k++) {
