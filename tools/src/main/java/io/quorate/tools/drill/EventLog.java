@@ -52,6 +52,11 @@ final class EventLog {
         .findFirst();
   }
 
+  /** Returns whether there is a matching event before a time. */
+  synchronized boolean hasBefore(long nanos, Predicate<Event> kind) {
+    return events.stream().anyMatch(event -> event.nanos() - nanos < 0 && kind.test(event));
+  }
+
   /** Returns all matching events between two times. */
   synchronized List<Event> all(long fromNanos, long toNanos, Predicate<Event> kind) {
     return events.stream()
@@ -89,18 +94,7 @@ final class EventLog {
    */
   Optional<Event> awaitAll(
       long sinceNanos, List<String> observers, String subject, EventType type, long limitSeconds) {
-    return awaitAll(
-        sinceNanos,
-        observers,
-        seen -> seen.subject().equals(subject) && seen.type() == type,
-        limitSeconds);
-  }
-
-  /**
-   * Waits until each observer has seen an event of a kind, and returns the latest of these events.
-   */
-  Optional<Event> awaitAll(
-      long sinceNanos, List<String> observers, Predicate<Event> kind, long limitSeconds) {
+    Predicate<Event> kind = seen -> seen.subject().equals(subject) && seen.type() == type;
     Optional<Event> last = Optional.empty();
     for (String observer : observers) {
       Optional<Event> event =

@@ -36,6 +36,8 @@ final class LeaderKilled extends Drill {
     stage.verifyWrites(restarted);
     if (elected == null) {
       report.promise(false, "no new leader was elected");
+    } else if (elected == 0) {
+      report.timeLimit(false, "no election was measured: the leader changed before the kill");
     } else {
       report.timeLimit(elected < ELECTION_LIMIT_SECONDS, "a new leader in under 2 s");
     }

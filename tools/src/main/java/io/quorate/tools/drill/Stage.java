@@ -24,15 +24,14 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Semaphore;
 import java.util.function.BooleanSupplier;
-import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -194,13 +193,14 @@ final class Stage implements AutoCloseable {
     return String.join(" and ", names(nodes));
   }
 
-  /** Returns the leader of the metadata ring in the newest term that a node knows. */
+  /** Waits until all nodes name the same leader of the metadata ring, and returns it. */
   NodeDirectory leader() {
-    List<RaftState> answers = new ArrayList<>(raftStatus(nodes()));
     // The leader may have hung while we waited for its answer, and may not know yet that the others
-    // have elected a new one. So they have the last word.
-    answers.addAll(raftStatus(others(newestLeader(answers))));
-    return newestLeader(answers);
+    // have elected a new one. So each node is asked twice.
+    List<NodeDirectory> twice = new ArrayList<>(nodes());
+    twice.addAll(nodes());
+    List<RaftState> answers = awaitLeader(twice);
+    return commonLeader(twice, answers).orElseThrow(() -> new CommandFailed(disagreement(answers)));
   }
 
   /** Returns the newest term of the metadata ring that a node knows. */
@@ -212,17 +212,37 @@ final class Stage implements AutoCloseable {
     return asked.stream().map(node -> admin(node).get("/v1/raft", RaftState.class)).toList();
   }
 
-  private NodeDirectory newestLeader(List<RaftState> answers) {
-    String leader =
-        answers.stream()
-            .filter(raft -> raft.leader() != null)
-            .max(Comparator.comparingLong(RaftState::term))
-            .map(raft -> String.valueOf(raft.leader()))
-            .orElse("");
-    return nodes().stream()
-        .filter(node -> node.config().internode().toString().equals(leader))
-        .findFirst()
-        .orElseThrow(() -> new CommandFailed("the metadata ring has no leader"));
+  /**
+   * Asks nodes until they have a {@link #commonLeader}, or time is up. Returns the last answers.
+   */
+  private static List<RaftState> awaitLeader(List<NodeDirectory> asked) {
+    List<RaftState> answers = new ArrayList<>();
+    await(() -> {
+      answers.clear();
+      try {
+        answers.addAll(raftStatus(asked));
+      } catch (CommandFailed stalled) {
+        return false; // the last question below reports a failure that lasts
+      }
+      return commonLeader(asked, answers).isPresent();
+    });
+    return answers.isEmpty() ? raftStatus(asked) : answers;
+  }
+
+  /** Returns the one of the asked nodes that all of them name as their leader. */
+  private static Optional<NodeDirectory> commonLeader(
+      List<NodeDirectory> asked, List<RaftState> answers) {
+    return IntStream.range(0, asked.size())
+        .filter(i -> answers.stream().allMatch(raft -> answers.get(i).self().equals(raft.leader())))
+        .mapToObj(asked::get)
+        .findFirst();
+  }
+
+  private static String disagreement(List<RaftState> answers) {
+    return answers.stream()
+        .map(raft -> raft.self() + " is " + raft.role() + " in term " + raft.term())
+        .distinct()
+        .collect(Collectors.joining(", ", "the metadata ring has no agreed leader: ", ""));
   }
 
   /**
@@ -376,19 +396,27 @@ final class Stage implements AutoCloseable {
         "the driver marks it DOWN");
   }
 
-  /** Records the step "elect": all other nodes know a leader that is not the failed node. */
+  /**
+   * Records the step "elect": all other nodes know a leader that is not the failed node.
+   *
+   * @return its seconds; 0 if that leader was seen before the fault, null if there is none
+   */
   @Nullable Double stepElect(NodeDirectory failedNode, long sinceNanos) {
-    Predicate<Event> newLeader =
-        event -> event.type() == EventType.LEADS && !event.subject().equals(failedNode.name());
-    Optional<Event> last =
-        eventLog.awaitAll(sinceNanos, names(others(failedNode)), newLeader, TIMEOUT_SECONDS);
-    report.step(
-        "elect",
-        sinceNanos,
-        last,
-        last.map(event -> event.subject() + " leads in " + event.text()).orElse("nobody leads")
-            + ", known to all other nodes");
-    return report.seconds("elect");
+    List<NodeDirectory> others = others(failedNode);
+    List<RaftState> answers = awaitLeader(others);
+    Optional<NodeDirectory> leader = commonLeader(others, answers);
+    if (leader.isEmpty()) {
+      report.step("elect", null, disagreement(answers));
+      return null;
+    }
+    String term = "term " + answers.getLast().term();
+    boolean isEarly =
+        eventLog.hasBefore(
+            sinceNanos, event -> event.type() == EventType.LEADS && event.text().equals(term));
+    double seconds = isEarly ? 0 : (System.nanoTime() - sinceNanos) / 1e9;
+    String how = isEarly ? "elected before the fault" : "known to all other nodes";
+    report.step("elect", seconds, leader.get().name() + " leads in " + term + ", " + how);
+    return seconds;
   }
 
   /** Records the step "route": the last request of a load that failed or was slow. */
