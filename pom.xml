@@ -98,6 +98,8 @@
     <test.excluded>slow,soak,docker,manual</test.excluded>
     <!-- The JVM option for the coverage agent. The profile "coverage" sets it. -->
     <test.coverage/>
+    <!-- The JVM option for the directory of temporary files. ".ci/run" sets it. -->
+    <test.files/>
     <!-- The number of JVMs that run test classes side by side. -->
     <test.jvms>2</test.jvms>
     <!-- In this order most of the long test classes come first. So no JVM runs one alone at the end. -->
@@ -225,7 +227,7 @@
           <artifactId>maven-surefire-plugin</artifactId>
           <version>3.6.1</version>
           <configuration>
-            <argLine>${test.jvm.arguments} ${test.jit} @{test.coverage}</argLine>
+            <argLine>${test.jvm.arguments} ${test.jit} ${test.files} @{test.coverage}</argLine>
             <excludedGroups>${test.excluded}</excludedGroups>
             <forkCount>${test.jvms}</forkCount>
             <runOrder>${test.order}</runOrder>
@@ -238,6 +240,7 @@
           <artifactId>maven-failsafe-plugin</artifactId>
           <version>3.6.1</version>
           <configuration>
+            <argLine>${test.files}</argLine>
             <skipITs>${skipTests}</skipITs>
             <excludedGroups>${test.excluded}</excludedGroups>
             <forkCount>2</forkCount>
