@@ -37,7 +37,7 @@ public final class LocalCluster {
   /** Longer than the time that a server gives itself to finish its requests. */
   private static final Duration STOP_LIMIT = Duration.ofSeconds(40);
 
-  private static final Duration KILL_LIMIT = Duration.ofSeconds(5);
+  private static final Duration KILL_LIMIT = Duration.ofSeconds(30);
   private static final long POLL_MILLIS = 50;
   private static final long PROGRESS_NANOS = 1_000_000_000L;
 
@@ -505,7 +505,7 @@ public final class LocalCluster {
     Pause.until(
         limit.toNanos(),
         () -> {
-          processes.values().removeIf(process -> !NodeDirectory.isRunning(process));
+          processes.values().removeIf(NodeDirectory::hasEnded);
           return processes.isEmpty();
         });
   }

@@ -265,6 +265,15 @@ public final class NodeDirectory {
   }
 
   /**
+   * Returns whether all threads of a process have ended. On Linux, a killed process seems to be a
+   * zombie while some of them still wait for the disk, and keep its files and ports open.
+   */
+  static boolean hasEnded(ProcessHandle process) {
+    String[] threads = Path.of("/proc/" + process.pid() + "/task").toFile().list();
+    return !isRunning(process) && (threads == null || threads.length <= 1);
+  }
+
+  /**
    * Starts the process in a session of its own, so that it outlives this command and the terminal.
    *
    * @param launcher the launcher script
