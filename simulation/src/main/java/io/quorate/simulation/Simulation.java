@@ -146,9 +146,6 @@ public final class Simulation {
     faults.end();
     if (!has(Setting.BUSY_HEALING)) {
       endClientsAfterLeastWork();
-    } else if (cluster.timeFactor() > 1) {
-      // A move under load may wait very long for a slow disk (docs/known-limits.md).
-      after(TimeUnit.SECONDS.toMillis(SETTLE_SECONDS), this::endClientsAfterLeastWork);
     }
     liveness.awaitSettled();
     endClientsAfterLeastWork();

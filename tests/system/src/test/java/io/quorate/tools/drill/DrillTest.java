@@ -99,7 +99,7 @@ class DrillTest {
   @Test
   void noRequestFailsWhenTheLeaderIsKilled() throws Exception {
     JsonValue drill = drill("leader-killed");
-    assertThat(seconds(drill, "elect")).isNotNegative();
+    assertThat(seconds(drill, "elect")).isPositive();
     assertThat(drill.at("timeline").elements())
         .anyMatch(step -> step.text("text").matches("node\\d leads in term \\d+, .*"));
     // Two nodes must report the failure, so that a single partitioned node has no effect.
@@ -233,6 +233,6 @@ class DrillTest {
   void aPartitionAffectsOnlyTheMinority() throws Exception {
     assumeThat(NodeNetwork.unsupported()).as("needs root and network namespaces").isNull();
     JsonValue drill = drill("cut");
-    assertThat(seconds(drill, "elect")).isNotNegative();
+    assertThat(seconds(drill, "elect")).isPositive();
   }
 }
