@@ -41,7 +41,8 @@
     <project.build.outputTimestamp>2026-11-20T00:00:00Z</project.build.outputTimestamp>
     <maven.compiler.release>25</maven.compiler.release>
     <java.command>java</java.command>
-    <compiler.lint>-Xlint:all,-processing,-serial,-options,-classfile,-requires-automatic,-exports,-this-escape</compiler.lint>
+    <!-- Without "path": a module that has only tests has no target/classes. -->
+    <compiler.lint>-Xlint:all,-path,-processing,-serial,-options,-classfile,-requires-automatic,-exports,-this-escape</compiler.lint>
     <compiler.warnings>-Werror</compiler.warnings>
 
     <netty.version>4.2.22.Final</netty.version>
