@@ -9,12 +9,9 @@ import io.quorate.system.Subnet;
 import io.quorate.tools.cli.AdminClient;
 import io.quorate.tools.cli.CommandFailed;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
@@ -26,37 +23,15 @@ import org.junit.jupiter.api.io.TempDir;
  * Runs the launcher with the packaged jars, in the layout of a distribution. If this breaks,
  * Quorate does not start, or starts without its startup cache.
  */
+@Tag("ci")
 class LauncherIT {
-  private static final Path PACKAGED = Path.of("../../tools/target");
-
   @TempDir Path home;
   private final String address = Subnet.reserve().address(1);
+  private Distribution quorate;
 
   @BeforeEach
   void distribution() throws IOException {
-    Files.copy(Path.of("../../quorate"), home.resolve("quorate"));
-    Files.copy(PACKAGED.resolve("quorate.jar"), home.resolve("quorate.jar"));
-    Files.createDirectory(home.resolve("lib"));
-    try (var jars = Files.list(PACKAGED.resolve("lib"))) {
-      for (Path jar : jars.toList()) {
-        Files.copy(jar, home.resolve("lib").resolve(String.valueOf(jar.getFileName())));
-      }
-    }
-  }
-
-  /** Runs a command of the distribution, which must succeed, and returns its output. */
-  private String quorate(String javaOptions, String... words) throws Exception {
-    List<String> command = new ArrayList<>(List.of("/bin/sh", home.resolve("quorate").toString()));
-    command.addAll(List.of(words));
-    Path printed = Files.createTempFile(home, "printed", ".txt");
-    ProcessBuilder builder = new ProcessBuilder(command).directory(home.toFile());
-    builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
-    builder.environment().put("QUORATE_JAVA_OPTS", javaOptions);
-    builder.redirectErrorStream(true).redirectOutput(printed.toFile());
-    int code = builder.start().waitFor();
-    String output = Files.readString(printed, StandardCharsets.UTF_8);
-    assertThat(code).as("%s: %s", command, output).isZero();
-    return output;
+    quorate = new Distribution(home);
   }
 
   /** In a source tree, each build is copied to a directory that is named after a process. */
@@ -73,16 +48,16 @@ class LauncherIT {
     Path starting =
         Files.createDirectories(home.resolve("target/run/2-" + ProcessHandle.current().pid()));
 
-    assertThat(quorate("", "--version")).startsWith("Quorate");
+    assertThat(quorate.run("", "--version")).startsWith("Quorate");
 
     assertThat(unused).doesNotExist();
     assertThat(starting).exists();
   }
 
   @Test
-  @Tag("slow")
+  @Tag("soak")
   void serversAndCommandsUseTheStartupCache() throws Exception {
-    quorate("", "startup-cache");
+    quorate.run("", "startup-cache");
     assertThat(home.resolve("quorate.aot")).isRegularFile();
     try (var files = Files.list(home)) {
       assertThat(files.map(file -> String.valueOf(file.getFileName())))
@@ -91,13 +66,13 @@ class LauncherIT {
     }
 
     String must = "-XX:AOTMode=on"; // a JVM that cannot use the cache does not start
-    quorate(must, "up", "--nodes", "1", "--address", address, "--heap", "256m");
+    quorate.run(must, "up", "--nodes", "1", "--address", address, "--heap", "256m");
     try {
-      assertThat(quorate(must, "shell", address, "-e", "SELECT key FROM system.local"))
+      assertThat(quorate.run(must, "shell", address, "-e", "SELECT key FROM system.local"))
           .contains("local");
-      assertThat(quorate(must, "nodetool", "-h", address, "status")).contains("1 of 1 nodes");
+      assertThat(quorate.run(must, "nodetool", "-h", address, "status")).contains("1 of 1 nodes");
     } finally {
-      quorate("", "down");
+      quorate.run("", "down");
     }
     assertStartsInLittleMemory();
   }
@@ -150,12 +125,13 @@ class LauncherIT {
 
   /** A source tree is built again while a node is running. */
   @Test
+  @Tag("soak")
   void aBuildDoesNotChangeTheJarsOfARunningNode() throws Exception {
     Path built = Files.createDirectories(home.resolve("tools/target"));
     Files.move(home.resolve("quorate.jar"), built.resolve("quorate.jar"));
     Files.move(home.resolve("lib"), built.resolve("lib"));
     String[] up = {"up", "--nodes", "1", "--address", address, "--heap", "256m"};
-    quorate("", up);
+    quorate.run("", up);
     try {
       try (var jars = Files.walk(built)) {
         for (Path jar : jars.filter(Files::isRegularFile).toList()) {
@@ -178,10 +154,10 @@ class LauncherIT {
   @Test
   void anInvalidCacheIsIgnoredSilently() throws Exception {
     Path cache = Files.writeString(home.resolve("quorate.aot"), "no cache at all");
-    String version = quorate("", "--version");
+    String version = quorate.run("", "--version");
     assertThat(version).startsWith("Quorate ").hasLineCount(1);
     Files.setLastModifiedTime(
         cache, FileTime.fromMillis(0)); // older than the jar, so it is not used
-    assertThat(quorate("-XX:AOTMode=on", "--version")).isEqualTo(version);
+    assertThat(quorate.run("-XX:AOTMode=on", "--version")).isEqualTo(version);
   }
 }

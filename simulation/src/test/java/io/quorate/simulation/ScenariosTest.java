@@ -1,0 +1,16 @@
+package io.quorate.simulation;
+
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/**
+ * If this breaks, a cluster breaks a promise under faults. The soak runs further seeds of each
+ * scenario, and the negative controls of its checkers.
+ */
+class ScenariosTest {
+  @ParameterizedTest
+  @EnumSource
+  void theFirstSeedPasses(Scenario scenario) {
+    ScenarioRuns.pass(scenario, 1);
+  }
+}
