@@ -95,11 +95,16 @@
     <module.internal>true</module.internal>
 
     <skipTests>false</skipTests>
-    <!-- The JUnit tags of the tests that do not run. CONTRIBUTING.md explains them. -->
-    <test.excluded>slow,soak,docker,manual</test.excluded>
+    <!-- The group of tests that runs, and the JUnit tags that it leaves out. See CONTRIBUTING.md. -->
+    <test.group>basic</test.group>
+    <test.excluded>ci,soak,mistakes,docker,manual</test.excluded>
+    <!-- True prints a line for each test class. ./test reads these lines. -->
+    <test.progress>false</test.progress>
+    <!-- Tests provoke errors, so their logs go to target/surefire-reports. -->
+    <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
     <!-- The JVM option for the coverage agent. The profile "coverage" sets it. -->
     <test.coverage/>
-    <!-- The JVM option for the directory of temporary files. ".ci/run" sets it. -->
+    <!-- The JVM option for the directory of temporary files. ".ci/in-memory" sets it. -->
     <test.files/>
     <!-- The number of JVMs that run test classes side by side. -->
     <test.jvms>2</test.jvms>
@@ -233,6 +238,7 @@
             <forkCount>${test.jvms}</forkCount>
             <runOrder>${test.order}</runOrder>
             <properties><configurationParameters>${test.junit}</configurationParameters></properties>
+            <printSummary>${test.progress}</printSummary>
             <trimStackTrace>false</trimStackTrace>
           </configuration>
         </plugin>
@@ -244,7 +250,7 @@
             <argLine>${test.files}</argLine>
             <skipITs>${skipTests}</skipITs>
             <excludedGroups>${test.excluded}</excludedGroups>
-            <forkCount>2</forkCount>
+            <printSummary>${test.progress}</printSummary>
           </configuration>
         </plugin>
         <!-- It starts the "java" of the toolchain. Newer versions need Maven 3.9. -->
@@ -342,10 +348,14 @@
     </profile>
 
     <profile>
-      <!-- A test that is named with -Dtest runs whatever its tag is. -->
+      <!-- A test that is named with -Dtest runs whatever its tag is, and shows its output. -->
       <id>named-tests</id>
       <activation><property><name>test</name></property></activation>
-      <properties><test.excluded/></properties>
+      <properties>
+        <test.excluded/>
+        <test.progress>true</test.progress>
+        <maven.test.redirectTestOutputToFile>false</maven.test.redirectTestOutputToFile>
+      </properties>
     </profile>
 
     <profile>
@@ -387,25 +397,23 @@
     </profile>
 
     <profile>
-      <!-- The full build, which .ci/run calls. -->
+      <!-- The tests that .ci/run adds to the basic ones. -->
       <id>ci</id>
       <properties>
+        <test.group>ci</test.group>
+        <groups>ci</groups>
         <test.excluded>soak,docker,manual</test.excluded>
       </properties>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-surefire-plugin</artifactId>
-            <configuration>
-              <!-- The numbers of seeds. Without this profile, each test has a smaller default. -->
-              <systemPropertyVariables>
-                <seeds.factor>2</seeds.factor>
-              </systemPropertyVariables>
-            </configuration>
-          </plugin>
-        </plugins>
-      </build>
+    </profile>
+
+    <profile>
+      <!-- The tests that .ci/soak adds. The planted mistakes are a part of their own there. -->
+      <id>soak</id>
+      <properties>
+        <test.group>soak</test.group>
+        <groups>soak</groups>
+        <test.excluded>mistakes,docker,manual</test.excluded>
+      </properties>
     </profile>
 
     <profile>
@@ -444,6 +452,10 @@
     <profile>
       <!-- Writes tests/report/target/coverage. .ci/soak uses it. -->
       <id>coverage</id>
+      <properties>
+        <test.group>coverage</test.group>
+        <test.excluded>mistakes,docker,manual</test.excluded>
+      </properties>
       <build>
         <plugins>
           <plugin>

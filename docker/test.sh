@@ -5,4 +5,4 @@ cd "$(dirname "$0")/.."
 export QUORATE_IMAGE=quorate:test
 mvn -B -ntp -Dquick package
 docker/build.sh "$QUORATE_IMAGE"
-exec mvn -B -ntp package -Dgroups=docker -Dtest.excluded=manual
+exec mvn -B -ntp package -Dgroups=docker -Dtest.excluded=manual -Dtest.progress=true

@@ -31,7 +31,7 @@ jobs:
           distribution: temurin
           java-version: 25
           cache: maven
-      - run: apt-get update && apt-get install -y --no-install-recommends bzip2 ca-certificates
+      - run: apt-get update && apt-get install -y --no-install-recommends bzip2 ca-certificates curl procps
       - uses: mamba-org/setup-micromamba@v2 # installs SeaweedFS and Helm
       - run: .ci/run
       - if: ${{ !cancelled() }}
@@ -39,6 +39,7 @@ jobs:
         with:
           name: reports
           path: |
+            target/*.log
             */target/*-reports
             tests/*/target/*-reports
             tests/system/target/server-logs

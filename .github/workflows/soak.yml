@@ -11,7 +11,7 @@ permissions:
 jobs:
   soak:
     runs-on: ubuntu-latest
-    timeout-minutes: 180
+    timeout-minutes: 330
     container:
       image: debian:bookworm
       # Tests mount file systems and create network namespaces. They also wait for processes to
@@ -41,5 +41,7 @@ jobs:
           name: reports
           path: |
             target/soak
+            target/*.log
+            tests/system/target/server-logs
             target/fuzz/*/findings
             tests/report/target/coverage

@@ -12,12 +12,11 @@
   <artifactId>quorate-report</artifactId>
   <packaging>pom</packaging>
   <name>Quorate :: report</name>
-  <description>The last step of the build: the slowest and the skipped tests, and the coverage of all modules</description>
+  <description>The last step of the build: the failed, slow and skipped tests, and the coverage of all modules</description>
 
   <properties>
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
-    <report.build>plain</report.build>
   </properties>
 
   <!-- All modules, so that this one is built last and the coverage report includes each. -->
@@ -60,7 +59,7 @@
               <workingDirectory>${project.parent.basedir}</workingDirectory>
               <arguments>
                 <argument>tests/report/TestReport.java</argument>
-                <argument>${report.build}</argument>
+                <argument>${test.group}</argument>
                 <argument>${maven.build.timestamp}</argument>
               </arguments>
             </configuration>
@@ -71,10 +70,6 @@
   </build>
 
   <profiles>
-    <profile>
-      <id>ci</id>
-      <properties><report.build>ci</report.build></properties>
-    </profile>
     <profile>
       <id>coverage</id>
       <dependencies>

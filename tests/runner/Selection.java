@@ -15,14 +15,18 @@ record Selection(
     List<String> tagOptions,
     boolean needsJars) {
 
-  /** Finds the tests of each name. Fails if a name has none. */
-  static List<Selection> of(List<String> names, boolean withSlow) throws IOException {
+  /**
+   * Finds the tests of each name. Fails if a name has none.
+   *
+   * @param groups the tags that a package or a module runs besides its basic tests
+   */
+  static List<Selection> of(List<String> names, List<String> groups) throws IOException {
     Map<Selection, Set<String>> classes = new LinkedHashMap<>();
     for (String name : names) {
       List<Selection> found = new ArrayList<>();
       for (MavenModule module : MavenModule.ALL) {
         for (Path source : module.tests().sources()) {
-          select(module, source, name, withSlow).ifPresent(found::add);
+          select(module, source, name, groups).ifPresent(found::add);
         }
       }
       if (found.isEmpty()) {
@@ -41,7 +45,7 @@ record Selection(
   }
 
   private static Optional<Selection> select(
-      MavenModule module, Path source, String name, boolean withSlow) throws IOException {
+      MavenModule module, Path source, String name, List<String> groups) throws IOException {
     String type =
         source
             .toString()
@@ -69,7 +73,7 @@ record Selection(
       boolean namesManual = !method.isEmpty() || text.contains("\n@Tag(\"manual\")");
       excluded = namesManual ? List.of() : List.of("manual");
     } else if (type.endsWith("Test") && contains(name, module, type)) {
-      excluded.removeIf(tag -> withSlow && tag.equals("slow"));
+      excluded.removeAll(groups);
     } else {
       return Optional.empty();
     }

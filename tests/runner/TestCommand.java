@@ -4,19 +4,25 @@ import module java.base;
 final class TestCommand {
   private static final String USAGE =
       """
-      Compiles what has changed, and runs some tests.
+      Builds all modules, and runs a group of tests:
+
+        ./test                        the basic tests, as "mvn verify" does
+        ./test --ci                   the tests that .ci/run adds
+        ./test --soak                 the tests that .ci/soak adds
+
+      Compiles only what has changed, and runs the tests that you name:
 
         ./test MemtableTest           a class
         ./test MemtableTest#flush     its methods whose names begin with "flush"
         ./test coordinator.paxos      a package, with the packages in it
         ./test sstable raft           two modules
-        ./test tag:soak               all tests with a tag
+        ./test tag:seeded             all tests with a tag
 
-      A package or a module runs the tests of "mvn verify", but not the classes whose
-      names end with IT. A class runs its slow tests too. A test that you name itself
-      runs whatever its tag is.
+      A package or a module runs its basic tests, except for classes whose names end
+      with IT. A class runs its tests of all three groups. A method runs whatever its
+      tag is.
 
-        --slow                also the slow tests of a package or a module
+        --ci, --soak          adds this group to the tests of a package or a module
         -Dname=value, -X...   options for the JVM of the tests
         --compile MODULE      only compiles
         --class-path MODULE   compiles, and prints the class path of the tests
@@ -36,14 +42,15 @@ final class TestCommand {
   private final List<String> names = new ArrayList<>();
   private final List<String> jvmOptions = new ArrayList<>();
   private final Set<String> flags = new HashSet<>();
+  private final List<String> groups = new ArrayList<>();
 
   void main(String[] arguments) throws Exception {
     Runtime.getRuntime().addShutdownHook(new Thread(TestCommand::stopChildren));
     try {
       parse(arguments);
-      if (names.isEmpty() || flags.contains("--help")) {
+      if (flags.contains("--help")) {
         IO.print(USAGE);
-        System.exit(flags.contains("--help") ? 0 : 2);
+        System.exit(0);
       }
       System.exit(run() ? 0 : 1);
     } catch (Failure e) {
@@ -58,8 +65,10 @@ final class TestCommand {
 
   private void parse(String[] arguments) {
     for (String argument : arguments) {
-      if (argument.matches("--(help|slow|compile|class-path)")) {
+      if (argument.matches("--(help|compile|class-path)")) {
         flags.add(argument);
+      } else if (argument.matches("--(ci|soak)")) {
+        groups.add(argument.substring("--".length()));
       } else if (argument.matches("-(D|X|agent).*")) {
         jvmOptions.add(argument);
       } else if (argument.startsWith("-")) {
@@ -72,6 +81,9 @@ final class TestCommand {
 
   /** Returns true if all tests have passed. */
   private boolean run() throws Exception {
+    if (names.isEmpty()) {
+      return runGroup();
+    }
     if (flags.contains("--compile") || flags.contains("--class-path")) {
       List<MavenModule> modules = names.stream().map(MavenModule::named).toList();
       compile(modules);
@@ -80,7 +92,7 @@ final class TestCommand {
       }
       return true;
     }
-    List<Selection> selections = Selection.of(names, flags.contains("--slow"));
+    List<Selection> selections = Selection.of(names, groups);
     compile(selections.stream().map(Selection::module).toList());
     Set<String> failed = new LinkedHashSet<>();
     for (Selection selection : selections) {
@@ -94,6 +106,15 @@ final class TestCommand {
       IO.println("FAILED; repeat: ./test " + test + quoted(jvmOptions));
     }
     return failed.isEmpty();
+  }
+
+  private boolean runGroup() throws Exception {
+    if (!flags.isEmpty()
+        || groups.size() > 1
+        || !jvmOptions.stream().allMatch(option -> option.startsWith("-D"))) {
+      throw new Failure("these options need the name of a test or a module; see ./test --help");
+    }
+    return new GroupBuild().run(groups.isEmpty() ? "basic" : groups.getFirst(), jvmOptions);
   }
 
   /** Returns the words for a shell, each after a space. */

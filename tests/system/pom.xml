@@ -14,8 +14,8 @@
   <description>The tests with real nodes</description>
 
   <properties>
-    <!-- Most of these tests wait for timers of their nodes. -->
-    <test.jvms>4</test.jvms>
+    <!-- One cluster at a time: its nodes have time limits. -->
+    <test.jvms>1</test.jvms>
     <!-- The tests load many classes. Each growth of a small metaspace costs a full collection. -->
     <test.jit>-XX:TieredStopAtLevel=1 -XX:MetaspaceSize=256m</test.jit>
     <maven.install.skip>true</maven.install.skip>
@@ -42,6 +42,12 @@
   </build>
 
   <profiles>
+    <profile>
+      <!-- A short soak runs its tests beside other work, which would make real nodes time out. -->
+      <id>no-clusters</id>
+      <activation><property><name>skipClusters</name></property></activation>
+      <properties><skipTests>true</skipTests></properties>
+    </profile>
     <profile>
       <!-- A quick build compiles no tests, so it needs none of these. -->
       <id>test-helpers</id>

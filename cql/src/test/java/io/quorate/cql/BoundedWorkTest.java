@@ -267,7 +267,7 @@ class BoundedWorkTest {
 
   /** A short request can write a large value to many partitions and rows. */
   @Test
-  @Tag("slow")
+  @Tag("soak")
   void theChangesOfARequestAreLimited() {
     cql.run("CREATE TABLE c (k int, c int, b blob, PRIMARY KEY (k, c))");
     ByteBuffer large = ByteBuffer.allocate(1 << 20);

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -23,6 +24,7 @@ class GroupsTest {
     "12, 11, 1",
     "9, 2, 3"
   })
+  @Tag("soak")
   void groupsHaveTheRowsOfAPlainRead(int partitionRows, int groupRows, int readRows) {
     cql.coordinator.rowsPerRead = readRows;
     cql.run("CREATE TABLE g (k int, c int, d int, PRIMARY KEY (k, c, d))");

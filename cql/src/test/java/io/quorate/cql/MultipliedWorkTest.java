@@ -18,6 +18,7 @@ import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -28,6 +29,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * shard for minutes, because the sizes of the parts multiply.
  */
 @Timeout(90)
+@Tag("soak")
 class MultipliedWorkTest {
   private static final String NO_MEMORY = "no memory";
   private static final String TOO_MANY_BYTES = "computes more than 134217728 bytes";

@@ -7,6 +7,7 @@ import io.quorate.protocol.QueryParameters;
 import io.quorate.protocol.Request;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -43,6 +44,7 @@ class NestingTest {
         "CREATE TABLE u (k int PRIMARY KEY, v | frozen<list< | >)",
         "CREATE TABLE u (k int PRIMARY KEY, v | tuple<int, | >)",
       })
+  @Tag("soak")
   void nestedStatementsFitIntoAQuarterOfAStack(String start, String nested, String end)
       throws Exception {
     for (int depth = 10; depth < 1_200; depth += depth / 4) {

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -125,6 +126,7 @@ class ReducedScansTest {
   }
 
   @Test
+  @Tag("soak")
   void rowsThatAreReadAheadWithoutMemoryLeaveNothingBehind() {
     cql.run("CREATE TABLE t (k int PRIMARY KEY, v int, w text)");
     for (int k = 0; k < 30_000; k++) {
@@ -157,6 +159,7 @@ class ReducedScansTest {
 
   /** A bug would be thrown by {@link Cql#query}. Any response is fine. */
   @Test
+  @Tag("soak")
   void damagedReductionsAndSummariesAreNoBugs() {
     fillWithAllKindsOfRows("s int");
     List<String> queries =

@@ -14,6 +14,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -46,6 +47,7 @@ class StatementFuzzTest {
           "SELECT * FROM t WHERE m CONTAINS KEY 'x' AND l CONTAINS 5 AND s >= 'a' ALLOW FILTERING");
 
   @Test
+  @Tag("soak")
   void everyStatementGetsAnAnswer() {
     Cql cql = new Cql();
     cql.run(
@@ -70,6 +72,7 @@ class StatementFuzzTest {
 
   /** Transactions whose terms are replaced at random, with random bytes for their markers. */
   @Test
+  @Tag("soak")
   void everyTransactionGetsAnAnswer() {
     Cql cql = new Cql();
     cql.finalizeUpgrade();

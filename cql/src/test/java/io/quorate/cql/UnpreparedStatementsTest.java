@@ -58,7 +58,7 @@ class UnpreparedStatementsTest {
           + " PRIMARY KEY (k, a, b))";
 
   @Test
-  @Tag("slow")
+  @Tag("soak")
   void theRecordedStatementsGetTheSameAnswers() throws IOException {
     int shared = 0;
     try (Stream<Path> files = Files.walk(ANSWERS)) {
@@ -75,6 +75,7 @@ class UnpreparedStatementsTest {
   }
 
   @Test
+  @Tag("soak")
   void fuzzedStatementsGetTheSameAnswers() {
     Comparison comparison = new Comparison(Client::query);
     comparison.send(TABLE);

@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** If this fails, requests go to dead nodes, or healthy nodes are taken out of service. */
@@ -175,6 +176,7 @@ class MembershipTest {
 
   /** Each node once sent a starting node the digests of all nodes, and got them from it. */
   @Test
+  @Tag("soak")
   void theBytesOfARestartGrowAsTheClusterDoes() {
     assertThat(bytesOfARestart(80)).isLessThan(6 * bytesOfARestart(20));
   }

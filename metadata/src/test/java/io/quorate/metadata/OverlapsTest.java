@@ -477,6 +477,7 @@ class OverlapsTest {
 
   @Test
   @Tag("seeded")
+  @Tag("soak")
   void readAndWriteQuorumsOverlapInAnyOrderOfSteps() {
     int together = 0;
     int threeTogether = 0;

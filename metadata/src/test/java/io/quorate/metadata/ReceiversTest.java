@@ -11,6 +11,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** If this breaks, reads at QUORUM miss acknowledged writes after an altered replication. */
@@ -32,6 +33,7 @@ class ReceiversTest {
 
   /** Tries each set of nodes that a write can be on. */
   @Test
+  @Tag("soak")
   void aMajorityBeforeIsAMajorityAfterwards() {
     Random random = new Random(1);
     for (int run = 0; run < 3_000; run++) {

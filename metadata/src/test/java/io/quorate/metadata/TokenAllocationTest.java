@@ -87,7 +87,7 @@ class TokenAllocationTest {
 
   /** In a ring of more than 1,024 ranges, a token is tried only in a sample of them. */
   @Test
-  @Tag("slow")
+  @Tag("soak")
   void aLargeClusterIsBalancedWithinTenPercent() {
     List<NodeInfo> nodes = cluster(135, 3, node -> "r" + node % 3);
 

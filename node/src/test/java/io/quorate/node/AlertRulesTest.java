@@ -6,12 +6,14 @@ import static org.junit.jupiter.api.Assumptions.abort;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * If this breaks, an alert does not fire when its fault happens, or fires without one. Prometheus
  * itself evaluates the rules: the test needs its program {@code promtool} on the path.
  */
+@Tag("ci")
 class AlertRulesTest {
   @Test
   void eachFaultFiresItsAlert() throws Exception {

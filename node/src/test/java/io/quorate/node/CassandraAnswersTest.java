@@ -62,8 +62,8 @@ class CassandraAnswersTest {
     List<Arguments> runs = new ArrayList<>();
     for (String transcript : transcripts()) {
       for (Between between : Between.values()) {
-        if (between == Between.NOTHING
-            || transcript.matches(
+        if (between != Between.NOTHING
+            && transcript.matches(
                 "stored/.*|indexes/(sai|text).cql|vectors/searches.cql|views/writes.cql")) {
           runs.add(Arguments.of(transcript, between));
         }
@@ -85,8 +85,19 @@ class CassandraAnswersTest {
   }
 
   @ParameterizedTest
+  @MethodSource("transcripts")
+  void aNodeAnswersAsCassandraDoes(String transcript) throws IOException {
+    compare(transcript, Between.NOTHING);
+  }
+
+  @ParameterizedTest
   @MethodSource("transcriptsAndDisturbances")
-  void aNodeAnswersAsCassandraDoes(String transcript, Between between) throws IOException {
+  @Tag("soak")
+  void aDisturbedNodeGivesTheSameAnswers(String transcript, Between between) throws IOException {
+    compare(transcript, between);
+  }
+
+  private void compare(String transcript, Between between) throws IOException {
     node.begin();
     List<Step> expected = new ArrayList<>();
     List<Step> given = new ArrayList<>();

@@ -11,12 +11,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.StringJoiner;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * If this breaks, large results through an index differ from those of a scan. Two tables get the
  * same writes, and only one has indexes. Their results take several searches and several pages.
  */
+@Tag("soak")
 class IndexedSelectTest {
   private static final List<String> CONDITIONS =
       List.of(

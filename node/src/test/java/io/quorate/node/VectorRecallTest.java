@@ -41,6 +41,7 @@ class VectorRecallTest {
   private IntPredicate exists = k -> true;
 
   @Test
+  @Tag("soak")
   void recallStaysHighInEachStateOfATable() {
     node.begin();
     run("CREATE TABLE t (p int, k int, v vector<float, 96>, n int, PRIMARY KEY (p, k))");
@@ -121,7 +122,7 @@ class VectorRecallTest {
     "TIGHT_CLUSTERS_ONE_BY_ONE, COSINE",
     "TIGHT_CLUSTERS_ONE_BY_ONE, DOT_PRODUCT"
   })
-  @Tag("slow")
+  @Tag("soak")
   void recallIsHighForDataOfEachShape(Shape shape, VectorMeasure measure) {
     IntStream.range(0, ROWS).forEach(k -> vectors.add(shape.vector.apply(k, random)));
     node.begin();

@@ -81,6 +81,7 @@ class ViewsTest {
 
   /** The table is used as a queue: more postings are outdated than a replica examines at once. */
   @Test
+  @Tag("soak")
   void theFirstRowIsFoundBehindManyOutdatedPostings() {
     createView();
     insert(0, 20_000, "a%05d"::formatted);
@@ -181,7 +182,7 @@ class ViewsTest {
 
   /** A shard begins to read several rows from the disk before it knows the size of any. */
   @Test
-  @Tag("slow")
+  @Tag("soak")
   void aReplicaSendsFewLargeRowsAtOnce() {
     createView();
     String large = "x".repeat(4_000_000);
@@ -195,6 +196,7 @@ class ViewsTest {
   }
 
   @Test
+  @Tag("soak")
   void aNewViewHasAllRowsAtOnce() {
     insert(0, 3000, "%05d"::formatted);
     node.disturb(Between.FLUSH);
@@ -256,6 +258,7 @@ class ViewsTest {
   }
 
   @Test
+  @Tag("soak")
   void theViewsOfATableAreLimited() {
     String longCondition =
         IntStream.range(0, 5000)

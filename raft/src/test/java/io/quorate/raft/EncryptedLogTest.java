@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** If this fails, an encrypted member forgets entries, or takes damage for an interrupted write. */
@@ -47,6 +48,7 @@ class EncryptedLogTest {
   }
 
   @Test
+  @Tag("soak")
   void acknowledgedEntriesSurvivePowerLosses() throws IOException {
     append(new DurableLog(files, DIRECTORY, 4096, read()), 1);
     for (int run = 0; run < 100; run++) {

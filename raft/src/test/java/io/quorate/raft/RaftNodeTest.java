@@ -15,6 +15,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.function.BooleanSupplier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -397,6 +398,7 @@ class RaftNodeTest {
 
   @ParameterizedTest
   @CsvSource({"3, 600, 0", "3, 2000, 0", "5, 2000, 0", "3, 0, 2000", "5, 0, 2000", "5, 2000, 2000"})
+  @Tag("soak")
   void aRingWithSlowDisksOrLinksElectsALeaderAndKeepsIt(
       int voters, int syncMillis, int roundTripMillis) {
     for (int seed = 0; seed < 2; seed++) {
@@ -708,6 +710,7 @@ class RaftNodeTest {
    * seed gives the same trace.
    */
   @Test
+  @Tag("soak")
   void underFaultsAcknowledgedChangesAreAppliedExactlyOnce() {
     List<ConfigurationOutcome> changes = new ArrayList<>();
     for (long seed = 1; seed <= 15; seed++) {

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -181,6 +182,7 @@ class RingTest {
    * its whole log.
    */
   @Test
+  @Tag("soak")
   void aPowerLossDuringRecoveryLeavesTheOldOrTheNewRing() {
     int before = 0;
     int after = 0;

@@ -20,6 +20,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -28,6 +29,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * or a read misses a write although R + W &gt; N. Each scenario has a negative control: a server
  * that lacks the part of the rule which the scenario is about.
  */
+@Tag("soak")
 class AbsentNodesTest {
   private static final int ROWS = 80;
 

@@ -17,12 +17,14 @@ import java.util.List;
 import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Clients write rows, counters and conditional updates while {@code ALTER KEYSPACE} changes the
  * number of replicas. If this breaks, acknowledged writes are lost.
  */
+@Tag("soak")
 class AlteredReplicationTest {
 
   private static OwnershipRun cluster(long seed, int factor, int nodes) {

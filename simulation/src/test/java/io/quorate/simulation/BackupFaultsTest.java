@@ -37,6 +37,7 @@ import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import java.util.zip.CRC32C;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -207,6 +208,7 @@ class BackupFaultsTest {
 
   /** The damage is found and recorded at each moment of the next backup, which uses the file. */
   @Test
+  @Tag("soak")
   void noBackupThatIsMadeDuringAVerificationHidesItsDamage() throws IOException {
     BackupCluster backups = start(1, 1, any -> {});
     backups.backUp(first(backups), "b");

@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -53,6 +54,7 @@ class BadDiskTest {
 
   @ParameterizedTest
   @EnumSource
+  @Tag("soak")
   void requestsAtQuorumSucceedWithOneBadDiskOfThree(Fault fault) {
     cluster.startAll();
     registers.create(3);
@@ -81,6 +83,7 @@ class BadDiskTest {
   /** Otherwise the rows of the node cannot be read, and no snapshot or table can be deleted. */
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
+  @Tag("soak")
   void aNodeStartsOnAFullDisk(boolean isEncrypted) throws IOException {
     if (isEncrypted) {
       for (SimulatedHost host : cluster.hosts()) {

@@ -59,6 +59,7 @@ class CanaryTest {
 
   @Test
   @Tag("seeded")
+  @Tag("soak")
   void thereIsNoFalseAlarmWhenNodesFailAndJoin() {
     for (long seed : Seeds.of(5)) {
       SimulatedCluster cluster = start(seed, 3);
@@ -102,6 +103,7 @@ class CanaryTest {
 
   /** The negative control: two of three disks lose writes that they had acknowledged. */
   @Test
+  @Tag("soak")
   void lostAndOldRowsAreReported() {
     CanaryReport.Loss loss = null;
     for (long seed = 1; seed <= 40 && loss == null; seed++) {

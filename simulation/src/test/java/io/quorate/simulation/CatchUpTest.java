@@ -17,9 +17,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** If this breaks, the catch-up of a node makes rows unavailable, or drops acknowledged writes. */
+@Tag("soak")
 class CatchUpTest {
   private final RoundsCluster nodes = new RoundsCluster(8, 1, 40);
   private final SimulatedHost behind = nodes.cluster.hosts().getLast();

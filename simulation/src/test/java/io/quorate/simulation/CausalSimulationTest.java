@@ -16,6 +16,7 @@ import io.quorate.simulation.model.History.Operation;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -25,6 +26,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  */
 class CausalSimulationTest {
   @Test
+  @Tag("soak")
   void withAContextNoClientSeesLessThanBefore() {
     Map<String, Long> counts = ScenarioRuns.pass(Scenario.CAUSAL, 3);
 
@@ -64,6 +66,7 @@ class CausalSimulationTest {
   }
 
   @Test
+  @Tag("soak")
   void withoutAContextClientsSeeLess() {
     for (long seed = 1; seed <= 3; seed++) {
       ScenarioRuns.detect(

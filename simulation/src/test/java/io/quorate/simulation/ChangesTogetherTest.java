@@ -28,6 +28,7 @@ import org.junit.jupiter.api.Test;
  * The registers are in the first data centre, with three replicas per row. Another keyspace is in
  * the second one.
  */
+@Tag("soak")
 class ChangesTogetherTest {
   private static Replication in(String datacenter) {
     return new Replication.NetworkTopology(new TreeMap<>(Map.of(datacenter, 3)));
@@ -128,7 +129,6 @@ class ChangesTogetherTest {
   }
 
   @Test
-  @Tag("slow")
   void bothChangesCompleteAlthoughAParticipantCrashesAtAnyStep() {
     long seed = 21;
     for (Moment moment : Moment.values()) {

@@ -14,6 +14,7 @@ import io.quorate.simulation.model.History.Outcome;
 import java.util.LongSummaryStatistics;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -103,6 +104,7 @@ class ClusterClockTest {
    * medians, and some get the fastest clock only through another node.
    */
   @Test
+  @Tag("soak")
   void inALargeClusterReadsSeeTheLatestWrite() {
     Run run =
         new Run(8, Flaw.NONE, new SplittableRandom(8).longs(32, 0, 12 * SECOND_MICROS).toArray());
@@ -112,6 +114,7 @@ class ClusterClockTest {
   }
 
   @Test
+  @Tag("soak")
   void inALargeClusterAllNodesFollowAClockThatIsSetForwardWithinOneExchange() {
     Run run = new Run(9, Flaw.NONE, new long[24]);
 

@@ -33,7 +33,7 @@ class ClusterHistoryTest {
   }
 
   @Test
-  @Tag("slow")
+  @Tag("soak")
   void moreNodesThanAreAskedAtOnceAreCombined() throws IOException {
     List<SimulatedHost> hosts = start(70).hosts();
     world.runFor(SECONDS.toNanos(25));

@@ -3,6 +3,7 @@ package io.quorate.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** If this breaks, a crash or a partition loses acknowledged writes. */
@@ -27,6 +28,7 @@ class ClusterSimulationTest {
 
   /** Each write of the log repeats the last block, so only few power losses lose data. */
   @Test
+  @Tag("soak")
   void theCheckerDetectsADiskThatIgnoresSyncs() {
     ScenarioRuns.detect(
         "acknowledged write lost", 100, Scenario.STEADY, NegativeControl.LYING_DISKS);

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** If this breaks, a new cluster does not start. */
@@ -93,6 +94,7 @@ class ClusterStartTest {
 
   /** Nodes that have voted must continue, and the other ones must still become members. */
   @Test
+  @Tag("soak")
   void aClusterStartsAfterAPowerLossDuringItsFirstStart() {
     for (long seed = 1; seed <= 40; seed++) {
       SimulatedWorld world = new SimulatedWorld(seed);

@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntFunction;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -22,6 +23,7 @@ class ConcurrentSchemaChangesTest {
 
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3})
+  @Tag("soak")
   void allChangesOfOneTableSucceed(long seed) {
     Clients clients = new Clients(seed);
     clients.atOnce(1, i -> List.of("CREATE TABLE shop.t (k int PRIMARY KEY)"));

@@ -13,6 +13,7 @@ import io.quorate.simulation.RegionsCluster.Client;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Clients write more than the link carries. Both data centres must go on by themselves (K6). */
@@ -20,6 +21,7 @@ class CongestedLinkTest {
   private final RegionsCluster regions = new RegionsCluster(2, 2).apart();
 
   @Test
+  @Tag("soak")
   void noLocalRequestFailsAndNoNodeIsDeclaredDownForTwoMinutes() {
     regions.pipes().forEach(pipe -> pipe.setRate(100_000));
     List<Client> clients = new ArrayList<>();
@@ -71,6 +73,7 @@ class CongestedLinkTest {
   }
 
   @Test
+  @Tag("soak")
   void aBurstOfRowsMakesNoNodeSeemDown() {
     regions.pipes().forEach(pipe -> pipe.setRate(50_000));
     for (int key = 0; key < 300; key++) {

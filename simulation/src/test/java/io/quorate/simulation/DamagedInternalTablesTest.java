@@ -32,6 +32,7 @@ import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -119,6 +120,7 @@ class DamagedInternalTablesTest {
   /** Nodes with damage in the same tokens must not wait for each other. */
   @ParameterizedTest
   @ValueSource(ints = {1, 2, 3})
+  @Tag("soak")
   void registersAreRestoredWithinAMinute(int damaged) throws IOException {
     for (int register = 0; register < 10; register++) {
       assertThat(swap(register, 0, 1)).isTrue();

@@ -18,10 +18,12 @@ import io.quorate.simulation.model.History;
 import java.io.IOException;
 import java.util.List;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** If this breaks, one damaged file stalls a change of ownership, and nothing tells why. */
+@Tag("soak")
 class DamagedSourcesTest {
   private static final int ROWS = 40;
 

@@ -24,6 +24,7 @@ import org.junit.jupiter.api.Test;
  * Several nodes of a rack are lost at the same time. If this breaks, none of them can be removed,
  * because each change waits for the other dead nodes; or rows are lost although a replica was left.
  */
+@Tag("soak")
 class DeadNodesTest {
   private static final Replication OVER_RACKS =
       new Replication.NetworkTopology(new TreeMap<>(Map.of("datacenter1", 3)));
@@ -184,7 +185,6 @@ class DeadNodesTest {
   }
 
   @Test
-  @Tag("slow")
   void nodesThatDieDuringAJoinCanBeRemoved() {
     for (Moment moment : Moment.values()) {
       OwnershipRun run = sixInThreeRacks(22);

@@ -10,11 +10,13 @@ import io.quorate.simulation.cluster.SimulatedCluster;
 import io.quorate.simulation.model.History;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** If this breaks, deleted rows come back after a node was away. */
 class DeletesSimulationTest {
   @Test
+  @Tag("soak")
   void noAcknowledgedDeleteIsUndone() {
     Map<String, Long> counts = ScenarioRuns.pass(Scenario.DELETES, 2, "absences");
 
@@ -22,6 +24,7 @@ class DeletesSimulationTest {
   }
 
   @Test
+  @Tag("soak")
   void theCheckerDetectsAPurgeByAge() {
     ScenarioRuns.detect(
         " is back: ",
@@ -33,6 +36,7 @@ class DeletesSimulationTest {
   }
 
   @Test
+  @Tag("soak")
   void theCheckerDetectsRequestsFromBeforeTheLastRound() {
     ScenarioRuns.detect(
         " is back: ",

@@ -19,12 +19,14 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * If this breaks, hints and streaming between regions are slow, send a row several times, or never
  * finish on a slow link.
  */
+@Tag("soak")
 class DistantStreamingTest {
   private final RegionsCluster regions =
       new RegionsCluster(

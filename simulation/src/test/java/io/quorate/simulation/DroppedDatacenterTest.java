@@ -10,12 +10,14 @@ import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.simulation.cluster.Accounts;
 import io.quorate.simulation.cluster.SimulatedCluster;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * A keyspace is taken out of a data centre whose clients run transactions at LOCAL_SERIAL. If this
  * breaks, the other data centre keeps half of a transaction.
  */
+@Tag("soak")
 class DroppedDatacenterTest {
   private static final int PAIRS = 20;
   private static final String REPLICATION =

@@ -31,6 +31,7 @@ import org.junit.jupiter.api.Test;
  * If this breaks, encrypted nodes lose writes when they crash while encryption is switched on or a
  * key is rotated.
  */
+@Tag("soak")
 class EncryptedClusterTest {
   static final Path KEYS = Path.of("/keys");
 

@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -106,6 +107,7 @@ class ExpiryDuringAbsenceTest {
 
   @ParameterizedTest
   @CsvSource({"AND default_time_to_live = 20, ''", "'', USING TTL 20"})
+  @Tag("soak")
   void aTimeSeriesFreesItsSpaceWhileAReplicaIsDown(String option, String using) {
     create(WINDOWS + " " + option);
     write(20, using);

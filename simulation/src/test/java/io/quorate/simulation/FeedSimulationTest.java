@@ -4,11 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** If this breaks, the copy that a consumer keeps from a change feed differs from its table. */
 class FeedSimulationTest {
   @Test
+  @Tag("soak")
   void consumersGetTheirGuarantees() {
     Map<String, Long> counts =
         ScenarioRuns.pass(
@@ -37,6 +39,7 @@ class FeedSimulationTest {
 
   /** A second first page reaches back by two minutes, so the consumer has to be down for longer. */
   @Test
+  @Tag("soak")
   void aConsumerThatDoesNotStoreItsFirstCursorKeepsDeletedRows() {
     ScenarioRuns.detect(
         "G1",

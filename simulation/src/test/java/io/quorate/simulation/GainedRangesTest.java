@@ -31,6 +31,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -161,6 +162,7 @@ class GainedRangesTest {
   }
 
   @Test
+  @Tag("soak")
   void aFormerOwnerDeletesItsRegisters() {
     int key = loseAConditionalUpdate();
     nodes.world.runFor(MINUTES.toNanos(16));
@@ -170,6 +172,7 @@ class GainedRangesTest {
 
   /** The last node is down while the owners delete their registers and purge the tombstone. */
   @Test
+  @Tag("soak")
   void aConditionalUpdateFromAnEarlierOwnershipIsNotAppliedAgain() {
     int key = loseAConditionalUpdate();
     last.kill();

@@ -24,6 +24,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** If this breaks, a large cluster purges no tombstones, because some node is always joining. */
+@Tag("soak")
 class GrowingClusterTest {
   private static final int KEYS = 300;
 
@@ -35,7 +36,6 @@ class GrowingClusterTest {
   /** Every second join lasts for several rounds, and the others are shorter than a round. */
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  @Tag("slow")
   void tombstonesArePurgedWhileNodesJoinWithoutAPause(boolean isOneDown) {
     SimulatedHost down = nodes.cluster.hosts().getLast();
     keys.forEach(key -> nodes.write(nodes.first, key, 1, ConsistencyLevel.ALL));

@@ -13,6 +13,7 @@ import io.quorate.simulation.model.History.Outcome;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -27,6 +28,7 @@ class HintedWritesTest {
   private static final long SETTLE_NANOS = TimeUnit.SECONDS.toNanos(20);
 
   @Test
+  @Tag("soak")
   void hintsOfTheSurvivorsReachAKilledNode() {
     int acknowledged = 0;
     for (int seed = 1; seed <= SEEDS; seed++) {
@@ -44,6 +46,7 @@ class HintedWritesTest {
    * This is also the negative control of the test above.
    */
   @Test
+  @Tag("soak")
   void aRepairRoundBringsWritesThatAKilledNodeCoordinated() {
     int missing = 0;
     // About one seed in five leaves a write missing.

@@ -5,12 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.environment.simulated.Seeds;
 import io.quorate.simulation.FlawedMessaging.Flaw;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * ScyllaDB issue 7243: nodes join and leave, and two clients both win a conditional update, because
  * the old replicas of the row decide on one and the new replicas on the other.
  */
+@Tag("soak")
 class LocksWhileNodesJoinTest {
   @Test
   void twoClientsDoNotBothWinWhileARangeMoves() {

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
  * A node gets many small rows under a long key. If this breaks, they are one small mutation that
  * fills its heap.
  */
-@Tag("slow")
+@Tag("soak")
 class LongKeysTest {
   private static final int ROWS = 3_000;
   private static final String KEY = "k = '" + "x".repeat(40_000) + "'";

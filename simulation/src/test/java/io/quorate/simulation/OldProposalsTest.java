@@ -15,6 +15,7 @@ import io.quorate.simulation.cluster.Accounts;
 import java.util.Collection;
 import java.util.List;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -80,6 +81,7 @@ class OldProposalsTest {
 
   /** The sweep sends the last commit to a replica that has an older register. */
   @Test
+  @Tag("soak")
   void theSweepDoesNotBringADeletedRowBack() {
     execute("DELETE FROM ks.t WHERE k = %d IF EXISTS");
     nodes.world.runFor(SECONDS.toNanos(1));

@@ -8,6 +8,7 @@ import io.quorate.raft.PeerId;
 import io.quorate.simulation.FlawedMessaging.Flaw;
 import java.util.List;
 import java.util.UUID;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** If this breaks, acknowledged rows are lost when nodes join or leave. */
@@ -50,6 +51,7 @@ class OwnershipTest {
   }
 
   @Test
+  @Tag("soak")
   void noAcknowledgedWriteIsLostWhenADeadNodeIsReplaced() {
     for (int seed = 1; seed <= SEEDS; seed++) {
       OwnershipRun run = new OwnershipRun(seed, 3);
@@ -83,6 +85,7 @@ class OwnershipTest {
 
   /** An operator replaces the failed disk of a machine, and keeps its address. */
   @Test
+  @Tag("soak")
   void aVoterCanBeReplacedAtItsOwnAddress() {
     for (int seed = 1; seed <= SEEDS; seed++) {
       OwnershipRun run = new OwnershipRun(seed, 3, seed % 2 == 0 ? 3 : 5, Flaw.NONE);
@@ -137,6 +140,7 @@ class OwnershipTest {
    * run).
    */
   @Test
+  @Tag("soak")
   void nodesFindEachOtherWithoutTheirSeeds() {
     OwnershipRun run = new OwnershipRun(1, 3);
     for (SimulatedHost seed : List.copyOf(run.cluster.hosts())) {

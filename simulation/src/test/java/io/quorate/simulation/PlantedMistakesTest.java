@@ -42,7 +42,7 @@ class PlantedMistakesTest {
   }
 
   @Test
-  @Tag("slow")
+  @Tag("ci")
   void theMistakesCompileTogether() throws Exception {
     assertThat(names()).doesNotHaveDuplicates();
     for (List<PlantedMistake> group : byServer(select(""))) {
@@ -57,6 +57,7 @@ class PlantedMistakesTest {
 
   @Test
   @Tag("soak")
+  @Tag("mistakes")
   void eachMistakeIsDetected() throws Exception {
     List<PlantedMistake> selected = select(System.getProperty(SELECTION, ""));
     List<String> missed = new ArrayList<>();

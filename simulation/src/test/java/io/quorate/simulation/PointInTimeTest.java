@@ -118,6 +118,7 @@ class PointInTimeTest {
   @ParameterizedTest
   @MethodSource("seeds")
   @Tag("seeded")
+  @Tag("soak")
   void aRestoreHasTheWritesUpToItsTime(long seed) throws IOException {
     begin(seed);
     long first = nowMicros();
@@ -424,6 +425,7 @@ class PointInTimeTest {
     "3, 3, 30",
     "1, -70, 8"
   })
+  @Tag("soak")
   void aWrongClockGivesTheRightRowsOrAnError(int clocks, int wrongSeconds, int forSeconds)
       throws IOException {
     begin(7);

@@ -11,6 +11,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** If this breaks, a query misses rows or returns outdated ones after replicas have failed. */
 class QueriesSimulationTest {
   @Test
+  @Tag("soak")
   void eachAnswerEqualsAFullScan() {
     Map<String, Long> counts = ScenarioRuns.pass(Scenario.QUERIES, 1);
 

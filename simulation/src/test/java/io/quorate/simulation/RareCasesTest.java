@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -20,6 +21,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * If this breaks, a deleted row comes back in a case that {@link Scenario#DELETES} hardly ever
  * meets. Each story has a negative control: the same story on a server that lacks its rule.
  */
+@Tag("soak")
 class RareCasesTest {
 
   @SuppressWarnings("ImmutableEnumChecker") // edits are immutable

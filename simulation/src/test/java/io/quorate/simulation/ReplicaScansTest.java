@@ -25,12 +25,14 @@ import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * If this breaks, a scan returns other rows or aggregates when replicas do a part of its work, or
  * that work is no longer left to them.
  */
+@Tag("soak")
 class ReplicaScansTest {
   private static final int PARTITIONS = 1_500;
   private static final int ROWS_PER_PARTITION = 8;

@@ -24,6 +24,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -205,6 +206,7 @@ class RestoreCrashTest {
   }
 
   @Test
+  @Tag("soak")
   void aRestoreGoesOnAfterACrashAtEachStep() {
     for (Step step : Step.values()) {
       crash(asked, step);

@@ -19,6 +19,7 @@ import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** If this breaks, a node lets a role in after the statement that removed the role has returned. */
@@ -27,6 +28,7 @@ class RevocationTest {
   private static final Role ANNA = Role.named(new UUID(0, 1), "anna").withStatus(true, false);
 
   @Test
+  @Tag("soak")
   void allNodesHaveAConfirmedChangeAlsoAfterAPowerLoss() {
     assertThat(LongStream.range(0, 10)).allMatch(seed -> new Run(seed).isKnownEverywhere(true));
   }

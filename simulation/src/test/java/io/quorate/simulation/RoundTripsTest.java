@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.function.IntFunction;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -92,6 +93,7 @@ class RoundTripsTest {
   /** With the default of two seconds, a few fail if their two proposers are on different sides. */
   @ParameterizedTest
   @EnumSource(names = {"QUORUM", "LOCAL_QUORUM"})
+  @Tag("soak")
   void twoClientsOnTheSameRowsNeedLessThanThreeSeconds(ConsistencyLevel level) {
     regions = new RegionsCluster(3, 2, cluster -> cluster.stretchTimeLimits(3));
     prepare();

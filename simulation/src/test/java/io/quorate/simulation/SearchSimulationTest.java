@@ -12,6 +12,7 @@ import org.junit.jupiter.api.io.TempDir;
  * If this breaks, a vector search returns outdated rows, too few rows or a wrong order after
  * replicas have failed.
  */
+@Tag("soak")
 class SearchSimulationTest {
   @Test
   void rowsExistMatchAndAreInOrder() {
@@ -23,7 +24,6 @@ class SearchSimulationTest {
   }
 
   @Test
-  @Tag("soak")
   @Tag("seeded")
   void tinyLimitsBreakNoGuarantee(@TempDir Path directory) throws Exception {
     TinyLimits.pass(Scenario.SEARCHES, directory);

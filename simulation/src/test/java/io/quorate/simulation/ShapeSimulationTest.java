@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Test;
  * If this breaks, acknowledged writes are lost while nodes join, leave and fail under random
  * faults.
  */
+@Tag("soak")
 class ShapeSimulationTest {
   @Test
   void noAcknowledgedWriteIsLostWhileNodesJoinLeaveAndFail() {
@@ -57,6 +58,7 @@ class ShapeSimulationTest {
   }
 
   @Test
+  @Tag("ci")
   void theSameSeedGivesTheSameSteps() {
     ScenarioRuns.repeat(Scenario.CHANGING.recipe(1));
   }
@@ -72,7 +74,6 @@ class ShapeSimulationTest {
 
   /** With one replica, no other replica can hide the error. */
   @Test
-  @Tag("slow")
   void theCheckerDetectsWritesThatCountOnlyTheOldOwners() {
     ScenarioRuns.detect(
         "stale read",

@@ -179,13 +179,13 @@ class SharedRegistersTest {
   }
 
   @Test
-  @Tag("slow")
+  @Tag("soak")
   void theRowsAreAsNewAsTheRegistersOfTheSources() {
     assertThat(fetchRegistersLate(false)).isEmpty();
   }
 
   @Test
-  @Tag("slow")
+  @Tag("soak")
   void theRowsAreAsNewAsTheRegistersFromBeforeARestart() {
     assertThat(fetchRegistersLate(true)).isEmpty();
   }

@@ -13,10 +13,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntFunction;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Requests through the healthy nodes do not wait for a node that is sick, but still up. */
+@Tag("soak")
 class SickReplicaTest {
   private final RegionsCluster regions = new RegionsCluster(5, 1);
 

@@ -19,6 +19,7 @@ import io.quorate.sstable.snapshot.Exports;
 import java.io.IOException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -27,6 +28,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class SlowClusterTest {
   /** Each snapshot has to flush twenty tables, which takes longer than the usual limit. */
   @Test
+  @Tag("soak")
   void aBackupEndsAlthoughItsSnapshotsOutlastAPause() {
     assertThat(backUpTwentyTables(200, 200).leftOut()).isZero();
   }
@@ -91,6 +93,7 @@ class SlowClusterTest {
 
   @ParameterizedTest
   @CsvSource({"2000, 0", "0, 1000"})
+  @Tag("soak")
   void eachOperationEnds(int syncMillis, int roundTripMillis) throws IOException {
     RegionsCluster regions =
         new RegionsCluster(

@@ -9,11 +9,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.simulation.RegionsCluster.Client;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** When all disks or processors are slow, conditional updates and transactions are only slower. */
+@Tag("soak")
 class SlowSyncsTest {
   private final RegionsCluster regions =
       new RegionsCluster(

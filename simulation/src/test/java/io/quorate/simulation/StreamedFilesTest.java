@@ -71,6 +71,7 @@ class StreamedFilesTest {
 
   @Test
   @Tag("seeded")
+  @Tag("soak")
   void aNewNodeGetsExactlyItsRowsUnderFaultsAndTheOldOwnersFreeTheSpace() {
     Set<Fault> injected = EnumSet.noneOf(Fault.class);
     for (long seed : Seeds.of(8)) {

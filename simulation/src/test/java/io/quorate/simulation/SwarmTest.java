@@ -17,13 +17,7 @@ import org.junit.jupiter.api.Test;
  */
 class SwarmTest {
   @Test
-  @Tag("slow")
-  void randomCombinationsKeepThePromises() {
-    ScenarioRuns.pass(Scenario.SWARM, 1);
-  }
-
-  @Test
-  @Tag("slow")
+  @Tag("soak")
   void allWorkloadsMeetInOneRunThatRepeatsItsTrace() {
     Recipe recipe =
         recipe(Fault.ONE_JOIN, Fault.POWER_LOSSES, Setting.LOG_ARCHIVE).with(Workload.values());
@@ -40,6 +34,7 @@ class SwarmTest {
   }
 
   @Test
+  @Tag("soak")
   void theSwarmDrawsEveryIngredient() {
     List<Recipe> recipes = LongStream.range(0, 1_000).mapToObj(Scenario.SWARM::recipe).toList();
 
@@ -111,6 +106,7 @@ class SwarmTest {
   }
 
   @Test
+  @Tag("soak")
   void aFailureIsReducedToTheFaultsThatItNeeds() {
     Recipe recipe =
         recipe(Workload.COUNTERS, NegativeControl.REPEATED_INCREMENTS)

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -12,6 +13,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * If this breaks, transactions are not strictly serializable, or do not end, after some fault or
  * change of the cluster.
  */
+@Tag("soak")
 class TransactionSimulationTest {
   @Test
   void transactionsAreStrictlySerializableAndEnd() {

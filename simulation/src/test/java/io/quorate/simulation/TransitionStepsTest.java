@@ -16,12 +16,14 @@ import java.util.List;
 import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * A change of ownership takes seconds to days. If this breaks, a failure at one of its steps blocks
  * the change or loses acknowledged writes.
  */
+@Tag("soak")
 class TransitionStepsTest {
   private enum Victim {
     /** The node that joins or leaves. */

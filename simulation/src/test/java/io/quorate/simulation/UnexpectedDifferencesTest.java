@@ -29,6 +29,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -108,6 +109,7 @@ class UnexpectedDifferencesTest {
   /** The node misses writes during the comparison, and perhaps old ones before the round. */
   @ParameterizedTest
   @CsvSource({"false, 20", "true, 100", "true, 105"})
+  @Tag("soak")
   void writesThatANodeHasMissedAreExpected(boolean isBeforeRound, int downSeconds) {
     if (isBeforeRound) {
       victim.kill();

@@ -9,6 +9,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** If this breaks, a read of a materialized view differs from a scan of its table after faults. */
+@Tag("soak")
 class ViewsSimulationTest {
   @Test
   void eachReadOfAViewEqualsAScanOfItsTable() {
@@ -21,7 +22,6 @@ class ViewsSimulationTest {
   }
 
   @Test
-  @Tag("soak")
   @Tag("seeded")
   void tinyLimitsDoNotChangeAnswers(@TempDir Path directory) throws Exception {
     TinyLimits.pass(Scenario.VIEWS, directory);

@@ -34,6 +34,7 @@ import org.junit.jupiter.api.Test;
  * If this breaks, the metadata ring tolerates fewer failures than possible, or stops when its first
  * voters have left one after the other.
  */
+@Tag("soak")
 class VotersTest {
   private static final long PATIENCE_MILLIS = 60_000;
 

@@ -36,6 +36,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -44,6 +45,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * If this breaks, the console says that requests work which fail, or the reverse. The shares in
  * "What works now" are compared with a real request to each token range.
  */
+@Tag("soak")
 class WhatWorksTest {
   private static final long SECOND = TimeUnit.SECONDS.toNanos(1);
 

@@ -36,6 +36,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * If this breaks, a backup, a restore to a point in time or a DROP leaves half of a transaction, or
  * transactions stay paused. Clients keep moving money between the accounts of a bank.
  */
+@Tag("soak")
 class WholeTransactionsTest {
   private static final long MILLISECOND = TimeUnit.MILLISECONDS.toNanos(1);
   private static final long SECOND = TimeUnit.SECONDS.toNanos(1);
@@ -149,7 +150,6 @@ class WholeTransactionsTest {
 
   @ParameterizedTest
   @MethodSource("seeds")
-  @Tag("slow")
   void eachBackupHasTheTotalOfTheBank(long seed) throws IOException {
     begin(seed, 4);
     SimulatedHost last = cluster.hosts().getLast();
@@ -178,7 +178,6 @@ class WholeTransactionsTest {
 
   @ParameterizedTest
   @MethodSource("seeds")
-  @Tag("slow")
   void eachRestoredTimeHasTheTotalOfTheBank(long seed) throws IOException {
     begin(seed, 5);
     for (SimulatedHost host : cluster.hosts()) {
@@ -251,7 +250,6 @@ class WholeTransactionsTest {
   }
 
   @Test
-  @Tag("slow")
   void aDropUnderLoadIsQuickAlsoWithANodeDown() {
     begin(3, 3);
     cluster.hosts().getLast().crash();

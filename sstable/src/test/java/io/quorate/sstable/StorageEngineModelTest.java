@@ -70,12 +70,14 @@ class StorageEngineModelTest {
 
   @Test
   @Tag("seeded")
+  @Tag("soak")
   void deletedDataStaysDeletedWhenTombstonesArePurged() {
     seedsWith(EngineModel.Setting.PURGING).forEach(seed -> hold(seed, setting(seed)));
   }
 
   @Test
   @Tag("seeded")
+  @Tag("soak")
   void damagedDataIsNeverReturned() {
     List<Long> seeds = seedsWith(EngineModel.Setting.DAMAGING);
     List<EngineModel> models = seeds.stream().map(seed -> hold(seed, setting(seed))).toList();
@@ -89,6 +91,7 @@ class StorageEngineModelTest {
 
   @Test
   @Tag("seeded")
+  @Tag("soak")
   void encryptedFilesKeepAllGuarantees() throws IOException {
     int failedReads = 0;
     for (long seed : Seeds.of(6)) {
@@ -136,6 +139,7 @@ class StorageEngineModelTest {
 
   /** Negative control: tombstones are purged although another SSTable has data that they cover. */
   @Test
+  @Tag("soak")
   void theModelDetectsAPurgeThatIgnoresOtherSSTables() {
     PurgeLimit wrong =
         (token, memtablesMicros, others, seconds) ->
@@ -146,6 +150,7 @@ class StorageEngineModelTest {
 
   /** Negative control: tombstones are purged although a memtable has data that they cover. */
   @Test
+  @Tag("soak")
   void theModelDetectsAPurgeThatIgnoresMemtables() {
     PurgeLimit wrong =
         (token, memtablesMicros, others, seconds) ->
@@ -168,6 +173,7 @@ class StorageEngineModelTest {
   }
 
   @Test
+  @Tag("soak")
   void theSameSeedGivesTheSameSteps() throws IOException {
     for (long seed = 0; seed < 5; seed++) {
       EngineModel first = new EngineModel(seed, EngineModel.Setting.EXACT);

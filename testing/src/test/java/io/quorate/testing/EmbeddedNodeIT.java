@@ -15,10 +15,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** If this breaks, nodes of tests disturb each other, or leave data behind. */
+@Tag("soak")
 class EmbeddedNodeIT {
   /** Tests that crash before they close their node. */
   static final class Crash {

@@ -3,6 +3,7 @@ package io.quorate.testing;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.datastax.oss.driver.api.core.CqlSession;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
@@ -11,6 +12,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
  * see each other's tables.
  */
 @ExtendWith(QuorateExtension.class)
+@Tag("ci")
 class OrdersIT {
   @Test
   void anOrderIsStored(TestKeyspace keyspace) {

@@ -24,12 +24,14 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * If this breaks, a module or package uses another one that it must not use, or the server uses
  * clocks, threads or files that the simulator does not control.
  */
+@Tag("ci")
 class ArchitectureTest {
   /** The modules that each module may use. */
   private static final Map<String, Set<String>> MAY_KNOW =

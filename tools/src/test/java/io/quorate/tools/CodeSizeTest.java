@@ -22,12 +22,14 @@ import java.util.stream.Stream;
 import javax.tools.JavaCompiler;
 import javax.tools.StandardJavaFileManager;
 import javax.tools.ToolProvider;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * If this breaks, a package or a method has become too large to read. Split it where an idea ends.
  */
+@Tag("ci")
 class CodeSizeTest {
   private static final int MAX_FILES = 45;
   private static final int MAX_LINES = 100;

@@ -16,10 +16,12 @@ import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.spi.ToolProvider;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** If this breaks, the image cannot be built on a slow machine, or its servers do not start. */
+@Tag("ci")
 class DockerfileTest {
   private static final Pattern STARTUP_CACHE =
       Pattern.compile(

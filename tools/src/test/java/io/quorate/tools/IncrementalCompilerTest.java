@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** If this breaks, {@code ./test} runs old classes, or compiles much more than an edit needs. */
-@Tag("slow")
+@Tag("soak")
 class IncrementalCompilerTest {
   @TempDir private Path root;
 

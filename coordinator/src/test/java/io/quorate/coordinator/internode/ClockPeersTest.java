@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -55,6 +56,7 @@ class ClockPeersTest {
 
   @ParameterizedTest
   @CsvSource({"1, 0", "3, 1", "16, 1", "17, 2", "100, 2", "256, 2", "257, 3", "1000, 3"})
+  @Tag("soak")
   void aReadingReachesAllNodesInFewHops(int count, int hops) {
     List<NodeInfo> nodes = nodes(count, 1);
 

@@ -253,6 +253,7 @@ public class ConditionalUpdatesTest {
 
   /** Together they are larger than a mutation can be. */
   @Test
+  @Tag("soak")
   void largeUpdatesAreDecidedInSeveralBatches() {
     int updates = 10;
     int bytes = nodes.peer(1).local.maxMutationBytes() / (updates - 2);
@@ -365,6 +366,7 @@ public class ConditionalUpdatesTest {
   /** The negative controls of the next test. */
   @ParameterizedTest
   @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "NONE")
+  @Tag("soak")
   void eachRuleIsNeeded(Bug bug) throws IOException {
     int runs = Integer.getInteger("serial.control.seeds", 1_000);
     for (long seed = 1; seed <= runs; seed++) {

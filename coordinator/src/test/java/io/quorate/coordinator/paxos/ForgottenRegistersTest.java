@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A partition that was updated once must not take space for ever at each of its replicas. */
@@ -180,6 +181,7 @@ class ForgottenRegistersTest {
 
   /** The register has the update twice: as the accepted and as the committed proposal. */
   @Test
+  @Tag("soak")
   void aRegisterThatIsLargerThanAMutationIsFetched() {
     Peer old = nodes.peer(1);
     byte[] rowKey = {0x40};

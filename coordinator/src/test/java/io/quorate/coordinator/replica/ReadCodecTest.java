@@ -276,6 +276,7 @@ class ReadCodecTest {
   @ParameterizedTest
   @EnumSource
   @Tag("seeded")
+  @Tag("soak")
   void aFlippedBitDoesNoHarm(Kind kind) {
     int refused = 0;
     for (long seed : SEEDS) {

@@ -21,6 +21,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -84,6 +85,7 @@ class BatchLogCopiesTest {
 
   /** Each run writes batches through a node that dies, while others lose power. */
   @Test
+  @Tag("soak")
   void noBatchIsAppliedInPartForLong() throws IOException {
     for (int seed = 1; seed <= SEEDS; seed++) {
       assertThat(appliedInPart(seed, true)).as("seed " + seed).isZero();

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Random;
 import org.antlr.v4.runtime.Token;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -36,6 +37,7 @@ class StatementTemplateTest {
   }
 
   @Test
+  @Tag("soak")
   void theLexerReadsTheSameLiterals() {
     String[] pieces =
         ("1|23|-|+|.|e|E|0x|f|h|µs|P|T|true|falſe|'|''|\"|$$|/|*|?|:|,|(| | | |\n|é|_|from|select"

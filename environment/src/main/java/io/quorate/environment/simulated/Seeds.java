@@ -17,7 +17,7 @@ public final class Seeds {
   /**
    * Returns consecutive seeds.
    *
-   * @param count their number in {@code mvn verify}
+   * @param count their number without {@code seeds.factor}
    * @throws IllegalArgumentException if a property is not a number, or would select no seed
    */
   public static List<Long> of(int count) {

@@ -21,6 +21,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
 
@@ -124,6 +125,7 @@ class EncryptedFilesTest {
   }
 
   @Test
+  @Tag("soak")
   void aFlippedBitDamagesOnlyItsPage() throws IOException {
     byte[] content = random.secretBytes(3 * PAGE_BYTES + 10);
     files.replace(FILE, content);
@@ -223,6 +225,7 @@ class EncryptedFilesTest {
   }
 
   @Test
+  @Tag("soak")
   void aPowerLossKeepsTheSyncedBytesOfARecycledLog() throws IOException {
     int size = 400_000;
     reserve(size);

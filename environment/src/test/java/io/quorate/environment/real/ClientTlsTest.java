@@ -38,6 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** If this breaks, a client is taken for somebody else, or its connection is not encrypted. */
 @SuppressWarnings("NullAway.Init")
+@Tag("ci")
 class ClientTlsTest {
   private static final int LARGE_BYTES = 16 << 20;
 
@@ -93,7 +94,7 @@ class ClientTlsTest {
   }
 
   @Test
-  @Tag("slow")
+  @Tag("soak")
   void aSessionIsNotResumedAfterItsCertificateHasExpired() throws Exception {
     exchange(connect(ours.client(null), "TLSv1.3")); // loads the classes
     CertifiedKey own = ours.authority().client("shop", Duration.ofSeconds(4));

@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Random;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -47,6 +48,7 @@ class NioFileSystemTest {
   }
 
   @Test
+  @Tag("ci")
   void bytesInThePageCacheAreReadWithoutWaiting(@TempDir Path directory) throws IOException {
     NioFileSystem files = new NioFileSystem();
     Path path = directory.resolve("table");

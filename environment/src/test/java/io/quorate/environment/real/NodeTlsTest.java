@@ -36,11 +36,13 @@ import javax.net.ssl.SSLSocket;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** If this breaks, a stranger can read and write all data through the port for other nodes. */
 @SuppressWarnings("NullAway.Init")
+@Tag("ci")
 class NodeTlsTest {
   private static final String SECRET = "a".repeat(32);
   private static final String OTHER_SECRET = "b".repeat(32);

@@ -37,7 +37,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * If this breaks, a backup is incomplete or unreadable in one kind of store, or the simulated store
  * promises more than S3 does.
  */
-@Tag("slow")
+@Tag("ci")
 class ObjectStoreTest {
   private static final Duration SILENCE = Duration.ofSeconds(30);
   private static final Randomness RANDOM = new Random(1)::nextLong;

@@ -20,6 +20,7 @@ import java.util.Arrays;
 import java.util.Random;
 import java.util.Set;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -39,8 +40,11 @@ class ScanBuffersTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
+  @Tag("ci")
   void aScanFillsThePageCacheOnlyWhileTheOpenFilesFit(boolean isEncrypted) throws IOException {
-    assumeThat(Files.getFileStore(directory).type()).isIn(Set.of("ext4", "xfs"));
+    assumeThat(Files.getFileStore(directory).type())
+        .as("needs ext4 or XFS")
+        .isIn(Set.of("ext4", "xfs"));
     NioFileSystem disk = new NioFileSystem(() -> {}, FILE_BYTES * 3 / 2);
     MasterKeys keys = MasterKeys.parse("test", "A".repeat(43) + "=");
     FileSystem files = isEncrypted ? new EncryptedFiles(disk, new Random(1)::nextLong, keys) : disk;

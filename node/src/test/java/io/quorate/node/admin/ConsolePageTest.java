@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -128,6 +129,7 @@ class ConsolePageTest {
   }
 
   @Test
+  @Tag("ci")
   void aBrowserShowsTheClusterAndNamesAsText(@TempDir Path directory) throws Exception {
     HttpServer server = serve();
     try (Browser browser = new Browser(directory)) {

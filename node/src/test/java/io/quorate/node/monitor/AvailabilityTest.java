@@ -30,6 +30,7 @@ import java.util.TreeMap;
 import java.util.UUID;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** If this breaks, the console names a wrong share of the rows as available. */
@@ -192,6 +193,7 @@ class AvailabilityTest {
   }
 
   @Test
+  @Tag("soak")
   void theWorkForAThousandNodesIsBounded() {
     Random random = new Random(1);
     for (int number = 1; number <= 1_000; number++) {

@@ -21,6 +21,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Random;
 import java.util.UUID;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** If this breaks, a wrong message of one node hides the metrics of the whole cluster. */
@@ -67,6 +68,7 @@ class ReportedMetricsTest {
   }
 
   @Test
+  @Tag("soak")
   void truncatedAndChangedMessagesAreRefusedOrRead() {
     byte[] bytes = encoded();
     for (int length = 0; length < bytes.length; length++) {

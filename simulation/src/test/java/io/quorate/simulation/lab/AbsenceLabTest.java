@@ -2,9 +2,11 @@ package io.quorate.simulation.lab;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** If this breaks, deleted rows come back when a node returns after a long time. */
+@Tag("soak")
 class AbsenceLabTest {
   @Test
   void deletedRowsStayDeletedWhenANodeReturns() {

@@ -2,9 +2,11 @@ package io.quorate.simulation.lab;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** If this breaks, transactions lose money, or the lab no longer shows why they are needed. */
+@Tag("soak")
 class BankLabTest {
   @Test
   void onlyTransactionsKeepTheTotal() {

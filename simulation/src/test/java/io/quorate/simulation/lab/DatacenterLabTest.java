@@ -6,7 +6,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** If this breaks, a data centre that is cut off serves no requests, or serves stale rows. */
-@Tag("slow")
+@Tag("soak")
 class DatacenterLabTest {
   @Test
   void aDatacenterThatIsCutOffServesTheLocalLevels() {

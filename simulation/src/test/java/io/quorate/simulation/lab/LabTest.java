@@ -9,6 +9,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** If this breaks, the lab reports wrong results, and users choose a wrong consistency level. */
+@Tag("soak")
 class LabTest {
   private static final LabReport FIRST = Lab.run(1, false, phase -> {});
 
@@ -20,7 +21,6 @@ class LabTest {
 
   @ParameterizedTest
   @ValueSource(longs = {2, 3})
-  @Tag("slow")
   void otherSeedsShowItToo(long seed) {
     check(Lab.run(seed, false, phase -> {}));
   }
@@ -46,7 +46,6 @@ class LabTest {
   }
 
   @Test
-  @Tag("slow")
   void theLabReportsAViolationWhenQuorumIsBroken() {
     assertThat(Lab.run(1, true, phase -> {}).broken())
         .anyMatch(promise -> promise.startsWith("QUORUM"));

@@ -5,11 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.simulation.lab.SizeSimulation.Costs;
 import io.quorate.simulation.lab.SizeSimulation.Phase;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * If this fails, the nodes of a large cluster are busy with each other, although no client works.
  */
+@Tag("soak")
 class SizeSimulationTest {
   /** More than the nodes that exchange their clocks with all others. */
   private static final int SMALL = 18;

@@ -38,7 +38,7 @@ import org.junit.jupiter.api.Test;
  * <p>Other values that threads of this module share are immutable and replaced as a whole. A
  * memtable belongs to one thread at a time and is frozen before others read it.
  */
-@Tag("slow")
+@Tag("soak")
 class CommitLogInterleavingsTest {
   private static final Set<String> ONE_THREAD =
       Set.of(

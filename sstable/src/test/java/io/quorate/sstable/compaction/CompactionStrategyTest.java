@@ -12,6 +12,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -67,6 +68,7 @@ class CompactionStrategyTest {
   }
 
   @Test
+  @Tag("soak")
   void everyStrategyTerminates() {
     Set<Class<?>> tried = new HashSet<>();
     for (int seed = 0; seed < 300; seed++) {
@@ -182,6 +184,7 @@ class CompactionStrategyTest {
 
   /** Checks the numbers of the default strategy in docs/compaction.md. */
   @Test
+  @Tag("soak")
   void theDefaultStrategyStaysWithinItsLimits() {
     SimulatedCompaction growing =
         new SimulatedCompaction(CompactionSettings.DEFAULT.strategy(), 1L << 60);

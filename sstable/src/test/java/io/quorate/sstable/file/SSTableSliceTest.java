@@ -38,6 +38,7 @@ import java.util.NavigableMap;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.function.LongSupplier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** If this breaks, a new owner gets too few rows or damaged ones, or a cleanup loses rows. */
@@ -126,6 +127,7 @@ class SSTableSliceTest {
   }
 
   @Test
+  @Tag("soak")
   void aSliceHasExactlyTheEntriesOfItsTokensAlsoIfItIsSlicedAgain() throws IOException {
     for (long seed = 0; seed < 60; seed++) {
       Random random = Seeds.random(seed);

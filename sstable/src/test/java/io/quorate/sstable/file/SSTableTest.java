@@ -40,6 +40,7 @@ import java.util.Objects;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -166,6 +167,7 @@ class SSTableTest {
   }
 
   @Test
+  @Tag("soak")
   void aLargeSSTableIsOpenedWithFewBytes() throws IOException {
     int count = 2 * FilterWriter.GROUP_TOKENS + 5_000;
     writeEvenTokens(count);
@@ -211,6 +213,7 @@ class SSTableTest {
   /** A bad sector often hits a page of the index and the data blocks beside it. */
   @ParameterizedTest
   @CsvSource({"0, 0, false", "0, 500, false", "0, 500, true", "1, 0, false", "1, 4000, true"})
+  @Tag("soak")
   void theBlocksUnderADamagedPageAreSalvaged(int level, int block, boolean hitsData)
       throws IOException {
     int count = 60_000;

@@ -32,6 +32,7 @@ import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -40,6 +41,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * If this breaks, overwritten rows fill the disk, a disk that is 80 % full cannot be compacted, or
  * deleted rows come back after a crash in the middle of a merge.
  */
+@Tag("soak")
 class FullDiskTest {
   private static final long SECOND = 1_000_000_000L;
   private static final int ROWS = 4_000;

@@ -32,6 +32,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -256,12 +257,14 @@ class MaintenanceTest {
 
   /** Otherwise SSTables pile up without end, and each read searches all of them. */
   @Test
+  @Tag("soak")
   void compactionKeepsUpWithMoreWritesThanItsThroughputAllows() throws IOException {
     assertThat(mostTablesDuringManyFlushes(tiered(), 1)).isLessThan(130);
   }
 
   @ParameterizedTest
   @ValueSource(ints = {1, 2})
+  @Tag("soak")
   void leveledCompactionKeepsUpWithMoreWritesThanItsThroughputAllows(int threads)
       throws IOException {
     EngineFixture fixture = fixture(Map.of("class", "LeveledCompactionStrategy"));

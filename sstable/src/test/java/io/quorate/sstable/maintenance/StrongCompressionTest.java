@@ -28,6 +28,7 @@ import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -234,6 +235,7 @@ class StrongCompressionTest {
 
   @ParameterizedTest
   @CsvSource({"first", "second", "section", "footer", "first index", "second footer"})
+  @Tag("soak")
   void oneGoodCopyOfTheDictionarySavesAllRows(String parts) throws IOException {
     damage(parts);
     if (parts.equals("first") || parts.equals("second")) {

@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.Executor;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -49,6 +50,7 @@ class YieldingCompactionTest {
   }
 
   @Test
+  @Tag("soak")
   void theBacklogStaysBoundedUnderEndlessLoad() {
     keepBusy(fixture.environment.shards().get(SHARDS - 1));
     assertThat(mostSSTablesDuringFlushes(2)).isLessThan(50);
@@ -56,6 +58,7 @@ class YieldingCompactionTest {
 
   /** The negative control: the rate that the test above would have if compaction always yielded. */
   @Test
+  @Tag("soak")
   void theBacklogGrowsAtAQuarterOfTheRate() {
     assertThat(mostSSTablesDuringFlushes(0.5)).isGreaterThan(100);
   }

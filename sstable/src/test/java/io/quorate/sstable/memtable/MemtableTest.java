@@ -30,6 +30,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.UUID;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** If this breaks, an acknowledged write is not found, or found with other data. */
@@ -112,6 +113,7 @@ class MemtableTest {
 
   /** Splits leaves and inner nodes at their end, at their start and in the middle. */
   @Test
+  @Tag("soak")
   void keysCanBeInsertedInAnyOrder() throws IOException {
     for (int order = 0; order < 4; order++) {
       EntryTree tree = new EntryTree(new Entries());
@@ -226,6 +228,7 @@ class MemtableTest {
   }
 
   @Test
+  @Tag("soak")
   void theAccountedMemoryMatchesTheHeap() {
     List<Memtable> memtables = new ArrayList<>();
     Random random = new Random(1);

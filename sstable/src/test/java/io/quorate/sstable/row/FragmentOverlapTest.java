@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.function.LongSupplier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -103,6 +104,7 @@ class FragmentOverlapTest {
    * the wrong timestamp was applied before.
    */
   @Test
+  @Tag("soak")
   void aChangeThatTouchesOnlyNewerDataHidesNoFurtherWrite() {
     int allowed = 0;
     for (long seed = 1; seed <= 20_000; seed++) {

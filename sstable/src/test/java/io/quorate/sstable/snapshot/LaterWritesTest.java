@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -66,6 +67,7 @@ class LaterWritesTest {
 
   @ParameterizedTest
   @CsvSource({"1, 12000", "1000, 12000"})
+  @Tag("soak")
   void longLogsLeaveFewFiles(int tableCount, int keys) {
     CompactionSettings none =
         new CompactionSettings(Map.of("class", "SizeTieredCompactionStrategy", "enabled", "false"));

@@ -18,6 +18,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** If this breaks, a fault that fuzzing has found is back, or fuzzing does not reach a parser. */
 @Timeout(value = 10, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Tag("ci")
 class FuzzTargetsTest {
   @ParameterizedTest
   @EnumSource

@@ -29,6 +29,7 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
@@ -98,8 +99,12 @@ class LocalClusterTest {
     LocalCluster.requireTrustedOwner(directory, "admin", Map.of("SUDO_USER", owner));
     assertThatThrownBy(() -> LocalCluster.requireTrustedOwner(directory, "admin", Map.of()))
         .hasMessageContaining("belongs to the user " + owner);
+  }
 
-    assumeTrue(owner.equals("root"), "only root can give a directory away");
+  @Test
+  @Tag("ci")
+  void theLoginOfAnotherUsersClusterIsNotUsed() throws IOException {
+    assumeTrue(Files.getOwner(directory).getName().equals("root"), "needs root");
     Files.createFile(Files.createDirectory(directory.resolve("node1")).resolve("quorate.yaml"));
     Files.setOwner(
         directory,

@@ -15,6 +15,7 @@ import java.io.StringWriter;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
@@ -40,6 +41,7 @@ class SimCommandTest {
   }
 
   @Test
+  @Tag("soak")
   void theCostsOfANodeArePrintedAsJsonAndTheProgressApart() throws IOException {
     assertThat(sim("--nodes 5 -o JSON")).isZero();
 
@@ -59,6 +61,7 @@ class SimCommandTest {
   }
 
   @Test
+  @Tag("soak")
   void aSearchEndsWithItsTable() throws IOException {
     assertThat(sim("--scenario STEADY --seconds 1 --faults CUTS:1 -o JSON")).isZero();
 

@@ -8,11 +8,13 @@ import io.quorate.node.api.NodeAnswers.InfoAnswer;
 import io.quorate.system.SharedNode;
 import io.quorate.tools.cli.AdminClient;
 import java.util.UUID;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** If this breaks, a command that has guessed the admin port of a node changes another node. */
 @ExtendWith(SharedNode.Extension.class)
+@Tag("ci")
 class AdminClientTest {
   @Test
   void aNodeWithAnotherIdIsRefused() {

@@ -8,10 +8,12 @@ import io.quorate.system.InProcessNode;
 import io.quorate.system.Subnet;
 import io.quorate.system.TestCluster;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** If this breaks, an administrator does not see which node is out of service, and why. */
+@Tag("soak")
 class ClusterStatusTest {
   private static final Subnet SUBNET = Subnet.reserve();
 

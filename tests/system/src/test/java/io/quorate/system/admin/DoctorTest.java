@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
  * If this breaks, the files of {@code quorate init} give no secure cluster, or {@code nodetool
  * doctor} misses a mistake. {@code MachineCheckTest} has the checks of the machine.
  */
+@Tag("ci")
 class DoctorTest {
   private static final String REPLICATION =
       " WITH replication = {'class': 'NetworkTopologyStrategy', 'datacenter1': ";

@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.UUID;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
  * If this breaks, an administrator cannot watch or cancel long-running work, such as {@code
  * nodetool compact}.
  */
+@Tag("soak")
 class MaintenanceApiTest {
   private static final Subnet SUBNET = Subnet.reserve();
 

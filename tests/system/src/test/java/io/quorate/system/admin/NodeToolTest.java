@@ -28,12 +28,14 @@ import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
 /** If this breaks, somebody who knows Cassandra's nodetool cannot use this one. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("ci")
 class NodeToolTest {
   private static final String ADDRESS = Subnet.reserve().address(1);
 
@@ -209,6 +211,7 @@ class NodeToolTest {
   }
 
   @Test
+  @Tag("soak")
   void aCollectionThatGrowsIsShownAndItsWriterIsWarned() throws Exception {
     try (CqlSession session = node.connect()) {
       session.execute(

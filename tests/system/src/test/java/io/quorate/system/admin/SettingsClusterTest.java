@@ -13,10 +13,12 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** If this breaks, an operator changes a setting during an incident, and some node ignores it. */
+@Tag("ci")
 class SettingsClusterTest {
   private static final String SCAN = "SELECT * FROM app.t WHERE v = 1 ALLOW FILTERING";
 

@@ -41,7 +41,7 @@ import org.junit.jupiter.api.io.TempDir;
  * same cluster, with new tables and without backups at first.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-@Tag("slow")
+@Tag("soak")
 class ClusterBackupTest {
   private static final int ROWS = 300;
   private static final Subnet SUBNET = Subnet.reserve();

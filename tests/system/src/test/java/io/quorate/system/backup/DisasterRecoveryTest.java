@@ -41,7 +41,7 @@ import org.junit.jupiter.api.io.TempDir;
  * If this breaks, a destroyed cluster cannot be brought back from its bucket and its keys, or lacks
  * writes or roles afterwards.
  */
-@Tag("slow")
+@Tag("soak")
 class DisasterRecoveryTest {
   private static final Subnet OLD = Subnet.reserve();
   private static final Subnet NEW = Subnet.reserve();

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** If this breaks, a restore depends on the command that follows it, or on the node it asked. */
-@Tag("slow")
+@Tag("soak")
 class KilledRestoreTest {
   private static final int ROWS = 30;
 

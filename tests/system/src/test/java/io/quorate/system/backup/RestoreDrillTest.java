@@ -27,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
 /** If this breaks, nobody notices that a backup cannot be restored, or lacks rows. */
-@Tag("slow")
+@Tag("soak")
 class RestoreDrillTest {
   private static final String ADDRESS = Subnet.reserve().address(1);
 

@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
  * If this breaks, an operator can change the schema, read rows or get roles by a restore, without
  * the permissions.
  */
+@Tag("soak")
 class RestorePermissionsTest {
   private static final String ADDRESS = Subnet.reserve().address(1);
 

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
  * If this breaks, backups do not work with a real S3 server, or the bucket is not enough for a
  * restore.
  */
-@Tag("slow")
+@Tag("soak")
 class S3BackupTest {
   private static final int ROWS = 20;
 

@@ -13,10 +13,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** If this breaks, an exported snapshot cannot be restored. */
+@Tag("ci")
 class SnapshotCommandsTest {
   private static final int ROWS = 150;
   private static final String ONE_NODE = "backup_directory: ../backup\n";

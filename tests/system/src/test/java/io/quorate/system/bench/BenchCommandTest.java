@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -19,6 +20,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** If this breaks, {@code quorate bench} cannot run one of its workloads. */
 @ExtendWith(SharedNode.Extension.class)
+@Tag("ci")
 class BenchCommandTest {
   private static final String ADDRESS = SharedNode.ADDRESS;
 

@@ -6,11 +6,13 @@ import io.quorate.node.api.OverviewAnswers.ClusterOverview;
 import io.quorate.system.Clients;
 import io.quorate.system.SharedNode;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** If this breaks, the figures of the change feed can no longer be measured. */
 @ExtendWith(SharedNode.Extension.class)
+@Tag("soak")
 class FeedBenchCommandTest {
   @Test
   void theConsumerGetsEachRowAndIsShownToOperators() {

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** If this breaks, {@code quorate bench footprint} reports sizes that the files do not have. */
-@Tag("slow")
+@Tag("soak")
 class FootprintCommandTest {
 
   @Test

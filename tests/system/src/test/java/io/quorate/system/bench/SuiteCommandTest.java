@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** If this breaks, {@code quorate bench suite} cannot run a shape, or measures wrong answers. */
 @ExtendWith(SharedNode.Extension.class)
-@Tag("slow")
+@Tag("soak")
 class SuiteCommandTest {
   private static final String ADDRESS = SharedNode.ADDRESS;
   private static Session session;

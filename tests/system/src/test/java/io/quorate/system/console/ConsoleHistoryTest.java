@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
  * If this breaks, the console shows the past wrongly, or shows only one node as the whole cluster.
  * A browser shows the console of real nodes, one of which dies and returns.
  */
-@Tag("slow")
+@Tag("soak")
 class ConsoleHistoryTest extends ConsoleFixture {
   private static final Subnet SUBNET = Subnet.reserve();
   private static final String CONSOLE = "http://" + SUBNET.address(1) + ":7080/";

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
  * If this breaks, the console says that requests work which fail, or the reverse, or one of its
  * pages stays empty. A browser shows the console of real nodes.
  */
-@Tag("slow")
+@Tag("ci")
 class ConsoleTest extends ConsoleFixture {
   private static final Subnet SUBNET = Subnet.reserve();
   private static final String CONSOLE = "http://" + SUBNET.address(1) + ":7080/";
@@ -60,6 +60,7 @@ class ConsoleTest extends ConsoleFixture {
   }
 
   @Test
+  @Tag("soak")
   void thePanelAgreesWithRealRequestsWhileNodesDie() throws Exception {
     awaitPanel("All 3 nodes are up", "works works works works", "work");
     assertThat(differences(panel())).isEmpty();

@@ -48,8 +48,8 @@ import org.slf4j.LoggerFactory;
  * If this breaks, the query editor of the console shows wrong values, or is a way around a rule of
  * the port for clients. The tests that depend on a browser run in Chromium.
  */
-@Tag("slow")
 @SuppressWarnings("NullAway.Init")
+@Tag("soak")
 class QueryEditorTest {
   private static final Subnet SUBNET = Subnet.reserve();
   private static final Subnet OTHER_SUBNET = Subnet.reserve();

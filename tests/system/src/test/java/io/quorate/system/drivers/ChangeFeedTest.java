@@ -38,12 +38,14 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** If this breaks, a copy that an application keeps with the driver differs from its table. */
 @ExtendWith(SharedNode.Extension.class)
+@Tag("soak")
 class ChangeFeedTest {
   private static final Path GUIDE = Path.of("../../docs/guide/change-feed.md");
 

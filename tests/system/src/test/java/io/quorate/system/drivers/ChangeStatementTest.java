@@ -21,11 +21,13 @@ import java.util.stream.IntStream;
 import java.util.zip.CRC32C;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** If this breaks, an application that follows a table with Apache's driver gets wrong changes. */
 @ExtendWith(SharedNode.Extension.class)
+@Tag("ci")
 class ChangeStatementTest {
   private static CqlSession session;
 

@@ -34,6 +34,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
@@ -42,6 +43,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
  * breaks, an application loses writes or rows, or gets values in the wrong place.
  */
 @ExtendWith(SharedNode.Extension.class)
+@Tag("ci")
 class DriverFeaturesTest {
   private static final String ADDRESS = SharedNode.ADDRESS;
   private static final String INSERT = "INSERT INTO t (k, c, v) VALUES (?, ?, ?)";

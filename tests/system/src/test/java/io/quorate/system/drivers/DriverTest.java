@@ -48,7 +48,7 @@ import org.junit.jupiter.api.io.TempDir;
  * is restarted, added or lost.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-@Tag("slow")
+@Tag("soak")
 class DriverTest {
   private static final Subnet SUBNET = Subnet.reserve();
   private static final int ROWS = 1_000;

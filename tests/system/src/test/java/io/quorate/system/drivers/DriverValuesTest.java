@@ -30,6 +30,7 @@ import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -37,6 +38,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 /** If this breaks, an application reads another value than the one that it has written. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @ExtendWith(SharedNode.Extension.class)
+@Tag("ci")
 class DriverValuesTest {
   private static final String ADDRESS = SharedNode.ADDRESS;
   private static final UUID RANDOM = UUID.fromString("a2b1f3f4-5d7c-4c0e-9b3e-0d7c7a1e5f10");

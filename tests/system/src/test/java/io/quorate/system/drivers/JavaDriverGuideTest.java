@@ -18,10 +18,12 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** If this breaks, a newcomer copies code from the guide that does not compile or work. */
+@Tag("soak")
 class JavaDriverGuideTest {
   private static final Path PAGE = Path.of("../../docs/guide/java-driver.md");
   private static final Path EXAMPLE =

@@ -28,12 +28,14 @@ import javax.tools.StandardJavaFileManager;
 import javax.tools.ToolProvider;
 import org.jspecify.annotations.NullUnmarked;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** If this breaks, applications with the mapper of Apache's Java driver do not work. */
 @ExtendWith(SharedNode.Extension.class)
+@Tag("soak")
 public class MapperTest {
   @TempDir Path directory;
 

@@ -30,6 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
  * breaks, their users cannot connect, or cannot see why a request was slow. Each test needs its
  * driver, and is skipped without it.
  */
+@Tag("ci")
 class OtherDriversTest {
   private static final Subnet SUBNET = Subnet.reserve();
   private static final Path SCRIPTS = Path.of("src/test/resources/drivers");

@@ -18,10 +18,12 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** If this breaks, Spark reads a large table in a few huge pieces, or in countless small ones. */
+@Tag("soak")
 class SizeEstimatesTest {
   private static final int NODES = 3;
   private static final int PARTITIONS = 3_000;

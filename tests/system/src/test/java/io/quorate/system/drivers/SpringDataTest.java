@@ -18,6 +18,7 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.dao.OptimisticLockingFailureException;
@@ -34,6 +35,7 @@ import org.springframework.data.cassandra.repository.support.CassandraRepository
  * If this breaks, an application with Spring Data loses updates. Spring Data checks the field
  * {@code @Version} by conditional updates.
  */
+@Tag("soak")
 class SpringDataTest {
   @TempDir static Path directory;
   private static TestCluster cluster;

@@ -48,6 +48,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -58,6 +59,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * this breaks, applications cannot use them, or the guide is wrong.
  */
 @SuppressWarnings("NullAway.Init")
+@Tag("ci")
 class TransactionDriversTest {
   private static final Subnet SUBNET = Subnet.reserve();
   private static final InetSocketAddress CONTACT = new InetSocketAddress(SUBNET.address(1), 9042);

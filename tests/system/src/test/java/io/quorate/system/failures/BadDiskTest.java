@@ -37,7 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
  * be read. The node accepts writes again when there is space, without a restart. The test mounts a
  * file system in memory and is skipped without the right to do so.
  */
-@Tag("slow")
+@Tag("soak")
 class BadDiskTest {
   private static final String ADDRESS = Subnet.reserve().address(1);
   private static final int VALUE_BYTES = 200_000;

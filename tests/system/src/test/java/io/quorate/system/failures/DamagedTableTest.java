@@ -33,7 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
  * If this breaks, a node with a damaged SSTable looks healthy in {@code /metrics} and {@code
  * nodetool info}, although clients get errors.
  */
-@Tag("slow")
+@Tag("soak")
 class DamagedTableTest {
   private static final String ADDRESS = Subnet.reserve().address(1);
 

@@ -35,7 +35,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** If this breaks, a kill of all servers loses acknowledged writes. */
-@Tag("slow")
+@Tag("soak")
 class KillNineTest {
   private static final int NODES = 3;
   private static final int IN_FLIGHT = 64;

@@ -15,6 +15,7 @@ import io.quorate.node.Patience;
 import io.quorate.system.TestCluster;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -22,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
  * If this breaks, the loss of one node of three affects more than requests at ALL, or the node
  * stays outdated after its return.
  */
+@Tag("ci")
 class NodeDownTest {
   @TempDir Path directory;
 

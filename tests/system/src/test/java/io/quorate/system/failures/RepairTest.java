@@ -8,10 +8,12 @@ import io.quorate.system.InProcessNode;
 import io.quorate.system.Subnet;
 import io.quorate.system.TestCluster;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** If this breaks, a node that was down for long lacks writes until they are read. */
+@Tag("ci")
 class RepairTest {
   private static final Subnet SUBNET = Subnet.reserve();
 

@@ -10,10 +10,12 @@ import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** If this breaks, requests fail during a rolling restart. */
+@Tag("soak")
 class RestartTest {
   private static final int REGISTER = 0x0B;
   private static final int EVENT = 0x0C;

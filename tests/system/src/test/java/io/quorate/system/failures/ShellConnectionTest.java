@@ -11,10 +11,12 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** If this breaks, a user takes a write for failed that may have been executed. */
+@Tag("soak")
 class ShellConnectionTest {
   private static final String UNKNOWN = "the outcome of the statement is unknown";
 

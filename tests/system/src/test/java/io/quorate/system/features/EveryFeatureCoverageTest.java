@@ -25,6 +25,7 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -33,6 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
  * scripts of {@link EveryFeature}. Add it there, so that {@link EveryFeatureTest} takes it through
  * all operations.
  */
+@Tag("ci")
 class EveryFeatureCoverageTest {
 
   @Test

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
  * If this breaks, a feature that works alone loses or changes data in an operation of the cluster.
  * Each test takes the schema and the rows of {@link EveryFeature} through some operations.
  */
-@Tag("slow")
+@Tag("ci")
 class EveryFeatureTest {
   /** The number of partitions in each table. Each node owns some of them. */
   private static final int KEYS = 12;
@@ -69,6 +69,7 @@ class EveryFeatureTest {
   }
 
   @Test
+  @Tag("soak")
   void backupAndRestoreAfterEveryKindOfSchemaChange() throws Exception {
     TestLauncher.install(directory);
     try (TestCluster cluster = cluster(3, encryption())) {
@@ -116,6 +117,7 @@ class EveryFeatureTest {
   }
 
   @Test
+  @Tag("soak")
   void describeAndCopyIntoAnotherCluster() throws Exception {
     try (TestCluster from = cluster(1, "");
         TestCluster to = cluster(1, "")) {
@@ -159,6 +161,7 @@ class EveryFeatureTest {
   }
 
   @Test
+  @Tag("soak")
   void changesOfOwnership() throws Exception {
     try (TestCluster cluster = cluster(3, "")) {
       Contents expected = fill(cluster);
@@ -190,6 +193,7 @@ class EveryFeatureTest {
   }
 
   @Test
+  @Tag("soak")
   void aLongAbsenceAndEncryptionOfExistingFiles() throws Exception {
     try (TestCluster cluster = cluster(3, "")) {
       fill(cluster);

@@ -21,6 +21,7 @@ import java.util.zip.CRC32C;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -31,6 +32,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Invalid input of one client must get one clear error and must not affect other clients. The node
  * is a process of its own, so that the test notices if it exits.
  */
+@Tag("soak")
 class BadInputTest {
   private static final String HOST = Subnet.reserve().address(1);
   private static final String PEER = Subnet.reserve().address(1);

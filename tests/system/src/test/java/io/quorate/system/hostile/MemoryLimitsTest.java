@@ -27,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
  * node. The node has a heap of 256 MiB. In each test some clients use as much memory as they can,
  * and another client must still be served.
  */
-@Tag("slow")
+@Tag("soak")
 class MemoryLimitsTest {
   private static final String HOST = Subnet.reserve().address(1);
   private static final int CQL = 9042;

@@ -6,9 +6,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.Arrays;
 import java.util.Random;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** If this breaks, tests with mutated messages repeat themselves or change nothing. */
+@Tag("soak")
 class MutationsTest {
   private static final byte[] MESSAGE =
       "a message of some length, with numbers 0123".getBytes(UTF_8);

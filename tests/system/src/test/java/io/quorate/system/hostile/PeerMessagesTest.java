@@ -52,7 +52,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
-@Tag("slow")
+@Tag("soak")
 class PeerMessagesTest {
   private static final Subnet SUBNET = Subnet.reserve();
   private static final long SEED = 20_261_218;

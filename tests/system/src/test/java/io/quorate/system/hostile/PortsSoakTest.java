@@ -42,7 +42,7 @@ import org.junit.jupiter.api.io.TempDir;
  * number of messages. {@code -Dports.soak.seconds=600} makes it a benchmark for a quiet machine,
  * which also limits the latency.
  */
-@Tag("slow")
+@Tag("soak")
 class PortsSoakTest {
   private static final Subnet SUBNET = Subnet.reserve();
   private static final String HOST = SUBNET.address(1);

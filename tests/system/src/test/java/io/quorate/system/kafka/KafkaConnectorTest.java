@@ -27,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
  * The connector in a real worker, with a real broker. If this breaks, a topic differs from its
  * table.
  */
-@Tag("slow")
+@Tag("ci")
 class KafkaConnectorTest {
   private static final Subnet SUBNET = Subnet.reserve();
   private static final String NAME = "store";

@@ -6,10 +6,12 @@ import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.system.TestCluster;
 import io.quorate.system.features.Contents;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** If this breaks, {@code COPY FROM} refuses or changes values that cqlsh or PostgreSQL wrote. */
+@Tag("ci")
 class ForeignFilesTest {
   private static final String FILES = "src/test/resources/copy/";
 

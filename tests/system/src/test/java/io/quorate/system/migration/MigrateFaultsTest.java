@@ -29,7 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
  * If this breaks, {@code quorate migrate} says "equal" about clusters that differ, or never says
  * it, when clients write, cells expire, rows are extreme or requests fail.
  */
-@Tag("slow")
+@Tag("soak")
 class MigrateFaultsTest {
   private static final String FROM = Subnet.reserve().address(1);
   private static final String TO = Subnet.reserve().address(1);

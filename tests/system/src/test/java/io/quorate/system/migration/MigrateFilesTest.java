@@ -55,7 +55,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * takes damaged files. The expected rows come from a second node, which runs the statements that
  * Cassandra ran; see the README beside the files.
  */
-@Tag("slow")
+@Tag("soak")
 class MigrateFilesTest {
   private static final String EXPECTED = Subnet.reserve().address(1);
   private static final String TO = Subnet.reserve().address(1);

@@ -25,6 +25,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -32,6 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
  * If this breaks, {@code quorate migrate} loses or changes rows, or misses a difference. Both sides
  * are Quorate here; {@code CassandraMigrationTest} has the real Cassandra.
  */
+@Tag("ci")
 class MigrateRowsTest {
   private static final String FROM = Subnet.reserve().address(1);
   private static final String TO = Subnet.reserve().address(1);
@@ -117,6 +119,7 @@ class MigrateRowsTest {
   }
 
   @Test
+  @Tag("soak")
   void constraintsFollowTheRowsAndThoseOfTheTargetHold() {
     run(
         source,
@@ -201,6 +204,7 @@ class MigrateRowsTest {
   }
 
   @Test
+  @Tag("soak")
   void rowsThatNoAnswerCanHoldAreCopiedComparedAndExported() throws Exception {
     run(
         source,
@@ -310,6 +314,7 @@ class MigrateRowsTest {
   }
 
   @Test
+  @Tag("soak")
   void verifyFindsAndFixesEachKindOfDifference() throws Exception {
     migrate(0, "--last");
     migrate(0, "verify");

@@ -25,6 +25,7 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -32,6 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
  * If this breaks, {@code quorate migrate} loses a part of the schema or a permission, copies masked
  * values, or brings a deleted row back. Other servers are files of their system tables here.
  */
+@Tag("soak")
 class MigrateSchemaTest {
   private static final String FROM = Subnet.reserve().address(1);
   private static final String TO = Subnet.reserve().address(1);

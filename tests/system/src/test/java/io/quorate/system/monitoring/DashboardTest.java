@@ -22,6 +22,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -29,6 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
  * If this breaks, a panel of the dashboard stays empty. A real Prometheus collects the metrics of a
  * node: the test needs its program {@code prometheus} on the path.
  */
+@Tag("soak")
 class DashboardTest {
   private static final Subnet SUBNET = Subnet.reserve();
   private static final String PROMETHEUS = SUBNET.address(200) + ":9090";

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** If this breaks, an operator has to find out alone why a cluster is slow or incomplete. */
-@Tag("slow")
+@Tag("soak")
 class ProblemsTest {
 
   @TempDir Path directory;

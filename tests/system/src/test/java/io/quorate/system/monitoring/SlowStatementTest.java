@@ -17,11 +17,13 @@ import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
 
 /** If this breaks, the log of a node lacks a slow statement, or reveals its values. */
+@Tag("soak")
 class SlowStatementTest {
   private final Logger logger =
       (Logger) LoggerFactory.getLogger("io.quorate.node.clients.SlowQueryLog");

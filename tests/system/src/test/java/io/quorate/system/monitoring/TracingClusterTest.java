@@ -26,10 +26,12 @@ import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** If this breaks, nobody can see with the official driver why a request was slow. */
+@Tag("soak")
 class TracingClusterTest {
   @TempDir static Path directory;
   private static TestCluster cluster;

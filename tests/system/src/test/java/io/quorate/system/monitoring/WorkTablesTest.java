@@ -10,12 +10,14 @@ import io.quorate.system.TestCluster;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * If this breaks, a program that watches Cassandra's system tables waits for ever, or too little.
  */
+@Tag("soak")
 class WorkTablesTest {
   @TempDir Path directory;
 

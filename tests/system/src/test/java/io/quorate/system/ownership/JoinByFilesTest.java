@@ -28,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
  * If this breaks, a join over real sockets loses rows or ignores a change of its limit, or the old
  * owner never frees the space.
  */
-@Tag("slow")
+@Tag("soak")
 class JoinByFilesTest {
   private static final Subnet SUBNET = Subnet.reserve();
   private static final int MIB = 1 << 20;

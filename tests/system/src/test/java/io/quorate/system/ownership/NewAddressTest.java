@@ -31,7 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
  * The nodes have host names, and come back with other addresses, as in Kubernetes. If this breaks,
  * drivers lose such a node, or take it for another one.
  */
-@Tag("slow")
+@Tag("soak")
 class NewAddressTest {
   private static final Subnet SUBNET = Subnet.reserve();
 

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** If this breaks, requests of an application fail while a node joins or leaves. */
-@Tag("slow")
+@Tag("soak")
 class NodesUnderLoadTest {
   private static final Subnet SUBNET = Subnet.reserve();
 

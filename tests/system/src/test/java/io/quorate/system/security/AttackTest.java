@@ -38,6 +38,7 @@ import javax.net.SocketFactory;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -47,6 +48,7 @@ import org.junit.jupiter.api.io.TempDir;
  * {@code NodeTlsTest}.
  */
 @SuppressWarnings("NullAway.Init")
+@Tag("soak")
 class AttackTest {
   private static final Subnet SUBNET = Subnet.reserve();
   private static final String FIRST = SUBNET.address(1);

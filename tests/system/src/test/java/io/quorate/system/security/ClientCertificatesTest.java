@@ -11,10 +11,12 @@ import io.quorate.system.Subnet;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** If this breaks, nodes cannot use the certificates, or the driver talks to an impostor. */
+@Tag("soak")
 class ClientCertificatesTest {
   private static final String ADDRESS = Subnet.reserve().address(1);
 

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
  * If this breaks, a stolen disk or backup reveals rows, or the steps of docs/guide/encryption.md
  * lose data.
  */
-@Tag("slow")
+@Tag("ci")
 class EncryptionCommandsTest {
   private static final String FIRST = Subnet.reserve().address(1);
   private static final String SECOND = Subnet.reserve().address(1);
@@ -148,6 +148,7 @@ class EncryptionCommandsTest {
 
   /** The first half is the negative control of the test above. */
   @Test
+  @Tag("soak")
   void encryptionIsSwitchedOnInANodeWithData() throws Exception {
     fillAllKindsOfFiles(PLAIN);
     assertThat(revealing())
@@ -168,6 +169,7 @@ class EncryptionCommandsTest {
   }
 
   @Test
+  @Tag("soak")
   void aKeyIsRotatedUnderLoadAndThenDropped() throws Exception {
     Path keys = directory.resolve("keys");
     String oldKey = addKey();
@@ -229,6 +231,7 @@ class EncryptionCommandsTest {
   }
 
   @Test
+  @Tag("soak")
   void anEncryptedArchiveIsRestored() throws Exception {
     addKey();
     try (InProcessNode node = start(FIRST, ARCHIVING + KEY_FILE);

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** If this breaks, our own tools cannot start or use a cluster with passwords and TLS. */
-@Tag("slow")
+@Tag("soak")
 class SecureClusterTest {
   private static final Subnet SUBNET = Subnet.reserve();
   private static final String FIRST = SUBNET.address(1);

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
  * and statements run in one shell, against the packaged distribution. In the output that the page
  * shows, {@code …} stands for any text.
  */
-@Tag("slow")
+@Tag("soak")
 class SecureGuideIT {
   private static final Path PAGE = Path.of("../../docs/guide/secure.md");
   private static final Path PACKAGED = Path.of("../../tools/target").toAbsolutePath();

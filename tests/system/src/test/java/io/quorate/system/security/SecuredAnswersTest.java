@@ -33,6 +33,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * CassandraNetworkAuthorizer and dynamic data masking, and no caches for roles and permissions. All
  * its other roles are dropped.
  */
+@Tag("ci")
 class SecuredAnswersTest {
   private static final Path TRANSCRIPTS = Path.of("../../node/src/test/resources/answers/secured");
   private static final String PASSWORD = "secret";

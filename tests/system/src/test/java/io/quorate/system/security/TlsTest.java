@@ -42,7 +42,7 @@ import org.junit.jupiter.api.io.TempDir;
  * serves requests.
  */
 @SuppressWarnings("NullAway.Init")
-@Tag("slow")
+@Tag("ci")
 class TlsTest {
   private static final Subnet SUBNET = Subnet.reserve();
   private static final String FIRST = SUBNET.address(1);
@@ -131,6 +131,7 @@ class TlsTest {
   }
 
   @Test
+  @Tag("soak")
   void anOpenClusterIsSecuredWithoutAFailedRequest() throws Exception {
     cluster = new TestCluster(directory, SUBNET).startNodes(3);
     Path secret = Files.writeString(directory.resolve("secret"), "0123456789abcdef".repeat(2));

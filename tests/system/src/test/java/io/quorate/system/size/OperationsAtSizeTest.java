@@ -21,7 +21,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * <p>{@code -Dquorate.size.full=true} selects the full sizes, and {@code
  * -Dquorate.size.only=TABLES} one dimension.
  */
-@Tag("slow")
+@Tag("soak")
 class OperationsAtSizeTest {
   static Stream<Dimension> dimensions() {
     String only = System.getProperty("quorate.size.only");

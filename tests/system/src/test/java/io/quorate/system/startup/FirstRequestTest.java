@@ -9,10 +9,12 @@ import io.quorate.system.TestLauncher;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** If this breaks, the first requests to a new node time out on a busy machine. */
+@Tag("soak")
 class FirstRequestTest {
   private static final String HOST = Subnet.reserve().address(1);
 

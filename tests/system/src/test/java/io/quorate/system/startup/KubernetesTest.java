@@ -34,6 +34,7 @@ import java.util.Map;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.snakeyaml.engine.v2.api.Load;
@@ -43,6 +44,7 @@ import org.snakeyaml.engine.v2.api.LoadSettings;
  * Compares the objects of the Helm chart with the schema of Kubernetes, with the image and with a
  * node. If this breaks, {@code helm install} refuses them, or the pods never become ready.
  */
+@Tag("ci")
 class KubernetesTest {
   private static final Path DOCKER = Path.of("../../docker");
   private static final String ADDRESS = Subnet.reserve().address(1);

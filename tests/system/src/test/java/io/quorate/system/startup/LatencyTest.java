@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** If this breaks, {@code up --latency} has no effect on the node processes. */
-@Tag("slow")
+@Tag("soak")
 class LatencyTest {
   @TempDir Path directory;
 

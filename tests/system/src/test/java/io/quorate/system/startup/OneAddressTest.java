@@ -17,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Imitates a Mac in a network namespace: there is only 127.0.0.1, another program has port 7000,
  * and Netty has no native libraries. If this breaks, {@code quorate up} does not work there.
  */
-@Tag("slow")
+@Tag("soak")
 class OneAddressTest {
   private static final String SCRIPT =
       """

@@ -32,7 +32,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * A server that cannot start must print the reason in one line, exit with status 1, and leave its
  * data directory unchanged.
  */
-@Tag("slow")
+@Tag("soak")
 class StartupErrorTest {
   private static final String ADDRESS = Subnet.reserve().address(1);
 

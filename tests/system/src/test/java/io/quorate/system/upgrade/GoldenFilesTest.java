@@ -26,6 +26,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -35,6 +36,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * If this breaks, a user who upgrades from a release cannot start the nodes or restore a backup, or
  * gets other rows. Change the code, never the {@link GoldenFiles}.
  */
+@Tag("ci")
 class GoldenFilesTest {
 
   private static final String NEW_NODE = Subnet.reserve().address(1);

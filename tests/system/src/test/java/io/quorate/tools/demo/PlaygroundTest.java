@@ -37,8 +37,8 @@ import org.junit.jupiter.api.io.TempDir;
  * If this breaks, the playground tells a newcomer something that the cluster does not do, or
  * another web site can press its buttons.
  */
-@Tag("slow")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Tag("soak")
 class PlaygroundTest {
 
   @TempDir private static Path directory;

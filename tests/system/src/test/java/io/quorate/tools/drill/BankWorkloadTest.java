@@ -9,10 +9,12 @@ import io.quorate.system.Subnet;
 import java.io.PrintWriter;
 import java.io.Writer;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** If this breaks, the drill {@code bank} passes although money is lost. */
+@Tag("soak")
 class BankWorkloadTest {
   private static final String ADDRESS = Subnet.reserve().address(1);
 

@@ -55,7 +55,7 @@ import org.junit.jupiter.api.io.TempDir;
  * of each kind. {@code -Dquorate.faults.seconds=600} makes it run for ten minutes, with random
  * faults. That run needs a quiet machine: each outcome must be known ten seconds after a fault.
  */
-@Tag("slow")
+@Tag("soak")
 class ContendingClientsTest {
   private static final long SECONDS = Long.getLong("quorate.faults.seconds", 0);
   private static final boolean IS_LONG = SECONDS > 0;

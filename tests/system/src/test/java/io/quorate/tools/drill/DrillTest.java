@@ -32,7 +32,7 @@ import picocli.CommandLine;
  * If this breaks, requests at QUORUM fail when one node is killed or restarted. The test uses node
  * processes.
  */
-@Tag("slow")
+@Tag("soak")
 class DrillTest {
   @TempDir Path directory;
 
@@ -129,14 +129,12 @@ class DrillTest {
   }
 
   @Test
-  @Tag("soak")
   void bothDatacentersGoOnWhileTheirLinkIsCongested() throws Exception {
     JsonValue drill = drill("congested-link", 60);
     assertThat(drill.number("link_bytes_per_second")).isBetween(150_000L, 210_000L);
   }
 
   @Test
-  @Tag("soak")
   void anAgingClusterIsMeasured() throws Exception {
     assertThat(drill("aging", 40).at("vitals").elements())
         .hasSize(3 * 6 + 2)
@@ -146,7 +144,6 @@ class DrillTest {
   }
 
   @Test
-  @Tag("soak")
   void transactionsSucceedOnSlowDisks() throws Exception {
     assertThat(drill("slow-disk", 3).at("loads").elements())
         .filteredOn(load -> load.text("load").startsWith("2.0 s"))

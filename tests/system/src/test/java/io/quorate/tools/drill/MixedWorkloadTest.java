@@ -12,10 +12,12 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Negative controls. If these break, the drill {@code aging} passes although its clients fail. */
+@Tag("soak")
 class MixedWorkloadTest {
   private static final String ADDRESS = Subnet.reserve().address(1);
 

@@ -14,12 +14,14 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** If this breaks, the Tab key offers words that cannot stand at the cursor, or leaves some out. */
 @ExtendWith(SharedNode.Extension.class)
+@Tag("ci")
 class CompletionsTest {
   private static final String ADDRESS = SharedNode.ADDRESS;
 

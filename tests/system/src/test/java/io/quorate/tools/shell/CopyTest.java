@@ -24,12 +24,14 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** If this breaks, {@code COPY} loses or changes rows. */
 @ExtendWith(SharedNode.Extension.class)
+@Tag("ci")
 class CopyTest {
   private static final String ADDRESS = SharedNode.ADDRESS;
 

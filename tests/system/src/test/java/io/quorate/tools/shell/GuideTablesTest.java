@@ -16,10 +16,12 @@ import java.util.List;
 import java.util.Locale;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine.Model.CommandSpec;
 
 /** If this breaks, a table of the guide lacks an entry of the program, or has one that is gone. */
+@Tag("ci")
 class GuideTablesTest {
   private static final Pattern CODE = Pattern.compile("`([^`]+)`");
 

@@ -11,6 +11,7 @@ import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -18,6 +19,7 @@ import picocli.CommandLine;
 
 /** If this breaks, scripts that use the shell get other output, or do not notice an error. */
 @ExtendWith(SharedNode.Extension.class)
+@Tag("ci")
 class ShellCommandTest {
   private static final String ADDRESS = SharedNode.ADDRESS;
 
