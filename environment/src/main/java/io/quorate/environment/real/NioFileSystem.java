@@ -71,13 +71,14 @@ final class NioFileSystem implements FileSystem {
           case READ_WRITE ->
               FileChannel.open(path, StandardOpenOption.READ, StandardOpenOption.WRITE);
           case CREATE ->
-              FileChannel.open(
-                  path,
-                  Set.of(
-                      StandardOpenOption.READ,
-                      StandardOpenOption.WRITE,
-                      StandardOpenOption.CREATE_NEW),
-                  PrivateFiles.attributes(path, false));
+              withRoom(() ->
+                  FileChannel.open(
+                      path,
+                      Set.of(
+                          StandardOpenOption.READ,
+                          StandardOpenOption.WRITE,
+                          StandardOpenOption.CREATE_NEW),
+                      PrivateFiles.attributes(path, false)));
           case DIRECT -> openDirect(path);
         };
     LinuxFile linux = mode == Mode.READ ? LinuxFile.open(path) : null;
@@ -145,7 +146,10 @@ final class NioFileSystem implements FileSystem {
     if (parent != null) {
       createDirectories(parent);
     }
-    PrivateFiles.createDirectories(absolute);
+    withRoom(() -> {
+      PrivateFiles.createDirectories(absolute);
+      return absolute;
+    });
     if (parent != null) {
       syncDirectory(parent);
     }
@@ -163,12 +167,13 @@ final class NioFileSystem implements FileSystem {
 
   @Override
   public void rename(Path from, Path to) throws IOException {
-    Files.move(from, to, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+    withRoom(() ->
+        Files.move(from, to, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING));
   }
 
   @Override
   public void link(Path existing, Path name) throws IOException {
-    Files.createLink(name, existing);
+    withRoom(() -> Files.createLink(name, existing));
   }
 
   @Override
@@ -217,10 +222,27 @@ final class NioFileSystem implements FileSystem {
     return channel;
   }
 
+  /** A call that needs room for a name, or for a new file. */
+  private interface Naming<T> {
+    T call() throws IOException;
+  }
+
+  private static <T> T withRoom(Naming<T> naming) throws IOException {
+    try {
+      return naming.call();
+    } catch (FileSystemException e) {
+      throw isDiskFull(e) ? new DiskFullException(String.valueOf(e.getMessage()), e) : e;
+    }
+  }
+
+  private static boolean isDiskFull(IOException failure) {
+    return SystemError.ENOSPC.hasCaused(failure) || SystemError.EDQUOT.hasCaused(failure);
+  }
+
   /** Adds the path to an exception of an open file, which does not contain it. */
   private static IOException named(Path path, IOException failure) {
     String reason = String.valueOf(failure.getMessage());
-    if (reason.contains("No space left") || reason.contains("quota exceeded")) {
+    if (isDiskFull(failure)) {
       return new DiskFullException(path + ": " + reason, failure);
     }
     return new IOException(

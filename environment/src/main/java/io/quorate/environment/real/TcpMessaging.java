@@ -710,12 +710,12 @@ final class TcpMessaging implements Messaging {
       failed(open);
     }
 
-    /** The native transport tells this only by the text of the system's error. */
+    /** The native transport throws no {@link BindException}. */
     private static boolean isLocalPortInUse(@Nullable Throwable failure) {
-      String text = failure == null ? "" : String.valueOf(failure.getMessage());
       return failure instanceof BindException
-          || text.contains("Address already in use")
-          || text.contains("Cannot assign requested address");
+          || (failure != null
+              && (SystemError.EADDRINUSE.hasCaused(failure)
+                  || SystemError.EADDRNOTAVAIL.hasCaused(failure)));
     }
 
     /** Returns a random port that tells the number of this shard. */

@@ -10,9 +10,11 @@ import io.quorate.environment.FileSystem.Mode;
 import io.quorate.environment.FileSystem.StoredFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import org.junit.jupiter.api.Tag;
@@ -32,7 +34,37 @@ class NioFileSystemTest {
     try (StoredFile file = new NioFileSystem().open(full, Mode.READ_WRITE)) {
       assertThatThrownBy(() -> file.write(ByteBuffer.allocate(10), 0))
           .isInstanceOf(DiskFullException.class)
-          .hasMessage("/dev/full: No space left on device");
+          .hasMessageStartingWith("/dev/full: ");
+    }
+  }
+
+  @Test
+  @Tag("ci")
+  void aFullDiskIsRecognisedInGerman(@TempDir Path locales) throws Exception {
+    String compile = "localedef -i de_DE -f UTF-8 " + locales.resolve("de_DE.UTF-8");
+    assumeThat(new ProcessBuilder("sh", "-c", compile).start().waitFor())
+        .as("needs locales")
+        .isZero();
+    ProcessBuilder java =
+        new ProcessBuilder(
+            System.getProperty("java.home") + "/bin/java",
+            "-cp",
+            System.getProperty("java.class.path"),
+            FullDisk.class.getName());
+    java.environment()
+        .putAll(Map.of("LOCPATH", locales.toString(), "LC_ALL", "de_DE.UTF-8", "LANGUAGE", "de"));
+
+    assertThat(java.redirectErrorStream(true).start().getInputStream())
+        .asString(StandardCharsets.UTF_8)
+        .contains("DiskFullException: /dev/full: Auf dem Gerät");
+  }
+
+  /** A process that ends with the error of a full disk. */
+  static final class FullDisk {
+    static void main() throws IOException {
+      new NioFileSystem()
+          .open(Path.of("/dev/full"), Mode.READ_WRITE)
+          .write(ByteBuffer.allocate(10), 0);
     }
   }
 
@@ -43,7 +75,7 @@ class NioFileSystemTest {
     try (StoredFile file = new NioFileSystem().open(broken, Mode.READ)) {
       // No memory is mapped at the first page.
       assertThatThrownBy(() -> file.readFully(ByteBuffer.allocate(10), 0))
-          .hasMessage("/proc/self/mem: Input/output error");
+          .hasMessageStartingWith("/proc/self/mem: ");
     }
   }
 
