@@ -18,8 +18,9 @@ import java.util.List;
  * @param maxUncommittedBytes size of uncommitted commands at which a leader refuses new ones
  * @param snapshotChunkBytes size of the snapshot data in one message
  * @param maxSnapshotBytes largest snapshot that a member accepts
- * @param snapshotEveryEntries entries applied between two snapshots
- * @param trailingEntries entries kept before a snapshot, for peers that are slightly behind
+ * @param snapshotEveryEntries the most entries applied between two snapshots
+ * @param trailingEntries the most entries kept before a snapshot, for peers that are slightly
+ *     behind
  * @param segmentBytes size at which a log segment is closed and the next one started
  * @param maxPendingProposals proposals and reads that can wait at one member
  * @param maxAppliedProposals applied proposals that are remembered, to detect retries

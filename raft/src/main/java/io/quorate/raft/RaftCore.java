@@ -351,6 +351,12 @@ public class RaftCore {
     return outbox.persistedCommit();
   }
 
+  /** Returns whether enough entries, or enough bytes, were applied since the last snapshot. */
+  public boolean isSnapshotDue() {
+    return log.applied() - log.snapshot().index() >= config.snapshotEveryEntries()
+        || log.hasOutgrownSnapshot();
+  }
+
   /** Records a snapshot that is on disk and drops the entries that it replaces. */
   public void compact(Snapshot taken) {
     log.compact(taken, taken.index() - config.trailingEntries());

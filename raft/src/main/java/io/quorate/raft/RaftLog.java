@@ -18,6 +18,12 @@ import java.util.List;
 final class RaftLog {
   private static final int MAX_APPLY_BATCH = 256;
 
+  /** Commands of this size make a snapshot due, however few they are. */
+  private static final long SNAPSHOT_BYTES = 8 << 20;
+
+  /** The most bytes of commands that are kept behind a snapshot. */
+  private static final long TRAILING_BYTES = SNAPSHOT_BYTES / 4;
+
   private final List<Entry> entries = new ArrayList<>();
   private final ConfigurationHistory configurations;
   private long baseIndex;
@@ -32,6 +38,9 @@ final class RaftLog {
   private long handedOut;
 
   private Snapshot snapshot;
+
+  /** The size of the commands that were applied after the snapshot. */
+  private long bytesSinceSnapshot;
 
   /** True if {@code snapshot} came from a leader and is not on disk yet. */
   private boolean snapshotPending;
@@ -95,6 +104,14 @@ final class RaftLog {
 
   Snapshot snapshot() {
     return snapshot;
+  }
+
+  /**
+   * Returns whether the applied commands take too much memory. They may be as large as the last
+   * snapshot, so that a large state is not written again and again (section 5.1.2).
+   */
+  boolean hasOutgrownSnapshot() {
+    return bytesSinceSnapshot >= Math.max(SNAPSHOT_BYTES, snapshot.data().length);
   }
 
   boolean isSnapshotPending() {
@@ -234,17 +251,23 @@ final class RaftLog {
     persisted = from.index();
     handedOut = from.index();
     snapshot = from;
+    bytesSinceSnapshot = 0;
     snapshotPending = true;
   }
 
-  /** Records a snapshot that is on disk, and drops the entries up to {@code upTo}. */
+  /** Records a snapshot that is on disk, and drops at least the entries up to {@code upTo}. */
   void compact(Snapshot taken, long upTo) {
     Invariant.check(taken.index() <= applied, "only the applied part is compacted");
     if (taken.index() <= snapshot.index()) {
       return;
     }
     snapshot = taken;
-    long newBase = Math.min(upTo, taken.index());
+    bytesSinceSnapshot = commandBytes(taken.index(), applied);
+    long newBase = Math.clamp(upTo, baseIndex, taken.index());
+    long trailingBytes = commandBytes(newBase, taken.index());
+    while (trailingBytes > TRAILING_BYTES) {
+      trailingBytes -= entry(++newBase).command().length;
+    }
     if (newBase > baseIndex) {
       long newBaseTerm = termAt(newBase);
       entries.subList(0, Math.toIntExact(newBase - baseIndex)).clear();
@@ -287,6 +310,7 @@ final class RaftLog {
     }
     int from = Math.toIntExact(applied - baseIndex);
     List<Entry> taken = List.copyOf(entries.subList(from, Math.toIntExact(upTo - baseIndex)));
+    bytesSinceSnapshot += commandBytes(applied, upTo);
     applied = upTo;
     return taken;
   }

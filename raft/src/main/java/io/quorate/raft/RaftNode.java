@@ -677,9 +677,8 @@ public final class RaftNode {
 
   private void takeSnapshot(RaftCore running) {
     long index = state.index();
-    boolean isDue = index - running.snapshot().index() >= config.snapshotEveryEntries();
     // The core may have received a later snapshot that is not on disk and not restored yet.
-    if (!isDue || isSnapshotting || running.appliedIndex() != index) {
+    if (!running.isSnapshotDue() || isSnapshotting || running.appliedIndex() != index) {
       return;
     }
     isSnapshotting = true;

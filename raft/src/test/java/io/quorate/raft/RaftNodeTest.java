@@ -786,4 +786,18 @@ class RaftNodeTest {
     }
     return ring.world.traceHash();
   }
+
+  /** If this fails, a few large schema changes fill the heap, also after each restart. */
+  @Test
+  void largeCommandsAreCompactedHoweverFewTheyAre() {
+    SimulatedRing ring = new SimulatedRing(7, 1, 0, config -> config.withSnapshots(10_000, 1_000));
+    ring.bootAll();
+    Member only = ring.awaitLeader();
+    for (int i = 0; i < 200; i++) {
+      assertThat(propose(ring, only, i + "x".repeat(50_000))).isInstanceOf(Committed.class);
+    }
+    ring.world.runFor(SECOND);
+
+    assertThat(only.status().snapshotIndex()).isGreaterThan(150);
+  }
 }
