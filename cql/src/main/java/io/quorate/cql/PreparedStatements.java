@@ -11,6 +11,8 @@ import io.quorate.metadata.ClusterMetadata;
 import io.quorate.protocol.ErrorCode;
 import io.quorate.protocol.ErrorDetails;
 import io.quorate.protocol.Md5;
+import java.util.UUID;
+import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,6 +34,9 @@ final class PreparedStatements {
           .executor(Runnable::run)
           .build();
 
+  /** The version of the schema at the last search for outdated plans. */
+  private final AtomicReference<@Nullable UUID> searchedVersion = new AtomicReference<>();
+
   PreparedStatements(ClusterView cluster, SystemTables system) {
     this.cluster = cluster;
     this.system = system;
@@ -44,7 +49,7 @@ final class PreparedStatements {
    */
   PlannedStatement prepare(String text, @Nullable String keyspace, PlanSize size) {
     PlannedStatement statement = Planner.prepare(text, schema(keyspace), size);
-    cache.put(statement.id(), statement);
+    keep(statement.id(), statement);
     return statement;
   }
 
@@ -62,6 +67,23 @@ final class PreparedStatements {
               + " applied; prepare it again");
     }
     return statement;
+  }
+
+  /**
+   * Adds a plan. Its weight leaves out its tables, which it shares with the metadata. But an
+   * outdated plan keeps old tables in memory, with the compiled patterns of their constraints. So
+   * only those of one earlier schema stay. Clients prepare the other statements again.
+   */
+  private void keep(Md5 id, PlannedStatement statement) {
+    ClusterMetadata metadata = cluster.metadata();
+    UUID earlier = searchedVersion.getAndSet(metadata.schemaVersion());
+    if (!metadata.schemaVersion().equals(earlier)) {
+      cache
+          .asMap()
+          .values()
+          .removeIf(each -> !each.schemaVersion().equals(earlier) && each.under(metadata) == null);
+    }
+    cache.put(id, statement);
   }
 
   private Schema schema(@Nullable String keyspace) {
@@ -92,7 +114,7 @@ final class PreparedStatements {
         return null;
       }
     }
-    cache.put(id, renewed);
+    keep(id, renewed);
     return renewed;
   }
 

@@ -56,6 +56,9 @@ final class UnpreparedStatements {
           .executor(Runnable::run)
           .build();
 
+  /** The version of the schema for which plans were last added. */
+  private volatile @Nullable UUID cachedVersion;
+
   private static int weightBytes(Key key, Entry entry) {
     int keyspaceLength = key.keyspace() == null ? 0 : key.keyspace().length();
     return ENTRY_BYTES
@@ -79,6 +82,11 @@ final class UnpreparedStatements {
     if (entry != null && version.equals(entry.schemaVersion())) {
       PlannedStatement bound = entry.shared() == null ? null : bind(entry.shared(), text, template);
       return bound != null ? bound : Planner.prepare(text, schema, size);
+    }
+    if (!version.equals(cachedVersion)) {
+      cachedVersion = version;
+      // Outdated plans keep old tables in memory, which their weights leave out.
+      cache.asMap().replaceAll((_, _) -> SEEN_ONCE);
     }
     PlannedStatement own = Planner.prepare(text, schema, size);
     cache.put(key, entry == null ? SEEN_ONCE : new Entry(version, shared(template, own, schema)));
