@@ -23,6 +23,7 @@ import org.jspecify.annotations.Nullable;
  * A parsed and planned statement. Immutable, shared by all connections.
  *
  * @param schemaVersion the latest schema version for which the plan was found valid
+ * @param text the query as logs show it
  * @param keyspace the default keyspace when it was prepared; null if the text needs none
  * @param userTypes the types of the keyspaces of its tables. A hint can name one that no column has
  * @param termBytes the estimated size of the terms in the plan
@@ -33,6 +34,7 @@ record PlannedStatement(
     UUID schemaVersion,
     Md5 id,
     String query,
+    String text,
     @Nullable String keyspace,
     Fingerprint fingerprint,
     Plan plan,
@@ -67,11 +69,6 @@ record PlannedStatement(
   @Override
   public boolean usesAny(Set<String> keyspaces) {
     return usedTables().stream().anyMatch(table -> keyspaces.contains(table.keyspace()));
-  }
-
-  @Override
-  public String text() {
-    return plan instanceof Plan.Direct direct ? direct.text() : query;
   }
 
   @Override
@@ -118,6 +115,7 @@ record PlannedStatement(
         metadata.schemaVersion(),
         id,
         query,
+        text,
         keyspace,
         fingerprint,
         plan,
@@ -134,6 +132,7 @@ record PlannedStatement(
     return new PlannedStatement(
         schemaVersion,
         id,
+        text,
         text,
         keyspace,
         fingerprint,
@@ -180,6 +179,7 @@ record PlannedStatement(
   int weightBytes() {
     int characters =
         query.length() + fingerprint.text().length() + (keyspace == null ? 0 : keyspace.length());
+    characters += text.equals(query) ? 0 : text.length();
     return characters * 2 + PLAN_BYTES + termBytes + MARKER_BYTES * markers.columns().size();
   }
 }

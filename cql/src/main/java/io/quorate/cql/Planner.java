@@ -59,6 +59,7 @@ final class Planner {
         schema.metadata().schemaVersion(),
         StatementId.of(query, keyspace, specs, schema.metadata()),
         query,
+        shown(query, plan),
         keyspace,
         keyspace == null ? parsed.fingerprint() : parsed.fingerprint().in(keyspace),
         plan,
@@ -128,6 +129,15 @@ final class Planner {
           ParsedStatement.RoleListing _ ->
           new Plan.Direct(statement, CqlText.withoutSecrets(query));
     };
+  }
+
+  /** Returns the text for logs. Comments must not push a statement out of its audit event. */
+  private static String shown(String query, Plan plan) {
+    if (plan instanceof Plan.Direct direct) {
+      return direct.text();
+    }
+    boolean isLong = query.length() > QueryProcessor.SHORT_TEXT_LENGTH;
+    return isLong && CqlText.mayBePadded(query) ? CqlText.withoutSecrets(query) : query;
   }
 
   private static ExpressionBuilder expressions(

@@ -3,6 +3,7 @@ package io.quorate.cql;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.cql.request.ClientState;
+import io.quorate.cql.request.ExecutedStatement;
 import io.quorate.cql.request.Guardrails;
 import io.quorate.cql.request.LargeData;
 import io.quorate.cql.request.ResponseReceiver;
@@ -57,6 +58,9 @@ public final class Cql {
   /** The time that passes with each reading of the monotonic clock. */
   long nanosPerReading;
 
+  /** The time that each read of the coordinator takes. */
+  long nanosPerRead;
+
   private long passedNanos;
   int nowInSeconds = QueryParameters.NO_NOW;
   int pageSize;
@@ -66,6 +70,9 @@ public final class Cql {
 
   /** The warnings of all requests so far. */
   final List<String> warnings = new ArrayList<>();
+
+  /** The last statement, as logs show it. */
+  String lastText = "";
 
   /** The outliers that each table is said to have. */
   final List<Outlier> outliers = new ArrayList<>();
@@ -95,7 +102,7 @@ public final class Cql {
           @Override
           public long nanos() {
             passedNanos += nanosPerReading;
-            return wallMicros() * 1_000 + passedNanos;
+            return wallMicros() * 1_000 + passedNanos + coordinator.reads * nanosPerRead;
           }
 
           @Override
@@ -131,6 +138,11 @@ public final class Cql {
     AtomicReference<@Nullable Response> received = new AtomicReference<>();
     request.accept(
         new ResponseReceiver() {
+          @Override
+          public void executes(ExecutedStatement statement) {
+            lastText = statement.text();
+          }
+
           @Override
           public void warns(String warning) {
             warnings.add(warning);

@@ -12,6 +12,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Parses CQL. Stateless, safe for concurrent use. */
 public final class CqlText {
+  private static final int SHOWN_TOKEN_LENGTH = 500;
+  private static final int PADDING_LENGTH = 64;
+
   private CqlText() {}
 
   /**
@@ -67,7 +70,7 @@ public final class CqlText {
 
   /**
    * Returns a valid statement for logs: on one line, without comments, and with asterisks in place
-   * of a password.
+   * of a password. Logs cut long statements, so long literals are shortened first.
    */
   public static String withoutSecrets(String statement) {
     CqlLexer lexer = Tokens.lexer(statement);
@@ -77,12 +80,30 @@ public final class CqlText {
     for (Token token = lexer.nextToken(); token.getType() != Token.EOF; token = lexer.nextToken()) {
       shown.append(shown.isEmpty() || token.getStartIndex() == end ? "" : " ");
       boolean isSecret = followsPassword && token.getType() == CqlLexer.STRING;
-      shown.append(isSecret ? "'*******'" : token.getText());
+      shown.append(isSecret ? "'*******'" : shortened(token.getText()));
       followsPassword =
           token.getType() == CqlLexer.PASSWORD || (followsPassword && token.getText().equals("="));
       end = token.getStopIndex() + 1;
     }
     return shown.toString();
+  }
+
+  /** Returns whether a text may have comments, or much white space. Far cheaper than the lexer. */
+  public static boolean mayBePadded(String text) {
+    int spaces = 0;
+    for (int i = 0; i < text.length() && spaces < PADDING_LENGTH; i++) {
+      spaces = text.charAt(i) <= ' ' ? spaces + 1 : 0;
+    }
+    return spaces == PADDING_LENGTH
+        || text.contains("/*")
+        || text.contains("--")
+        || text.contains("//");
+  }
+
+  private static String shortened(String token) {
+    return token.length() <= SHOWN_TOKEN_LENGTH
+        ? token
+        : token.substring(0, SHOWN_TOKEN_LENGTH) + "…" + token.substring(token.length() - 2);
   }
 
   /** Throws an exception at the first error. */

@@ -2,8 +2,10 @@ package io.quorate.cql.schema;
 
 import io.quorate.cql.expression.Masks;
 import io.quorate.cql.expression.ResultRows;
+import io.quorate.cql.parser.CqlText;
 import io.quorate.cql.parser.ParsedStatement.Describe;
 import io.quorate.cql.parser.QualifiedName;
+import io.quorate.cql.parser.SyntaxException;
 import io.quorate.cql.request.ExecutionContext;
 import io.quorate.cql.request.RequestException;
 import io.quorate.cql.request.Schema;
@@ -496,11 +498,27 @@ public final class Descriptions {
                 ? "*"
                 : names(view.columns()),
             Identifiers.quoteIfNeeded(view.stored().name()),
-            view.definition().whereClause(view.stored()),
+            whereClause(view),
             key(view),
             internals ? "ID = " + view.id() + AND : "",
             clusteringOrder(view),
             String.join(AND, options));
+  }
+
+  /**
+   * Release 0.2.0 stored the fields of user types without escapes, so a clause may contain further
+   * statements. Such a clause is printed as one text, and only its own statement fails.
+   */
+  private static String whereClause(TableMetadata view) {
+    String clause = view.definition().whereClause(view.stored());
+    try {
+      if (clause.contains("{")) {
+        CqlText.parse("SELECT * FROM t WHERE " + clause + " LIMIT 1;");
+      }
+      return clause;
+    } catch (SyntaxException e) {
+      return quoted(clause);
+    }
   }
 
   private static Entry index(QualifiedName name, Schema schema) {

@@ -12,6 +12,7 @@ import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.metadata.schema.ViewRestriction;
 import io.quorate.metadata.schema.ViewRestriction.Comparison;
 import io.quorate.metadata.schema.ViewRestriction.Form;
+import io.quorate.protocol.types.Identifiers;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
@@ -118,7 +119,10 @@ public final class ViewConditions {
     return new ViewRestriction(form, ids, comparison, text, values);
   }
 
-  /** Returns a term as CQL that can be parsed again. */
+  /**
+   * Returns a term as CQL that can be parsed again. Operators run the output of DESCRIBE, so this
+   * must not fall back to {@code toString}, which escapes nothing.
+   */
   private static String text(Term term) {
     return switch (term) {
       case Term.Literal literal when literal.kind() == Term.LiteralKind.STRING ->
@@ -131,12 +135,24 @@ public final class ViewConditions {
           map.entries().stream()
               .map(entry -> text(entry.key()) + ": " + text(entry.value()))
               .collect(Collectors.joining(", ", "{", "}"));
-      case Term.Hint hint -> "(" + hint.type().replace(",", ", ") + ")" + text(hint.term());
+      case Term.Fields value ->
+          value.fields().stream()
+              .map(field -> Identifiers.quoteIfNeeded(field.name()) + ": " + text(field.value()))
+              .collect(Collectors.joining(", ", "{", "}"));
+      case Term.Hint hint -> "(" + spaced(hint.type()) + ")" + text(hint.term());
       case Term.Call call ->
           call.function().replaceFirst("(^|\\.)(_\\w+)", "$1\"$2\"")
               + joined(call.arguments(), "(", ")");
-      default -> term.toString();
+      case Term.Literal literal -> literal.text();
+      case Term.Marker _, Term.Reference _, Term.OfRow _ ->
+          throw RequestException.invalid(
+              "The WHERE clause of a materialized view can have only constant values, not " + term);
     };
+  }
+
+  /** Adds a space after each comma of a type, as Cassandra does, unless it has quoted names. */
+  private static String spaced(String type) {
+    return type.contains("\"") ? type : type.replace(",", ", ");
   }
 
   private static String joined(List<Term> terms, String before, String after) {

@@ -29,6 +29,15 @@ public final class SnapshotSchema {
   private static final Pattern TYPE =
       Pattern.compile("CREATE TYPE (?:IF NOT EXISTS )?[^.]+\\." + NAME);
 
+  /**
+   * The beginning of each kind of statement that Cassandra writes, up to the name of its object.
+   */
+  private static final Pattern EXPECTED =
+      Pattern.compile(
+          "(?:CREATE (?:TYPE|TABLE|MATERIALIZED VIEW) (?:IF NOT EXISTS )?|ALTER TABLE "
+              + "|CREATE (?:CUSTOM )?INDEX (?:IF NOT EXISTS )?%1$s ON )(?<keyspace>%1$s)\\.(?<name>%1$s)"
+                  .formatted(NAME));
+
   /** Cassandra 4.0 and later put a compact table into a comment. */
   private static final Pattern COMMENT_AROUND =
       Pattern.compile("(?s)/\\*\\s*Warning:.*?(CREATE .*)\\*/");
@@ -40,9 +49,26 @@ public final class SnapshotSchema {
 
   private final List<String> statements;
 
-  public SnapshotSchema(Path file) throws IOException {
+  /**
+   * Reads the file of a table or view. The migration runs its statements with the permissions of an
+   * operator, and users of the source have chosen parts of their text.
+   *
+   * @throws IOException also if a statement is of another kind, or is about another table
+   */
+  public SnapshotSchema(Path file, String keyspace, String table) throws IOException {
     String text = new String(Files.readAllBytes(file), StandardCharsets.UTF_8);
     this.statements = split(COMMENT_AROUND.matcher(text).replaceFirst("$1"), ";");
+    for (String statement : statements) {
+      Matcher head = EXPECTED.matcher(statement);
+      if (!head.lookingAt()
+          || !CqlWords.unquoted(head.group("keyspace")).equals(keyspace)
+          || !(statement.startsWith("CREATE TYPE")
+              || CqlWords.unquoted(head.group("name")).equals(table))) {
+        throw new IOException(
+            "%s has a statement that does not define %s.%s: %.80s. Correct the file, or delete it and create the table yourself"
+                .formatted(file, keyspace, table, statement.replaceAll("[\\s\\p{Cc}]+", " ")));
+      }
+    }
   }
 
   /** Splits a text at the separators that are not in quotes. */

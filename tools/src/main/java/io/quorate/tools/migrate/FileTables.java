@@ -127,8 +127,7 @@ final class FileTables {
                 .formatted(source.keyspace()));
       }
       List<TargetStatement> statements =
-          new SnapshotSchema(source.schemas().getLast())
-              .statements(source.toString(), reader.userTypes(source.files()));
+          schemas(source).getLast().statements(source.toString(), reader.userTypes(source.files()));
       List<Remark> remarks = new TargetChanges(target.session(), schema.facts()).run(statements);
       migration.say(source + " is created from its schema.cql");
       migration.remark(remarks);
@@ -155,7 +154,7 @@ final class FileTables {
   private static List<SnapshotSchema> schemas(SourceFiles source) throws IOException {
     List<SnapshotSchema> schemas = new ArrayList<>();
     for (Path file : source.schemas()) {
-      schemas.add(new SnapshotSchema(file));
+      schemas.add(new SnapshotSchema(file, source.keyspace(), source.table()));
     }
     return schemas;
   }

@@ -602,7 +602,7 @@ class AttackTest {
               .containsPattern(event("login", "watched", "log in\"}"))
               .containsPattern(
                   event("data", "watched", "SELECT id FROM shop.orders WHERE id = 271"))
-              .contains("*/\",\"tables\":\"shop.orders\"")
+              .contains("\"SELECT card FROM shop.orders\",\"tables\":\"shop.orders\"")
               .containsPattern(event("data", "watched", "SELECT salted_hash FROM system_auth"))
               .containsPattern(event("denied", "watched", "DROP TABLE shop.orders"));
         });
