@@ -191,7 +191,8 @@ class QueryProcessorTest {
 
   /** If this breaks, a read with many tombstones times out or misses the rows after them. */
   @Test
-  void manyTombstonesAreSkippedInSeveralPages() {
+  void manyTombstonesAreSkippedInSeveralPagesIfTimeIsShort() {
+    long slowReadNanos = 750_000_000;
     timeline();
     cql.run("INSERT INTO t (k, s) VALUES (9, 'alone')");
     for (int i = 100; i < 160; i++) {
@@ -211,9 +212,12 @@ class QueryProcessorTest {
       List<String> whole = cql.rows(query);
       cql.coordinator.rowsPerRead = 5;
       assertThat(cql.rows(query)).as(query).isEqualTo(whole);
+      cql.nanosPerRead = query.contains("count") ? 0 : slowReadNanos; // an aggregate has one page
       assertThat(cql.pages(query, 3)).as(query).isEqualTo(whole);
       assertThat(cql.pages(query, 100)).as(query).isEqualTo(whole);
+      cql.nanosPerRead = 0;
     }
+    cql.nanosPerRead = slowReadNanos;
     cql.pageSize = 100;
     cql.coordinator.reads = 0;
     Response.Rows page =

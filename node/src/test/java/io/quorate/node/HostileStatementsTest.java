@@ -58,10 +58,13 @@ class HostileStatementsTest {
   }
 
   @Test
-  void aScanWithManySlicesReturnsShortPages() {
+  void aScanWithManySlicesReturnsShortPagesIfTimeIsShort() {
     run("CREATE TABLE t (k int, c int, v int, PRIMARY KEY (k, c))");
     run("UPDATE t SET v = 1 WHERE k IN ? AND c = 1", evenNumbers(200));
-    assertThat(ask("SELECT * FROM t WHERE c IN ? ALLOW FILTERING", evenNumbers(60_000)))
+    assertThat(
+            ask(
+                "SELECT * FROM t WHERE c IN ? ALLOW FILTERING USING TIMEOUT 1ms",
+                evenNumbers(60_000)))
         .isInstanceOfSatisfying(
             Response.Rows.class, rows -> assertThat(rows.pagingState()).isNotNull());
   }

@@ -64,8 +64,8 @@ final class QueryMistakes {
               "ENDS_A_PAGE_WITHIN_A_GROUP",
               1,
               "cql.read.SelectCursor",
-              "return group == null && (",
-              "return (ON || group == null) && ("),
+              "return group == null && ",
+              "return (ON || group == null) && "),
           mistake(
               Scenario.VIEWS,
               "ASKS_ONE_REPLICA",

@@ -12,6 +12,10 @@ import java.util.Map;
  * Changes of the server that are no mistakes. With them, small tables take the paths of large ones.
  */
 final class TinyLimits {
+  /** Reads take hardly any simulated time. With this edit, pages still end for lack of it. */
+  private static final Edit LATE_PAGES =
+      new Edit("cql.read.SelectCursor", "nowNanos - lateNanos >= 0", "nowNanos % 4 == 0");
+
   /**
    * The small table of the simulation is read as a large one is: searches and reads end early, a
    * SELECT often pauses, and SSTables have many segments of postings.
@@ -19,6 +23,7 @@ final class TinyLimits {
   private static final List<Edit> QUERIES =
       List.of(
           new Edit("sstable.ReadEffort", "(4 << 20, 100_000)", "(4 << 20, 5)"),
+          LATE_PAGES,
           new Edit(
               "cql.request.Work",
               "return slice == TimeSlice.OVER;",
@@ -39,6 +44,7 @@ final class TinyLimits {
   private static final List<Edit> VIEWS =
       List.of(
           new Edit("sstable.ReadEffort", "(4 << 20, 100_000)", "(4 << 20, 9)"),
+          LATE_PAGES,
           new Edit(
               "sstable.index.ScannedPostings", "POSTING_BYTES = 96", "POSTING_BYTES = 1 << 19"),
           new Edit(

@@ -12,19 +12,11 @@ final class PageBudget {
   /** The size at which a page ends, regardless of the requested number of rows. */
   static final int PAGE_BYTES = 4 << 20;
 
-  /**
-   * The number of short reads after which a page ends. A read is short if it reaches its cost limit
-   * with few visible rows, for example because of many tombstones. The client continues with the
-   * next page instead of running into a timeout.
-   */
-  private static final int MAX_SHORT_READS = 4;
-
   private final boolean isPaged;
   private final long perPartition;
   private long inAll;
   private long onPage;
   private long inPartition;
-  private int shortReads;
 
   /**
    * @param last the end of the previous page; null for the first one
@@ -66,9 +58,9 @@ final class PageBudget {
     }
   }
 
-  /** Returns whether the page should end after another short read. */
-  boolean endsAfterShortRead() {
-    return isPaged && onPage > 0 && ++shortReads >= MAX_SHORT_READS;
+  /** Returns whether the page is not full, and the client could ask for a further one. */
+  boolean mayEndEarly() {
+    return isPaged && onPage > 0;
   }
 
   /** Returns whether the LIMIT is reached. */

@@ -49,7 +49,7 @@ abstract class SelectCursor {
   /** The searches in indexes that find the rows of the filter; empty if there are none. */
   final List<IndexCondition> searches;
 
-  /** The time from which a page with a filter may end before it is full. Set when it is needed. */
+  /** The time from which a page may end before it is full. Set when it is needed. */
   private @Nullable Long lateNanos;
 
   /** The current partition. Its rows may arrive in several pieces, and on several pages. */
@@ -286,21 +286,22 @@ abstract class SelectCursor {
     }
   }
 
-  /** Returns whether the page ends after another short read. A page never ends within a group. */
+  /**
+   * Returns whether the page ends after a read that has not filled it, because of a filter or of
+   * tombstones. Many programs read only one page, so it ends early only to avoid a timeout. A page
+   * never ends within a group.
+   */
   final boolean endsAfterShortRead() {
-    return group == null && (filter.isEmpty() || isCostly()) && budget.endsAfterShortRead();
+    return group == null && budget.mayEndEarly() && isLate();
   }
 
-  /**
-   * Returns whether a page with a filter has met many tombstones, or used a quarter of its time.
-   * Most reads with a filter are short, and clients expect full pages where that is possible.
-   */
-  private boolean isCostly() {
+  /** Returns whether half of the time has passed that was left after the first short read. */
+  private boolean isLate() {
     long nowNanos = context.clock().nanos();
     if (lateNanos == null) {
-      lateNanos = nowNanos + (execution.deadlineNanos - nowNanos) / 4;
+      lateNanos = nowNanos + (execution.deadlineNanos - nowNanos) / 2;
     }
-    return source.deletedRows() >= CHUNK_ROWS || nowNanos - lateNanos >= 0;
+    return nowNanos - lateNanos >= 0;
   }
 
   private void addToPage(RowBuffer result, byte @Nullable [] sortKey) {

@@ -221,7 +221,9 @@ final class VirtualExecution {
     if (hasMore || inPartition++ >= perPartition || wasReturned(source) || rows.count() >= limit) {
       return;
     }
-    rows.add(row, null);
+    if (!rows.add(row, null)) {
+      return; // an aggregate needs all rows, whatever the size of a page
+    }
     end = new PagingState(source.token, source.key, source.rowKey, true, limit - rows.count(), 0);
     hasMore = rows.count() == context.parameters().pageSize() && rows.count() < limit;
   }
