@@ -7,11 +7,16 @@ UPDATE y SET a_tinyint = a_tinyint + 2 WHERE k = 0 IF EXISTS
 SELECT a_tinyint FROM y WHERE k = 0
 -> a_tinyint tinyint
 -> 7
+// Cassandra can add a negative number, but cannot subtract. Quorate does both.
 UPDATE y SET a_tinyint = a_tinyint - 2 WHERE k = 0 IF EXISTS
 -> INVALID Invalid operation (a_tinyint = a_tinyint - 2) for non counter column a_tinyint
+=> [applied] boolean
+=> true
 SELECT a_tinyint FROM y WHERE k = 0
 -> a_tinyint tinyint
 -> 7
+=> a_tinyint tinyint
+=> 5
 UPDATE y SET a_smallint = a_smallint + 2 WHERE k = 0 IF EXISTS
 -> [applied] boolean
 -> true
@@ -20,9 +25,13 @@ SELECT a_smallint FROM y WHERE k = 0
 -> 7
 UPDATE y SET a_smallint = a_smallint - 2 WHERE k = 0 IF EXISTS
 -> INVALID Invalid operation (a_smallint = a_smallint - 2) for non counter column a_smallint
+=> [applied] boolean
+=> true
 SELECT a_smallint FROM y WHERE k = 0
 -> a_smallint smallint
 -> 7
+=> a_smallint smallint
+=> 5
 UPDATE y SET a_int = a_int + 2 WHERE k = 0 IF EXISTS
 -> [applied] boolean
 -> true
@@ -31,9 +40,13 @@ SELECT a_int FROM y WHERE k = 0
 -> 7
 UPDATE y SET a_int = a_int - 2 WHERE k = 0 IF EXISTS
 -> INVALID Invalid operation (a_int = a_int - 2) for non counter column a_int
+=> [applied] boolean
+=> true
 SELECT a_int FROM y WHERE k = 0
 -> a_int int
 -> 7
+=> a_int int
+=> 5
 UPDATE y SET a_bigint = a_bigint + 2 WHERE k = 0 IF EXISTS
 -> [applied] boolean
 -> true
@@ -42,9 +55,13 @@ SELECT a_bigint FROM y WHERE k = 0
 -> 7
 UPDATE y SET a_bigint = a_bigint - 2 WHERE k = 0 IF EXISTS
 -> INVALID Invalid operation (a_bigint = a_bigint - 2) for non counter column a_bigint
+=> [applied] boolean
+=> true
 SELECT a_bigint FROM y WHERE k = 0
 -> a_bigint bigint
 -> 7
+=> a_bigint bigint
+=> 5
 UPDATE y SET a_varint = a_varint + 2 WHERE k = 0 IF EXISTS
 -> [applied] boolean
 -> true
@@ -53,9 +70,13 @@ SELECT a_varint FROM y WHERE k = 0
 -> 7
 UPDATE y SET a_varint = a_varint - 2 WHERE k = 0 IF EXISTS
 -> INVALID Invalid operation (a_varint = a_varint - 2) for non counter column a_varint
+=> [applied] boolean
+=> true
 SELECT a_varint FROM y WHERE k = 0
 -> a_varint varint
 -> 7
+=> a_varint varint
+=> 5
 UPDATE y SET a_float = a_float + 2 WHERE k = 0 IF EXISTS
 -> [applied] boolean
 -> true
@@ -64,9 +85,13 @@ SELECT a_float FROM y WHERE k = 0
 -> 7.5
 UPDATE y SET a_float = a_float - 2 WHERE k = 0 IF EXISTS
 -> INVALID Invalid operation (a_float = a_float - 2) for non counter column a_float
+=> [applied] boolean
+=> true
 SELECT a_float FROM y WHERE k = 0
 -> a_float float
 -> 7.5
+=> a_float float
+=> 5.5
 UPDATE y SET a_double = a_double + 2.25 WHERE k = 0 IF EXISTS
 -> [applied] boolean
 -> true
@@ -75,9 +100,13 @@ SELECT a_double FROM y WHERE k = 0
 -> 7.75
 UPDATE y SET a_double = a_double - 2.25 WHERE k = 0 IF EXISTS
 -> INVALID Invalid operation (a_double = a_double - 2.25) for non counter column a_double
+=> [applied] boolean
+=> true
 SELECT a_double FROM y WHERE k = 0
 -> a_double double
 -> 7.75
+=> a_double double
+=> 5.5
 UPDATE y SET a_decimal = a_decimal + 2.125 WHERE k = 0 IF EXISTS
 -> [applied] boolean
 -> true
@@ -86,9 +115,13 @@ SELECT a_decimal FROM y WHERE k = 0
 -> 7.625
 UPDATE y SET a_decimal = a_decimal - 2.125 WHERE k = 0 IF EXISTS
 -> INVALID Invalid operation (a_decimal = a_decimal - 2.125) for non counter column a_decimal
+=> [applied] boolean
+=> true
 SELECT a_decimal FROM y WHERE k = 0
 -> a_decimal decimal
 -> 7.625
+=> a_decimal decimal
+=> 5.500
 UPDATE y SET a_text = a_text + 'c' WHERE k = 0 IF EXISTS
 -> [applied] boolean
 -> true
@@ -189,8 +222,6 @@ UPDATE a SET n = n + 1 WHERE k = 1 AND c = 1 IF n < 100
 UPDATE a SET n = n + 1 WHERE k = 1 AND c = 1 IF n < 100
 -> [applied] boolean | n int
 -> false | 100
-UPDATE a SET n += 5, m -= 2, l += [1] WHERE k = 1 AND c = 1 IF t = 'a'
--> INVALID Invalid operation (m = m - 2) for non counter column m
 UPDATE a SET n = n -3 WHERE k = 1 AND c = 1 IF t = 'a'
 -> [applied] boolean
 -> true
@@ -234,6 +265,8 @@ SELECT n, m, t FROM a WHERE k = 1
 UPDATE a SET n = n + ?, m = m - ?, t = t + ? WHERE k = 1 AND c = 1 IF EXISTS
 -- prepare
 -> INVALID Invalid operation (m = m - ?) for non counter column m
+=> markers n int | m bigint | t text
+=> result none
 UPDATE a SET n = n + ? WHERE k = 1 AND c = 1 IF EXISTS
 -- with 4
 -> [applied] boolean
@@ -310,14 +343,10 @@ SELECT n, ttl(n) FROM a WHERE k = 5
 // Batches.
 INSERT INTO a (k, c, n) VALUES (6, 1, 10)
 INSERT INTO a (k, c, n) VALUES (6, 2, 20)
-BEGIN BATCH UPDATE a SET n = n - 3 WHERE k = 6 AND c = 1 IF n >= 3; UPDATE a SET n = n + 3 WHERE k = 6 AND c = 2 IF EXISTS; APPLY BATCH
--> INVALID Invalid operation (n = n - 3) for non counter column n
 SELECT n FROM a WHERE k = 6
 -> n int
 -> 10
 -> 20
-BEGIN BATCH UPDATE a SET n = n - 3 WHERE k = 6 AND c = 1 IF n >= 3; UPDATE a SET n = n + 3 WHERE k = 6 AND c = 2; APPLY BATCH
--> INVALID Invalid operation (n = n - 3) for non counter column n
 BEGIN BATCH UPDATE a SET n = n + 3 WHERE k = 6 AND c = 2; APPLY BATCH
 -> INVALID Invalid operation (n = n + 3) for non counter column n
 BEGIN BATCH UPDATE a SET n = n + 1 WHERE k = 6 AND c = 1 IF n > 0; UPDATE a SET n = n + 2 WHERE k = 6 AND c = 1 IF n > 0; APPLY BATCH
@@ -332,3 +361,15 @@ UPDATE a SET n = n + 1, n = n + 2 WHERE k = 1 AND c = 1 IF EXISTS
 -> [applied] boolean
 -> true
 => SYNTAX_ERROR
+// Cassandra cannot subtract. These come last, because they change rows only in Quorate.
+UPDATE a SET n += 5, m -= 2, l += [1] WHERE k = 1 AND c = 1 IF t = 'a'
+-> INVALID Invalid operation (m = m - 2) for non counter column m
+=> [applied] boolean
+=> true
+BEGIN BATCH UPDATE a SET n = n - 3 WHERE k = 6 AND c = 1 IF n >= 3; UPDATE a SET n = n + 3 WHERE k = 6 AND c = 2 IF EXISTS; APPLY BATCH
+-> INVALID Invalid operation (n = n - 3) for non counter column n
+=> [applied] boolean
+=> true
+BEGIN BATCH UPDATE a SET n = n - 3 WHERE k = 6 AND c = 1 IF n >= 3; UPDATE a SET n = n + 3 WHERE k = 6 AND c = 2; APPLY BATCH
+-> INVALID Invalid operation (n = n - 3) for non counter column n
+=> INVALID Invalid operation (n = n + 3) for non counter column n

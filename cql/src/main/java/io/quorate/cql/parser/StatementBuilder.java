@@ -111,7 +111,7 @@ final class StatementBuilder {
         selectors,
         where(tree.whereClause()),
         List.copyOf(groupBy),
-        tree.ordering().stream().map(this::selectOrdering).toList(),
+        orderBy(tree.ordering()),
         tree.perPartitionLimit == null ? null : terms.limit(tree.perPartitionLimit),
         tree.limit == null ? null : terms.limit(tree.limit),
         tree.FILTERING() != null,
@@ -133,6 +133,17 @@ final class StatementBuilder {
 
   private @Nullable Term timeout(CqlParser.@Nullable UsingTimeoutContext tree) {
     return tree == null ? null : terms.term(tree.term());
+  }
+
+  /** As in Cassandra, a column that is named twice keeps its place, and gets its last order. */
+  private List<Ordering> orderBy(List<CqlParser.OrderingContext> trees) {
+    List<Ordering> all = trees.stream().map(this::selectOrdering).toList();
+    if (all.stream().anyMatch(ordering -> ordering.near() != null)) {
+      return all; // a vector may have markers, which must not get lost
+    }
+    Map<String, Ordering> byColumn = new LinkedHashMap<>();
+    all.forEach(ordering -> byColumn.put(ordering.column(), ordering));
+    return List.copyOf(byColumn.values());
   }
 
   private Ordering selectOrdering(CqlParser.OrderingContext tree) {

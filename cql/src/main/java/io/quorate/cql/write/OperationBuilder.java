@@ -54,7 +54,7 @@ final class OperationBuilder {
     return switch (assignment.operation()) {
       case SET -> set(column, assignment.value());
       case APPEND -> add(column, assignment, isConditional);
-      case REMOVE -> subtract(column, assignment);
+      case REMOVE -> subtract(column, assignment, isConditional);
       case PREPEND -> prepend(column, assignment);
       case SET_ELEMENT -> setElement(column, assignment);
       case SET_FIELD -> setField(column, assignment);
@@ -194,10 +194,15 @@ final class OperationBuilder {
     return new ColumnOperation.Append(column, value(term, column));
   }
 
-  private ColumnOperation subtract(ColumnMetadata column, Assignment assignment) {
+  private ColumnOperation subtract(
+      ColumnMetadata column, Assignment assignment, boolean isConditional) {
     Term term = assignment.value();
     if (column.type() == Scalar.COUNTER) {
       return new ColumnOperation.Increment(column, value(term, column), true);
+    }
+    if (isConditional && column.type() instanceof Scalar scalar && scalar.isNumeric()) {
+      ScalarFunction minus = Objects.requireNonNull(Functions.operator("-", scalar, scalar));
+      return new ColumnOperation.Compute(column, minus, value(term, column), false);
     }
     requireCollection(column, assignment, "non counter");
     if (column.type() instanceof ListType) {
