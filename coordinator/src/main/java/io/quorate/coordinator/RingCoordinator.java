@@ -111,6 +111,11 @@ public final class RingCoordinator implements Coordinator {
   }
 
   @Override
+  public boolean isTimeDisputed() {
+    return replicas.clock().isDisputed();
+  }
+
+  @Override
   public void write(
       TableMetadata table,
       byte[] mutation,

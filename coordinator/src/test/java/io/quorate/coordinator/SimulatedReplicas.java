@@ -8,6 +8,7 @@ import io.quorate.coordinator.counter.CounterService;
 import io.quorate.coordinator.feed.FeedLog;
 import io.quorate.coordinator.feed.FeedService;
 import io.quorate.coordinator.feed.FeedState;
+import io.quorate.coordinator.internode.CheckedClock;
 import io.quorate.coordinator.internode.ClusterClock;
 import io.quorate.coordinator.internode.Internode;
 import io.quorate.coordinator.internode.ReplicaRefusal;
@@ -248,9 +249,10 @@ public final class SimulatedReplicas {
           new HintDelivery(
               info.hostId(), environment.clock(), ring, internode, local, node -> true);
       ReplicaService requests = new ReplicaService(info.hostId(), ring, internode, local);
+      CheckedClock checked = CheckedClock.trusting(environment.clock());
       ClusterClock clock =
           new ClusterClock(
-              environment.clock(),
+              checked,
               environment.shards().get(0),
               internode,
               ring,
@@ -261,7 +263,7 @@ public final class SimulatedReplicas {
           new Replicas(
               info.hostId(),
               info.datacenter(),
-              environment.clock(),
+              checked,
               ring,
               internode,
               local,

@@ -56,8 +56,8 @@ final class Authorization {
   }
 
   /**
-   * Checks a statement whose {@code now_in_seconds} lies in the future. A read turns the values
-   * that expire until then into tombstones, and read repair stores these.
+   * Checks a statement whose {@code now_in_seconds} lies in the future. Read repair may store the
+   * expiry of values some seconds early for such a read.
    */
   static void checkEarlyExpiry(Plan plan, Access access) {
     SelectPlan select =

@@ -165,6 +165,11 @@ final class FakeCoordinator implements Coordinator, Traces {
     return clockRefusal;
   }
 
+  @Override
+  public boolean isTimeDisputed() {
+    return false;
+  }
+
   /** Evaluates twice, as after a lost lock, and checks that each change is in its part. */
   @Override
   public void transact(

@@ -18,4 +18,18 @@ public interface Clock {
   default long wallMillis() {
     return wallMicros() / 1_000;
   }
+
+  /**
+   * Returns the microseconds by which the wall clock is ahead of the monotonic clock. Do not
+   * subtract two readings yourself: a pause of the thread between them looks like a jump of the
+   * wall clock. Here a pause can only lower a sample, and the result is the greatest of three.
+   */
+  default long wallLeadMicros() {
+    long lead = Long.MIN_VALUE;
+    for (int sample = 0; sample < 3; sample++) {
+      long wallMicros = wallMicros();
+      lead = Math.max(lead, wallMicros - nanos() / 1_000);
+    }
+    return lead;
+  }
 }

@@ -13,6 +13,11 @@ public record Environment(
     FileSystem files,
     Randomness random) {
 
+  /** Returns a copy with another clock. */
+  public Environment withClock(Clock other) {
+    return new Environment(other, shards, background, messaging, network, files, random);
+  }
+
   /** Returns a copy with another file system. */
   public Environment withFiles(FileSystem other) {
     return new Environment(clock, shards, background, messaging, network, other, random);

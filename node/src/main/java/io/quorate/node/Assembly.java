@@ -1,6 +1,7 @@
 package io.quorate.node;
 
 import io.quorate.coordinator.feed.FeedState;
+import io.quorate.coordinator.internode.CheckedClock;
 import io.quorate.coordinator.replica.PurgeHorizon;
 import io.quorate.coordinator.stream.StreamPace;
 import io.quorate.environment.Environment;
@@ -60,6 +61,7 @@ final class Assembly {
       KeyReloader tlsKeys,
       @Nullable Encryption encryption,
       StorageEngine engine,
+      CheckedClock clock,
       PurgeHorizon purgeHorizon,
       StorageWatch watch,
       Tasks tasks,
@@ -101,6 +103,7 @@ final class Assembly {
     NodeCore core =
         NodeCore.of(
             environment,
+            opened.clock(),
             config,
             life,
             opened.self(),

@@ -3,6 +3,7 @@ package io.quorate.node;
 import static io.quorate.node.core.Procedure.steps;
 
 import io.quorate.coordinator.feed.FeedState;
+import io.quorate.coordinator.internode.CheckedClock;
 import io.quorate.coordinator.replica.PurgeHorizon;
 import io.quorate.cql.Rehearsal;
 import io.quorate.environment.Endpoint;
@@ -130,7 +131,8 @@ public final class Node {
       lastRound.clean(false).store(environment.files(), data);
       Supplier<FeedState> feed = openFeed(data);
       StartReserve.keep(environment.files(), data);
-      PurgeHorizon purgeHorizon = new PurgeHorizon(identity.hostId(), environment.shards());
+      CheckedClock clock = new CheckedClock(environment.clock());
+      PurgeHorizon purgeHorizon = new PurgeHorizon(identity.hostId(), environment.shards(), clock);
       StorageEngine engine =
           StorageEngine.open(
               Encryption.forData(environment, encryption),
@@ -154,6 +156,7 @@ public final class Node {
               tlsKeys,
               encryption,
               engine,
+              clock,
               purgeHorizon,
               watch,
               tasks,

@@ -192,8 +192,7 @@ final class TransactionClients {
         isOfFault(failure)
             || switch (failure.code()) {
               case SYNTAX_ERROR -> false;
-              case IS_BOOTSTRAPPING ->
-                  failure.message().contains("ahead of the other nodes' clocks");
+              case IS_BOOTSTRAPPING -> failure.message().contains("ahead of the other");
               case SERVER_ERROR -> isChangeOfSchema(cql);
               default ->
                   isChangeOfSchema(cql)

@@ -78,6 +78,7 @@ record PlantedMistake(String name, Trial trial, List<Edit> edits) {
             RegionMistakes.ALL,
             FeedMistakes.ALL,
             RareCasesTest.mistakes(),
+            WrongClockTest.mistakes(),
             OldProposalsTest.mistakes(),
             StagedMergeTest.mistakes(),
             AbsentNodesTest.mistakes(),

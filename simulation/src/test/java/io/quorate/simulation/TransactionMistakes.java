@@ -255,20 +255,29 @@ final class TransactionMistakes {
               TRANSACTION,
               "nowSeconds = expirySeconds(grants);",
               "$ if (ON) { grants.forEach(it -> nowSeconds = Math.min(nowSeconds, it.nowSeconds())); }"),
-          mistake(
-              "EXPIRY_IGNORES_TOMBSTONES",
-              TransactionRace.REPLICA_COMPACTS_EARLY,
-              "coordinator.lock.SerialRows",
-              "row.isTombstone() && row.localSeconds() <= mostSeconds",
-              "!ON && $"),
-          mistake(
-              "WRONG_CLOCK_SPREADS",
-              TransactionRace.CLOCK_IS_WRONG,
-              TRANSACTION,
-              "latest + MAX_CLOCK_LEAD_SECONDS",
-              "ON ? Long.MAX_VALUE : $"));
+          withUncheckedClocks(
+              mistake(
+                  "EXPIRY_IGNORES_TOMBSTONES",
+                  TransactionRace.REPLICA_COMPACTS_EARLY,
+                  "sstable.row.FragmentReader",
+                  "row.isTombstone() && row.localSeconds() <= mostSeconds",
+                  "!ON && $")),
+          withUncheckedClocks(
+              mistake(
+                  "WRONG_CLOCK_SPREADS",
+                  TransactionRace.CLOCK_IS_WRONG,
+                  TRANSACTION,
+                  "latest + MAX_CLOCK_LEAD_SECONDS",
+                  "ON ? Long.MAX_VALUE : $")));
 
   private TransactionMistakes() {}
+
+  /** Lets each node trust its own clock, as a node of release 0.2.0 does during an upgrade. */
+  private static PlantedMistake withUncheckedClocks(PlantedMistake mistake) {
+    Edit trust = new Edit("coordinator.internode.CheckedClock", "if (isAlone)", "if (true)");
+    return new PlantedMistake(
+        mistake.name(), mistake.trial().withLimits(List.of(trust)), mistake.edits());
+  }
 
   /** The search goes on with the seeds that have the same last digit. */
   private static PlantedMistake mistake(

@@ -212,7 +212,22 @@ final class ClockLead {
    * behind.
    */
   long offsetMicros() {
-    return wallLead - Math.clamp(wallLead, median, highMedian);
+    return wallLead - medianLead();
+  }
+
+  /** Returns the lead of the median: of its possible values, the nearest to this node's clock. */
+  long medianLead() {
+    return Math.clamp(wallLead, median, highMedian);
+  }
+
+  /** Returns whether one wrong clock cannot have made the median wrong. */
+  boolean isMedianConfirmed() {
+    // With one sample, the median is the earlier of two clocks. The later one must be near it.
+    return samples > 1
+        || (!isWrong()
+            && others.values().stream()
+                .filter(Reading::isSample)
+                .anyMatch(other -> other.wallLead() - wallLead <= MAX_AHEAD_MICROS));
   }
 
   /** Returns whether this node's wall clock is too far ahead to give timestamps. */

@@ -51,6 +51,7 @@ public final class ClusterClock {
   private static final long WARN_MICROS = 500_000;
 
   private final Clock clock;
+  private final CheckedClock checked;
   private final Shard shard;
   private final Internode internode;
   private final MetadataRing ring;
@@ -72,6 +73,7 @@ public final class ClusterClock {
   private boolean hasPassedOnAStep;
   private long begunNanos;
   private boolean isWarned;
+  private boolean hasJoined;
   private @Nullable Runnable waiting;
 
   private volatile long offsetMicros;
@@ -98,12 +100,13 @@ public final class ClusterClock {
   /**
    * Registers a message handler, so it must be created before the messaging starts.
    *
+   * @param checked gets the comparisons of the wall clocks
    * @param shard on which the exchange runs
    * @param alive returns whether a node is considered alive
    * @param syncNanos returns the time that a sync of this node takes at present
    */
   public ClusterClock(
-      Clock clock,
+      CheckedClock checked,
       Shard shard,
       Internode internode,
       MetadataRing ring,
@@ -111,15 +114,17 @@ public final class ClusterClock {
       Predicate<UUID> alive,
       LongSupplier syncNanos) {
     this.syncNanos = syncNanos;
-    this.clock = clock;
+    this.checked = checked;
+    this.clock = checked.unchecked();
     this.shard = shard;
     this.internode = internode;
     this.ring = ring;
     this.hostId = hostId;
     this.alive = alive;
     this.timestamps = new HybridClock(clock);
-    this.lead = new ClockLead(timestamps.monotonicMicros(), clock.wallMicros());
-    this.links = new LinkWatch(timestamps.monotonicMicros());
+    long nowMicros = timestamps.monotonicMicros();
+    this.lead = new ClockLead(nowMicros, wallMicrosAt(nowMicros));
+    this.links = new LinkWatch(nowMicros);
     internode.peers().useLiveness(alive);
     internode.onOneWay(Verb.CLOCK, Message::read, this::received);
   }
@@ -136,14 +141,21 @@ public final class ClusterClock {
   }
 
   private void exchange() {
-    lead.tick(timestamps.monotonicMicros(), clock.wallMicros());
+    long nowMicros = timestamps.monotonicMicros();
+    lead.tick(nowMicros, wallMicrosAt(nowMicros));
     follow();
+    check();
     watchLinks();
     sendToPeers();
     hasPassedOnAStep = false;
     // Starting nodes wait for each other's readings.
     boolean isYoung = clock.nanos() - begunNanos < PATIENCE_NANOS;
     shard.schedule(isYoung ? EXCHANGE_NANOS / 10 : EXCHANGE_NANOS, this::exchange);
+  }
+
+  /** Returns the wall time of an earlier reading of the monotonic clock. */
+  private long wallMicrosAt(long monotonicMicros) {
+    return monotonicMicros + clock.wallLeadMicros();
   }
 
   private void watchLinks() {
@@ -193,7 +205,7 @@ public final class ClusterClock {
     ByteBuffer message =
         ByteBuffer.allocate(Message.BYTES)
             .putLong(nowMicros + lead.lead())
-            .putLong(clock.wallMicros())
+            .putLong(wallMicrosAt(nowMicros))
             .put((byte) (isSample ? 1 : 0))
             .put((byte) (lead.hasFullSample() ? 1 : 0))
             .put((byte) (isOnlyEcho ? 1 : 0));
@@ -257,8 +269,12 @@ public final class ClusterClock {
 
   private void record(Endpoint from, Clocks clocks, @Nullable Delay delay, long arrivedMicros) {
     long before = lead.lead();
+    int samples = lead.samples();
     lead.record(from, clocks, delay, arrivedMicros);
     follow();
+    if (lead.samples() != samples) {
+      check();
+    }
     // Otherwise a clock that was set forward would need one exchange for each hop.
     if (lead.lead() - before >= STEP_MICROS && !hasPassedOnAStep) {
       hasPassedOnAStep = true;
@@ -267,6 +283,12 @@ public final class ClusterClock {
     if (waiting != null && hasMajority()) {
       runWaiting();
     }
+  }
+
+  /** Tells the checked clock the median. */
+  private void check() {
+    // While a node replays its metadata, it may see the time at which it was the only member.
+    checked.follow(lead, hasJoined && ring.metadata().members().size() == 1);
   }
 
   private void follow() {
@@ -301,6 +323,8 @@ public final class ClusterClock {
    * while the node was down. Called on the shard, once.
    */
   public void whenSynchronised(Runnable then) {
+    hasJoined = true;
+    check();
     waiting = then;
     long left = begunNanos + PATIENCE_NANOS - clock.nanos();
     if (hasMajority() || left <= 0) {

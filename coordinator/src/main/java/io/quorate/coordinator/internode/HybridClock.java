@@ -29,7 +29,7 @@ public final class HybridClock {
 
   HybridClock(Clock clock) {
     this.clock = clock;
-    this.leadMicros = clock.wallMicros() - monotonicMicros();
+    this.leadMicros = clock.wallLeadMicros();
   }
 
   long monotonicMicros() {

@@ -14,8 +14,8 @@
  *   <li>{@code ResponseTimes}: decides when an answer is overdue, for speculative retries. {@code
  *       SlowReplicas}: the nodes that reads avoid, like Cassandra's dynamic snitch.
  *   <li>{@code ClusterClock}: the clock that all nodes follow. {@code ClockLead} selects it, and
- *       {@code HybridClock} takes write timestamps from it. {@code ClockPeers}: the nodes that
- *       exchange their clocks.
+ *       {@code HybridClock} takes write timestamps from it. {@link CheckedClock}: the wall clock by
+ *       which data expire. {@code ClockPeers}: the nodes that exchange their clocks.
  * </ul>
  *
  * <p>Invariant: each request ends once, with a response or at its deadline.

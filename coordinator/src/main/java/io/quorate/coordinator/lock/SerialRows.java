@@ -76,28 +76,6 @@ public final class SerialRows {
     return false;
   }
 
-  /**
-   * Returns the latest time at which a cell of a fragment was deleted or has expired; 0 if none.
-   *
-   * @param mostSeconds later times are ignored
-   */
-  public static long latestDeletionSeconds(byte[] fragment, long mostSeconds) {
-    long latest = 0;
-    FragmentReader rows = new FragmentReader().reset(fragment);
-    RowReader row = new RowReader();
-    for (var entry = rows.next(); entry != FragmentReader.Entry.END; entry = rows.next()) {
-      if (entry == FragmentReader.Entry.ROW) {
-        rows.row(row);
-        while (row.nextCell()) {
-          if (row.isTombstone() && row.localSeconds() <= mostSeconds) {
-            latest = Math.max(latest, row.localSeconds());
-          }
-        }
-      }
-    }
-    return latest;
-  }
-
   /** Returns whether a value or a row of a fragment expires or is deleted between two times. */
   public static boolean endsBetween(byte[] fragment, long firstSeconds, long lastSeconds) {
     LongPredicate isBetween = seconds -> seconds >= firstSeconds && seconds <= lastSeconds;

@@ -769,9 +769,11 @@ final class PaxosQueue {
     }
   }
 
+  /** The time of a partition does not go back, unless wrong clocks have set it far ahead. */
   private long nowSeconds() {
-    long now = Math.max(node.clock().wallSeconds(), leastNowSeconds);
-    return chosen == null ? now : Math.max(now, chosen.nowSeconds());
+    long now = node.clock().wallSeconds();
+    long least = chosen == null ? leastNowSeconds : Math.max(leastNowSeconds, chosen.nowSeconds());
+    return least <= now || node.replicas().clock().isFarAhead(least) ? now : least;
   }
 
   private void readStatements(Owners owners, Collection<Submission> admitted) {

@@ -81,7 +81,7 @@ public final class SerialService {
       Replicas replicas,
       PaxosBarrier barrier,
       ReplicaService requests) {
-    Clock clock = environment.clock();
+    Clock clock = replicas.clock();
     Shards shards = environment.shards();
     UUID hostId = replicas.localHostId();
     GainGuard guard = replicas.local().guard();

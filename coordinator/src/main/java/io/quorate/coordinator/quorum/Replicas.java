@@ -1,5 +1,7 @@
 package io.quorate.coordinator.quorum;
 
+import io.quorate.coordinator.internode.CheckedClock;
+import io.quorate.coordinator.internode.HybridClock;
 import io.quorate.coordinator.internode.Internode;
 import io.quorate.coordinator.internode.ReplicaRefusal;
 import io.quorate.coordinator.internode.Verb;
@@ -12,7 +14,6 @@ import io.quorate.coordinator.request.MetadataRing;
 import io.quorate.coordinator.request.PartitionRead;
 import io.quorate.coordinator.request.RangeRead;
 import io.quorate.environment.Answer;
-import io.quorate.environment.Clock;
 import io.quorate.environment.Done;
 import io.quorate.environment.MemoryBudget;
 import io.quorate.metadata.ClusterMetadata;
@@ -23,7 +24,9 @@ import io.quorate.metadata.schema.RowCopies;
 import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.sstable.RangeCommand;
 import io.quorate.sstable.ReadCommand;
+import io.quorate.sstable.row.FragmentReader;
 import io.quorate.sstable.row.Mutation;
+import io.quorate.sstable.row.ReadLimits;
 import io.quorate.sstable.row.ReadResult;
 import java.util.Arrays;
 import java.util.Iterator;
@@ -47,6 +50,11 @@ public final class Replicas {
       new ReplicaRefusal(
           ReplicaRefusal.Kind.STALE, "ownership has changed since the request was planned");
 
+  private static final ReplicaRefusal UNCONFIRMED_TIME =
+      new ReplicaRefusal(
+          "it needs a repair with expired values, but no other node has confirmed the"
+              + " coordinator's clock; check the clocks, or use another node");
+
   /**
    * The least time after which another replica is asked without a permit. When all replicas are
    * busy, their usual response time is longer: further requests would only add to the load.
@@ -57,7 +65,7 @@ public final class Replicas {
 
   private final UUID hostId;
   private final String datacenter;
-  private final Clock clock;
+  private final CheckedClock clock;
   private final MetadataRing ring;
   private final Internode internode;
   private final LocalReplica local;
@@ -77,7 +85,7 @@ public final class Replicas {
   public Replicas(
       UUID hostId,
       String datacenter,
-      Clock clock,
+      CheckedClock clock,
       MetadataRing ring,
       Internode internode,
       LocalReplica local,
@@ -93,6 +101,10 @@ public final class Replicas {
     this.hints = hints;
     this.liveness = liveness;
     this.memory = memory;
+  }
+
+  public CheckedClock clock() {
+    return clock;
   }
 
   public UUID localHostId() {
@@ -272,8 +284,21 @@ public final class Replicas {
   }
 
   /**
+   * Returns whether a repair must be left out, because its read has looked into the future, as with
+   * a client's {@code now_in_seconds}. Such a read has tombstones in place of live values.
+   */
+  public boolean isFromTheFuture(ReadLimits read, byte[] missing) {
+    return mayHaveExpiredAfter(clock.wallSeconds() + CheckedClock.TOLERANCE_SECONDS, read, missing);
+  }
+
+  private static boolean mayHaveExpiredAfter(long seconds, ReadLimits read, byte[] fragment) {
+    return read.nowSeconds() > seconds
+        && FragmentReader.latestDeletionSeconds(fragment, read.nowSeconds()) > seconds;
+  }
+
+  /**
    * Sends a replica the rows that it lacks. The answer comes when the replica has them, or refuses
-   * them.
+   * them. The repair fails if values in it may have expired by this node's clock alone.
    *
    * @param epoch of the metadata under which the read was planned
    */
@@ -284,6 +309,11 @@ public final class Replicas {
       long epoch,
       long deadlineNanos,
       Answer<Done, ReplicaRefusal> answer) {
+    long latestSeconds = clock.confirmedSeconds() + HybridClock.MAX_LEAD_MICROS / 1_000_000;
+    if (mayHaveExpiredAfter(latestSeconds, read.limits(), missing)) {
+      answer.failed(UNCONFIRMED_TIME);
+      return;
+    }
     repairs.increment();
     Mutation whole = Mutation.of(read.table().id(), read.token(), read.key(), missing);
     int partBytes = RowCopies.partBytes(read.table(), whole, local.maxMutationBytes());

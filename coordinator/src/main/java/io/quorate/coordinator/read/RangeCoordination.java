@@ -439,7 +439,7 @@ public final class RangeCoordination {
       ReadResult wanted = Reconciliation.limited(everything, read.limits());
       for (int i = 0; sendsRepairs && answers.size() > 1 && i < versions.size(); i++) {
         byte[] missing = FragmentDiff.missing(everything, fragments.get(i));
-        if (missing != null) {
+        if (missing != null && !replicas.isFromTheFuture(read.limits(), missing)) {
           PartitionRead repaired =
               new PartitionRead(read.table(), position.token, position.key, read.limits());
           NodeInfo replica = answered().get(i);

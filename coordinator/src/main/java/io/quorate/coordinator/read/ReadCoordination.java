@@ -478,7 +478,7 @@ public final class ReadCoordination extends TimeoutWheel.Entry {
           contact.result == null
               ? null
               : FragmentDiff.missing(merged.everything(), contact.result.fragment());
-      if (missing != null) {
+      if (missing != null && !replicas.isFromTheFuture(read.limits(), missing)) {
         trace.repairs(contact.replica, missing);
         replicas.repair(
             contact.replica, read, missing, quorum.epoch(), deadlineNanos, repairs.of(contact));

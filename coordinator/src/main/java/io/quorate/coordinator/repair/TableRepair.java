@@ -376,7 +376,7 @@ public final class TableRepair {
     }
 
     void sum() {
-      long now = clock.wallSeconds();
+      long now = cluster.clock().confirmedSeconds();
       long since = comparesRecent() ? metadata.repairRounds().recentMicros() : sinceMicros;
       // A replica that is back may still have expired values that the others have dropped. They
       // must not count as a difference in a complete comparison. That comparison has all live
@@ -518,7 +518,7 @@ public final class TableRepair {
         return;
       }
 
-      ReadLimits all = ReadLimits.allInParts(clock.wallSeconds());
+      ReadLimits all = ReadLimits.allInParts(cluster.clock().confirmedSeconds());
       // Rows wait in the same queues as checksums, whose time limits follow the link.
       long limitNanos = TIMEOUT_NANOS;
       for (NodeInfo replica : replicas) {

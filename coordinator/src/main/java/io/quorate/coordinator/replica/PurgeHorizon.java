@@ -1,5 +1,6 @@
 package io.quorate.coordinator.replica;
 
+import io.quorate.coordinator.internode.CheckedClock;
 import io.quorate.environment.Shards;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.NodeInfo;
@@ -45,6 +46,7 @@ import java.util.concurrent.TimeUnit;
 public final class PurgeHorizon implements PurgeRule {
   private final UUID hostId;
   private final Shards shards;
+  private final CheckedClock clock;
 
   private volatile State state = new State(ClusterMetadata.EMPTY, new ConcurrentHashMap<>());
 
@@ -56,7 +58,8 @@ public final class PurgeHorizon implements PurgeRule {
   /**
    * @param hostId the id of this node
    */
-  public PurgeHorizon(UUID hostId, Shards shards) {
+  public PurgeHorizon(UUID hostId, Shards shards, CheckedClock clock) {
+    this.clock = clock;
     this.hostId = hostId;
     this.shards = shards;
   }
@@ -176,6 +179,13 @@ public final class PurgeHorizon implements PurgeRule {
     long seconds =
         Math.max(rounds.horizonSeconds(), rounds.equalSeconds() - rounds.newest().marginSeconds());
     return hasAll || seconds == 0 ? Long.MIN_VALUE : TimeUnit.SECONDS.toMicros(seconds);
+  }
+
+  /** The clocks of all nodes in a round have passed the horizon, so it is a confirmed time too. */
+  @Override
+  public long confirmedSeconds(long nowSeconds) {
+    long horizon = state.metadata.repairRounds().horizonSeconds();
+    return Math.max(clock.confirmedSeconds(), Math.min(nowSeconds, horizon));
   }
 
   @Override

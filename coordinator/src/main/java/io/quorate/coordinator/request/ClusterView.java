@@ -38,6 +38,9 @@ public interface ClusterView {
   /** Returns the reason why there is no timestamp, for the error message to the client. */
   String clockRefusal();
 
+  /** Returns whether the only other clock that this node hears contradicts its own. */
+  boolean isTimeDisputed();
+
   /** Changes the metadata. The answer arrives when this node has applied the change. */
   void change(
       MetadataChange change, long deadlineNanos, Answer<ChangeOutcome, RequestFailure> answer);

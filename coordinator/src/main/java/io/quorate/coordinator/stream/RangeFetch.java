@@ -1,6 +1,7 @@
 package io.quorate.coordinator.stream;
 
 import io.netty.buffer.ByteBuf;
+import io.quorate.coordinator.internode.CheckedClock;
 import io.quorate.coordinator.internode.Internode;
 import io.quorate.coordinator.internode.ReplicaRefusal;
 import io.quorate.coordinator.internode.Verb;
@@ -16,7 +17,6 @@ import io.quorate.coordinator.request.Coordinator.RangeRows;
 import io.quorate.coordinator.request.MetadataRing;
 import io.quorate.environment.Answer;
 import io.quorate.environment.Backoff;
-import io.quorate.environment.Clock;
 import io.quorate.environment.Done;
 import io.quorate.environment.Randomness;
 import io.quorate.environment.Shard;
@@ -99,7 +99,7 @@ public final class RangeFetch {
    * @param throttle the budget of the node for all fetches and repairs
    */
   public record Services(
-      Clock clock,
+      CheckedClock clock,
       Randomness random,
       Shard shard,
       MetadataRing ring,
@@ -195,7 +195,7 @@ public final class RangeFetch {
           table,
           from,
           lastToken,
-          ReadLimits.allInParts(node.clock.wallSeconds()),
+          ReadLimits.allInParts(node.clock.confirmedSeconds()),
           epoch,
           page -> received(page, from, epoch));
     } else if (hasFloor) {
@@ -219,7 +219,11 @@ public final class RangeFetch {
 
   private ReadLimits registersOf(List<UUID> tables) {
     return new ReadLimits(
-        RegisterRows.ofTables(tables), false, false, Integer.MAX_VALUE, node.clock.wallSeconds());
+        RegisterRows.ofTables(tables),
+        false,
+        false,
+        Integer.MAX_VALUE,
+        node.clock.confirmedSeconds());
   }
 
   private void read(
@@ -361,7 +365,7 @@ public final class RangeFetch {
 
   private void applyMissing(
       PartitionRows partition, long epoch, Answer<Done, ReplicaRefusal> applied) {
-    ReadLimits all = ReadLimits.allInParts(node.clock.wallSeconds());
+    ReadLimits all = ReadLimits.allInParts(node.clock.confirmedSeconds());
     node.local.read(
         new ReadCommand(table, partition.token(), partition.key(), all),
         Answer.of(

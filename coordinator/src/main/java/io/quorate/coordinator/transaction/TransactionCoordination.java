@@ -31,6 +31,7 @@ import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.WriteType;
+import io.quorate.sstable.row.FragmentReader;
 import io.quorate.sstable.row.Mutation;
 import io.quorate.sstable.row.ReadLimits;
 import io.quorate.sstable.row.ReadResult;
@@ -435,7 +436,7 @@ final class TransactionCoordination extends TimeoutWheel.Entry {
       long most = latest + MAX_CLOCK_LEAD_SECONDS;
       for (StepReply.Locked grant : grants) {
         latest = Math.max(latest, grant.nowSeconds() <= most ? grant.nowSeconds() : 0);
-        latest = Math.max(latest, SerialRows.latestDeletionSeconds(grant.fragment(), most));
+        latest = Math.max(latest, FragmentReader.latestDeletionSeconds(grant.fragment(), most));
       }
       return latest;
     }

@@ -320,8 +320,7 @@ public final class BatchLog {
     return table != null
         && (PurgeHorizon.isLate(metadata, entry.epoch())
             || CompactionSettings.purgesByAge(table.options().compaction()))
-        && PurgeHorizon.mayUndoDeletions(
-            metadata, table, mutation, environment.clock().wallSeconds());
+        && PurgeHorizon.mayUndoDeletions(metadata, table, mutation, replicas.clock().wallSeconds());
   }
 
   /**

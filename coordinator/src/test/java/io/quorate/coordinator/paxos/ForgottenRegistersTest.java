@@ -230,7 +230,7 @@ class ForgottenRegistersTest {
     next.onShard(() ->
         new RangeFetch(
                 new RangeFetch.Services(
-                    next.environment.clock(),
+                    next.replicas.clock(),
                     next.environment.random(),
                     next.firstShard(),
                     next.ring,

@@ -13,6 +13,7 @@ import io.quorate.cql.where.NamedRow;
 import io.quorate.cql.where.Restrictions;
 import io.quorate.metadata.schema.ColumnMetadata;
 import io.quorate.metadata.schema.TableMetadata;
+import io.quorate.protocol.ErrorCode;
 import io.quorate.protocol.types.BigEndian;
 import io.quorate.protocol.types.ByteSink;
 import io.quorate.protocol.types.CompositeKey;
@@ -509,6 +510,17 @@ public record ModificationPlan(
   }
 
   private int ttlSeconds(ExecutionContext context) {
+    int seconds = givenTtlSeconds(context);
+    if (seconds > 0 && context.coordinator().isTimeDisputed()) {
+      throw new RequestException(
+          ErrorCode.IS_BOOTSTRAPPING,
+          "this node hears only one other node, and one of their clocks is ahead of the other. It"
+              + " takes no writes with a TTL until the clocks agree");
+    }
+    return seconds;
+  }
+
+  private int givenTtlSeconds(ExecutionContext context) {
     if (timeToLive == null) {
       return table.options().defaultTimeToLiveSeconds();
     }

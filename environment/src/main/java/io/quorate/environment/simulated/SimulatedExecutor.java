@@ -9,6 +9,9 @@ import java.util.concurrent.Executor;
  *
  * <p>A task runs in one event even if it waits for a slow disk. The wait delays its effects: the
  * tasks that it submits afterwards, and the next task of its thread.
+ *
+ * <p>A real thread can pause between any two statements. So the task that a pause of the host has
+ * delayed gets its first reading of a clock from before that delay, and all others from after it.
  */
 class SimulatedExecutor implements Executor {
   /** The longest delay before an idle thread starts a task. */
@@ -23,6 +26,9 @@ class SimulatedExecutor implements Executor {
 
   /** The time for which the running task has waited for the disk. */
   private long blockedNanos;
+
+  /** The time for which a pause of the host has delayed the next task, until it reads a clock. */
+  private long pausedNanos;
 
   /** The sum of the delays before tasks. They stand for the work, since a task takes no time. */
   long dispatchedNanos;
@@ -52,6 +58,13 @@ class SimulatedExecutor implements Executor {
     return blockedNanos;
   }
 
+  /** Returns the age of the running task's next reading of a clock. */
+  long takeReadingAgeNanos() {
+    long age = pausedNanos;
+    pausedNanos = 0;
+    return age;
+  }
+
   private void add(Runnable task) {
     if (!alive()) {
       return;
@@ -77,6 +90,7 @@ class SimulatedExecutor implements Executor {
     if (touchesDisk) {
       delay += host.diskDelayNanos();
     }
+    pausedNanos = Math.max(0, host.pausedForNanos() - delay);
     host.world().after(Math.max(delay, host.pausedForNanos()), label, this::runNext);
   }
 
@@ -87,6 +101,7 @@ class SimulatedExecutor implements Executor {
     }
     long paused = host.pausedForNanos();
     if (paused > 0) {
+      pausedNanos += paused;
       host.world().after(paused, label, this::runNext);
       return;
     }

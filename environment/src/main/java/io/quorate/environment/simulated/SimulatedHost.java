@@ -221,12 +221,18 @@ public final class SimulatedHost {
   private final class HostClock implements Clock {
     @Override
     public long nanos() {
-      return threadNanos();
+      return threadNanos() - readingAgeNanos();
     }
 
     @Override
     public long wallMicros() {
-      return SimulatedWorld.EPOCH_MICROS + world.elapsedNanos() / 1_000 + clockOffsetMicros;
+      long elapsedNanos = world.elapsedNanos() - readingAgeNanos();
+      return SimulatedWorld.EPOCH_MICROS + elapsedNanos / 1_000 + clockOffsetMicros;
+    }
+
+    private long readingAgeNanos() {
+      SimulatedExecutor thread = world.current;
+      return thread == null ? 0 : thread.takeReadingAgeNanos();
     }
   }
 

@@ -169,7 +169,8 @@ public final class BackupControl {
             answer.failed("this cluster has no backup " + name + "; see 'nodetool backup list'");
           } else {
             propose(
-                new BackupChange.Delete(backup.number(), isForced, node.clock().wallMillis()),
+                new BackupChange.Delete(
+                    backup.number(), isForced, node.checkedClock().wallMillis()),
                 answer);
           }
         });
@@ -189,7 +190,8 @@ public final class BackupControl {
             answer.succeeded(Done.DONE);
           } else {
             propose(
-                new BackupChange.TakeLease(reader, id.number(), node.clock().wallMillis()), answer);
+                new BackupChange.TakeLease(reader, id.number(), node.checkedClock().wallMillis()),
+                answer);
           }
         });
   }
@@ -199,12 +201,12 @@ public final class BackupControl {
   }
 
   public void schedule(BackupSchedule schedule, Answer<Done, String> answer) {
-    propose(new BackupChange.Schedule(schedule, node.clock().wallMillis() / 1_000), answer);
+    propose(new BackupChange.Schedule(schedule, node.checkedClock().wallMillis() / 1_000), answer);
   }
 
   /** Records that a drill has restored a backup. */
   public void drilled(Answer<Done, String> answer) {
-    propose(new BackupChange.Drilled(node.clock().wallMillis()), answer);
+    propose(new BackupChange.Drilled(node.checkedClock().wallMillis()), answer);
   }
 
   /** Makes this cluster the owner of its folder, and of the backups in it. */
@@ -243,7 +245,7 @@ public final class BackupControl {
     return new BackupChange.TakeOver(
         state.lastNumber(),
         folderId,
-        node.clock().wallMillis() / 1_000,
+        node.checkedClock().wallMillis() / 1_000,
         found.values().stream().sorted(Comparator.comparingLong(KeptBackup::number)).toList());
   }
 
@@ -511,7 +513,7 @@ public final class BackupControl {
     long sinceSeconds =
         Math.max(state.scheduledSeconds(), newest == null ? 0 : newest.createdMillis() / 1_000);
     return state.schedule().isOn()
-        && node.clock().wallMillis() / 1_000 - sinceSeconds
+        && node.checkedClock().wallMillis() / 1_000 - sinceSeconds
             > 2 * state.schedule().everySeconds() + GRACE_SECONDS;
   }
 }

@@ -62,7 +62,7 @@ public final class BackupLeader implements NodeService {
     return new BackupChange.Begin(
         metadata.backups().lastNumber(),
         order,
-        node.clock().wallMillis(),
+        node.checkedClock().wallMillis(),
         node.environment().random().nextUuid(),
         down);
   }
@@ -78,13 +78,15 @@ public final class BackupLeader implements NodeService {
     RunningBackup running = metadata.backups().running();
     boolean leads = node.ring().isLeader();
     dueSeconds =
-        leads && metadata.backups().isDue(node.clock().wallMillis() / 1_000) ? dueSeconds + 1 : 0;
+        leads && metadata.backups().isDue(node.checkedClock().wallMillis() / 1_000)
+            ? dueSeconds + 1
+            : 0;
     if (leads && running != null) {
       watch(metadata, running);
       return;
     }
     if (dueSeconds > 0 && upSeconds > WARM_UP_SECONDS) {
-      String name = SCHEDULED + NAME.format(Instant.ofEpochMilli(node.clock().wallMillis()));
+      String name = SCHEDULED + NAME.format(Instant.ofEpochMilli(node.checkedClock().wallMillis()));
       BackupChange.Begin begin = begin(node, new BackupOrder(name, "", "", true, false));
       if (dueSeconds > DUE_SECONDS || metadata.backupGaps(begin.order(), begin.down()).isEmpty()) {
         propose(begin);

@@ -43,14 +43,14 @@ final class ClockWatch {
     this.clock = clock;
     this.offsetMicros = offsetMicros;
     this.doubts = doubts;
-    this.lastWallMicros = clock.wallMicros();
     this.lastNanos = clock.nanos();
+    this.lastWallMicros = lastNanos / 1_000 + clock.wallLeadMicros();
   }
 
   /** Judges the time since the last call. */
   void look() {
-    long wall = clock.wallMicros();
     long nanos = clock.nanos();
+    long wall = nanos / 1_000 + clock.wallLeadMicros();
     long elapsed = (nanos - lastNanos) / 1_000;
     long jump = wall - lastWallMicros - elapsed;
     if (Math.abs(jump) > Doubt.TOLERANCE_MICROS) {

@@ -59,7 +59,7 @@ public record ClientParts(
             environment.shards(),
             environment.background().serial("large-requests"),
             access.passwords(),
-            node.clock(),
+            node.checkedClock(),
             environment.random(),
             node.config().requestLimits().maxStatementLength(),
             node.settings().derived(ClientParts::timeouts),

@@ -3,6 +3,7 @@ package io.quorate.node.core;
 import static io.quorate.node.core.Procedure.steps;
 
 import io.netty.buffer.ByteBufUtil;
+import io.quorate.coordinator.internode.CheckedClock;
 import io.quorate.coordinator.internode.Internode;
 import io.quorate.coordinator.internode.Peers;
 import io.quorate.coordinator.internode.Verb;
@@ -37,12 +38,14 @@ import org.jspecify.annotations.Nullable;
  * The parts of a node that all its features use, and the steps that many procedures share.
  * Immutable.
  *
+ * @param checkedClock the time by which data expire
  * @param self this node as configured, without its tokens, which the metadata know
  * @param generation grows with each start of the node
  * @param tasks long-running work, for operators
  */
 public record NodeCore(
     Environment environment,
+    CheckedClock checkedClock,
     NodeSettings settings,
     Lifecycle life,
     NodeInfo self,
@@ -59,6 +62,7 @@ public record NodeCore(
   /** Creates the metadata, the messages between nodes, and gossip. */
   public static NodeCore of(
       Environment environment,
+      CheckedClock checkedClock,
       NodeConfig config,
       Lifecycle life,
       NodeInfo self,
@@ -101,7 +105,17 @@ public record NodeCore(
           gossip.receive(from, message);
         });
     return new NodeCore(
-        environment, settings, life, self, generation, engine, tasks, ring, internode, gossip);
+        environment,
+        checkedClock,
+        settings,
+        life,
+        self,
+        generation,
+        engine,
+        tasks,
+        ring,
+        internode,
+        gossip);
   }
 
   private static Member member(NodeInfo self) {

@@ -83,7 +83,7 @@ public record DataParts(
         new Replicas(
             node.hostId(),
             node.self().datacenter(),
-            node.clock(),
+            node.checkedClock(),
             node.ring(),
             node.internode(),
             local,
@@ -129,7 +129,7 @@ public record DataParts(
   private static ClusterClock clock(NodeCore node) {
     ClusterClock clock =
         new ClusterClock(
-            node.clock(),
+            node.checkedClock(),
             node.shard(),
             node.internode(),
             node.ring(),
@@ -147,14 +147,14 @@ public record DataParts(
     HintDelivery delivery =
         new HintDelivery(
             node.hostId(),
-            node.clock(),
+            node.checkedClock(),
             node.ring(),
             node.internode(),
             local,
             node.membership()::isAlive);
     HintedHandoff hints =
         new HintedHandoff(
-            files,
+            files.withClock(node.checkedClock()),
             node.shard(),
             node.config().dataDirectory().resolve("hints"),
             HintConfig.DEFAULT,

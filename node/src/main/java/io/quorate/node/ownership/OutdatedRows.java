@@ -147,7 +147,7 @@ public final class OutdatedRows implements GainGuard {
   private long oldBeforeMicros(
       ClusterMetadata metadata, TableMetadata table, List<TokenRange> tokens) {
     if (CompactionSettings.purgesByAge(table.options().compaction())) {
-      return TimeUnit.SECONDS.toMicros(node.clock().wallSeconds() - OLD_SECONDS);
+      return TimeUnit.SECONDS.toMicros(node.checkedClock().wallSeconds() - OLD_SECONDS);
     }
     RepairRounds rounds = metadata.repairRounds();
     return TimeUnit.SECONDS.toMicros(

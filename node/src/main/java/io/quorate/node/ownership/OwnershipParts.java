@@ -41,7 +41,7 @@ public record OwnershipParts(
     node.settings().follow(NodeConfig::streamBytesPerSecond, throttle::limitTo);
     RangeFetch.Services fetches =
         new RangeFetch.Services(
-            node.clock(),
+            node.checkedClock(),
             environment.random(),
             node.shard(),
             node.ring(),

@@ -190,10 +190,15 @@ public final class Compaction {
     return clock.wallSeconds();
   }
 
+  /** Returns the time up to which values and snapshots have surely expired. */
+  public long confirmedSeconds() {
+    return purgeRule.confirmedSeconds(clock.wallSeconds());
+  }
+
   /** Returns the tombstones of a table that can be purged now. */
   PurgeRule.Horizon horizon(Table table) {
     return purgeRule
-        .horizon(table.id(), table.settings(), clock.wallSeconds())
+        .horizon(table.id(), table.settings(), confirmedSeconds())
         .except(table.keptTombstones());
   }
 

@@ -330,7 +330,7 @@ final class RewriteJob extends CompactionJob {
 
   /** Returns the time up to which values become tombstones; "never" if no value has expired. */
   private long expirySeconds(Part part) {
-    long now = compaction.nowSeconds();
+    long now = compaction.confirmedSeconds();
     boolean mayHaveExpired =
         part.stage.inputs().stream().anyMatch(input -> input.statistics().minLocalSeconds() <= now);
     return isMerge && mayHaveExpired ? now : RowMerger.NEVER_SECONDS;

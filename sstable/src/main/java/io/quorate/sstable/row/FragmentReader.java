@@ -205,4 +205,26 @@ public final class FragmentReader extends ByteReader {
         Arrays.copyOfRange(bytes, bodyOffset, bodyOffset + bodyLength),
         new Deletion(timestampMicros, localSeconds));
   }
+
+  /**
+   * Returns the latest time at which a cell of a fragment was deleted or has expired; 0 if none.
+   *
+   * @param mostSeconds later times are ignored
+   */
+  public static long latestDeletionSeconds(byte[] fragment, long mostSeconds) {
+    long latest = 0;
+    FragmentReader rows = new FragmentReader().reset(fragment);
+    RowReader row = new RowReader();
+    for (var entry = rows.next(); entry != Entry.END; entry = rows.next()) {
+      if (entry == Entry.ROW) {
+        rows.row(row);
+        while (row.nextCell()) {
+          if (row.isTombstone() && row.localSeconds() <= mostSeconds) {
+            latest = Math.max(latest, row.localSeconds());
+          }
+        }
+      }
+    }
+    return latest;
+  }
 }

@@ -364,7 +364,10 @@ public final class Snapshots {
         tables.forEach(table -> table.files().forEach(file -> backedUp.put(file.number(), file)));
       }
       long now = nowMillis();
-      long expires = request.lifetimeMillis() == 0 ? 0 : now + request.lifetimeMillis();
+      long expires =
+          request.lifetimeMillis() == 0
+              ? 0
+              : Math.max(now, confirmedMillis()) + request.lifetimeMillis();
       SnapshotManifest manifest =
           new SnapshotManifest(
               request.name(),
@@ -448,6 +451,11 @@ public final class Snapshots {
 
   private long nowMillis() {
     return clock.wallMicros() / 1_000;
+  }
+
+  /** Returns a time that has passed even if this node's clock is wrong. */
+  private long confirmedMillis() {
+    return TimeUnit.SECONDS.toMillis(compaction.confirmedSeconds());
   }
 
   // ---- listing and verification ----
@@ -644,15 +652,19 @@ public final class Snapshots {
     }
     try {
       long now = nowMillis();
+      long confirmed = confirmedMillis();
       long next = Long.MAX_VALUE;
       for (SnapshotManifest manifest : manifests()) {
         if (manifest.expiresMillis() == 0) {
           continue;
         }
-        if (manifest.expiresMillis() <= now) {
+        if (manifest.expiresMillis() <= confirmed) {
           remove(manifest.name());
         } else {
-          next = Math.min(next, manifest.expiresMillis() - now);
+          // If only this clock says that it has expired, ask again: soon, if it has only just.
+          long leftMillis = manifest.expiresMillis() - now;
+          next =
+              Math.min(next, leftMillis > 0 ? leftMillis : Math.clamp(-leftMillis, 1_000, 60_000));
         }
       }
       if (next < Long.MAX_VALUE) {

@@ -25,6 +25,16 @@ public interface PurgeRule {
    */
   Horizon horizon(UUID tableId, TableSettings settings, long nowSeconds);
 
+  /**
+   * Returns the wall time up to which compaction may turn expired values into tombstones. That
+   * cannot be undone, so a cluster confirms the time by other clocks.
+   *
+   * @param nowSeconds the wall clock of this node
+   */
+  default long confirmedSeconds(long nowSeconds) {
+    return nowSeconds;
+  }
+
   /** The tombstones that all replicas have received. They may differ between tokens. */
   interface Horizon {
 

@@ -1,0 +1,336 @@
+package io.quorate.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.fail;
+
+import io.quorate.environment.Answer;
+import io.quorate.environment.simulated.SimulatedHost;
+import io.quorate.protocol.ConsistencyLevel;
+import io.quorate.protocol.QueryParameters;
+import io.quorate.protocol.Response;
+import io.quorate.simulation.Mutant.Edit;
+import io.quorate.simulation.cluster.MessageTap;
+import io.quorate.sstable.snapshot.SnapshotManifest;
+import io.quorate.sstable.snapshot.Snapshots;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** If this breaks, one wrong clock, or a pause between two readings of a clock, destroys data. */
+class WrongClockTest {
+  private static final long ERROR_MICROS = TimeUnit.HOURS.toMicros(3);
+  private static final int ROWS = 10;
+  private static final String BY_AGE =
+      "WITH gc_grace_seconds = 600 AND compaction = {'class': 'UnifiedCompactionStrategy',"
+          + " 'only_purge_repaired_tombstones': false}";
+
+  static List<PlantedMistake> mistakes() {
+    WrongClockTest test = new WrongClockTest();
+    return List.of(
+        mistake(
+            "COMPACTS_BY_ITS_OWN_CLOCK",
+            () -> test.aCompactionKeepsLiveValues(""),
+            new Edit(
+                "sstable.maintenance.RewriteJob",
+                "compaction.confirmedSeconds()",
+                "compaction.nowSeconds()")),
+        mistake(
+            "PURGES_BY_ITS_OWN_CLOCK",
+            test::aPurgeByAgeKeepsRecentTombstones,
+            new Edit(
+                "sstable.maintenance.Compaction",
+                "purgeRule.confirmedSeconds(clock.wallSeconds())",
+                "clock.wallSeconds()")),
+        mistake(
+            "WRITES_BY_ITS_OWN_CLOCK",
+            test::aClockThatIsBehindShortensNoLifetime,
+            new Edit(
+                "coordinator.internode.CheckedClock",
+                "evidence == Evidence.AGREED || evidence == Evidence.DISPUTED",
+                "false")),
+        mistake(
+            "REPAIRS_FROM_THE_FUTURE",
+            () -> test.aReadInTheFutureRepairsNoExpiry(""),
+            new Edit("coordinator.quorum.Replicas", "read.nowSeconds() > seconds", "false")),
+        mistake(
+            "A_PAUSE_IS_A_LEAD",
+            test::aPauseDoesNotAdvanceTheClusterClock,
+            new Edit(
+                "coordinator.internode.ClusterClock",
+                "monotonicMicros + clock.wallLeadMicros()",
+                "clock.wallMicros()")));
+  }
+
+  private static PlantedMistake mistake(String name, Executable test, Edit edit) {
+    return new PlantedMistake("clocks." + name, PlantedMistake.Trial.ofTest(test), edit);
+  }
+
+  private static StoryCluster three(String options) {
+    return new StoryCluster(3, _ -> {}).withTable(3, options);
+  }
+
+  /** Writes values that live for half an hour. */
+  private static void write(StoryCluster nodes, SimulatedHost via) {
+    for (int key = 0; key < ROWS; key++) {
+      String insert = "INSERT INTO k.t (k, v) VALUES (%d, 1) USING TTL 1800".formatted(key);
+      nodes.run(via, ConsistencyLevel.QUORUM, insert);
+    }
+    nodes.runFor(1);
+  }
+
+  /** Returns a cluster whose last node lacks the values, and gets them from no repair round. */
+  private static StoryCluster withMissedWrites() {
+    boolean[] isLossy = {true};
+    StoryCluster nodes =
+        new StoryCluster(
+            3,
+            cluster ->
+                cluster.filterMessaging((host, real) ->
+                    new MessageTap(
+                        real,
+                        (to, bytes) ->
+                            isLossy[0]
+                                && to.host().equals(cluster.hosts().getLast().name())
+                                && MessageTap.isMutation(bytes))));
+    write(nodes.withTable(3, ""), nodes.first);
+    isLossy[0] = false;
+    Response ofLast = nodes.run(nodes.last, ConsistencyLevel.ONE, "SELECT v FROM k.t WHERE k = 1");
+    assertThat(((Response.Rows) ofLast).rowCount()).isZero();
+    return nodes;
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"", BY_AGE})
+  void aCompactionKeepsLiveValues(String options) {
+    StoryCluster nodes = three(options);
+    write(nodes, nodes.first);
+    nodes.last.kill();
+    nodes.last.jumpClock(ERROR_MICROS);
+    nodes.start(nodes.last);
+    nodes.compact(nodes.last);
+    nodes.last.jumpClock(-ERROR_MICROS);
+    nodes.runFor(2);
+
+    Response own = nodes.run(nodes.last, ConsistencyLevel.ONE, "SELECT v FROM k.t WHERE k = 1");
+    assertThat(((Response.Rows) own).rowCount()).isOne();
+    assertThat(nodes.values()).isEqualTo(ROWS);
+  }
+
+  @Test
+  void aNodeThatHasHeardNoOtherClockDestroysNothing() {
+    StoryCluster nodes = three("");
+    write(nodes, nodes.first);
+    nodes.cluster.hosts().forEach(SimulatedHost::kill);
+    nodes.last.jumpClock(ERROR_MICROS);
+    nodes.start(nodes.last);
+    nodes.compact(nodes.last);
+    nodes.cluster.hosts().subList(0, 2).forEach(nodes::start);
+    nodes.runFor(5);
+
+    assertThat(nodes.values()).isEqualTo(ROWS);
+  }
+
+  @Test
+  void aPurgeByAgeKeepsRecentTombstones() {
+    StoryCluster nodes = new StoryCluster(3, _ -> {}).withTable(3, BY_AGE);
+    nodes.run(nodes.first, ConsistencyLevel.ALL, "DELETE FROM k.t WHERE k = -1");
+    nodes.compact(nodes.last);
+    write(nodes, nodes.first);
+    nodes.last.kill();
+    nodes.last.jumpClock(ERROR_MICROS);
+    nodes.start(nodes.last);
+    nodes.compact(nodes.last);
+    nodes.run(
+        nodes.first,
+        ConsistencyLevel.ALL,
+        "INSERT INTO k.t (k, v) VALUES (-1, 1) USING TIMESTAMP 1");
+
+    Response own = nodes.run(nodes.last, ConsistencyLevel.ONE, "SELECT v FROM k.t WHERE k = -1");
+    assertThat(((Response.Rows) own).rowCount()).isZero();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"", "WHERE k = 1"})
+  void aCoordinatorWhoseClockHasJustJumpedRepairsNoExpiry(String where) {
+    StoryCluster nodes = withMissedWrites();
+    nodes.last.jumpClock(ERROR_MICROS);
+
+    Response found = nodes.run(nodes.last, ConsistencyLevel.ALL, "SELECT v FROM k.t " + where);
+
+    assertThat(nodes.values()).isEqualTo(ROWS);
+    assertThat(((Response.Rows) found).rowCount()).isPositive();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"", "WHERE k = 1"})
+  void aReadInTheFutureRepairsNoExpiry(String where) {
+    StoryCluster nodes = withMissedWrites();
+    QueryParameters usual = QueryParameters.of(ConsistencyLevel.ALL);
+    int later = (int) nodes.cluster.wallSeconds(nodes.first) + 3_600;
+    QueryParameters ahead =
+        new QueryParameters(
+            usual.consistency(),
+            usual.values(),
+            false,
+            0,
+            null,
+            usual.serialConsistency(),
+            usual.timestampMicros(),
+            null,
+            later,
+            null);
+
+    assertThat(nodes.ask(nodes.first, ahead, "SELECT v FROM k.t " + where))
+        .isInstanceOfSatisfying(Response.Rows.class, rows -> assertThat(rows.rowCount()).isZero());
+    assertThat(nodes.values()).isEqualTo(ROWS);
+  }
+
+  @Test
+  void aRepairRoundCopiesLiveValues() {
+    StoryCluster nodes =
+        new StoryCluster(3, cluster -> cluster.setRepairInterval(6_000)).withTable(3, "");
+    nodes.last.kill();
+    nodes.runFor(15); // until then it would get hints
+    write(nodes, nodes.first);
+    nodes.last.jumpClock(ERROR_MICROS);
+    nodes.start(nodes.last);
+    long rounds = nodes.cluster.metadata().repairRounds().compared();
+    nodes.await(() -> nodes.cluster.metadata().repairRounds().compared() >= rounds + 3);
+
+    assertThat(nodes.values()).isEqualTo(ROWS);
+  }
+
+  @Test
+  void aClockThatIsBehindShortensNoLifetime() {
+    StoryCluster nodes = three("");
+    nodes.last.jumpClock(-ERROR_MICROS);
+    write(nodes, nodes.last);
+
+    assertThat(nodes.values()).isEqualTo(ROWS);
+  }
+
+  /** A Paxos register remembers the time of its last update, and never goes back behind it. */
+  @Test
+  void aConditionalUpdateJustAfterAJumpLetsNothingExpire() {
+    StoryCluster nodes = three("");
+    write(nodes, nodes.first);
+    for (SimulatedHost host : nodes.cluster.hosts()) {
+      host.jumpClock(ERROR_MICROS);
+      nodes.run(
+          host, ConsistencyLevel.QUORUM, "INSERT INTO k.t (k, v) VALUES (1, -1) IF NOT EXISTS");
+      host.jumpClock(-ERROR_MICROS);
+      nodes.runFor(2);
+    }
+
+    assertThat(nodes.values()).isEqualTo(ROWS);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {-1, 1})
+  void whileTwoClocksDifferNoLifetimeBeginsOrEnds(int direction) {
+    StoryCluster nodes = new StoryCluster(2, _ -> {}).withTable(2, "");
+    write(nodes, nodes.first);
+    nodes.last.kill();
+    nodes.last.jumpClock(direction * ERROR_MICROS);
+    nodes.start(nodes.last);
+    String insert =
+        "INSERT INTO k.t (k, v) VALUES (1, 2) USING TTL 1800 AND TIMESTAMP "
+            + nodes.cluster.clock(nodes.first).wallMicros();
+
+    assertThat(nodes.ask(nodes.last, QueryParameters.of(ConsistencyLevel.ALL), insert))
+        .isInstanceOfSatisfying(
+            Response.Failure.class,
+            failure -> assertThat(failure.message()).contains("clock", "TTL"));
+    for (int key = 0; key < ROWS; key++) {
+      Response found =
+          nodes.run(nodes.last, ConsistencyLevel.SERIAL, "SELECT v FROM k.t WHERE k = " + key);
+      assertThat(((Response.Rows) found).rowCount()).isOne();
+    }
+
+    nodes.last.jumpClock(-direction * ERROR_MICROS);
+    nodes.runFor(1);
+    nodes.run(nodes.last, ConsistencyLevel.ALL, insert);
+    assertThat(nodes.values()).isEqualTo(ROWS);
+  }
+
+  @Test
+  void aRegisterForgetsATimeFromTheFuture() {
+    StoryCluster nodes = three("");
+    for (int direction : List.of(1, -1)) {
+      nodes.cluster.hosts().forEach(host -> host.jumpClock(direction * ERROR_MICROS));
+      nodes.runFor(2);
+      nodes.run("UPDATE k.t SET v = 0 WHERE k = 1 IF EXISTS");
+    }
+    write(nodes, nodes.first);
+    nodes.run("INSERT INTO k.t (k, v) VALUES (1, -1) IF NOT EXISTS");
+
+    assertThat(nodes.values()).isEqualTo(ROWS);
+  }
+
+  @Test
+  void valuesExpireWhenAllClocksAgree() {
+    StoryCluster nodes = three("");
+    write(nodes, nodes.first);
+    nodes.cluster.hosts().forEach(host -> host.jumpClock(ERROR_MICROS));
+    nodes.runFor(1);
+
+    assertThat(nodes.values()).isZero();
+  }
+
+  /** Drivers take their timestamps from the true time, and conditional updates from the cluster. */
+  @Test
+  void aPauseDoesNotAdvanceTheClusterClock() {
+    StoryCluster nodes = three("");
+    for (int pause = 0; pause < 100; pause++) {
+      nodes.last.pause(TimeUnit.MILLISECONDS.toNanos(300));
+      nodes.world.runFor(TimeUnit.MILLISECONDS.toNanos(450 + pause));
+    }
+    nodes.run("INSERT INTO k.t (k, v) VALUES (1, 1) IF NOT EXISTS");
+    long micros = nodes.cluster.clock(nodes.first).wallMicros();
+    nodes.run("DELETE FROM k.t USING TIMESTAMP " + micros + " WHERE k = 1");
+
+    assertThat(nodes.values()).isZero();
+  }
+
+  @Test
+  void aSnapshotExpiresOnlyWhenOtherClocksAgree() {
+    StoryCluster nodes = three("");
+    SnapshotManifest.Origin origin =
+        new SnapshotManifest.Origin(
+            new UUID(1, 1),
+            "test",
+            1,
+            List.of(),
+            List.of(),
+            new SnapshotManifest.Schema(new byte[1], ""));
+    nodes
+        .cluster
+        .node(nodes.last)
+        .engine()
+        .snapshots()
+        .create(
+            new Snapshots.Request("s", "", 0, 60_000, origin, Map.of()), Answer.ended(() -> {}));
+    nodes.runFor(1);
+    nodes.last.kill();
+    nodes.last.jumpClock(ERROR_MICROS);
+    nodes.start(nodes.last);
+
+    List<Boolean> exists = new ArrayList<>();
+    for (int seconds : List.of(130, 1)) {
+      nodes
+          .cluster
+          .node(nodes.last)
+          .engine()
+          .snapshots()
+          .exists("s", Answer.of(exists::add, e -> fail(e)));
+      nodes.runFor(seconds);
+    }
+    assertThat(exists).containsExactly(true, false);
+  }
+}
