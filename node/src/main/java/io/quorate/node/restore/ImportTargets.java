@@ -31,6 +31,7 @@ public final class ImportTargets implements SnapshotImport.Targets {
   private final Map<UUID, TableMetadata> targets = new ConcurrentSkipListMap<>();
   private volatile boolean onlyVerifies;
   private volatile boolean isConfirmed;
+  private volatile boolean willBeTruncated;
 
   /**
    * @param merges true to accept that deleted rows come back
@@ -43,6 +44,17 @@ public final class ImportTargets implements SnapshotImport.Targets {
     this.source = source;
     this.merges = merges;
     this.metadata = node.metadata();
+  }
+
+  /** Says whether the restore replaces the present rows. */
+  ImportTargets replacing(boolean replaces) {
+    willBeTruncated = replaces;
+    return this;
+  }
+
+  @Override
+  public boolean willBeTruncated() {
+    return willBeTruncated;
   }
 
   /** Returns the request that imports the rows of the source into these tables. */
@@ -134,6 +146,6 @@ public final class ImportTargets implements SnapshotImport.Targets {
             origin,
             files,
             isEmpty || emptied.contains(table.id()),
-            node.clock().wallSeconds());
+            node.checkedClock().wallSeconds());
   }
 }

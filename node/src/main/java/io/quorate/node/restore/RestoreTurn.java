@@ -5,6 +5,7 @@ import static io.quorate.node.core.Procedure.fail;
 import static io.quorate.node.core.Procedure.steps;
 
 import io.quorate.environment.Backoff;
+import io.quorate.environment.CorruptFileException;
 import io.quorate.environment.FileFailure;
 import io.quorate.metadata.MetadataChange.RestoreChange;
 import io.quorate.metadata.Restore;
@@ -27,6 +28,7 @@ import io.quorate.sstable.snapshot.SnapshotImport;
 import io.quorate.sstable.snapshot.SnapshotManifest;
 import io.quorate.sstable.table.StorageTask;
 import java.io.IOException;
+import java.nio.file.NoSuchFileException;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
@@ -340,12 +342,14 @@ final class RestoreTurn {
 
   private Procedure verify(RestoreSource source) {
     // Tables that are replaced are truncated afterwards, so their tombstones do not matter.
-    return runImport(source, order.presentRows() != PresentRows.KEEP, true, _ -> NOTHING)
-        .orElse(why ->
-            fail(
-                why.contains("--merge") || order.isPartial()
-                    ? why
-                    : why + "; use --partial to go on without damaged files"));
+    return runImport(source, order.presentRows() != PresentRows.KEEP, true, _ -> NOTHING);
+  }
+
+  private String describe(IOException failure) {
+    boolean isDamage =
+        failure instanceof CorruptFileException || failure instanceof NoSuchFileException;
+    return FileFailure.describe(failure)
+        + (isDamage && !order.isPartial() ? "; use --partial to go on without damaged files" : "");
   }
 
   private Procedure importRows(RestoreSource source) {
@@ -367,9 +371,10 @@ final class RestoreTurn {
     return read(
         _ ->
             new ImportTargets(node, source, merges, restore.emptied())
+                .replacing(order.presentRows() == PresentRows.REPLACE)
                 .request(onlyVerify, order.isPartial()),
         request ->
             ImportAdmission.admit(node, request)
-                .ask(answer -> work = imports.begin(request, answer), FileFailure::describe, next));
+                .ask(answer -> work = imports.begin(request, answer), this::describe, next));
   }
 }

@@ -30,6 +30,11 @@ public sealed interface CompactionStrategy permits SizeTiered, Leveled, TimeWind
     return merges;
   }
 
+  /** Returns the time window of an SSTable with a newest timestamp. Most strategies have one. */
+  default long windowOf(long maxTimestamp) {
+    return 0;
+  }
+
   /** The name of the strategy's class, without its package. */
   static String nameOf(Map<String, String> options) {
     String name = options.get("class");

@@ -20,19 +20,22 @@ record TimeWindow(long window, SizeTiered tiers) implements CompactionStrategy {
           default -> 86_400;
         };
     int size = in.whole("compaction_window_size", 1, 1, 1_000_000);
-    TimeUnit resolution =
-        TimeUnit.valueOf(
-            in.choice(
-                "timestamp_resolution",
-                "MICROSECONDS",
-                "SECONDS",
-                "MILLISECONDS",
-                "MICROSECONDS",
-                "NANOSECONDS"));
+    TimeUnit resolution = readResolution(in);
     CompactionSettings.readExpiredCheckSeconds(in);
     in.notYet("unsafe_aggressive_sstable_expiration");
     return new TimeWindow(
         resolution.convert(unitSeconds * size, TimeUnit.SECONDS), SizeTiered.read(in));
+  }
+
+  static TimeUnit readResolution(OptionReader in) {
+    return TimeUnit.valueOf(
+        in.choice(
+            "timestamp_resolution",
+            "MICROSECONDS",
+            "SECONDS",
+            "MILLISECONDS",
+            "MICROSECONDS",
+            "NANOSECONDS"));
   }
 
   @Override
@@ -59,12 +62,16 @@ record TimeWindow(long window, SizeTiered tiers) implements CompactionStrategy {
         .toList();
   }
 
+  @Override
+  public long windowOf(long maxTimestamp) {
+    return Math.floorDiv(maxTimestamp, window);
+  }
+
   private TreeMap<Long, List<CompactionCandidate>> windows(List<CompactionCandidate> tables) {
     TreeMap<Long, List<CompactionCandidate>> windows = new TreeMap<>();
     for (CompactionCandidate table : tables) {
       windows
-          .computeIfAbsent(
-              Math.floorDiv(table.maxTimestampMicros(), window), w -> new ArrayList<>())
+          .computeIfAbsent(windowOf(table.maxTimestampMicros()), w -> new ArrayList<>())
           .add(table);
     }
     return windows;

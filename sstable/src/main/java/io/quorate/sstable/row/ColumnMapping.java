@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.IntPredicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Converts the rows of one table to those of a table whose columns have other ids. Reused, not
@@ -72,5 +73,15 @@ public final class ColumnMapping {
     }
     writer.end();
     return out;
+  }
+
+  @Override
+  public boolean equals(@Nullable Object other) {
+    return other instanceof ColumnMapping that && targets.equals(that.targets);
+  }
+
+  @Override
+  public int hashCode() {
+    return targets.hashCode();
   }
 }

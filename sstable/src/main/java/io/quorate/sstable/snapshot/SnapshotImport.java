@@ -1,6 +1,7 @@
 package io.quorate.sstable.snapshot;
 
 import io.quorate.environment.CorruptFileException;
+import io.quorate.environment.DiskFullException;
 import io.quorate.environment.FileSystem;
 import io.quorate.environment.ObjectStore;
 import io.quorate.sstable.commitlog.CommitLogArchive;
@@ -42,7 +43,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Imports the rows of an exported snapshot that this node owns. It uses the snapshots of all nodes
  * in the directory that have the given name. An SSTable is copied when the node owns all of its
- * tokens, and its columns have the same ids. Otherwise the owned rows are written to a new SSTable.
+ * tokens, its columns have the same ids, and no other replica has exported its rows. Otherwise the
+ * owned rows of all replicas are merged into new SSTables ({@link ImportMerge}).
  *
  * <p>First every checksum is verified, then all new SSTables are written. Only then are they added
  * to the tables, one table at a time. A failure before that changes nothing. The rows merge with
@@ -58,6 +60,9 @@ public final class SnapshotImport {
 
   /** This number of SSTables with later writes of a table is merged into one. */
   private static final int MERGED_FILES = 8;
+
+  /** One part in so many of the room is left for the writes of clients during the import. */
+  private static final int SPARE_PARTS = 16;
 
   private final FileSystem files;
   private final TableFiles tableFiles;
@@ -117,6 +122,14 @@ public final class SnapshotImport {
      * @throws IOException if one of them must no longer get any, with the reason
      */
     default void confirm() throws IOException {}
+
+    /**
+     * Returns whether the tables are truncated between the verification and the import. The
+     * verification then also checks that the rows will fit on the disk.
+     */
+    default boolean willBeTruncated() {
+      return false;
+    }
   }
 
   /**
@@ -180,23 +193,6 @@ public final class SnapshotImport {
   /** New SSTables that were not yet added to their table. */
   private record Staged(Table table, int generation, List<SSTable> sstables) {}
 
-  /**
-   * A file to import.
-   *
-   * @param purgedMicros gives the result of {@link PurgedTombstones} for the file
-   */
-  private record Piece(
-      String key,
-      DataFile file,
-      Table table,
-      @Nullable ColumnMapping columns,
-      List<TokenRange> owned,
-      LongSupplier purgedMicros) {
-    boolean isWhole() {
-      return columns == null && TokenRange.allContain(owned, file.minToken(), file.maxToken());
-    }
-  }
-
   SnapshotImport(
       FileSystem files,
       TableFiles tableFiles,
@@ -218,7 +214,7 @@ public final class SnapshotImport {
   /** Returns the longest {@link Lifetime} of the values that each table would get. */
   Map<UUID, Long> longestLifetimes() throws IOException {
     Map<UUID, Long> longest = new TreeMap<>();
-    for (Piece piece : pieces(sources(), new TreeSet<>())) {
+    for (ImportedFile piece : pieces(sources(), new TreeSet<>())) {
       try {
         longest.merge(
             piece.table().id(), statistics(piece).expiries().longestLifetimeSeconds(), Math::max);
@@ -250,8 +246,9 @@ public final class SnapshotImport {
    *
    * @param names receives the names of their tables
    */
-  private List<Piece> pieces(List<SnapshotManifest> sources, Set<String> names) throws IOException {
-    List<Piece> pieces = new ArrayList<>();
+  private List<ImportedFile> pieces(List<SnapshotManifest> sources, Set<String> names)
+      throws IOException {
+    List<ImportedFile> pieces = new ArrayList<>();
     Map<UUID, List<TokenRange>> unowned = unownedTokens(sources);
     for (SnapshotManifest source : sources) {
       for (SavedTable table : source.tables()) {
@@ -272,7 +269,7 @@ public final class SnapshotImport {
   Imported run(StorageTask task) throws IOException {
     List<SnapshotManifest> sources = sources();
     Set<String> names = new TreeSet<>();
-    List<Piece> pieces = pieces(sources, names);
+    List<ImportedFile> pieces = pieces(sources, names);
     LaterWrites later = request.later();
     Map<UUID, Replayed> replayed = new TreeMap<>();
     for (LaterWrites.Written table : laterTables()) {
@@ -285,21 +282,32 @@ public final class SnapshotImport {
     CheckedCopy copy = new CheckedCopy(files, task);
     int damagedFiles = verify(pieces, copy);
     refuseDeletedRows(pieces);
+    List<ImportMerge> merges = ImportMerge.plan(tableFiles, store, pieces, this::statistics);
     if (request.onlyVerify()) {
+      if (later != null) {
+        damagedFiles +=
+            later.read(
+                task,
+                request.skipDamaged(),
+                mutation ->
+                    Objects.requireNonNull(replayed.get(mutation.tableId())).count(mutation));
+      }
+      if (request.targets().willBeTruncated()) {
+        requireRoom(
+            merges, replayed.values().stream().mapToLong(each -> each.ownedBytes).sum(), task);
+      }
+      merges = List.of();
       pieces.clear();
       staged.clear();
     }
     // Told before and after, so that neither a crash nor a concurrent snapshot hides the import.
     staged.keySet().forEach(archive::noteImport);
     try {
-      for (Piece piece : pieces) {
-        stage(piece, copy, task);
+      for (ImportMerge merge : merges) {
+        stage(merge, copy, task);
       }
-      if (later != null) {
-        damagedFiles +=
-            request.onlyVerify()
-                ? later.read(task, request.skipDamaged(), mutation -> {})
-                : replay(later, replayed, task);
+      if (later != null && !request.onlyVerify()) {
+        damagedFiles += replay(later, replayed, task);
       }
       refuseDeletedRows(pieces); // more tombstones may have been purged meanwhile
       request.targets().confirm();
@@ -327,9 +335,9 @@ public final class SnapshotImport {
    * @return number of damaged files
    * @throws CorruptFileException when a file is damaged and damaged files must not be skipped
    */
-  private int verify(List<Piece> pieces, CheckedCopy copy) throws IOException {
-    List<Piece> damaged = new ArrayList<>();
-    for (Piece piece : pieces) {
+  private int verify(List<ImportedFile> pieces, CheckedCopy copy) throws IOException {
+    List<ImportedFile> damaged = new ArrayList<>();
+    for (ImportedFile piece : pieces) {
       String problem = copy.problem(() -> store.open(piece.key()), piece.file());
       if (problem != null && !request.skipDamaged()) {
         throw new CorruptFileException(Path.of(store.describe(piece.key())), problem);
@@ -343,8 +351,8 @@ public final class SnapshotImport {
   }
 
   /** Fails if a file may have rows whose tombstones were purged. */
-  private void refuseDeletedRows(List<Piece> pieces) throws IOException {
-    for (Piece piece : pieces) {
+  private void refuseDeletedRows(List<ImportedFile> pieces) throws IOException {
+    for (ImportedFile piece : pieces) {
       long purgedMicros = piece.purgedMicros().getAsLong();
       if (purgedMicros != Long.MIN_VALUE && oldestMicros(piece) < purgedMicros) {
         throw deletedRowsCouldReturn();
@@ -359,11 +367,11 @@ public final class SnapshotImport {
             + " could come back: TRUNCATE the tables first, or accept this with --merge");
   }
 
-  private long oldestMicros(Piece piece) throws IOException {
+  private long oldestMicros(ImportedFile piece) throws IOException {
     return statistics(piece).minTimestampMicros();
   }
 
-  private SSTableStatistics statistics(Piece piece) throws IOException {
+  private SSTableStatistics statistics(ImportedFile piece) throws IOException {
     SSTable source = tableFiles.openElsewhere(store, piece.key());
     try {
       return source.statistics();
@@ -400,7 +408,7 @@ public final class SnapshotImport {
       SnapshotManifest.Origin origin,
       SavedTable table,
       List<TokenRange> current,
-      List<Piece> pieces)
+      List<ImportedFile> pieces)
       throws IOException {
     Target target = request.targets().of(origin, table.name());
     Table own = tableOf(target, table.name());
@@ -416,7 +424,8 @@ public final class SnapshotImport {
       } else {
 
         pieces.add(
-            new Piece(
+            new ImportedFile(
+                origin.hostId(),
                 request.exports().fileKey(origin.hostId(), table, file),
                 file,
                 own,
@@ -484,6 +493,7 @@ public final class SnapshotImport {
     private final LongSupplier purgedMicros;
     private @Nullable Memtable memtable;
     private long flushes;
+    private long ownedBytes;
     private long oldestMicros = Long.MAX_VALUE;
 
     Replayed(SnapshotManifest.Origin origin, LaterWrites.Written written) throws IOException {
@@ -492,6 +502,12 @@ public final class SnapshotImport {
       boolean isEmpty = isEmpty(table);
       SavedTable source = new SavedTable(written.sourceId(), written.name(), List.of(), List.of());
       this.purgedMicros = () -> target.purged().belowMicros(origin, source, isEmpty);
+    }
+
+    void count(Mutation mutation) {
+      if (TokenRange.anyContains(target.owned(), mutation.token())) {
+        ownedBytes += mutation.bytes().length;
+      }
     }
 
     void put(Mutation mutation) {
@@ -540,40 +556,79 @@ public final class SnapshotImport {
     }
   }
 
-  private void stage(Piece piece, CheckedCopy copy, StorageTask task) throws IOException {
-    Table table = piece.table();
-    tableFiles.requireSpace(table, piece.file().bytes());
+  private void stage(ImportMerge merge, CheckedCopy copy, StorageTask task) throws IOException {
+    ImportedFile first = merge.files().getFirst();
+    Table table = first.table();
     List<SSTable> made = Objects.requireNonNull(staged.get(table.id())).sstables();
-    // A table may forbid strong compression, for example until an upgrade is finalized.
-    if (piece.isWhole()
-        && (table.settings().allowsStrongCompression()
-            || !statistics(piece).written().isStrong())) {
+    if (isCopied(merge)) {
+      tableFiles.requireSpace(table, first.file().bytes());
       made.add(
-          tableFiles.adopt(table, path -> copy.download(store, piece.key(), path, piece.file())));
+          tableFiles.adopt(table, path -> copy.download(store, first.key(), path, first.file())));
       copiedFiles++;
-      return;
+    } else if (made.addAll(merge.write(task, copy))) {
+      rewrittenFiles += merge.files().size();
     }
-    List<SSTable> rewritten = rewrite(piece, task);
-    made.addAll(rewritten);
-    rewrittenFiles += rewritten.isEmpty() ? 0 : 1;
-    copy.advance(piece.file().bytes());
   }
 
-  private List<SSTable> rewrite(Piece piece, StorageTask task) throws IOException {
-    SSTable source = tableFiles.openElsewhere(store, piece.key());
-    try {
-      SSTableSeries out = tableFiles.newTables(piece.table());
-      out.compressLike(source);
-      if (piece.table().settings().isWeakerThan(source.statistics().written())) {
-        long ownedBytes = source.bytesIn(piece.owned());
-        double growth = (double) source.statistics().dataBytes() / source.fileBytes();
-        tableFiles.requireSpace(piece.table(), (long) (ownedBytes * growth));
-      }
-      return convert(
-          List.of(source.scanCursor(bytes -> {})), out, piece.columns(), piece.owned(), task);
-    } finally {
-      source.release();
+  private boolean isCopied(ImportMerge merge) throws IOException {
+    ImportedFile first = merge.files().getFirst();
+    // A table may forbid strong compression, for example until an upgrade is finalized.
+    return merge.files().size() == 1
+        && first.isWhole()
+        && (first.table().settings().allowsStrongCompression()
+            || !statistics(first).written().isStrong());
+  }
+
+  /**
+   * Fails unless the rows will fit on the disk when their tables have been truncated.
+   *
+   * @param laterBytes the size of the later writes that this node owns
+   */
+  private void requireRoom(List<ImportMerge> merges, long laterBytes, StorageTask task)
+      throws IOException {
+    List<Table> replaced = staged.values().stream().map(Staged::table).toList();
+    if (replaced.isEmpty()) {
+      return;
     }
+    long room = tableFiles.usableBytes(replaced.getFirst().directory());
+    for (Table table : replaced) {
+      List<SSTable> present = table.version().tables();
+      room += present.stream().mapToLong(SSTable::fileBytes).sum();
+      room -= tableFiles.pinned().bytesOf(present); // snapshots keep these
+    }
+    room -= room / SPARE_PARTS;
+    long needed = laterBytes;
+    long[] mostBytes = new long[merges.size()];
+    for (int i = 0; i < mostBytes.length; i++) {
+      mostBytes[i] = mostBytes(merges.get(i));
+      needed += mostBytes[i];
+    }
+    for (int i = 0; i < mostBytes.length && needed > room; i++) {
+      ImportMerge merge = merges.get(i);
+      needed +=
+          isCopied(merge) ? merge.files().getFirst().file().bytes() : merge.measureBytes(task);
+      needed -= mostBytes[i];
+    }
+    if (needed > room) {
+      throw new DiskFullException(
+          ("the restored rows need %d bytes, but the disk has room for %d, even without the present"
+                  + " rows. No table was emptied. Free some space, for example by clearing snapshots")
+              .formatted(needed, room),
+          null);
+    }
+  }
+
+  /** Estimates the size of a merge whose files have no row in common. It errs on the high side. */
+  private long mostBytes(ImportMerge merge) throws IOException {
+    long bytes = 0;
+    for (ImportedFile piece : merge.files()) {
+      SSTableStatistics statistics = statistics(piece);
+      boolean grows = piece.table().settings().isWeakerThan(statistics.written());
+      bytes += Math.max(piece.file().bytes(), grows ? statistics.dataBytes() : 0);
+      // The table may have further indexes by now, whose postings repeat values and keys.
+      bytes += 2L * piece.table().indexes().size() * statistics.dataBytes();
+    }
+    return bytes;
   }
 
   /** Writes the owned rows to new SSTables of a table, with its columns. */

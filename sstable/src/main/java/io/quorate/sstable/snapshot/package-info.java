@@ -5,7 +5,8 @@
  *   <li>{@link Snapshots}: keeps links to the SSTables of tables, which a {@link SnapshotManifest}
  *       lists.
  *   <li>{@link SnapshotExport} and {@link SnapshotImport}: copy a snapshot to and from {@link
- *       Exports}, with {@code CheckedCopy}. An import can add {@link LaterWrites}.
+ *       Exports}, with {@code CheckedCopy}. An import can add {@link LaterWrites}. {@code
+ *       ImportMerge} makes one copy of the {@code ImportedFile}s of all replicas.
  * </ul>
  *
  * <p>Threads: snapshots have a thread of their own.

@@ -2,6 +2,7 @@ package io.quorate.sstable.table;
 
 import io.quorate.environment.Answer;
 import io.quorate.environment.CorruptFileException;
+import io.quorate.environment.DiskFullException;
 import io.quorate.environment.Done;
 import io.quorate.environment.Environment;
 import io.quorate.environment.FileSystem;
@@ -208,7 +209,12 @@ public final class TableFiles {
 
   /** Opens a writer for one SSTable on level 0. */
   public SSTableSeries newTables(Table table) {
-    return newTables(table, 0, List.of(), Long.MAX_VALUE, environment.clock().wallSeconds());
+    return newRun(table, Long.MAX_VALUE);
+  }
+
+  /** Opens a writer for a sorted run on level 0, which is cut into SSTables of a size. */
+  public SSTableSeries newRun(Table table, long fragmentBytes) {
+    return newTables(table, 0, List.of(), fragmentBytes, environment.clock().wallSeconds());
   }
 
   /**
@@ -295,8 +301,9 @@ public final class TableFiles {
   public void requireSpace(Table table, long bytes) throws IOException {
     long free = usableBytes(table.directory());
     if (free < bytes) {
-      throw new IOException(
-          table.directory() + ": No space left on device: " + bytes + " bytes, " + free + " free");
+      throw new DiskFullException(
+          table.directory() + ": No space left on device: " + bytes + " bytes, " + free + " free",
+          null);
     }
   }
 

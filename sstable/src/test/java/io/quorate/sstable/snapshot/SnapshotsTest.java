@@ -677,4 +677,36 @@ class SnapshotsTest {
                 .failure())
         .hasMessageContaining("corrupt");
   }
+
+  /** Exports the present rows as those of a node that owns some tokens, and truncates the table. */
+  private long exportAs(UUID host, List<TokenRange> owned) {
+    Request request =
+        new Request(
+            "s", "", 0, 0, origin(host), Map.of(EngineFixture.TABLE, new Named(NAME, owned)));
+    long bytes = this.<SnapshotManifest>ask(to -> snapshots().create(request, to)).value().bytes();
+    export("s", null).value();
+    this.<String>ask(to -> snapshots().clear("s", to)).value();
+    truncate();
+    return bytes;
+  }
+
+  @Test
+  void theReplicasOfABackupBecomeOneCopy() {
+    fill(0, 60);
+    Map<String, String> expected = new TreeMap<>(model);
+    long replicaBytes = exportAs(HOST, ALL);
+    fill(60, 120);
+    TokenRange half = new TokenRange(0, Long.MAX_VALUE);
+    exportAs(OTHER_HOST, List.of(half));
+    expected.replaceAll(
+        (key, old) -> half.contains(EngineFixture.token(key)) ? model.get(key) : old);
+
+    bringIn("s", EngineFixture.TABLE, ALL).value();
+
+    assertThat(rows(EngineFixture.TABLE))
+        .as("the newest rows of the owners")
+        .isEqualTo(expected)
+        .isNotEqualTo(model);
+    assertThat(create("restored").bytes()).isLessThanOrEqualTo(replicaBytes);
+  }
 }
