@@ -654,6 +654,16 @@ public final class ClusterMetadata {
     return Ownership.isSame(others, reading.replicas(keyspace, token)) ? List.of() : others;
   }
 
+  /** Returns the replicas that a keyspace asks for, and for which {@link #replicas} has no node. */
+  public MissingReplicas missingReplicas(String keyspace) {
+    return reading.missingReplicas(keyspace);
+  }
+
+  /** The same for {@link #otherReplicas}. */
+  public MissingReplicas otherMissingReplicas(String keyspace) {
+    return other == null ? MissingReplicas.NONE : other.missingReplicas(keyspace);
+  }
+
   /** Returns whether a change of ownership has begun that some replicas may not know yet. */
   public boolean isAnnouncing() {
     return transitions().stream().anyMatch(Transition::isBeingAnnounced);
@@ -822,8 +832,18 @@ public final class ClusterMetadata {
         : losses;
   }
 
+  /** Returns the refusal of a change that would leave rows without a replica; otherwise null. */
+  public @Nullable String lossOfLastReplica(MetadataChange change) {
+    return DataLossCheck.ofLastReplica(this, change);
+  }
+
   /** Applies a change. Deterministic: gives the same result on all members of the metadata ring. */
   public ChangeOutcome apply(MetadataChange change) {
+    String loss =
+        features().contains(Feature.REPLICATION_CHECKS) ? lossOfLastReplica(change) : null;
+    if (loss != null) {
+      return new ChangeOutcome.Invalid(loss);
+    }
     ChangeOutcome outcome = needsPause(change) ? new ChangeOutcome.Conflict() : applyAtOnce(change);
     return outcome instanceof ChangeOutcome.Applied applied ? followedByFeeds(applied) : outcome;
   }

@@ -1,6 +1,7 @@
 package io.quorate.metadata;
 
 import io.quorate.metadata.schema.KeyspaceMetadata;
+import io.quorate.metadata.schema.Replication;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -46,6 +47,47 @@ final class DataLossCheck {
             + (losses.behind() == null ? "" : MissedRanges.catchUpFirst(losses.behind()) + "; or ")
             + "wait for one of them to come back, or accept the loss (nodetool removenode"
             + " --accept-data-loss)";
+  }
+
+  /**
+   * Returns the refusal of a change after which no node would own the rows of a keyspace; otherwise
+   * null. Their next owner would find no source, and the cleanup would delete the only copies.
+   */
+  static @Nullable String ofLastReplica(ClusterMetadata metadata, MetadataChange change) {
+    if (change instanceof MetadataChange.AlterKeyspace alter) {
+      KeyspaceMetadata keyspace = metadata.keyspace(alter.name());
+      if (keyspace != null && isOrphaned(metadata, keyspace, alter.replication(), List.of())) {
+        return ("Keyspace %s would have no replica, so its rows would be lost. Keep at least one"
+                + " replica, or drop its tables first")
+            .formatted(alter.name());
+      }
+    } else if (change instanceof MetadataChange.BeginTransition begin
+        && begin.kind() == Transition.Kind.LEAVE
+        && begin.forced()) {
+      for (KeyspaceMetadata keyspace : metadata.keyspaces()) {
+        if (isOrphaned(metadata, keyspace, keyspace.replication(), begin.nodes())) {
+          return ("no node would be left for the rows of keyspace %s; give it replicas on other"
+                  + " nodes first, or drop it")
+              .formatted(keyspace.name());
+        }
+      }
+    }
+    return null;
+  }
+
+  private static boolean isOrphaned(
+      ClusterMetadata metadata,
+      KeyspaceMetadata keyspace,
+      Replication after,
+      List<NodeInfo> leaving) {
+    List<NodeInfo> staying = new ArrayList<>(metadata.nodes());
+    metadata
+        .transitions()
+        .forEach(each -> staying.removeIf(node -> each.leaving().contains(node.hostId())));
+    leaving.forEach(each -> staying.removeIf(node -> node.hostId().equals(each.hostId())));
+    return !keyspace.tables().isEmpty()
+        && !metadata.replicas(keyspace.name(), 0).isEmpty()
+        && MissingReplicas.of(after, staying).total() == after.totalFactor();
   }
 
   /** Describes only the affected ranges, without a remedy; empty if there are none. */

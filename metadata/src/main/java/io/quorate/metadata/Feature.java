@@ -44,12 +44,23 @@ public final class Feature {
   /** Keyspaces have the texts of COMMENT ON and SECURITY LABEL. */
   public static final String ANNOTATIONS = "annotations";
 
+  /**
+   * The ring refuses changes that leave rows without a replica, and an ALTER KEYSPACE that was
+   * planned with outdated options.
+   */
+  public static final String REPLICATION_CHECKS = "replication-checks";
+
+  /** The options of a table tell whether it has named the default {@code gc_grace_seconds}. */
+  public static final String GRACE_PERIODS = "grace-periods";
+
   /** The features that this build supports. */
   public static final SortedSet<String> KNOWN =
       Collections.unmodifiableSortedSet(
           new TreeSet<>(
               List.of(
                   ANNOTATIONS,
+                  GRACE_PERIODS,
+                  REPLICATION_CHECKS,
                   CONSTRAINTS,
                   REPLICA_SCANS,
                   VECTOR_SEARCH,

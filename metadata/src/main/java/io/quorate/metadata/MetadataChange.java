@@ -48,10 +48,25 @@ public sealed interface MetadataChange {
     }
   }
 
-  /** Changes the replication or durability of a keyspace. */
+  /**
+   * Changes the replication or durability of a keyspace.
+   *
+   * @param before the keyspace for which the change was planned, {@linkplain
+   *     KeyspaceMetadata#onlyOptions without its content}. If the keyspace has other options by
+   *     now, the change ends in a conflict. Null for a change without this condition
+   */
   record AlterKeyspace(
-      String name, Replication replication, boolean durableWrites, SyncMode commitLogSync)
+      String name,
+      Replication replication,
+      boolean durableWrites,
+      SyncMode commitLogSync,
+      @Nullable KeyspaceMetadata before)
       implements MetadataChange {
+    public AlterKeyspace(
+        String name, Replication replication, boolean durableWrites, SyncMode commitLogSync) {
+      this(name, replication, durableWrites, commitLogSync, null);
+    }
+
     @Override
     public String keyspaceName() {
       return name;

@@ -44,6 +44,7 @@ final class Ownership {
   private static final class Placement {
     private final Replication replication;
     private @Nullable List<NodeInfo> @Nullable [] byRange;
+    private @Nullable MissingReplicas missing;
 
     Placement(Replication replication) {
       this.replication = replication;
@@ -103,6 +104,21 @@ final class Ownership {
     return placement == null || ring.isEmpty()
         ? List.of()
         : placement.replicas(ring, ring.rangeOf(token));
+  }
+
+  /** Returns the replicas for which there are no nodes. They are the same in all ranges. */
+  MissingReplicas missingReplicas(String keyspace) {
+    Placement placement = byKeyspace.get(keyspace);
+    // The canaries do not ask for a number of replicas, but take up to three.
+    if (placement == null || keyspace.equals(CanaryTable.TABLE.keyspace())) {
+      return MissingReplicas.NONE;
+    }
+    MissingReplicas known = placement.missing;
+    if (known == null) {
+      known = MissingReplicas.of(placement.replication, replicas(keyspace, 0));
+      placement.missing = known;
+    }
+    return known;
   }
 
   /** Returns whether two lists have the same nodes in the same order, ignoring their attributes. */

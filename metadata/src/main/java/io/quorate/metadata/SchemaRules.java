@@ -53,6 +53,9 @@ final class SchemaRules {
     if (old == null) {
       return unknownKeyspace(alter.name());
     }
+    if (alter.before() != null && !alter.before().equals(old.onlyOptions())) {
+      return new ChangeOutcome.Conflict();
+    }
     SortedMap<String, KeyspaceMetadata> changed = new TreeMap<>(keyspaces);
     changed.put(
         old.name(),

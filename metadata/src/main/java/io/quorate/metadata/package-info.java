@@ -37,7 +37,8 @@
  *       io.quorate.metadata.MissedRanges}: the ranges that moved while a replica was down.
  *   <li>{@code TokenAllocation}: chooses the tokens of a new node, so that {@code ReplicaShares}
  *       are even.
- *   <li>{@code DataLossCheck}: finds the rows that may be lost with dead nodes.
+ *   <li>{@code DataLossCheck}: finds the rows that may be lost with dead nodes. {@link
+ *       MissingReplicas}: the replicas for which there are no nodes.
  * </ul>
  *
  * <p>Repair: {@link io.quorate.metadata.RepairRounds} says until when the replicas are equal, and

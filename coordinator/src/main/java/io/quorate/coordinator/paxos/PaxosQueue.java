@@ -474,15 +474,20 @@ final class PaxosQueue {
     }
 
     /**
+     * Returns the replicas that a request needs for its commit. The coordinator of a client has
+     * refused a level with too few nodes, but the recovery of a transaction must still end.
+     *
      * @param datacenter counts as the local one
      */
     RequestQuorum quorum(ConsistencyLevel level, String datacenter) {
-      return RequestQuorum.ofWrite(
-          metadata, table.keyspace(), partition.token(), level, datacenter);
+      RequestQuorum wanted =
+          RequestQuorum.ofWrite(metadata, table.keyspace(), partition.token(), level, datacenter);
+      return wanted.lacksNodes() ? quorum(ConsistencyLevel.ALL) : wanted;
     }
 
     private RequestQuorum quorum(ConsistencyLevel level) {
-      return quorum(level, node.replicas().localDatacenter());
+      return RequestQuorum.ofExisting(
+          metadata, table.keyspace(), partition.token(), level, node.replicas().localDatacenter());
     }
 
     /** Returns the majority that decides. */

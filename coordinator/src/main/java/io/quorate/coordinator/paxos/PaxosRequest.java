@@ -66,7 +66,7 @@ public sealed interface PaxosRequest {
           scope.isEmpty() ? ConsistencyLevel.SERIAL : ConsistencyLevel.LOCAL_SERIAL;
       return schema == null
           ? null
-          : RequestQuorum.ofWrite(
+          : RequestQuorum.ofExisting(
               metadata, schema.keyspace(), token, level, replicas.localDatacenter());
     }
 

@@ -228,7 +228,7 @@ final class RegisterSweep {
       PaxosRegister register,
       boolean isVeryOld) {
     RequestQuorum all =
-        RequestQuorum.ofWrite(
+        RequestQuorum.ofExisting(
             metadata,
             table.keyspace(),
             partition.token(),

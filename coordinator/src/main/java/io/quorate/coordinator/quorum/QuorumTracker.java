@@ -1,6 +1,7 @@
 package io.quorate.coordinator.quorum;
 
 import io.quorate.coordinator.request.RequestFailure;
+import io.quorate.metadata.MissingReplicas;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.protocol.ConsistencyLevel;
 import java.util.List;
@@ -41,12 +42,19 @@ public final class QuorumTracker {
 
   /**
    * @param replicas all replicas of the row, alive or not
+   * @param missing further replicas, which never answer
    * @param localDatacenter data centre of the coordinator
    */
-  static QuorumTracker of(ConsistencyLevel level, List<NodeInfo> replicas, String localDatacenter) {
+  static QuorumTracker of(
+      ConsistencyLevel level,
+      List<NodeInfo> replicas,
+      MissingReplicas missing,
+      String localDatacenter) {
     if (level == ConsistencyLevel.EACH_QUORUM) {
       SortedMap<String, int[]> open = new TreeMap<>();
       replicas.forEach(r -> open.computeIfAbsent(r.datacenter(), dc -> new int[1])[0]++);
+      missing.byDatacenter().keySet().forEach(name -> open.putIfAbsent(name, new int[1]));
+      open.forEach((name, count) -> count[0] += missing.in(name));
       int required = 0;
       for (int[] count : open.values()) {
         count[0] = quorum(count[0]);
@@ -56,20 +64,21 @@ public final class QuorumTracker {
     }
     String counted = level.isDatacenterLocal() ? localDatacenter : null;
     int candidates = counted(replicas, counted);
-    return new QuorumTracker(level, counted, null, required(level, candidates), candidates);
+    int factor = candidates + (counted == null ? missing.total() : missing.in(counted));
+    return new QuorumTracker(level, counted, null, required(level, factor), candidates);
   }
 
   /**
    * Returns the number of answers that a level needs. For EACH_QUORUM this applies to one data
    * centre.
    */
-  private static int required(ConsistencyLevel level, int candidates) {
+  private static int required(ConsistencyLevel level, int factor) {
     return switch (level) {
       case ANY, ONE, LOCAL_ONE -> 1;
       case TWO -> 2;
       case THREE -> 3;
-      case QUORUM, LOCAL_QUORUM, SERIAL, LOCAL_SERIAL, EACH_QUORUM -> quorum(candidates);
-      case ALL -> candidates;
+      case QUORUM, LOCAL_QUORUM, SERIAL, LOCAL_SERIAL, EACH_QUORUM -> quorum(factor);
+      case ALL -> factor;
     };
   }
 

@@ -5,6 +5,7 @@ import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.environment.Invariant;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.MissedRanges;
+import io.quorate.metadata.MissingReplicas;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.protocol.ConsistencyLevel;
 import java.util.ArrayList;
@@ -43,6 +44,9 @@ public final class RequestQuorum {
   /** The replicas that lack the rows, and count as down; empty for almost all requests. */
   private List<UUID> lacking = List.of();
 
+  /** The keyspace, if it has {@link MissingReplicas}; null for almost all requests. */
+  private @Nullable String shortOfNodes;
+
   /** True for a read whose rows must survive a power loss. */
   private boolean awaitsSync;
 
@@ -60,11 +64,30 @@ public final class RequestQuorum {
       List<NodeInfo> replicas,
       List<NodeInfo> others,
       String localDatacenter) {
+    this(
+        epoch,
+        level,
+        replicas,
+        MissingReplicas.NONE,
+        others,
+        MissingReplicas.NONE,
+        localDatacenter);
+  }
+
+  private RequestQuorum(
+      long epoch,
+      ConsistencyLevel level,
+      List<NodeInfo> replicas,
+      MissingReplicas missing,
+      List<NodeInfo> others,
+      MissingReplicas othersMissing,
+      String localDatacenter) {
     this.epoch = epoch;
     this.replicas = replicas;
-    this.tracker = QuorumTracker.of(level, replicas, localDatacenter);
+    this.tracker = QuorumTracker.of(level, replicas, missing, localDatacenter);
     this.others = others;
-    this.otherTracker = others.isEmpty() ? null : QuorumTracker.of(level, others, localDatacenter);
+    this.otherTracker =
+        others.isEmpty() ? null : QuorumTracker.of(level, others, othersMissing, localDatacenter);
     this.seen = null;
   }
 
@@ -77,6 +100,7 @@ public final class RequestQuorum {
     this.seen = seen;
     this.behind = plain.behind;
     this.lacking = plain.lacking;
+    this.shortOfNodes = plain.shortOfNodes;
     this.awaitsSync = plain.awaitsSync;
   }
 
@@ -105,7 +129,22 @@ public final class RequestQuorum {
     return (contains(replicas, node) || contains(others, node)) && !lacking.contains(node);
   }
 
+  /** Counts the level by the replication factor, also if the cluster has fewer nodes. */
   public static RequestQuorum ofWrite(
+      ClusterMetadata metadata,
+      String keyspace,
+      long token,
+      ConsistencyLevel level,
+      String localDatacenter) {
+    return byFactor(
+        metadata, keyspace, token, level, metadata.otherReplicas(keyspace, token), localDatacenter);
+  }
+
+  /**
+   * Counts the level among the replicas that exist. Paxos uses this, because it must be able to
+   * finish its open proposals even if clients can make no new ones.
+   */
+  public static RequestQuorum ofExisting(
       ClusterMetadata metadata,
       String keyspace,
       long token,
@@ -127,13 +166,25 @@ public final class RequestQuorum {
       long token,
       ConsistencyLevel level,
       String localDatacenter) {
-    return new RequestQuorum(
-            metadata.epoch(),
-            level,
-            metadata.replicas(keyspace, token),
-            othersOfRead(metadata, keyspace, token, level),
-            localDatacenter)
-        .withBehind(metadata, keyspace, token);
+    List<NodeInfo> others = othersOfRead(metadata, keyspace, token, level);
+    return byFactor(metadata, keyspace, token, level, others, localDatacenter);
+  }
+
+  private static RequestQuorum byFactor(
+      ClusterMetadata metadata,
+      String keyspace,
+      long token,
+      ConsistencyLevel level,
+      List<NodeInfo> others,
+      String localDatacenter) {
+    MissingReplicas missing = metadata.missingReplicas(keyspace);
+    MissingReplicas ofOthers = metadata.otherMissingReplicas(keyspace);
+    List<NodeInfo> replicas = metadata.replicas(keyspace, token);
+    RequestQuorum quorum =
+        new RequestQuorum(
+            metadata.epoch(), level, replicas, missing, others, ofOthers, localDatacenter);
+    quorum.shortOfNodes = missing.total() + ofOthers.total() > 0 ? keyspace : null;
+    return quorum.withBehind(metadata, keyspace, token);
   }
 
   /**
@@ -255,6 +306,7 @@ public final class RequestQuorum {
     List<NodeInfo> replicas = metadata.replicas(keyspace, token);
     return QuorumTracker.isOfOne(level, replicas, localDatacenter)
         && othersOfRead(metadata, keyspace, token, level).isEmpty()
+        && (!findsWrites(level) || metadata.missingReplicas(keyspace).total() == 0)
         && contains(replicas, reader)
         && metadata.missed().gainedBy(keyspace, token).isEmpty()
         && metadata.missed().lostBy(keyspace, token).isEmpty();
@@ -334,7 +386,15 @@ public final class RequestQuorum {
     if (unavailable.isEmpty() && otherTracker != null) {
       unavailable = otherTracker.unavailable(others, alive);
     }
+    if (unavailable.isPresent() && shortOfNodes != null) {
+      return Optional.of(unavailable.get().withTooFewNodes(shortOfNodes));
+    }
     return unavailable.isPresent() || seen == null ? unavailable : seen.unavailable(level(), alive);
+  }
+
+  /** Returns whether the cluster has too few nodes for the level, even if all of them are up. */
+  public boolean lacksNodes() {
+    return shortOfNodes != null && !isReachedBy(targets());
   }
 
   /** Checks that a replica of a write is heard for the first time. */

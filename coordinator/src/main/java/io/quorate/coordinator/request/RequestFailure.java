@@ -32,6 +32,16 @@ public record RequestFailure(
         ErrorCode.UNAVAILABLE, message, new ErrorDetails.Unavailable(level, required, alive), true);
   }
 
+  /** Adds to an UNAVAILABLE error that its keyspace asks for more replicas than there are nodes. */
+  public RequestFailure withTooFewNodes(String keyspace) {
+    String advice =
+        (": keyspace %1$s has a higher replication factor than there are nodes. Add nodes, or lower"
+                + " the factor with ALTER KEYSPACE %1$s WITH replication = {...}")
+            .formatted(keyspace);
+    return new RequestFailure(
+        ErrorCode.UNAVAILABLE, message() + advice, response().details(), true);
+  }
+
   /** A request needs all replicas, and a former one has not handed over its rows yet. */
   public static RequestFailure replicaBehind(ConsistencyLevel level, int replicas, String node) {
     String why =

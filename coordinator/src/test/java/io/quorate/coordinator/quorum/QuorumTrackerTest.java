@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.environment.Endpoint;
+import io.quorate.metadata.MissingReplicas;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.protocol.ConsistencyLevel;
 import java.util.List;
@@ -29,7 +30,8 @@ class QuorumTrackerTest {
 
   @Test
   void aReplicaOfAnotherDatacenterDoesNotCountLocally() {
-    QuorumTracker tracker = QuorumTracker.of(ConsistencyLevel.LOCAL_QUORUM, TWO_DATACENTERS, "a");
+    QuorumTracker tracker =
+        QuorumTracker.of(ConsistencyLevel.LOCAL_QUORUM, TWO_DATACENTERS, MissingReplicas.NONE, "a");
     assertThat(tracker.answered(TWO_DATACENTERS.get(3))).isFalse();
     assertThat(tracker.answered(TWO_DATACENTERS.get(0))).isFalse();
     assertThat(tracker.answered(TWO_DATACENTERS.get(4))).isFalse();
@@ -39,7 +41,8 @@ class QuorumTrackerTest {
 
   @Test
   void eachQuorumRequiresAQuorumInEachDatacenter() {
-    QuorumTracker tracker = QuorumTracker.of(ConsistencyLevel.EACH_QUORUM, TWO_DATACENTERS, "a");
+    QuorumTracker tracker =
+        QuorumTracker.of(ConsistencyLevel.EACH_QUORUM, TWO_DATACENTERS, MissingReplicas.NONE, "a");
     assertThat(tracker.answered(TWO_DATACENTERS.get(0))).isFalse();
     assertThat(tracker.answered(TWO_DATACENTERS.get(1))).isFalse();
     assertThat(tracker.answered(TWO_DATACENTERS.get(2))).as("third of one").isFalse();
@@ -49,7 +52,8 @@ class QuorumTrackerTest {
 
   @Test
   void answersOfOneDatacenterDoNotReplaceThoseOfAnother() {
-    QuorumTracker tracker = QuorumTracker.of(ConsistencyLevel.EACH_QUORUM, TWO_DATACENTERS, "a");
+    QuorumTracker tracker =
+        QuorumTracker.of(ConsistencyLevel.EACH_QUORUM, TWO_DATACENTERS, MissingReplicas.NONE, "a");
     List<NodeInfo> four = TWO_DATACENTERS.subList(0, 4);
     assertThat(tracker.isReachedBy(four)).as("three of a, one of b").isFalse();
     assertThat(tracker.wants(four.subList(0, 2), four.get(2))).isFalse();
@@ -59,25 +63,28 @@ class QuorumTrackerTest {
 
   @Test
   void unavailableReportsRequiredAndAliveReplicas() {
-    QuorumTracker quorum = QuorumTracker.of(ConsistencyLevel.QUORUM, THREE, "a");
+    QuorumTracker quorum =
+        QuorumTracker.of(ConsistencyLevel.QUORUM, THREE, MissingReplicas.NONE, "a");
     assertThat(quorum.unavailable(THREE, node -> node.equals(THREE.get(0))))
         .contains(RequestFailure.unavailable(ConsistencyLevel.QUORUM, 2, 1));
     assertThat(quorum.unavailable(THREE, node -> !node.equals(THREE.get(0)))).isEmpty();
-    QuorumTracker each = QuorumTracker.of(ConsistencyLevel.EACH_QUORUM, TWO_DATACENTERS, "a");
+    QuorumTracker each =
+        QuorumTracker.of(ConsistencyLevel.EACH_QUORUM, TWO_DATACENTERS, MissingReplicas.NONE, "a");
     assertThat(each.unavailable(TWO_DATACENTERS, node -> node.datacenter().equals("a")))
         .contains(RequestFailure.unavailable(ConsistencyLevel.EACH_QUORUM, 2, 0));
   }
 
   @Test
   void anImpossibleLevelIsReportedOnce() {
-    QuorumTracker tracker = QuorumTracker.of(ConsistencyLevel.QUORUM, THREE, "a");
+    QuorumTracker tracker =
+        QuorumTracker.of(ConsistencyLevel.QUORUM, THREE, MissingReplicas.NONE, "a");
     assertThat(tracker.refused(THREE.get(0))).isFalse();
     assertThat(tracker.refused(THREE.get(1))).isTrue();
     assertThat(tracker.refused(THREE.get(2))).isFalse();
   }
 
   private static int required(ConsistencyLevel level, List<NodeInfo> replicas) {
-    return QuorumTracker.of(level, replicas, "a").required();
+    return QuorumTracker.of(level, replicas, MissingReplicas.NONE, "a").required();
   }
 
   private static NodeInfo node(int number, String datacenter) {

@@ -6,6 +6,7 @@ import io.quorate.cql.request.RequestException;
 import io.quorate.cql.request.Schema;
 import io.quorate.cql.system.SystemTables;
 import io.quorate.metadata.ClusterMetadata;
+import io.quorate.metadata.Feature;
 import io.quorate.metadata.MetadataChange;
 import io.quorate.metadata.schema.KeyspaceMetadata;
 import io.quorate.metadata.schema.Replication;
@@ -75,7 +76,10 @@ final class KeyspaceChanges {
             alter.name(),
             replication == null ? old.replication() : replication,
             options.durableWrites() == null ? old.durableWrites() : options.durableWrites(),
-            Objects.requireNonNullElse(options.commitLogSync(), old.commitLogSync()));
+            Objects.requireNonNullElse(options.commitLogSync(), old.commitLogSync()),
+            schema.metadata().features().contains(Feature.REPLICATION_CHECKS)
+                ? old.onlyOptions()
+                : null);
     checkNodes(schema.metadata(), change);
     warnOfSync(options, change.durableWrites(), warnings);
     warnings.ofFastPath(alter.properties(), "simple");
@@ -94,8 +98,12 @@ final class KeyspaceChanges {
     }
   }
 
-  /** Refuses a change that could not go on without the nodes that are down. */
+  /** Refuses a change that loses rows, or could not go on without the nodes that are down. */
   private void checkNodes(ClusterMetadata metadata, MetadataChange.AlterKeyspace change) {
+    String loss = metadata.lossOfLastReplica(change); // the ring checks it only after an upgrade
+    if (loss != null) {
+      throw RequestException.invalid(loss);
+    }
     String obstacle = metadata.obstacle(change, node -> !cluster.isAlive(node));
     if (obstacle != null) {
       throw RequestException.invalid(

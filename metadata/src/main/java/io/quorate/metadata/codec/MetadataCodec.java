@@ -91,6 +91,7 @@ public final class MetadataCodec {
   private static final int NAME = 1;
   private static final int REPLACED = 1;
   private static final int ALTERATION = 1;
+  private static final int OPTIONS_BEFORE = 1;
 
   private MetadataCodec() {}
 
@@ -148,6 +149,10 @@ public final class MetadataCodec {
         SchemaCodec.writeReplication(out, c.replication());
         out.writeBoolean(c.durableWrites());
         out.writeEnum(c.commitLogSync());
+        if (c.before() != null) {
+          out.beginSection(OPTIONS_BEFORE);
+          SchemaCodec.writeKeyspace(out, c.before());
+        }
       }
       case MetadataChange.DropKeyspace c -> {
         out.writeUTF(c.name());
@@ -281,7 +286,8 @@ public final class MetadataCodec {
               in.readText(),
               SchemaCodec.readReplication(in),
               in.readBoolean(),
-              in.readEnum(SyncMode.values()));
+              in.readEnum(SyncMode.values()),
+              in.beginSection(OPTIONS_BEFORE) ? SchemaCodec.readKeyspace(in) : null);
       case 3 -> new MetadataChange.DropKeyspace(in.readText(), in.readBoolean());
       case 4 ->
           new MetadataChange.CreateTable(

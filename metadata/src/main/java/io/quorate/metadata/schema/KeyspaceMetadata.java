@@ -228,4 +228,9 @@ public record KeyspaceMetadata(
         lifetimeLimits,
         annotations);
   }
+
+  /** Returns an empty keyspace with the name and the options of this one. */
+  public KeyspaceMetadata onlyOptions() {
+    return new KeyspaceMetadata(name, replication, durableWrites, commitLogSync);
+  }
 }
