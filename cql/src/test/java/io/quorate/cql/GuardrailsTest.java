@@ -164,4 +164,35 @@ class GuardrailsTest {
         .contains("wide_aggregations");
     assertThat(strict.rows("SELECT count(*) FROM t WHERE k = 1")).containsExactly("0");
   }
+
+  private long nowMillis() {
+    cql.run("INSERT INTO t (k, c) VALUES (0, 0)");
+    return Long.parseLong(cql.rows("SELECT to_unix_timestamp(now()) FROM t").getFirst());
+  }
+
+  @Test
+  void aTimestampInTheDeclaredUnitGetsNoWarning() {
+    long now = nowMillis();
+    cql.run(
+        "ALTER TABLE t WITH compaction = {'class': 'TimeWindowCompactionStrategy', 'timestamp_resolution': 'MILLISECONDS'}");
+    String delete = "DELETE FROM t USING TIMESTAMP %d WHERE k = 1";
+
+    assertThat(warnings(delete.formatted(now))).isEmpty();
+    assertThat(warnings(delete.formatted(now * 1_000))).as("of a driver").isEmpty();
+    assertThat(cql.error(delete.formatted(now / 1_000))).contains("minimum_timestamp");
+  }
+
+  @Test
+  void aWriteBelowThePurgeHorizonGetsAWarning() {
+    long now = nowMillis();
+    cql.run(
+        "ALTER TABLE t WITH gc_grace_seconds = 600 AND compaction = {'class': 'UnifiedCompactionStrategy', 'only_purge_repaired_tombstones': false}");
+    String insert = "INSERT INTO t (k, c) VALUES (1, 1) USING TIMESTAMP ";
+
+    assertThat(warnings(insert + (now - 590_000) * 1_000)).isEmpty();
+    assertThat(warnings(insert + (now - 610_000) * 1_000))
+        .singleElement()
+        .asString()
+        .contains("purge horizon");
+  }
 }

@@ -25,6 +25,7 @@ class OptionsTest {
               "{'class': 'TimeWindowCompactionStrategy', 'min_threshold': 3, 'compaction_window_size': 2}",
           "compression", "{'class': 'ZstdCompressor', 'chunk_length_in_kb': 8}",
           "default_time_to_live", "5",
+          "gc_grace_seconds", "5",
           "read_repair", "'NONE'");
 
   private static final Map<String, String> WARNING =
@@ -35,7 +36,6 @@ class OptionsTest {
           Map.entry("crc_check_chance", "0.5"),
           Map.entry("dclocal_read_repair_chance", "0.1"),
           Map.entry("extensions", "{'a': 0x01}"),
-          Map.entry("gc_grace_seconds", "5"),
           Map.entry("id", "550e8400-e29b-41d4-a716-446655440000"),
           Map.entry("incremental_backups", "false"),
           Map.entry("max_index_interval", "4096"),
@@ -114,11 +114,17 @@ class OptionsTest {
 
   @Test
   void theDescriptionOfAUsualTableHasNoWarnings() {
+    cql.finalizeUpgrade();
     cql.run("CREATE TABLE t (k int PRIMARY KEY)");
     String described = cql.rows("DESCRIBE TABLE t").getFirst();
     String statement = described.substring(described.indexOf("CREATE"), described.lastIndexOf(';'));
     cql.run("DROP TABLE t");
     assertThat(warnings(statement.replace("''", "'"))).isEmpty();
+  }
+
+  @Test
+  void theDefaultGracePeriodWarnsUntilTheUpgradeIsFinalized() {
+    assertNamed(warningsOfTable("gc_grace_seconds = 864000"), "gc_grace_seconds");
   }
 
   @Test

@@ -76,7 +76,8 @@ class ChangeFeedsTest {
             "99p",
             "99p",
             true,
-            true);
+            true,
+            false);
     ColumnMetadata key =
         new ColumnMetadata("k", Scalar.INT, ColumnMetadata.Kind.PARTITION_KEY, 0, false, 0);
     return new TableMetadata(TABLE, "ks", "t", List.of(key), List.of(), 1, options);

@@ -456,7 +456,8 @@ class ClusterMetadataTest {
                 "99p",
                 "99p",
                 true,
-                true));
+                true,
+                false));
     ClusterMetadata empty = ClusterMetadata.EMPTY;
     empty = applied(empty, new MetadataChange.RegisterNode(node(1, "dc", "r", 10)));
     empty = applied(empty, new MetadataChange.CreateKeyspace(KEYSPACE, false));

@@ -38,6 +38,8 @@ import java.util.concurrent.TimeUnit;
  *
  * <p>A range that has moved is treated in the same way, until its new replicas have been compared.
  *
+ * <p>A table that names {@code gc_grace_seconds} also keeps its tombstones for that time.
+ *
  * <p>Internal tables, and tables with {@code only_purge_repaired_tombstones = false}, purge
  * tombstones by their age instead.
  *
@@ -203,14 +205,18 @@ public final class PurgeHorizon implements PurgeRule {
     RepairRounds rounds = now.repairRounds();
     String keyspace = table.keyspace();
     long least = current.leastSeconds.computeIfAbsent(keyspace, name -> leastSeconds(now, name));
-    if (least == rounds.horizonSeconds()) {
+    int grace = table.options().leastGraceSeconds();
+    if (least == rounds.horizonSeconds() && grace == 0) {
       return Horizon.of(before(rounds.horizonSeconds()));
     }
-    Purge everywhere = duringAbsence(now, table, least);
+    long keptSince = grace == 0 ? Long.MAX_VALUE : nowSeconds - grace;
+    Purge everywhere = duringAbsence(now, table, least, keptSince);
     return new Horizon() {
       @Override
       public Purge at(long token) {
-        return duringAbsence(now, table, horizonSeconds(now, keyspace, token));
+        return least == rounds.horizonSeconds()
+            ? everywhere
+            : duringAbsence(now, table, horizonSeconds(now, keyspace, token), keptSince);
       }
 
       @Override
@@ -243,11 +249,19 @@ public final class PurgeHorizon implements PurgeRule {
 
   /**
    * @param received all holders have the tombstones from before this wall time
+   * @param keptSince the start of the grace period. A client that may repeat its writes since then
+   *     needs the same tombstones as an absent replica, but its values may get new lifetimes
    */
-  private static Purge duringAbsence(ClusterMetadata metadata, TableMetadata table, long received) {
+  private static Purge duringAbsence(
+      ClusterMetadata metadata, TableMetadata table, long received, long keptSince) {
     long horizon = metadata.repairRounds().horizonSeconds();
     long expiredBelow = Lifetime.expiredBelowMicros(metadata.lifetimeLimitSeconds(table), horizon);
-    return before(horizon).with(new Purge.Lag(received, expiredBelow));
+    return before(horizon)
+        .with(
+            keptSince < received
+                ? new Purge.Lag(keptSince, Long.MIN_VALUE)
+                : new Purge.Lag(
+                    received, Math.min(expiredBelow, TimeUnit.SECONDS.toMicros(keptSince))));
   }
 
   private static Purge before(long seconds) {

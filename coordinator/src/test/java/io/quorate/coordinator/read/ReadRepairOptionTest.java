@@ -117,6 +117,7 @@ class ReadRepairOptionTest {
             usual.speculativeRetry(),
             usual.additionalWritePolicy(),
             usual.allowAutoSnapshot(),
-            usual.incrementalBackups()));
+            usual.incrementalBackups(),
+            false));
   }
 }

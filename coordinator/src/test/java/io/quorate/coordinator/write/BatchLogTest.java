@@ -228,6 +228,7 @@ public class BatchLogTest {
         options.speculativeRetry(),
         options.additionalWritePolicy(),
         options.allowAutoSnapshot(),
-        options.incrementalBackups());
+        options.incrementalBackups(),
+        false);
   }
 }

@@ -1,15 +1,18 @@
 package io.quorate.cql.request;
 
+import io.quorate.coordinator.replica.PurgeHorizon;
 import io.quorate.coordinator.request.Coordinator.TableMutation;
 import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.protocol.ErrorCode;
 import io.quorate.protocol.ErrorDetails;
+import io.quorate.sstable.compaction.CompactionSettings;
 import io.quorate.sstable.row.Mutation;
 import java.nio.ByteBuffer;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 
 /**
  * The limits for statements that are valid but expensive or suspect. Beyond the first limit the
@@ -68,18 +71,32 @@ public record Guardrails(
     }
   }
 
+  /** A younger timestamp is an ordinary one of a driver, even if the table has no grace period. */
+  private static final int LATE_WRITE_SECONDS = 60;
+
   /** The distances of a timestamp from the clock of the node, in milliseconds. */
-  public record Timestamps(Threshold ahead, Threshold behind) {}
+  public record Timestamps(Threshold ahead, Threshold behind) {
+    private Reaction reaction(long leadMillis) {
+      return leadMillis > 0 ? ahead.reaction(leadMillis) : behind.reaction(-leadMillis);
+    }
+  }
 
   /** Checks a timestamp of a client: that of {@code USING TIMESTAMP}, or that of the driver. */
   void checkTimestamp(
       long micros, long clockSeconds, TableMetadata table, ExecutionContext context) {
     long leadMillis = micros / 1_000 - clockSeconds * 1_000;
-    Reaction reaction =
-        leadMillis > 0
-            ? timestamps.ahead.reaction(leadMillis)
-            : timestamps.behind.reaction(-leadMillis);
+    Reaction reaction = timestamps.reaction(leadMillis);
     if (reaction == Reaction.ALLOW) {
+      if (leadMillis < 0 && timestamps.behind.warn > 0) {
+        warnBelowHorizon(micros, clockSeconds, table, context);
+      }
+      return;
+    }
+    // Drivers send microseconds also to a table that has declared another unit. Both are right.
+    TimeUnit unit = CompactionSettings.timestampUnit(table.options().compaction());
+    long declaredMillis = Math.max(0, unit.toMillis(micros));
+    if (unit != TimeUnit.MICROSECONDS
+        && timestamps.reaction(declaredMillis - clockSeconds * 1_000) == Reaction.ALLOW) {
       return;
     }
     String problem =
@@ -96,6 +113,21 @@ public record Guardrails(
       throw RequestException.invalid(message);
     }
     context.warn(message);
+  }
+
+  /** Warns of a write that is older than tombstones which may have been purged. */
+  private static void warnBelowHorizon(
+      long micros, long clockSeconds, TableMetadata table, ExecutionContext context) {
+    long purgedSeconds =
+        Math.min(
+            PurgeHorizon.purgedBeforeSeconds(context.coordinator().metadata(), table, clockSeconds),
+            clockSeconds - Math.max(table.options().leastGraceSeconds(), LATE_WRITE_SECONDS));
+    if (micros < TimeUnit.SECONDS.toMicros(purgedSeconds)) {
+      context.warn(
+          ("The modification to table %s has a timestamp below its purge horizon, so it can bring"
+                  + " deleted rows back. Set gc_grace_seconds to the greatest delay of your writes.")
+              .formatted(table));
+    }
   }
 
   /** Checks the page size of a SELECT. */

@@ -1,7 +1,6 @@
 package io.quorate.cql.schema;
 
 import io.quorate.metadata.schema.TableOptions;
-import io.quorate.sstable.compaction.CompactionSettings;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -73,13 +72,6 @@ final class OptionWarnings {
           && !option.value.apply(options).equals(option.value.apply(TableOptions.DEFAULT))) {
         noEffect(option.name, option.reason);
       }
-    }
-    if (given.containsKey("gc_grace_seconds")
-        && options.gcGraceSeconds() != TableOptions.DEFAULT.gcGraceSeconds()
-        && !CompactionSettings.purgesByAge(options.compaction())) {
-      noEffect(
-          "gc_grace_seconds",
-          "tombstones are removed when all replicas have them, unless the compaction option only_purge_repaired_tombstones is false");
     }
     if (given.containsKey("id")) {
       noEffect("id", "a new table always has a new id");

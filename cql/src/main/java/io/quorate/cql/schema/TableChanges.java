@@ -21,6 +21,7 @@ import io.quorate.protocol.SchemaChange;
 import io.quorate.protocol.SchemaChange.Change;
 import io.quorate.protocol.SchemaChange.Target;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -50,7 +51,12 @@ final class TableChanges {
     if (create.compactStorage()) {
       throw RequestException.notPlanned("COMPACT STORAGE", "Leave it out to get an ordinary table");
     }
-    TableOptions options = TableProperties.ofNewTable(create.properties(), warnings);
+    TableOptions options =
+        withGrace(
+            TableProperties.ofNewTable(create.properties(), warnings),
+            create.properties(),
+            schema,
+            warnings);
     List<ColumnMetadata> columns = TableColumns.of(create, keyspace, schema.userTypes(keyspace));
     TableMetadata table = newTable(keyspace, create.table(), columns, options);
     ConstraintDefinitions.check(table, schema, new Work(clock));
@@ -74,7 +80,11 @@ final class TableChanges {
             keyspace,
             like.table(),
             TableColumns.copied(source, from, to),
-            TableProperties.apply(like.properties(), source.options(), warnings));
+            withGrace(
+                TableProperties.apply(like.properties(), source.options(), warnings),
+                like.properties(),
+                schema,
+                warnings));
     return creating(
         like.withIndexes() ? IndexDefinitions.copied(source, to, table) : table,
         like.ifNotExists(),
@@ -143,7 +153,11 @@ final class TableChanges {
               throw RequestException.config("Cannot alter table id.");
             }
             yield before.withOptions(
-                TableProperties.apply(set.properties(), before.options(), warnings));
+                withGrace(
+                    TableProperties.apply(set.properties(), before.options(), warnings),
+                    set.properties(),
+                    schema,
+                    warnings));
           }
         };
     checkOptions(after);
@@ -228,5 +242,18 @@ final class TableChanges {
     return table == null
         ? null
         : altering(table, IndexDefinitions.dropped(table, drop.index().name()));
+  }
+
+  /** Records that a statement names {@code gc_grace_seconds}, which then protects tombstones. */
+  private static TableOptions withGrace(
+      TableOptions options, Map<String, Object> given, Schema schema, OptionWarnings warnings) {
+    TableOptions named = given.containsKey("gc_grace_seconds") ? options.withNamedGrace() : options;
+    if (named.namesDefaultGrace()
+        && !schema.metadata().features().contains(Feature.GRACE_PERIODS)) {
+      warnings.noEffect(
+          "gc_grace_seconds", "set another value, or this one after the upgrade is finalized");
+      return options;
+    }
+    return named;
   }
 }

@@ -127,7 +127,8 @@ final class TableProperties {
         speculativeRetry,
         additionalWritePolicy,
         allowAutoSnapshot,
-        incrementalBackups);
+        incrementalBackups,
+        o.namesDefaultGrace());
   }
 
   private static Map<String, String> caching(Map<String, String> options) {

@@ -60,6 +60,9 @@ final class SchemaCodec {
   private static final int MASK = 1;
   private static final int CONSTRAINTS = 2;
 
+  /** A section of the options of a table. It has no content. */
+  private static final int NAMES_DEFAULT_GRACE = 1;
+
   private SchemaCodec() {}
 
   static void writeKeyspace(MetadataOutput out, KeyspaceMetadata keyspace) throws IOException {
@@ -295,6 +298,9 @@ final class SchemaCodec {
     out.writeUTF(options.additionalWritePolicy());
     out.writeBoolean(options.allowAutoSnapshot());
     out.writeBoolean(options.incrementalBackups());
+    if (options.namesDefaultGrace()) {
+      out.beginSection(NAMES_DEFAULT_GRACE);
+    }
     out.endRecord();
   }
 
@@ -318,7 +324,8 @@ final class SchemaCodec {
             in.readText(),
             in.readText(),
             in.readBoolean(),
-            in.readBoolean()));
+            in.readBoolean(),
+            in.beginSection(NAMES_DEFAULT_GRACE)));
   }
 
   private static void writeIndex(MetadataOutput out, IndexMetadata index) throws IOException {

@@ -267,6 +267,9 @@ public final class SchemaRestore {
   }
 
   private void createTable(TableMetadata saved, Annotations annotations) {
+    if (saved.options().namesDefaultGrace()) {
+      requireFeature(Feature.GRACE_PERIODS, saved + " names gc_grace_seconds");
+    }
     if (saved.hasConstraints()) {
       requireFeature(Feature.CONSTRAINTS, saved + " has constraints");
     }

@@ -7,6 +7,8 @@ import java.util.TreeMap;
 /**
  * The options of a table ({@code WITH} in CQL). Names and defaults are those of Cassandra, for the
  * sake of tools that compare schemas.
+ *
+ * @param namesDefaultGrace true if a statement has set {@code gc_grace_seconds} to its default
  */
 public record TableOptions(
     String comment,
@@ -26,13 +28,16 @@ public record TableOptions(
     String speculativeRetry,
     String additionalWritePolicy,
     boolean allowAutoSnapshot,
-    boolean incrementalBackups) {
+    boolean incrementalBackups,
+    boolean namesDefaultGrace) {
 
   /** The package of Cassandra's compaction strategies. */
   public static final String STRATEGIES = "org.apache.cassandra.db.compaction.";
 
   /** The package of Cassandra's compressors. */
   public static final String COMPRESSORS = "org.apache.cassandra.io.compress.";
+
+  private static final int DEFAULT_GRACE_SECONDS = 864_000;
 
   public static final TableOptions DEFAULT =
       new TableOptions(
@@ -44,7 +49,7 @@ public record TableOptions(
           Map.of("chunk_length_in_kb", "4", "class", COMPRESSORS + "LZ4Compressor"),
           1.0,
           0,
-          864_000,
+          DEFAULT_GRACE_SECONDS,
           0,
           128,
           2048,
@@ -53,12 +58,46 @@ public record TableOptions(
           "99p",
           "99p",
           true,
-          true);
+          true,
+          false);
 
   public TableOptions {
     caching = sorted(caching);
     compaction = sorted(compaction);
     compression = sorted(compression);
+    namesDefaultGrace &= gcGraceSeconds == DEFAULT_GRACE_SECONDS;
+  }
+
+  /**
+   * Returns the least time for which tombstones are kept, even if all replicas have them. It is 0
+   * unless the table has named {@code gc_grace_seconds}.
+   */
+  public int leastGraceSeconds() {
+    return namesDefaultGrace || gcGraceSeconds != DEFAULT_GRACE_SECONDS ? gcGraceSeconds : 0;
+  }
+
+  /** Returns these options after a statement has named {@code gc_grace_seconds}. */
+  public TableOptions withNamedGrace() {
+    return new TableOptions(
+        comment,
+        bloomFilterFpChance,
+        caching,
+        cdc,
+        compaction,
+        compression,
+        crcCheckChance,
+        defaultTimeToLiveSeconds,
+        gcGraceSeconds,
+        memtableFlushPeriodMillis,
+        minIndexInterval,
+        maxIndexInterval,
+        memtable,
+        readRepair,
+        speculativeRetry,
+        additionalWritePolicy,
+        allowAutoSnapshot,
+        incrementalBackups,
+        true);
   }
 
   /** Returns {@code compaction} as clients see it: with the full class name and the thresholds. */

@@ -95,6 +95,7 @@ public final class KeyedTables {
         usual.speculativeRetry(),
         usual.additionalWritePolicy(),
         usual.allowAutoSnapshot(),
-        usual.incrementalBackups());
+        usual.incrementalBackups(),
+        false);
   }
 }

@@ -3,6 +3,7 @@ package io.quorate.sstable.compaction;
 import java.util.Collections;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 
 /**
  * The CQL option {@code compaction} of a table, with Cassandra's names.
@@ -45,6 +46,11 @@ public record CompactionSettings(Map<String, String> options) {
   /** Returns whether the CQL option {@code compaction} chooses time windows. */
   public static boolean hasTimeWindows(Map<String, String> options) {
     return options.getOrDefault("class", "").endsWith("TimeWindowCompactionStrategy");
+  }
+
+  /** Returns the unit of timestamps that a valid CQL option {@code compaction} declares. */
+  public static TimeUnit timestampUnit(Map<String, String> options) {
+    return TimeWindow.readResolution(new OptionReader("", options));
   }
 
   public CompactionStrategy strategy() {

@@ -66,14 +66,17 @@ public record TombstoneRule(
   }
 
   /**
-   * The share of the expired values, if they are kept only for an absent replica. A rewrite
-   * replaces them by tombstones, which have no value. It waits for the last expiry, and so happens
-   * only once.
+   * The share of the expired values, if they are kept only for an absent replica or a grace period.
+   * A rewrite replaces them by tombstones, which have no value. It waits for the last expiry, and
+   * so happens only once.
    */
   private double expiredShare(SSTableStatistics statistics, Purge purge, long nowSeconds) {
     long endSeconds = statistics.dropTimes().endSeconds();
     boolean isKeptForAbsent =
         endSeconds > purge.lag().receivedSeconds()
+            && purge
+                .lag()
+                .needs(statistics.maxTimestampMicros(), statistics.expiries().lastWriteSeconds())
             && endSeconds <= Math.min(purge.beforeSeconds(), nowSeconds);
     double share = (double) statistics.expiries().expiringBytes() / statistics.dataBytes();
     return isKeptForAbsent && share > threshold ? share : 0;
