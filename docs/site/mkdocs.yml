@@ -56,6 +56,7 @@ nav:
       - docs/internals/storage.md
       - docs/internals/backups.md
       - docs/internals/restore.md
+      - docs/internals/irreversible-steps.md
       - docs/internals/migration.md
       - docs/internals/monitoring.md
       - docs/internals/background-work.md
