@@ -19,7 +19,7 @@ public record MissingReplicas(int total, SortedMap<String, Integer> byDatacenter
   /**
    * @param owners all nodes that own ranges, or the replicas of one range
    */
-  static MissingReplicas of(Replication replication, List<NodeInfo> owners) {
+  public static MissingReplicas of(Replication replication, List<NodeInfo> owners) {
     if (!(replication instanceof Replication.NetworkTopology topology)) {
       return new MissingReplicas(
           Math.max(0, replication.totalFactor() - owners.size()), NONE.byDatacenter);

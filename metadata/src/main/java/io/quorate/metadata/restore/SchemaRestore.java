@@ -4,6 +4,7 @@ import io.quorate.metadata.ChangeOutcome;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.Feature;
 import io.quorate.metadata.MetadataChange;
+import io.quorate.metadata.MissingReplicas;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.metadata.schema.Annotations;
 import io.quorate.metadata.schema.ColumnMetadata;
@@ -202,6 +203,12 @@ public final class SchemaRestore {
         notes.add(lack + "; it has the other replicas only");
       }
       replication = new Replication.NetworkTopology(kept);
+    }
+    if (!cluster.nodes().isEmpty()
+        && MissingReplicas.of(replication, cluster.nodes()).total() > 0) {
+      notes.add(
+          "keyspace %s has more replicas than there are nodes: add nodes, or lower its factor"
+              .formatted(saved.name()));
     }
     KeyspaceMetadata keyspace =
         new KeyspaceMetadata(

@@ -99,7 +99,14 @@ class DisasterRecoveryTest {
       start(NEW, 2, bucket);
       try (Session session = connect(NEW, "admin", password(NEW))) {
         assertThat(tool(NEW, "restore", "--to", time.toString()))
-            .contains("anna", "set commitlog_archive_interval to 1s");
+            .contains("anna", "set commitlog_archive_interval to 1s")
+            .containsIgnoringWhitespaces("keyspace app has more replicas than there are nodes");
+        for (String keyspace : List.of("app", "\"Other\"")) {
+          session.execute(
+              "ALTER KEYSPACE "
+                  + keyspace
+                  + " WITH replication = {'class': 'SimpleStrategy', 'replication_factor': 2}");
+        }
         withoutOrders(session).assertSameRowsAs(expected);
       }
       try (Session anna = connect(NEW, "anna", "the secret of anna")) {
