@@ -45,7 +45,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** If this breaks, a copy that an application keeps with the driver differs from its table. */
 @ExtendWith(SharedNode.Extension.class)
-@Tag("soak")
+@Tag("ci")
 class ChangeFeedTest {
   private static final Path GUIDE = Path.of("../../docs/guide/change-feed.md");
 

@@ -35,7 +35,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** If this breaks, a kill of all servers loses acknowledged writes. */
-@Tag("soak")
+@Tag("ci")
 class KillNineTest {
   private static final int NODES = 3;
   private static final int IN_FLIGHT = 64;
@@ -81,6 +81,7 @@ class KillNineTest {
    * Speculative executions are off, as by default.
    */
   @Test
+  @Tag("soak")
   void requestsAtQuorumSucceedWhenOneNodeIsKilled() throws Exception {
     try (CqlSession session = connect()) {
       createTable(session);

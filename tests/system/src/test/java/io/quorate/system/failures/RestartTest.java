@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** If this breaks, requests fail during a rolling restart. */
-@Tag("soak")
+@Tag("ci")
 class RestartTest {
   private static final int REGISTER = 0x0B;
   private static final int EVENT = 0x0C;

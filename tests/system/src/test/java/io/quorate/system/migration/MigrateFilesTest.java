@@ -55,7 +55,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * takes damaged files. The expected rows come from a second node, which runs the statements that
  * Cassandra ran; see the README beside the files.
  */
-@Tag("soak")
+@Tag("ci")
 class MigrateFilesTest {
   private static final String EXPECTED = Subnet.reserve().address(1);
   private static final String TO = Subnet.reserve().address(1);
@@ -212,6 +212,7 @@ class MigrateFilesTest {
   }
 
   @Test
+  @Tag("soak")
   void withoutTheSourceTheUserVouchesForTheFiles() throws IOException {
     Path node = unpack("nb");
     assertThat(migrateStrictly(4, "--files", node, "--snapshot", "second"))
@@ -227,6 +228,7 @@ class MigrateFilesTest {
   }
 
   @Test
+  @Tag("soak")
   void aViewIsCreatedFromItsSnapshotAndHasTheRowsOfItsTable() throws IOException {
     Path node = unpack("nb");
     Path view = node.resolve("old/by_text-" + "0".repeat(32) + "/snapshots/second");
@@ -275,6 +277,7 @@ class MigrateFilesTest {
   }
 
   @Test
+  @Tag("soak")
   void laterRunsAddWhatIsNewAndKeepTheWritesOfClients() throws IOException {
     Path node = unpack("nb");
     run(target, "schema.cql");
@@ -321,6 +324,7 @@ class MigrateFilesTest {
   }
 
   @Test
+  @Tag("soak")
   void aRunWhoseReaderIsKilledFailsAndTheNextOneFinishes() throws IOException {
     Object[] words = {"--files", unpack("da"), "--snapshot", "second"};
     Object[] slowly = Stream.concat(Stream.of(words), Stream.of("--parallel", 1)).toArray();
@@ -344,6 +348,7 @@ class MigrateFilesTest {
   }
 
   @Test
+  @Tag("soak")
   void theFilesOfAllNodesAreMerged() throws IOException {
     List<Object> words =
         new ArrayList<>(
@@ -364,6 +369,7 @@ class MigrateFilesTest {
 
   /** After the end of a migration, the target belongs to its clients. */
   @Test
+  @Tag("soak")
   void aLaterCopyDoesNotResetCounters() throws IOException {
     Object[] words = {"--only", "old.visits", "--snapshot", "second", "--files", unpack("nb")};
     migrate(0, words);
@@ -378,6 +384,7 @@ class MigrateFilesTest {
   }
 
   @Test
+  @Tag("soak")
   void aRangeWithoutBoundsDeletesAllRowsInDescendingOrder() throws Exception {
     target.execute(
         "CREATE TABLE old.d (k text, c text, s int static, PRIMARY KEY (k, c))"
@@ -418,6 +425,7 @@ class MigrateFilesTest {
 
   /** Cassandra reads these with other classes, which need other libraries. */
   @Test
+  @Tag("soak")
   void partitionsWithARowIndexAreMoved() throws IOException {
     target.execute("CREATE TABLE old.wide (k int, c int, v text, PRIMARY KEY (k, c))");
     migrate(0, "--files", unpack("wide"));
@@ -427,6 +435,7 @@ class MigrateFilesTest {
   }
 
   @Test
+  @Tag("soak")
   void badFilesAreNamedAndNothingIsWritten() throws IOException {
     Path node = unpack("nb");
     Path files = snapshot(node, "nested", "second");
@@ -442,6 +451,7 @@ class MigrateFilesTest {
   }
 
   @Test
+  @Tag("soak")
   void anotherPartitionerOrTypeIsRefused() throws IOException {
     Path files = snapshot(unpack("me"), "History", "first");
     target.execute("CREATE TABLE old.\"History\" (k int PRIMARY KEY, \"Kept\" float)");
@@ -475,6 +485,7 @@ class MigrateFilesTest {
 
   /** These are found before the reader starts. */
   @Test
+  @Tag("soak")
   void incompleteAndAmbiguousDirectoriesAreRefused() throws IOException {
     Path node = unpack("nb");
     assertThat(migrate(1, "--files", node)).contains("has the snapshots [first, second]: choose");

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** If this breaks, nobody can see with the official driver why a request was slow. */
-@Tag("soak")
+@Tag("ci")
 class TracingClusterTest {
   @TempDir static Path directory;
   private static TestCluster cluster;

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * If this breaks, an administrator can remove a node that is needed, or cannot remove another one.
  */
-@Tag("soak")
+@Tag("ci")
 class OwnershipApiTest {
   private static final Subnet SUBNET = Subnet.reserve();
 

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** If this breaks, nodes cannot use the certificates, or the driver talks to an impostor. */
-@Tag("soak")
+@Tag("ci")
 class ClientCertificatesTest {
   private static final String ADDRESS = Subnet.reserve().address(1);
 
