@@ -53,8 +53,9 @@ class FullDiskRestoreTest {
   @Test
   void threeReplicasNeedRoomForOneCopy() throws Exception {
     try (TestCluster cluster = new TestCluster(directory).forked()) {
+      // Unflushed canaries would keep up to 512 MiB of commit log, more than these disks can spare.
       cluster.with(
-          "memtable_bytes: 16777216\ncommitlog_segment_bytes: 1048576\nseeds: ["
+          "canary_interval: 0s\nmemtable_bytes: 16777216\ncommitlog_segment_bytes: 1048576\nseeds: ["
               + cluster.address(1)
               + "]");
       for (int number = 1; number <= 3; number++) {
@@ -65,6 +66,10 @@ class FullDiskRestoreTest {
         int rows = fill(session);
         cluster.tool(0, "backup", "monday");
         session.execute("DELETE FROM app.t WHERE k = 0");
+        for (Path disk : disks) {
+          FileStore store = Files.getFileStore(disk);
+          assertThat((double) store.getUsableSpace() / store.getTotalSpace()).isLessThan(0.31);
+        }
 
         cluster.tool(0, "restore", "monday", "--replace");
         assertRows(session, rows);
