@@ -4,7 +4,6 @@ import static io.quorate.protocol.ConsistencyLevel.ALL;
 import static io.quorate.protocol.ConsistencyLevel.ONE;
 import static io.quorate.protocol.ConsistencyLevel.QUORUM;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.client.Session;
 import io.quorate.client.Statement;
@@ -44,6 +43,9 @@ class UpgradeFromReleaseTest {
       TestCluster.settings(SUBNET, 3)
           + "commitlog_archive_interval: 1s\nmetadata_snapshot_entries: 20\n";
 
+  /** A statement with a feature that the release lacks. */
+  private static final String GRACE = "ALTER TABLE load.rows WITH gc_grace_seconds = 864000";
+
   private static final String TRANSFER =
       "BEGIN TRANSACTION UPDATE load.versions SET n = n - 1 WHERE k = 1;"
           + " UPDATE load.versions SET n = n + 1 WHERE k = 2; COMMIT TRANSACTION";
@@ -74,6 +76,9 @@ class UpgradeFromReleaseTest {
     try (Session session = Clients.builder().contactPoint(SUBNET.address(1)).build()) {
       EveryFeature.run(session, script("schema.cql"), ALL);
       EveryFeature.run(session, RollingLoad.SCHEMA, ALL);
+      for (int key = 0; key < 6; key++) {
+        writeRows(session, key); // the searches ask for these keys
+      }
       useEveryFeature();
       CompletableFuture<Integer> load = CompletableFuture.supplyAsync(() -> load(session));
 
@@ -83,7 +88,7 @@ class UpgradeFromReleaseTest {
       nodes.add(new ForkedNode(directory, SUBNET.address(4), SETTINGS, release));
       awaitAllUp();
       tool(4, 0, "decommission");
-      nodes.removeLast().kill();
+      nodes.removeLast().stop(); // a kill would break the requests that it still serves
       roll(THIS_BUILD, List.of(2, 3));
       Contents upgraded = contents(1);
       tool(1, 0, "backup", "upgraded");
@@ -92,8 +97,9 @@ class UpgradeFromReleaseTest {
       assertTheReleaseRestores("upgraded", upgraded);
 
       roll(THIS_BUILD, List.of(1, 2, 3));
-      assertThatThrownBy(() -> session.execute(TRANSFER)).hasMessageContaining("upgrade");
+      assertThat(session.execute(GRACE).warnings()).anyMatch(text -> text.contains("upgrade"));
       assertThat(tool(1, 0, "upgrade", "finalize")).contains(ReleaseVersion.OWN, "nothing to do");
+      assertThat(session.execute(GRACE).warnings()).isEmpty();
       assertTransactionsWork();
       useEveryFeature();
 
@@ -125,19 +131,26 @@ class UpgradeFromReleaseTest {
   private void useEveryFeature() throws IOException {
     steps++;
     for (int number = 1; number <= 3; number++) {
-      String key = Integer.toString(10 * steps + number);
+      int key = 10 * steps + number;
       try (Session session = Clients.connect(SUBNET.address(number))) {
         session.execute("CREATE ROLE role" + key);
         session.execute("ALTER TABLE shop.only_keys WITH comment = '" + key + "'");
+        session.execute("ALTER KEYSPACE load WITH durable_writes = true");
+        session.execute(GRACE);
         tool(number, 0, "compact");
-        List<String> rows = script("rows.cql").stream().map(row -> row.replace("$k", key)).toList();
-        EveryFeature.run(session, rows, ALL);
+        writeRows(session, key);
       }
       tool(number, 0, "events");
       tool(number, 0, "statements");
     }
     tool(1 + steps % 3, 0, "repair", "shop");
     tool(1 + steps % 3, 0, "backup", "step" + steps);
+  }
+
+  private void writeRows(Session session, int key) throws IOException {
+    List<String> rows =
+        script("rows.cql").stream().map(row -> row.replace("$k", "" + key)).toList();
+    EveryFeature.run(session, rows, ALL);
   }
 
   /** The rows have Paxos registers that the release has written. */
@@ -172,9 +185,7 @@ class UpgradeFromReleaseTest {
 
   /** Returns a script of {@link EveryFeature} as the release had it, without later features. */
   private List<String> script(String name) throws IOException {
-    // Release 0.1.0 has the scripts in another module.
-    Path module =
-        tree.resolve(Files.exists(tree.resolve("tests/system")) ? "tests/system" : "tools");
+    Path module = tree.resolve("tests/system");
     return EveryFeature.split(
         Files.readString(module.resolve("src/test/resources/every-feature").resolve(name)));
   }
