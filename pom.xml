@@ -247,7 +247,7 @@
           <artifactId>maven-failsafe-plugin</artifactId>
           <version>3.6.1</version>
           <configuration>
-            <argLine>${test.files}</argLine>
+            <argLine>${test.jvm.arguments} ${test.jit} ${test.files}</argLine>
             <skipITs>${skipTests}</skipITs>
             <excludedGroups>${test.excluded}</excludedGroups>
             <printSummary>${test.progress}</printSummary>

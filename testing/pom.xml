@@ -45,7 +45,6 @@
             <goals><goal>integration-test</goal><goal>verify</goal></goals>
           </execution>
         </executions>
-        <configuration><argLine>${test.jvm.arguments} ${test.jit} ${test.files}</argLine></configuration>
       </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
