@@ -108,6 +108,7 @@ class BoundedWorkTest {
   }
 
   @Test
+  @Tag("soak")
   void shortSelectorsCannotMakeHugeValues() {
     cql.run("CREATE TABLE t (k int PRIMARY KEY, s text)");
     cql.execute("INSERT INTO t (k, s) VALUES (1, ?)", "\"".repeat(1 << 20));

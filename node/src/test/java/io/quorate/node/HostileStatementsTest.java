@@ -81,6 +81,7 @@ class HostileStatementsTest {
 
   /** The words are not indexed, because there are too many. The row is found without them. */
   @Test
+  @Tag("soak")
   void aTextWithMillionsOfWordsIsStoredAndFound() {
     run("CREATE TABLE t (k int PRIMARY KEY, v text)");
     run(

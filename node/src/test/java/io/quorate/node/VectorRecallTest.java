@@ -27,6 +27,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** If this breaks, a vector search misses near rows, or returns too few rows. */
+@Tag("soak")
 class VectorRecallTest {
   private static final int ROWS = Integer.getInteger("quorate.vectors", 20_000);
   private static final int DIMENSION = 96;
@@ -41,7 +42,6 @@ class VectorRecallTest {
   private IntPredicate exists = k -> true;
 
   @Test
-  @Tag("soak")
   void recallStaysHighInEachStateOfATable() {
     node.begin();
     run("CREATE TABLE t (p int, k int, v vector<float, 96>, n int, PRIMARY KEY (p, k))");
@@ -122,7 +122,6 @@ class VectorRecallTest {
     "TIGHT_CLUSTERS_ONE_BY_ONE, COSINE",
     "TIGHT_CLUSTERS_ONE_BY_ONE, DOT_PRODUCT"
   })
-  @Tag("soak")
   void recallIsHighForDataOfEachShape(Shape shape, VectorMeasure measure) {
     IntStream.range(0, ROWS).forEach(k -> vectors.add(shape.vector.apply(k, random)));
     node.begin();

@@ -209,6 +209,7 @@ class ViewsTest {
   }
 
   @Test
+  @Tag("soak")
   void aReadThatHasTimedOutDoesNotScanForANewView() {
     insert(0, 3000, "%05d"::formatted);
     node.disturb(Between.FLUSH);
@@ -218,6 +219,7 @@ class ViewsTest {
   }
 
   @Test
+  @Tag("soak")
   void aReadThatHasTimedOutDoesNotSearchTheDisk() {
     createView();
     insert(0, 3000, "%05d"::formatted);

@@ -7,6 +7,7 @@ import io.quorate.protocol.QueryParameters;
 import io.quorate.protocol.Request;
 import io.quorate.protocol.Response;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** If this breaks, one timestamp in nanoseconds makes later writes of other values ineffective. */
@@ -42,6 +43,7 @@ class WrongTimestampsTest {
   }
 
   @Test
+  @Tag("soak")
   void aTransferDoesNotPassOneOnToTheOtherAccountOrTheReceipt() {
     assertRefused(TRANSFER.formatted(1, 2, ""));
     run(IN_NANOS + "n = 10 WHERE k = 3");

@@ -19,6 +19,7 @@ class RaftSafetyTest {
 
   @Test
   @Tag("seeded")
+  @Tag("ci")
   void theSafetyPropertiesHoldUnderFaults() {
     long committed = 0;
     long reads = 0;

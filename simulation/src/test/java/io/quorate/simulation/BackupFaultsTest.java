@@ -46,6 +46,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * If this breaks, a fault of the store or of a node spoils a backup, or nobody is told about it.
  * Each test tells one story that {@link Scenario#BACKUPS} would find only by chance.
  */
+@Tag("soak")
 class BackupFaultsTest {
   private final List<String> uploaded = new ArrayList<>();
 
@@ -208,7 +209,6 @@ class BackupFaultsTest {
 
   /** The damage is found and recorded at each moment of the next backup, which uses the file. */
   @Test
-  @Tag("soak")
   void noBackupThatIsMadeDuringAVerificationHidesItsDamage() throws IOException {
     BackupCluster backups = start(1, 1, any -> {});
     backups.backUp(first(backups), "b");

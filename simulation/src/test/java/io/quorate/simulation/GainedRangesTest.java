@@ -38,6 +38,7 @@ import org.junit.jupiter.api.Test;
  * If this breaks, a node that gains a range loses rows that it has fetched, or brings deleted rows
  * back from the time when it owned the range before. Random runs hardly meet these cases.
  */
+@Tag("soak")
 class GainedRangesTest {
   private static final int ROWS = 40;
 
@@ -162,7 +163,6 @@ class GainedRangesTest {
   }
 
   @Test
-  @Tag("soak")
   void aFormerOwnerDeletesItsRegisters() {
     int key = loseAConditionalUpdate();
     nodes.world.runFor(MINUTES.toNanos(16));
@@ -172,7 +172,6 @@ class GainedRangesTest {
 
   /** The last node is down while the owners delete their registers and purge the tombstone. */
   @Test
-  @Tag("soak")
   void aConditionalUpdateFromAnEarlierOwnershipIsNotAppliedAgain() {
     int key = loseAConditionalUpdate();
     last.kill();

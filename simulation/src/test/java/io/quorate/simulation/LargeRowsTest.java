@@ -22,12 +22,14 @@ import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * If this breaks, a row that is larger than an answer cannot be read in slices, changed, repaired
  * or deleted. The limits are small: an answer holds 20 KB of a row, and the maps have 100 KB.
  */
+@Tag("soak")
 class LargeRowsTest {
   private static final int ELEMENTS = 1_000;
   private static final String ROW = " WHERE k = 1 AND c = 2";

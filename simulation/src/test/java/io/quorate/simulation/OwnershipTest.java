@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** If this breaks, acknowledged rows are lost when nodes join or leave. */
+@Tag("soak")
 class OwnershipTest {
   private static final int SEEDS = Seeds.of(2).size();
 
@@ -51,7 +52,6 @@ class OwnershipTest {
   }
 
   @Test
-  @Tag("soak")
   void noAcknowledgedWriteIsLostWhenADeadNodeIsReplaced() {
     for (int seed = 1; seed <= SEEDS; seed++) {
       OwnershipRun run = new OwnershipRun(seed, 3);
@@ -85,7 +85,6 @@ class OwnershipTest {
 
   /** An operator replaces the failed disk of a machine, and keeps its address. */
   @Test
-  @Tag("soak")
   void aVoterCanBeReplacedAtItsOwnAddress() {
     for (int seed = 1; seed <= SEEDS; seed++) {
       OwnershipRun run = new OwnershipRun(seed, 3, seed % 2 == 0 ? 3 : 5, Flaw.NONE);
@@ -140,7 +139,6 @@ class OwnershipTest {
    * run).
    */
   @Test
-  @Tag("soak")
   void nodesFindEachOtherWithoutTheirSeeds() {
     OwnershipRun run = new OwnershipRun(1, 3);
     for (SimulatedHost seed : List.copyOf(run.cluster.hosts())) {

@@ -24,12 +24,14 @@ import java.io.IOException;
 import java.util.List;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * If this breaks, a bug or a false alarm is back that a seed has found. Each test tells the story
  * of its seed, because any change of the server gives a seed another run.
  */
+@Tag("soak")
 class PastFailuresTest {
   /** A refill had failed six times, and paused for minutes although all replicas were back. */
   @Test

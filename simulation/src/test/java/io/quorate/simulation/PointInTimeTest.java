@@ -64,6 +64,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * after it, or hides a gap. Clients write while nodes crash, join and leave, and the store loses
  * requests.
  */
+@Tag("soak")
 class PointInTimeTest {
   private static final long SECOND = TimeUnit.SECONDS.toNanos(1);
   private static final long NEVER = Long.MAX_VALUE / 2;
@@ -118,7 +119,6 @@ class PointInTimeTest {
   @ParameterizedTest
   @MethodSource("seeds")
   @Tag("seeded")
-  @Tag("soak")
   void aRestoreHasTheWritesUpToItsTime(long seed) throws IOException {
     begin(seed);
     long first = nowMicros();
@@ -425,7 +425,6 @@ class PointInTimeTest {
     "3, 3, 30",
     "1, -70, 8"
   })
-  @Tag("soak")
   void aWrongClockGivesTheRightRowsOrAnError(int clocks, int wrongSeconds, int forSeconds)
       throws IOException {
     begin(7);

@@ -25,10 +25,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** If this fails, an operation never ends when all disks or all links are slow. */
+@Tag("soak")
 class SlowClusterTest {
   /** Each snapshot has to flush twenty tables, which takes longer than the usual limit. */
   @Test
-  @Tag("soak")
   void aBackupEndsAlthoughItsSnapshotsOutlastAPause() {
     assertThat(backUpTwentyTables(200, 200).leftOut()).isZero();
   }
@@ -93,7 +93,6 @@ class SlowClusterTest {
 
   @ParameterizedTest
   @CsvSource({"2000, 0", "0, 1000"})
-  @Tag("soak")
   void eachOperationEnds(int syncMillis, int roundTripMillis) throws IOException {
     RegionsCluster regions =
         new RegionsCluster(

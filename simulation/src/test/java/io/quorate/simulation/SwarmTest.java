@@ -72,6 +72,7 @@ class SwarmTest {
   }
 
   @Test
+  @Tag("soak")
   void aWorkloadWhoseRequestsAllFailIsAViolation() {
     Verdict verdict =
         Simulation.run(
@@ -84,6 +85,7 @@ class SwarmTest {
   }
 
   @Test
+  @Tag("soak")
   void aWorkloadThatOnlyReadsIsAViolation() {
     Verdict verdict =
         Simulation.run(

@@ -68,6 +68,7 @@ class SecondaryIndexTest {
   @ParameterizedTest
   @MethodSource("seeds")
   @Tag("seeded")
+  @Tag("soak")
   void aSearchFindsAllRowsWhateverHappensToTheFiles(long seed) throws IOException {
     Random random = Seeds.random(seed);
     RandomOptions options = new RandomOptions(random, false);

@@ -55,6 +55,7 @@ class StorageEngineModelTest {
 
   @Test
   @Tag("seeded")
+  @Tag("ci")
   void noAcknowledgedWriteIsLost() {
     int partialAnswers = 0;
     int continuedRows = 0;

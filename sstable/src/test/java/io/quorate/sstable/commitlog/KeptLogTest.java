@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.UUID;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -275,6 +276,7 @@ class KeptLogTest {
   }
 
   @Test
+  @Tag("soak")
   void repeatedCrashesLoseNothingAndReportNoDamage() throws IOException {
     for (int seed = 0; seed < 20; seed++) {
       Random random = Seeds.random(seed);

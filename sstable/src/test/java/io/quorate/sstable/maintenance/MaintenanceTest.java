@@ -291,6 +291,7 @@ class MaintenanceTest {
 
   /** Otherwise a long compaction slows down requests although nothing waits for it. */
   @Test
+  @Tag("soak")
   void theThroughputIsNormalAgainWhenTheLastWaitingCompactionBegins() throws IOException {
     EngineOptions large =
         new EngineOptions(
