@@ -85,7 +85,7 @@ CREATE TABLE "Other"."Quoted" ("Key" int PRIMARY KEY, "a ""b"", (c); -- d" text,
 CREATE TABLE "Other".windows (k int PRIMARY KEY, v int)
     WITH compaction = {'class': 'TimeWindowCompactionStrategy'} AND compression = {'enabled': false};
 CREATE TABLE "Other".tiers LIKE "Other".windows
-    WITH compaction = {'class': 'SizeTieredCompactionStrategy'};
+    WITH compaction = {'class': 'SizeTieredCompactionStrategy'} AND gc_grace_seconds = 864000;
 
 -- The language of Cassandra 6.
 CREATE TABLE shop.checked (k int CHECK k != -7777, c text CHECK OCTET_LENGTH() < 10,

@@ -266,7 +266,8 @@ class EveryFeatureTest {
           smaller.session().execute("DROP KEYSPACE " + keyspace);
         }
         smaller.tool(0, "restore", "--to", thirdTime);
-        Contents restored = Contents.withoutSearches(smaller.session(), ALL);
+        // ALL would need three replicas in one keyspace. QUORUM asks both nodes too.
+        Contents restored = Contents.withoutSearches(smaller.session(), QUORUM);
         restored.assertSameRowsAs(third);
         assertThat(restored.schema()).isEqualTo(third.schema());
       }
