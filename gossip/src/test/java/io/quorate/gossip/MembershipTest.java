@@ -486,6 +486,7 @@ class MembershipTest {
 
   /** After the faults have ended, all nodes see each other as up, and keep doing so. */
   @Test
+  @Tag("soak")
   void theClusterConvergesAfterRandomFaults() {
     for (long seed = 1; seed <= 20; seed++) {
       SimulatedWorld world = new SimulatedWorld(seed);

@@ -95,6 +95,7 @@ class ViewsTest {
 
   @ParameterizedTest
   @EnumSource(Between.class)
+  @Tag("soak")
   void longValuesThatDifferOnlyAtTheirEndsAreSorted(Between between) {
     createView();
     String start = "x".repeat(30_000);

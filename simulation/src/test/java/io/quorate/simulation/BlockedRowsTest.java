@@ -11,12 +11,14 @@ import io.quorate.protocol.Response;
 import io.quorate.simulation.RaceCluster.Gate;
 import java.util.List;
 import java.util.UUID;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * A transaction has committed {@code n = 1} in one row, and cannot resolve its intents. If this
  * breaks, a read misses that value, or the row delays requests that do not need it.
  */
+@Tag("soak")
 class BlockedRowsTest {
   private final RaceCluster race = new RaceCluster(cluster -> {});
   private final RaceCluster.Row blocked = race.a;

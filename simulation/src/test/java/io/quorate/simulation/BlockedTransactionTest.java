@@ -18,6 +18,7 @@ import io.quorate.simulation.cluster.SimulatedCluster;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.Test;
  * commit. If this breaks, a DROP takes half of the transaction back, its late end brings a deleted
  * row back, or no operator learns why a row is blocked.
  */
+@Tag("soak")
 class BlockedTransactionTest {
   private static final long SECOND = TimeUnit.SECONDS.toNanos(1);
 

@@ -41,12 +41,14 @@ import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * If this breaks, a consumer is not told that changes are lost, loses its cursor without need, or
  * the entries fill the disk. {@link FeedMistakes} has the negative controls.
  */
+@Tag("soak")
 class FeedGapsTest {
   /** Longer than the time by which a lost node reaches back. */
   private static final long MARGIN_MILLIS = 125_000;

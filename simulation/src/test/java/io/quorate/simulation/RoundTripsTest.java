@@ -24,6 +24,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** The round trips and the bytes that requests cost between two regions, from either side. */
+@Tag("soak")
 class RoundTripsTest {
   private RegionsCluster regions = new RegionsCluster(3, 2);
 
@@ -93,7 +94,6 @@ class RoundTripsTest {
   /** With the default of two seconds, a few fail if their two proposers are on different sides. */
   @ParameterizedTest
   @EnumSource(names = {"QUORUM", "LOCAL_QUORUM"})
-  @Tag("soak")
   void twoClientsOnTheSameRowsNeedLessThanThreeSeconds(ConsistencyLevel level) {
     regions = new RegionsCluster(3, 2, cluster -> cluster.stretchTimeLimits(3));
     prepare();

@@ -8,10 +8,12 @@ import io.quorate.raft.RaftRole;
 import io.quorate.simulation.cluster.SimulatedCluster;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** If this fails, a node with bad links gets no metadata, or the leader changes for ever. */
+@Tag("soak")
 class SickLeaderTest {
   private final SimulatedWorld world = new SimulatedWorld(1);
   private final SimulatedCluster cluster = new SimulatedCluster(world, 4);

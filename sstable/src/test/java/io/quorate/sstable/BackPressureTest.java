@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -121,6 +122,7 @@ class BackPressureTest {
   }
 
   @Test
+  @Tag("soak")
   void writersThatWaitForAnswersAreSlowedDown() throws IOException {
     EngineFixture fixture = slowDisk();
     for (int writer = 0; writer < 30; writer++) {

@@ -11,9 +11,11 @@ import io.quorate.sstable.table.TableSettings;
 import java.io.IOException;
 import java.util.Base64;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** If this breaks, a table that is larger than the block cache needs more reads of the disk. */
+@Tag("soak")
 class LargeTableTest {
   private static final int HOT_ROWS = 20;
 

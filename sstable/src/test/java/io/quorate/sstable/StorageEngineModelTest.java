@@ -103,6 +103,7 @@ class StorageEngineModelTest {
 
   /** Negative control: the disk does not sync the encrypted commit log. */
   @Test
+  @Tag("soak")
   void theModelDetectsAnUnsyncedEncryptedLog() throws IOException {
     UnaryOperator<FileSystem> encrypted = encrypted(0);
     assertThat(foundOutOn(files -> encrypted.apply(new ForgetfulFileSystem(files, "/commitlog/"))))

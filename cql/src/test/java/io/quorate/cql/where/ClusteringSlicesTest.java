@@ -8,6 +8,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Random;
 import java.util.function.Predicate;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -32,6 +33,7 @@ class ClusteringSlicesTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"a ASC, b ASC, c ASC", "a DESC, b DESC, c DESC", "a DESC, b ASC, c DESC"})
+  @Tag("soak")
   void everyClauseSelectsExactlyTheMatchingRows(String order) {
     Cql cql = new Cql();
     cql.run(

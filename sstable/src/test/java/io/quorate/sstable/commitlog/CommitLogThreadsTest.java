@@ -20,6 +20,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -27,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
  * If this breaks, a write is never answered because the log's thread has missed it, or it is
  * acknowledged without being in the log.
  */
+@Tag("soak")
 class CommitLogThreadsTest {
   private static final int SHARDS = 3;
   private static final int WRITERS = 24;

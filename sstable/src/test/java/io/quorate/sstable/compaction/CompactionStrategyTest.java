@@ -211,6 +211,7 @@ class CompactionStrategyTest {
 
   /** A greater W means fewer writes and more SSTables to read. */
   @Test
+  @Tag("soak")
   void theScalingParameterTradesWritesForReads() {
     double lastWrites = Double.MAX_VALUE;
     for (String scaling : List.of("L10", "L4", "N", "T4", "T10")) {

@@ -121,6 +121,7 @@ class SSTableTest {
   }
 
   @Test
+  @Tag("soak")
   void everyEntryIsFoundInBothDirections() throws IOException {
     for (long seed = 0; seed < 30; seed++) {
       Random random = Seeds.random(seed);

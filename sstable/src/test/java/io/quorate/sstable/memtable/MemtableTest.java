@@ -38,6 +38,7 @@ class MemtableTest {
   private static final UUID TABLE = new UUID(1, 2);
 
   @Test
+  @Tag("soak")
   void theTreeEqualsASortedMap() throws IOException {
     for (long seed = 0; seed < 40; seed++) {
       Random random = Seeds.random(seed);

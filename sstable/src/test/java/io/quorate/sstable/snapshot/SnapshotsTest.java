@@ -28,6 +28,7 @@ import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** If this breaks, a backup cannot be restored, or has the wrong data. */
@@ -503,6 +504,7 @@ class SnapshotsTest {
   }
 
   @Test
+  @Tag("soak")
   void aCrashDuringASnapshotLeavesAllOrNothing() throws IOException {
     fill(0, 70);
     int whole = 0;

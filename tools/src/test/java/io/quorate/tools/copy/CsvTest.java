@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -172,6 +173,7 @@ class CsvTest {
 
   /** A blob of 16 MiB fills a request with the default settings of a node. */
   @Test
+  @Tag("soak")
   void theLargestBlobIsRead() throws IOException {
     String blob = "0x" + "ab".repeat(16 << 20);
     assertThat(read(blob, DEFAULT).getFirst().getFirst()).hasSameSizeAs(blob);
