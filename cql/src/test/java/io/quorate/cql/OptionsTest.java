@@ -25,13 +25,13 @@ class OptionsTest {
               "{'class': 'TimeWindowCompactionStrategy', 'min_threshold': 3, 'compaction_window_size': 2}",
           "compression", "{'class': 'ZstdCompressor', 'chunk_length_in_kb': 8}",
           "default_time_to_live", "5",
+          "allow_auto_snapshot", "false",
           "gc_grace_seconds", "5",
           "read_repair", "'NONE'");
 
   private static final Map<String, String> WARNING =
       Map.ofEntries(
           Map.entry("additional_write_policy", "'ALWAYS'"),
-          Map.entry("allow_auto_snapshot", "false"),
           Map.entry("caching", "{'rows_per_partition': 10}"),
           Map.entry("crc_check_chance", "0.5"),
           Map.entry("dclocal_read_repair_chance", "0.1"),

@@ -38,6 +38,9 @@ public final class Feature {
   /** The change feeds in the metadata, their entries, and the messages that read these. */
   public static final String CHANGE_FEED = "change-feed";
 
+  /** Nodes keep the files of truncated and dropped tables, and a restore can read them. */
+  public static final String AUTO_SNAPSHOTS = "auto-snapshots";
+
   /** Columns have constraints. */
   public static final String CONSTRAINTS = "constraints";
 
@@ -65,6 +68,7 @@ public final class Feature {
                   REPLICA_SCANS,
                   VECTOR_SEARCH,
                   VIEWS,
+                  AUTO_SNAPSHOTS,
                   TRANSACTIONS,
                   REGIONS,
                   RESTORES,

@@ -7,7 +7,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param backup empty for the last backup before the time
  * @param time an instant in UTC, or {@link #LATEST}; empty for the state of the backup
- * @param directory relative to each node's place of backups; empty for that place
+ * @param directory relative to each node's place of backups; empty for that place; or {@link
+ *     #AUTO_SNAPSHOTS}
  * @param isLocal true to restore only the node that was asked
  * @param isPartial true to go on without nodes that are down, and without missing or damaged files
  * @param role the role whose permissions apply; empty if the node needs no login
@@ -26,6 +27,9 @@ public record RestoreOrder(
 
   /** The last time for which enough nodes have archived their logs. */
   public static final String LATEST = "latest";
+
+  /** Stands for the auto snapshots of each node. No directory has this name. */
+  public static final String AUTO_SNAPSHOTS = "\0auto";
 
   private static final int MAX_NAMES_LENGTH = 2_000;
 
@@ -70,6 +74,10 @@ public record RestoreOrder(
     if ((backup + time + directory + scope).length() > MAX_NAMES_LENGTH) {
       throw new IllegalArgumentException("the names of the directory or of the table are too long");
     }
+  }
+
+  public boolean isOfAutoSnapshot() {
+    return directory.equals(AUTO_SNAPSHOTS);
   }
 
   /** Returns the name of the backup, or the time. */

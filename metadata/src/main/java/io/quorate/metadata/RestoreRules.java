@@ -246,7 +246,9 @@ final class RestoreRules {
 
   private void checkFound() {
     String name = source.backup();
-    if (found.readers().isEmpty()) {
+    if (found.readers().isEmpty() && before.order().isOfAutoSnapshot()) {
+      fail("no node has the auto snapshot " + name);
+    } else if (found.readers().isEmpty()) {
       fail(
           found.hasManifest()
               ? "no node finds an export of backup " + name

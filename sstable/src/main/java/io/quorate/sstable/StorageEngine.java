@@ -26,6 +26,7 @@ import io.quorate.sstable.row.Partitioner;
 import io.quorate.sstable.row.ReadResult;
 import io.quorate.sstable.row.RowSizes;
 import io.quorate.sstable.row.TokenRange;
+import io.quorate.sstable.snapshot.AutoSnapshots;
 import io.quorate.sstable.snapshot.Snapshots;
 import io.quorate.sstable.table.Arrivals;
 import io.quorate.sstable.table.PurgeLimit;
@@ -69,6 +70,7 @@ import java.util.function.Consumer;
  * directory/tables/&lt;id&gt;/MANIFEST      settings and SSTables of a table, see {@link TableManifest}
  * directory/tables/&lt;id&gt;/&lt;n&gt;.sst       see docs/sstable-format.md
  * directory/snapshots/&lt;name&gt;/         see {@link Snapshots}
+ * directory/auto-snapshots/           see {@link AutoSnapshots}
  * directory/quarantine/               damaged files
  * </pre>
  *
@@ -88,6 +90,7 @@ public final class StorageEngine {
   private final Compaction compaction;
   private final MemtableFlush flush;
   private final Snapshots snapshots;
+  private final AutoSnapshots autoSnapshots;
   private final FileTransfers transfers;
   private final CommitLog commitLog;
   private final CommitLogArchive archive;
@@ -124,6 +127,11 @@ public final class StorageEngine {
         new MemtableFlush(environment, files, shards, compaction, events, options.memtableBytes());
 
     transfers = new FileTransfers(environment, files, flush, compaction);
+    autoSnapshots =
+        new AutoSnapshots(
+            environment, files, flush::flushWhere, compaction::confirmedSeconds, directory.resolve("auto-snapshots"), events);
+    autoSnapshots.recover(); // before the replay, which may need their space
+    files.makeRoomWith(autoSnapshots::makeRoom);
     Recovery recovery = new Recovery(environment, directory, options, events, files);
     recovery.openTables();
     Recovery.Outcome recovered = recovery.replayLog();
@@ -196,6 +204,7 @@ public final class StorageEngine {
     }
     threads.all().forEach(shard -> shard.execute(shards.get(shard.index())::begin));
     commitLog.release();
+    autoSnapshots.start();
   }
 
   /** See {@link CommitLog#prepareFirstSegment}. */
@@ -551,6 +560,10 @@ public final class StorageEngine {
     return snapshots;
   }
 
+  public AutoSnapshots autoSnapshots() {
+    return autoSnapshots;
+  }
+
   /** The SSTables that leave for other nodes, and those that arrive. */
   public FileTransfers transfers() {
     return transfers;
@@ -598,6 +611,7 @@ public final class StorageEngine {
 
   /** Stops all work and closes all files. Writes that were not flushed are in the commit log. */
   public void close(Runnable done) {
+    autoSnapshots.close();
     Runnable last = () -> files.execute(() -> closeFiles(done));
     // After the flushes: without tables, their end would release segments that are still needed.
     Runnable forget = () -> shards.onEach(EngineShard::forgetTables, last);

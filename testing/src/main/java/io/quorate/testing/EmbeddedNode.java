@@ -53,6 +53,7 @@ public final class EmbeddedNode implements AutoCloseable {
               "native_transport_port: " + cql.getLocalPort(),
               "admin_port: " + admin.getLocalPort(),
               "commitlog_sync: periodic",
+              "auto_snapshot_ttl: 0s",
               "shards: 1"));
     }
     process =

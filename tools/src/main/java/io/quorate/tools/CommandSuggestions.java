@@ -18,6 +18,7 @@ final class CommandSuggestions {
   private static final Set<String> DANGEROUS =
       Set.of(
           "cancel",
+          "clear",
           "clearsnapshot",
           "commit",
           "decommission",

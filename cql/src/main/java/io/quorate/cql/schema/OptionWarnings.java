@@ -22,10 +22,6 @@ final class OptionWarnings {
               "additional_write_policy",
               TableOptions::additionalWritePolicy,
               "a write is sent to all replicas at once"),
-          new Ignored(
-              "allow_auto_snapshot",
-              TableOptions::allowAutoSnapshot,
-              "DROP and TRUNCATE never take a snapshot"),
           new Ignored("caching", TableOptions::caching, "all tables share one cache of blocks"),
           new Ignored("crc_check_chance", TableOptions::crcCheckChance, "each block is verified"),
           new Ignored(

@@ -166,7 +166,11 @@ public record RestoredTable(TableMetadata saved, TableMetadata present) {
   public @Nullable ColumnMapping mapping() {
     Map<Integer, ColumnMapping.Target> targets = new HashMap<>();
     // The files may have cells of dropped columns, whose ids can have another meaning here.
-    boolean isSame = saved.columns().size() == saved.nextColumnId();
+    boolean isSame =
+        saved.columns().size() == saved.nextColumnId()
+            || (saved.dropped().equals(present.dropped())
+                && saved.nextColumnId() == present.nextColumnId()
+                && saved.columns().size() == present.columns().size());
     for (ColumnMetadata column : savedCells()) {
       ColumnMetadata now = present.column(column.name());
       long hiddenMicros = saved.hiddenUpToMicros(column.id());

@@ -9,6 +9,7 @@ import io.quorate.metadata.roles.Role;
 import io.quorate.metadata.roles.Roles;
 import io.quorate.metadata.schema.KeyspaceMetadata;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Set;
 import java.util.SortedSet;
@@ -58,9 +59,9 @@ public final class RoleRestore {
 
   /** Gives the roles that still exist their permissions on some keyspaces and tables back. */
   public static RoleRestore ofPermissions(
-      Roles saved, ClusterMetadata cluster, Predicate<Resource> isRestored) {
+      Collection<Role> saved, ClusterMetadata cluster, Predicate<Resource> isRestored) {
     RoleRestore plan = new RoleRestore(cluster);
-    for (Role role : saved.all()) {
+    for (Role role : saved) {
       Role present = cluster.roles().named(role.name());
       // A role that was created again under the same name is another one.
       if (present != null && present.id().equals(role.id())) {

@@ -13,7 +13,7 @@ import io.quorate.node.api.RestoreAnswers.Backdated;
 import io.quorate.node.api.SnapshotAnswers.Backups;
 import io.quorate.node.backup.BackupControl;
 import io.quorate.node.backup.BackupLeader;
-import io.quorate.node.backup.SnapshotContents;
+import io.quorate.node.core.SnapshotContents;
 import io.quorate.node.core.NodeCore;
 import java.util.Objects;
 import java.util.UUID;

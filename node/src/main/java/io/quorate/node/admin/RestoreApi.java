@@ -17,7 +17,7 @@ import io.quorate.node.api.SnapshotAnswers.FoundBackup;
 import io.quorate.node.api.SnapshotAnswers.SchemaProgress;
 import io.quorate.node.backup.BackupFolder;
 import io.quorate.node.backup.LogArchiver;
-import io.quorate.node.backup.SavedSchema;
+import io.quorate.node.core.SavedSchema;
 import io.quorate.node.core.NodeCore;
 import io.quorate.node.core.Procedure;
 import io.quorate.node.restore.LocalImports;
@@ -40,7 +40,8 @@ import java.util.function.Consumer;
  *
  * <pre>
  *   POST /v1/restore           begins a restore, unless the same one is running. Further
- *                              parameters: merge, replace, partial, this_node, roles, settings
+ *                              parameters: merge, replace, partial, this_node, roles, settings,
+ *                              auto_snapshot
  *   GET  /v1/restore/status    the running restore, or the last one
  *   POST /v1/restore/cancel
  *   POST /v1/archive           uploads the commit log of this node now
@@ -125,7 +126,9 @@ final class RestoreApi {
     return new RestoreOrder(
         backup(request),
         time(request),
-        request.parameterOr("directory", ""),
+        request.isTrue("auto_snapshot")
+            ? RestoreOrder.AUTO_SNAPSHOTS
+            : request.parameterOr("directory", ""),
         scope(request),
         presentRows(request, request.isTrue("replace")),
         request.isTrue("this_node"),

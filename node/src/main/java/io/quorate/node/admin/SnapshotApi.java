@@ -5,6 +5,7 @@ import io.quorate.environment.FileFailure;
 import io.quorate.environment.Shard;
 import io.quorate.node.admin.AdminServer.Reply;
 import io.quorate.node.admin.AdminServer.Request;
+import io.quorate.node.api.SnapshotAnswers.AutoSnapshot;
 import io.quorate.node.api.SnapshotAnswers.Cleared;
 import io.quorate.node.api.SnapshotAnswers.Contents;
 import io.quorate.node.api.SnapshotAnswers.Created;
@@ -13,7 +14,7 @@ import io.quorate.node.api.SnapshotAnswers.Intact;
 import io.quorate.node.api.SnapshotAnswers.ListedSnapshot;
 import io.quorate.node.api.SnapshotAnswers.Verified;
 import io.quorate.node.api.TaskAnswers.StartedTasks;
-import io.quorate.node.backup.SnapshotContents;
+import io.quorate.node.core.SnapshotContents;
 import io.quorate.node.core.NodeCore;
 import io.quorate.node.core.Procedure;
 import io.quorate.node.repair.ImportAdmission;
@@ -22,6 +23,7 @@ import io.quorate.node.restore.LocalImports;
 import io.quorate.node.restore.LocalImports.Reading;
 import io.quorate.node.restore.RestoreSource;
 import io.quorate.node.state.Tasks;
+import io.quorate.sstable.snapshot.AutoSnapshots;
 import io.quorate.sstable.snapshot.Exports;
 import io.quorate.sstable.snapshot.SnapshotExport;
 import io.quorate.sstable.snapshot.SnapshotImport;
@@ -35,6 +37,7 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 
 /**
  * Snapshots of this node. A request is answered when it is complete; with {@code wait=false}
@@ -43,6 +46,8 @@ import java.util.function.Function;
  * <pre>
  *   POST /v1/snapshot?name=&amp;keyspace=&amp;table=&amp;series=&amp;keep=&amp;ttl_seconds=
  *   GET  /v1/snapshots
+ *   GET  /v1/auto-snapshots
+ *   POST /v1/auto-snapshots/clear?name=   of a snapshot, a keyspace or a table; or all=true
  *   POST /v1/snapshots/clear?name=  /v1/snapshots/verify?name=
  *   POST /v1/snapshots/export?name=&amp;directory=&amp;since=
  *   POST /v1/snapshots/import?name=&amp;directory=&amp;keyspace=&amp;table=&amp;epoch=
@@ -72,6 +77,27 @@ final class SnapshotApi {
     server.post("/v1/snapshots/verify", this::verify);
     server.post("/v1/snapshots/export", this::export);
     server.post("/v1/snapshots/import", this::importFrom);
+    server.get(
+        "/v1/auto-snapshots",
+        (request, reply) -> node.engine().autoSnapshots().list(all -> reply.accept(Reply.json(describeAll(all)))));
+    server.post("/v1/auto-snapshots/clear", this::clearAutoSnapshots);
+  }
+
+  private void clearAutoSnapshots(Request request, Consumer<Reply> reply) {
+    String name = request.isTrue("all") ? null : request.required("name");
+    Predicate<AutoSnapshots.Summary> chosen =
+        one -> name == null || one.name().equals(name) || (one.subject() + ".").startsWith(name + ".");
+    LaterSteps.caughtUp(
+        node, reply, () -> node.engine().autoSnapshots().clear(chosen, answering(reply, this::describeAll)));
+  }
+
+  private List<AutoSnapshot> describeAll(List<AutoSnapshots.Summary> all) {
+    long lifetimeMillis = node.config().autoSnapshotMillis();
+    return all.stream()
+        .map(one ->
+            new AutoSnapshot(
+                one.name(), one.subject(), one.createdMillis(), one.createdMillis() + lifetimeMillis, 1, one.bytes()))
+        .toList();
   }
 
   private Snapshots snapshots() {

@@ -26,6 +26,15 @@ public interface SnapshotAnswers {
 
   record Intact(@Inline Contents contents, long ownBytes, long newBytes) {}
 
+  /**
+   * An element of {@code /v1/auto-snapshots} and {@code /v1/auto-snapshots/clear}.
+   *
+   * @param subject the keyspace or table that was dropped or truncated
+   * @param nodes the number of nodes that have it: 1, until nodetool adds up the answers
+   */
+  record AutoSnapshot(
+      String snapshot, String subject, long createdMillis, long expiresMillis, int nodes, long bytes) {}
+
   /** {@code /v1/snapshots/clear}. */
   record Cleared(String snapshot) {}
 

@@ -22,6 +22,7 @@ import io.quorate.metadata.TransactionPause;
 import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.node.core.NodeCore;
 import io.quorate.node.core.Procedure;
+import io.quorate.node.core.SnapshotContents;
 import io.quorate.node.core.Worker;
 import io.quorate.node.metadata.PauseMember;
 import io.quorate.node.state.NodeService;

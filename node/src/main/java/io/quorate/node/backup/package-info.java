@@ -14,8 +14,6 @@
  *       BackupCheck} verifies a backup.
  *   <li>{@link io.quorate.node.backup.BackupFolder}: the objects in the store, and their owner.
  *       {@code BackupId} names a backup there. {@code FolderHeartbeat} keeps a cloned cluster out.
- *   <li>{@link io.quorate.node.backup.SnapshotContents}: the tables of a snapshot.
- *   <li>{@link io.quorate.node.backup.SavedSchema}: the part of the metadata that a snapshot saves.
  *   <li>{@link io.quorate.node.backup.LogArchiver}: uploads the commit log of this node. {@code
  *       ArchivedLogs}: the logs of all nodes in the store.
  * </ul>

@@ -37,6 +37,7 @@ import org.jspecify.annotations.Nullable;
  * @param canaryIntervalMillis pause between two rows that test the cluster; 0 for none
  * @param repairIntervalMillis pause between two repair rounds, which make the replicas equal
  * @param feedRetentionMillis the least time for which the change feed keeps its entries
+ * @param autoSnapshotMillis the time for which truncated and dropped rows are kept; 0 for none
  * @param streamBytesPerSecond rate limit of the node for streaming and repair together; 0 for none
  * @param backups the only place for exports and imports of snapshots
  * @param adminHostNames accepted host names of the admin server; addresses are always accepted
@@ -85,6 +86,7 @@ public record NodeConfig(
     long hintWindowMillis,
     long repairIntervalMillis,
     long feedRetentionMillis,
+    long autoSnapshotMillis,
     long streamBytesPerSecond,
     BackupConfig backups,
     Set<String> adminHostNames,

@@ -55,6 +55,7 @@ public final class NodeSettings {
           "max_hint_window_ms",
           "repair_interval",
           "change_feed_retention",
+          "auto_snapshot_ttl",
           "commitlog_archive_interval",
           "leave_out_nodes_after",
           "remove_dead_nodes_after",

@@ -70,13 +70,13 @@ public record NodeCore(
       StorageEngine engine,
       Tasks tasks) {
     Shard shard = environment.shards().get(0);
+    NodeSettings settings = new NodeSettings(environment.clock(), config);
     // A node creates tables before it publishes new metadata. A witness has no tables.
     RaftMetadataRing.Preparation preparation =
         config.isWitness()
             ? (next, ready) -> ready.run()
-            : new SchemaFollower(engine, shard, environment.random());
+            : new SchemaFollower(engine, shard, environment, settings, checkedClock, self.hostId());
     RaftMetadataRing ring = new RaftMetadataRing(environment, shard, preparation);
-    NodeSettings settings = new NodeSettings(environment.clock(), config);
     ring.onMetadata(settings::metadataChanged);
     settings.follow(NodeConfig::compaction, engine.maintenance()::configure);
     settings.follow(now -> now.diagnostics().logLevels(), new LogLevels()::apply);

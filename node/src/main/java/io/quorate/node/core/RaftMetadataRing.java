@@ -97,6 +97,9 @@ public final class RaftMetadataRing implements MetadataRing, StateMachine {
 
   /** Prepares this node for requests with new metadata. */
   public interface Preparation {
+    /** Called for each change, whereas one call of {@link #prepare} may cover several. */
+    default void ordered(ClusterMetadata before, ClusterMetadata after) {}
+
     /**
      * @param ready to be called once, on any thread
      */
@@ -344,6 +347,7 @@ public final class RaftMetadataRing implements MetadataRing, StateMachine {
   private void adopt(ClusterMetadata newer) {
     Invariant.check(
         newer.epoch() >= ordered.epoch(), "the epoch goes back", ordered.epoch(), newer.epoch());
+    preparation.ordered(ordered, newer);
     ordered = newer;
 
     orderedHash = null;

@@ -2,21 +2,29 @@ package io.quorate.node.core;
 
 import io.quorate.coordinator.index.ColumnIndex;
 import io.quorate.coordinator.index.ViewIndex;
+import io.quorate.coordinator.internode.CheckedClock;
 import io.quorate.environment.Answer;
 import io.quorate.environment.Backoff;
 import io.quorate.environment.Done;
+import io.quorate.environment.Environment;
 import io.quorate.environment.Randomness;
 import io.quorate.environment.Shard;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.Feature;
+import io.quorate.metadata.Restore;
 import io.quorate.metadata.schema.KeyspaceMetadata;
 import io.quorate.metadata.schema.TableMetadata;
+import io.quorate.node.config.NodeConfig;
+import io.quorate.node.config.NodeSettings;
 import io.quorate.sstable.StorageEngine;
 import io.quorate.sstable.compaction.CompactionSettings;
 import io.quorate.sstable.index.SecondaryIndex;
+import io.quorate.sstable.snapshot.AutoSnapshots;
 import io.quorate.sstable.table.CompressionSettings;
 import io.quorate.sstable.table.TableSettings;
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -34,14 +42,41 @@ final class SchemaFollower implements RaftMetadataRing.Preparation {
   private final StorageEngine engine;
   private final Shard shard;
   private final Backoff backoff;
+  private final NodeSettings settings;
+  private final CheckedClock clock;
+  private final UUID hostId;
+  private final DroppedViews droppedViews;
 
   /** The metadata that were applied last. */
   private ClusterMetadata known = ClusterMetadata.EMPTY;
 
-  SchemaFollower(StorageEngine engine, Shard shard, Randomness random) {
+  /** The truncations and drops since then, in their order. */
+  private final List<TableRemoval> removals = new ArrayList<>();
+
+  private boolean hasRecovered;
+
+  SchemaFollower(
+      StorageEngine engine,
+      Shard shard,
+      Environment environment,
+      NodeSettings settings,
+      CheckedClock clock,
+      UUID hostId) {
     this.engine = engine;
     this.shard = shard;
-    this.backoff = Backoff.afterFailure(random);
+    this.backoff = Backoff.afterFailure(environment.random());
+    this.droppedViews = new DroppedViews(environment.clock());
+    this.settings = settings;
+    this.clock = clock;
+    this.hostId = hostId;
+  }
+
+  @Override
+  public void ordered(ClusterMetadata before, ClusterMetadata after) {
+    removals.addAll(TableRemoval.between(before, after, droppedViews));
+    Restore restore = after.restore();
+    boolean isRead = restore != null && restore.isRunning() && restore.order().isOfAutoSnapshot();
+    engine.autoSnapshots().exempt(restore != null && isRead ? restore.order().backup() : "");
   }
 
   /**
@@ -52,6 +87,41 @@ final class SchemaFollower implements RaftMetadataRing.Preparation {
    */
   @Override
   public void prepare(ClusterMetadata next, Runnable ready) {
+    if (removals.isEmpty()) {
+      followTables(next, ready);
+      return;
+    }
+    List<TableRemoval> drops = removals.stream().filter(TableRemoval::isDrop).toList();
+    List<TableRemoval> truncations = removals.stream().filter(one -> !one.isDrop()).toList();
+    removals.clear();
+    boolean isReplayed = !hasRecovered;
+    Procedure.steps()
+        .forEach(truncations, one ->
+            snapshot(one, isReplayed)
+                .await(done -> truncate(one.tableIds().getFirst(), one.epoch(), done)))
+        .await(done -> followTables(next, () -> {
+          ready.run();
+          done.run();
+        }))
+        .run(() -> drops.forEach(one -> snapshot(one, isReplayed).run(() -> drop(one)).start(shard)))
+        .start(shard);
+  }
+
+  /** Before the recovery, the setting that switches snapshots off may be an outdated one. */
+  private Procedure snapshot(TableRemoval removal, boolean isReplayed) {
+    NodeConfig config = settings.current();
+    AutoSnapshots.Request request =
+        removal.snapshot(hostId, config.clusterName(), clock.wallMicros() / 1_000, isReplayed);
+    return request == null || (config.autoSnapshotMillis() == 0 && !isReplayed)
+        ? Procedure.NOTHING
+        : Procedure.steps().await(done -> engine.autoSnapshots().create(request, done));
+  }
+
+  private void drop(TableRemoval removal) {
+    removal.tableIds().forEach(id -> engine.dropTable(id, logging("dropping", id, () -> {})));
+  }
+
+  private void followTables(ClusterMetadata next, Runnable ready) {
     AtomicInteger open = new AtomicInteger(1);
     Runnable oneReady =
         () -> {
@@ -68,24 +138,19 @@ final class SchemaFollower implements RaftMetadataRing.Preparation {
         }
       }
     }
-    for (KeyspaceMetadata keyspace : known.keyspaces()) {
-      for (TableMetadata table : keyspace.tables().values()) {
-        if (next.table(table.id()) == null) {
-          UUID id = table.id();
-          engine.dropTable(id, logging("dropping", id, () -> {}));
-        }
-      }
-    }
     known = next;
     oneReady.run();
   }
 
   /**
    * Applies the changes of settings that a crash has kept from the manifests. This must not happen
-   * earlier: a start begins with old metadata, whose settings might purge tombstones too soon.
+   * earlier: a start begins with old metadata, whose settings might purge tombstones or expire
+   * auto snapshots too soon.
    */
   @Override
   public void recovered() {
+    hasRecovered = true;
+    settings.follow(NodeConfig::autoSnapshotMillis, engine.autoSnapshots()::expireAfter);
     for (KeyspaceMetadata keyspace : known.keyspaces()) {
       for (TableMetadata table : keyspace.tables().values()) {
         UUID id = table.id();
@@ -128,6 +193,7 @@ final class SchemaFollower implements RaftMetadataRing.Preparation {
       return;
     }
     if (truncatedAt > known.truncatedAt(before)) {
+      // Has no effect, unless the table was created late, just after its truncation above.
       open.incrementAndGet();
       truncate(id, truncatedAt, oneReady);
     }
@@ -145,9 +211,9 @@ final class SchemaFollower implements RaftMetadataRing.Preparation {
         && usesStrongCompression(next) == usesStrongCompression(known)) {
       return;
     }
-    TableSettings settings = settings(next, keyspace, table);
-    if (!settings.equals(settings(known, keyspaceBefore, before))) {
-      engine.alterTable(id, settings, logging("altering", id, () -> {}));
+    TableSettings wanted = settings(next, keyspace, table);
+    if (!wanted.equals(settings(known, keyspaceBefore, before))) {
+      engine.alterTable(id, wanted, logging("altering", id, () -> {}));
     }
   }
 

@@ -9,7 +9,9 @@
  *   <li>{@link RaftMetadataRing}: applies the changes in the order of the Raft log, and publishes
  *       the {@link io.quorate.metadata.ClusterMetadata}. It also proposes changes.
  *   <li>{@code SchemaFollower}: makes the storage engine create, alter, truncate and drop tables
- *       before new metadata are published.
+ *       before new metadata are published. Each {@code TableRemoval} gets an auto snapshot first,
+ *       with its {@code DroppedViews}.
+ *   <li>{@link SnapshotContents}: the tables of a snapshot. {@link SavedSchema} has their metadata.
  *   <li>{@code KnownAddresses}: the addresses whose requests this node answers.
  * </ul>
  *

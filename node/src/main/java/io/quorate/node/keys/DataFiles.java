@@ -62,7 +62,7 @@ public record DataFiles(FileSystem disk, Path data) {
       Area area =
           switch (name) {
             case "commitlog", "unarchived" -> Area.COMMITLOG;
-            case "snapshots" -> Area.SNAPSHOTS;
+            case "snapshots", "auto-snapshots" -> Area.SNAPSHOTS;
             case "quarantine" -> Area.QUARANTINE;
             default -> Area.TABLES;
           };

@@ -4,7 +4,7 @@ import io.quorate.coordinator.replica.PurgeHorizon;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.restore.RestoredTable;
 import io.quorate.metadata.schema.TableMetadata;
-import io.quorate.node.backup.SavedSchema;
+import io.quorate.node.core.SavedSchema;
 import io.quorate.node.core.NodeCore;
 import io.quorate.sstable.row.TokenRange;
 import io.quorate.sstable.snapshot.SnapshotImport;
@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.ConcurrentSkipListSet;
 
 /** Finds the tables that receive the rows of one import. Used by the thread of the import. */
 public final class ImportTargets implements SnapshotImport.Targets {
@@ -29,6 +30,7 @@ public final class ImportTargets implements SnapshotImport.Targets {
   private final Map<UUID, SavedSchema> schemasByHost = new HashMap<>();
   private final Map<String, List<TokenRange>> ownedByKeyspace = new HashMap<>();
   private final Map<UUID, TableMetadata> targets = new ConcurrentSkipListMap<>();
+  private final Set<UUID> gainingIndexes = new ConcurrentSkipListSet<>();
   private volatile boolean onlyVerifies;
   private volatile boolean isConfirmed;
   private volatile boolean willBeTruncated;
@@ -55,6 +57,11 @@ public final class ImportTargets implements SnapshotImport.Targets {
   @Override
   public boolean willBeTruncated() {
     return willBeTruncated;
+  }
+
+  @Override
+  public boolean gainsIndexes(UUID table) {
+    return gainingIndexes.contains(table);
   }
 
   /** Returns the request that imports the rows of the source into these tables. */
@@ -91,6 +98,10 @@ public final class ImportTargets implements SnapshotImport.Targets {
     List<String> conflicts = restored.conflicts();
     if (!conflicts.isEmpty()) {
       throw new IOException(String.join("; ", conflicts));
+    }
+    if (!table.indexes().containsAll(renamed.indexes())
+        || renamed.views().stream().anyMatch(view -> table.view(view.name()) == null)) {
+      gainingIndexes.add(table.id());
     }
     List<String> omissions = new ArrayList<>(restored.omissions());
     if (saved.id().equals(table.id()) && metadata.truncatedAt(table) <= origin.epoch()) {

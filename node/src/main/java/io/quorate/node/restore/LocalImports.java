@@ -4,6 +4,7 @@ import io.quorate.environment.Answer;
 import io.quorate.environment.FileFailure;
 import io.quorate.environment.ObjectStore;
 import io.quorate.metadata.ClusterMetadata;
+import io.quorate.metadata.RestoreOrder;
 import io.quorate.node.backup.BackupFolder;
 import io.quorate.node.config.BackupConfig;
 import io.quorate.node.core.NodeCore;
@@ -87,11 +88,15 @@ public final class LocalImports {
         given + " is not below " + root + ", this node's backup_directory (see quorate.yaml)");
   }
 
-  /** Reads from a directory in the background. */
-  <T> void read(String directory, Reading<T> reading, Answer<T, String> answer) {
+  /** Reads from the directory of a restore in the background. */
+  <T> void read(RestoreOrder order, Reading<T> reading, Answer<T, String> answer) {
     reader.execute(() -> {
       try {
-        answer.succeeded(reading.from(folder(directory)));
+        Exports place =
+            order.isOfAutoSnapshot()
+                ? node.engine().autoSnapshots().asExports()
+                : folder(order.directory());
+        answer.succeeded(reading.from(place));
       } catch (IOException e) {
         answer.failed(FileFailure.describe(e));
       } catch (IllegalArgumentException refused) {

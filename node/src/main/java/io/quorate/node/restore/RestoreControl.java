@@ -7,6 +7,7 @@ import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.environment.Answer;
 import io.quorate.metadata.ChangeOutcome;
 import io.quorate.metadata.ClusterMetadata;
+import io.quorate.metadata.Feature;
 import io.quorate.metadata.MetadataChange.RestoreChange;
 import io.quorate.metadata.Restore;
 import io.quorate.metadata.Restore.Step;
@@ -56,6 +57,10 @@ public final class RestoreControl {
               && last.order().equals(order)
               && (!order.isLocal() || last.nodes().contains(node.hostId()))) {
             return NOTHING;
+          }
+          if (order.isOfAutoSnapshot()
+              && !node.metadata().features().contains(Feature.AUTO_SNAPSHOTS)) {
+            return fail("there are no auto snapshots before 'nodetool upgrade finalize'");
           }
           SortedSet<UUID> down = node.metadata().readingNodes();
           down.removeIf(node::isAlive);

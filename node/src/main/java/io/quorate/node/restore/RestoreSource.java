@@ -19,7 +19,7 @@ import io.quorate.node.api.SnapshotAnswers.BackupManifest;
 import io.quorate.node.backup.ArchivedLogs;
 import io.quorate.node.backup.BackupFolder;
 import io.quorate.node.backup.BackupId;
-import io.quorate.node.backup.SavedSchema;
+import io.quorate.node.core.SavedSchema;
 import io.quorate.node.restore.LogHistory.Obstacle;
 import io.quorate.node.restore.LogHistory.WrongClock;
 import io.quorate.sstable.snapshot.Exports;
@@ -306,7 +306,7 @@ public final class RestoreSource {
     List<TableMetadata> tables = tables();
     List<TableMetadata> gone =
         tables.stream().filter(each -> cluster.table(each.id()) == null).toList();
-    if (!gone.isEmpty()) {
+    if (!gone.isEmpty() && folder.local() == null) {
       found.add(
           "%s%s may have got masks between the backup and a DROP: set these again"
               .formatted(gone.getFirst(), gone.size() > 1 ? " and other tables" : ""));
@@ -333,6 +333,22 @@ public final class RestoreSource {
     return restored.keyspaces().values().stream()
         .flatMap(keyspace -> keyspace.tables().values().stream())
         .toList();
+  }
+
+  /** Returns the files of the selected tables in the oldest snapshot. */
+  List<SnapshotManifest.SavedTable> savedTables() {
+    return oldest.tables().stream().filter(table -> usesFilesOf(table.name())).toList();
+  }
+
+  /** Returns the permissions that an auto snapshot has of dropped tables. */
+  List<Role> grants() {
+    return saved.grants();
+  }
+
+  /** Returns whether a permission is on the selected keyspace, table, or one of its views. */
+  boolean selects(Resource resource) {
+    KeyspaceMetadata keyspace = restored.keyspaces().get(resource.keyspace());
+    return keyspace != null && (scope.table() == null || keyspace.hasTableOrView(resource.name()));
   }
 
   /** Returns all metadata, with roles and settings; null if the backup has only some tables. */
@@ -378,7 +394,8 @@ public final class RestoreSource {
         problems(),
         notes(),
         // A new cluster has at most its first superuser.
-        isOtherCluster && cluster.roles().all().size() <= 1,
+        (isOtherCluster && cluster.roles().all().size() <= 1)
+            || (!grants().isEmpty() && !scope.renames()),
         isOtherCluster && cluster.settings().values().isEmpty());
   }
 

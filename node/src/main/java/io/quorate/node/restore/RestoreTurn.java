@@ -14,6 +14,7 @@ import io.quorate.metadata.RestoreOrder.PresentRows;
 import io.quorate.metadata.RestoreScope;
 import io.quorate.metadata.roles.Permission;
 import io.quorate.metadata.roles.Resource;
+import io.quorate.metadata.schema.KeyspaceMetadata;
 import io.quorate.node.api.RestoreAnswers.RestorePlan;
 import io.quorate.node.api.SnapshotAnswers.BackupManifest;
 import io.quorate.node.api.SnapshotAnswers.BackupNode;
@@ -23,8 +24,11 @@ import io.quorate.node.core.NodeCore;
 import io.quorate.node.core.Procedure;
 import io.quorate.node.repair.ImportAdmission;
 import io.quorate.node.restore.SchemaRestoration.Stage;
+import io.quorate.sstable.row.TokenRange;
 import io.quorate.sstable.snapshot.Exports;
 import io.quorate.sstable.snapshot.SnapshotImport;
+import io.quorate.sstable.snapshot.SnapshotManifest.DataFile;
+import io.quorate.sstable.snapshot.SnapshotManifest.SavedTable;
 import io.quorate.sstable.snapshot.SnapshotManifest;
 import io.quorate.sstable.table.StorageTask;
 import java.io.IOException;
@@ -97,10 +101,16 @@ final class RestoreTurn {
   }
 
   private Procedure step() {
+    boolean importsRows =
+        restore.step() == Restore.Step.VERIFYING || restore.step() == Restore.Step.IMPORTING;
+    if (importsRows && order.isOfAutoSnapshot() && !restore.found().readers().contains(node.hostId())) {
+      imports.rowsImported(); // this node differs from the other replicas now
+      return NOTHING;
+    }
     return switch (restore.step()) {
       case ARCHIVING -> steps().await(archiver::uploadNow);
       case RESOLVING -> read(this::resolve, this::found);
-      case SEARCHING -> archiveLaterWrites().then(read(this::search, this::found));
+      case SEARCHING -> archiveLaterWrites().await(node.engine().autoSnapshots()::whenTaken).then(read(this::search, this::found));
       case CREATING -> withSource(this::create);
       case VERIFYING ->
           read(this::lackingExports, this::acceptIfPartial).then(withSource(this::verify));
@@ -145,7 +155,7 @@ final class RestoreTurn {
   private <T> Procedure read(LocalImports.Reading<T> reading, Function<T, Procedure> next) {
     return steps()
         .<T, String>ask(
-            answer -> imports.read(order.directory(), reading, answer), why -> why, next);
+            answer -> imports.read(order, reading, answer), why -> why, next);
   }
 
   private Procedure found(Restore.Finding result) {
@@ -187,6 +197,9 @@ final class RestoreTurn {
   /** Looks for the exports and the manifest of the backup. Blocks. */
   private Restore.Found search(Exports place) throws IOException {
     String name = restore.source().backup();
+    if (order.isOfAutoSnapshot()) {
+      return searchAutoSnapshot(place.named(name));
+    }
     BackupFolder folder = new BackupFolder(place.store(), place.folder());
     if (folder.isAboutToLose(name, node.metadata().backups())) {
       throw new IOException(
@@ -209,6 +222,42 @@ final class RestoreTurn {
     return new Restore.Found(readers, exports, manifest.created(), expected, manifest.partial());
   }
 
+  private Restore.Found searchAutoSnapshot(List<SnapshotManifest> own) throws IOException {
+    if (own.isEmpty()) {
+      acceptGap("has no auto snapshot " + order.backup());
+    }
+    String created =
+        own.isEmpty() ? "" : Instant.ofEpochMilli(own.getFirst().createdMillis()).toString();
+    return new Restore.Found(hostsOf(own), hostsOf(own), created, new TreeMap<>(), false);
+  }
+
+  /** No node can read the auto snapshot of another one, so a gap in its own is left to repair. */
+  private void acceptGap(String gap) throws IOException {
+    if (!order.isPartial()) {
+      throw new IOException(
+          "it " + gap + "; use --partial, and then 'nodetool repair' to copy the rows of other replicas");
+    }
+    notes.add(node.self().internode() + " " + gap + ": run 'nodetool repair'");
+  }
+
+  /** Checks that this node's auto snapshot has all rows that the node owns now. Blocks. */
+  private void checkAutoSnapshot(RestoreSource source) throws IOException {
+    for (KeyspaceMetadata target : source.keyspaces()) {
+      List<TokenRange> owned = node.metadata().ownedTokens(node.hostId(), target.name());
+      List<SavedTable> tables = source.savedTables();
+      if (tables.stream().anyMatch(table -> lacksTokens(table, owned))) {
+        acceptGap("has gained token ranges since its auto snapshot");
+      }
+      if (tables.stream().flatMap(table -> table.files().stream()).anyMatch(DataFile::missing)) {
+        acceptGap("had damaged files or a full disk at its auto snapshot");
+      }
+    }
+  }
+
+  private static boolean lacksTokens(SavedTable table, List<TokenRange> owned) {
+    return !TokenRange.intersection(TokenRange.complement(table.owned()), owned).isEmpty();
+  }
+
   private static SortedSet<UUID> hostsOf(List<SnapshotManifest> exports) {
     return new TreeSet<>(exports.stream().map(export -> export.origin().hostId()).toList());
   }
@@ -221,6 +270,9 @@ final class RestoreTurn {
           RestoreSource source =
               RestoreSource.named(folder, named.backup(), named.time(), order.scope());
           refuseGaps(source);
+          if (order.isOfAutoSnapshot() && restore.step() == Restore.Step.VERIFYING) {
+            checkAutoSnapshot(source);
+          }
           String lack = source.lackingPermission(order.role(), node.metadata());
           if (lack != null) {
             throw new IOException(lack);

@@ -82,14 +82,20 @@ public final class SchemaRestoration {
     this.options = options;
     this.cluster = node.metadata();
     ClusterMetadata saved = source.metadata();
-    if (saved == null && (options.restoresRoles() || options.restoresSettings())) {
+    boolean lacksRoles = options.restoresRoles() && source.grants().isEmpty();
+    if (saved == null && (lacksRoles || options.restoresSettings())) {
       throw new IllegalArgumentException("only a backup of all keyspaces has roles and settings");
     }
     if (stage != Stage.FINISH) {
       planSchema(stage, node.environment().random());
     } else if (saved != null && !source.scope().renames()) {
-      planRoles(saved.roles());
+      planRoles(
+          source.scope().keyspace() == null
+              ? RoleRestore.ofAll(saved.roles(), cluster, role)
+              : RoleRestore.ofPermissions(saved.roles().all(), cluster, source::selects));
       planSettings(saved.settings());
+    } else if (!source.scope().renames()) {
+      planRoles(RoleRestore.ofPermissions(source.grants(), cluster, source::selects));
     }
   }
 
@@ -143,17 +149,7 @@ public final class SchemaRestoration {
     }
   }
 
-  private void planRoles(Roles saved) {
-    RestoreScope scope = source.scope();
-    RoleRestore plan =
-        scope.keyspace() == null
-            ? RoleRestore.ofAll(saved, cluster, role)
-            : RoleRestore.ofPermissions(
-                saved,
-                cluster,
-                resource ->
-                    resource.keyspace().equals(scope.keyspace())
-                        && (scope.table() == null || resource.name().equals(scope.table())));
+  private void planRoles(RoleRestore plan) {
     if (options.restoresRoles()) {
       left.addAll(plan.steps());
       differences.addAll(plan.differences());
@@ -193,7 +189,7 @@ public final class SchemaRestoration {
       BiFunction<MetadataChange, List<String>, MetadataChange> proposal, BooleanSupplier goesOn) {
     String lack = source.lackingPermission(role, cluster);
     if (lack == null && !role.isEmpty() && options.restoresRoles() && !isSuperuser(cluster)) {
-      lack = "only a superuser may restore roles";
+      lack = "only a superuser may restore roles and permissions: use --no-roles";
     }
     // No table is truncated unless all of them can be.
     for (Step step : left) {

@@ -88,6 +88,7 @@ class ConfigFileTest {
       canary_interval: 250ms
       max_hint_window_ms: 0
       change_feed_retention: 10m
+      auto_snapshot_ttl: 7s
       repair_interval: 5m
       concurrent_compactors: 3
       compaction_throughput: 7
@@ -182,6 +183,7 @@ class ConfigFileTest {
             10_800_000,
             3_600_000,
             86_400_000,
+            86_400_000,
             64L << 20,
             new BackupConfig(Path.of("/etc/quorate/backups"), null, 64L << 20),
             Set.of("localhost", "127.0.0.1"),
@@ -261,6 +263,7 @@ class ConfigFileTest {
                 0,
                 300_000,
                 600_000,
+                7_000,
                 9L << 20,
                 new BackupConfig(
                     Path.of("/backup"),

@@ -477,6 +477,7 @@ public final class SimulatedCluster {
         hintWindowMillis,
         repairIntervalMillis,
         feedRetentionMillis,
+        TimeUnit.HOURS.toMillis(24),
         0,
         backups,
         Set.of(),

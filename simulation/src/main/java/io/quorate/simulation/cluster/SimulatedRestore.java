@@ -46,7 +46,8 @@ public final class SimulatedRestore {
     run(cluster, new RestoreOrder(backup, "", "", scope, rows, false, false, no, no, ""));
   }
 
-  private static void run(SimulatedCluster cluster, RestoreOrder order) {
+  /** Like the methods above, for any order. */
+  public static void run(SimulatedCluster cluster, RestoreOrder order) {
     begin(cluster, cluster.dataHosts().getFirst(), order);
     cluster.world().runUntil(() -> !last(cluster).isRunning(), cluster.limit(LIMIT_NANOS));
     Restore restore = last(cluster);

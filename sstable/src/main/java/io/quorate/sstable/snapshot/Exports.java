@@ -33,8 +33,11 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  *
  * <p>The methods that read block. Safe for concurrent use.
+ *
+ * @param local the directory of this node's {@link AutoSnapshots}, which have a layout of their
+ *     own; null for exported snapshots
  */
-public record Exports(ObjectStore store, String folder, Catalog catalog) {
+public record Exports(ObjectStore store, String folder, Catalog catalog, @Nullable Path local) {
   private static final Pattern HOST_ID =
       Pattern.compile("[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}");
 
@@ -45,6 +48,10 @@ public record Exports(ObjectStore store, String folder, Catalog catalog) {
   public interface Catalog {
     /** Returns the exports that a backup consists of; null if no backup has the name. */
     @Nullable List<SnapshotManifest> exportsOf(String backup) throws IOException;
+  }
+
+  public Exports(ObjectStore store, String folder, Catalog catalog) {
+    this(store, folder, catalog, null);
   }
 
   /** A folder in which only single exports are looked for. */
@@ -75,6 +82,9 @@ public record Exports(ObjectStore store, String folder, Catalog catalog) {
   }
 
   public String fileKey(UUID host, SavedTable table, DataFile file) {
+    if (local != null) {
+      return file.exportedName();
+    }
     String parent = file.uploadedBy() == 0 ? key(host.toString()) : backupsFolder(host);
     return parent + "/files/" + table.id() + "/" + file.exportedName();
   }
@@ -128,6 +138,9 @@ public record Exports(ObjectStore store, String folder, Catalog catalog) {
 
   /** Returns the failure for a snapshot that {@link #named} has not found. */
   public IOException missing(String snapshot) throws IOException {
+    if (local != null) {
+      return new IOException("this node has no auto snapshot " + snapshot);
+    }
     boolean isOfCassandra =
         hosts().isEmpty()
             && store.unencrypted().list(folder).stream()

@@ -2,6 +2,7 @@ package io.quorate.sstable.snapshot;
 
 import io.quorate.environment.CorruptFileException;
 import io.quorate.environment.DiskFullException;
+import io.quorate.environment.FileFailure;
 import io.quorate.environment.FileSystem;
 import io.quorate.environment.ObjectStore;
 import io.quorate.sstable.commitlog.CommitLogArchive;
@@ -128,6 +129,14 @@ public final class SnapshotImport {
      * verification then also checks that the rows will fit on the disk.
      */
     default boolean willBeTruncated() {
+      return false;
+    }
+
+    /**
+     * Returns whether a table gets indexes of the snapshot back after the verification. A trial
+     * merge would leave out their postings, so the size of the exported files counts instead.
+     */
+    default boolean gainsIndexes(UUID table) {
       return false;
     }
   }
@@ -338,7 +347,10 @@ public final class SnapshotImport {
   private int verify(List<ImportedFile> pieces, CheckedCopy copy) throws IOException {
     List<ImportedFile> damaged = new ArrayList<>();
     for (ImportedFile piece : pieces) {
-      String problem = copy.problem(() -> store.open(piece.key()), piece.file());
+      String problem =
+          request.exports().local() == null
+              ? copy.problem(() -> store.open(piece.key()), piece.file())
+              : damageOfBlocks(piece, copy);
       if (problem != null && !request.skipDamaged()) {
         throw new CorruptFileException(Path.of(store.describe(piece.key())), problem);
       }
@@ -348,6 +360,22 @@ public final class SnapshotImport {
     }
     pieces.removeAll(damaged);
     return damaged.size();
+  }
+
+  /** Verifies a file of an auto snapshot, which has no checksum as a whole. */
+  private @Nullable String damageOfBlocks(ImportedFile piece, CheckedCopy copy) throws IOException {
+    try {
+      SSTable source = tableFiles.openElsewhere(store, piece.key());
+      try {
+        Snapshots.verifyBlocks(source);
+      } finally {
+        source.release();
+      }
+    } catch (CorruptFileException | NoSuchFileException e) {
+      return FileFailure.describe(e);
+    }
+    copy.advance(piece.file().bytes());
+    return null;
   }
 
   /** Fails if a file may have rows whose tombstones were purged. */
@@ -560,13 +588,40 @@ public final class SnapshotImport {
     ImportedFile first = merge.files().getFirst();
     Table table = first.table();
     List<SSTable> made = Objects.requireNonNull(staged.get(table.id())).sstables();
-    if (isCopied(merge)) {
+    Path linked = linkable(first);
+    if (linked != null) {
+      made.add(
+          tableFiles.adopt(
+              table,
+              path -> {
+                files.link(linked, path);
+                files.syncDirectory(table.directory());
+              }));
+      copy.advance(first.file().bytes());
+      copiedFiles++;
+    } else if (isCopied(merge)) {
       tableFiles.requireSpace(table, first.file().bytes());
       made.add(
           tableFiles.adopt(table, path -> copy.download(store, first.key(), path, first.file())));
       copiedFiles++;
     } else if (made.addAll(merge.write(task, copy))) {
       rewrittenFiles += merge.files().size();
+    }
+  }
+
+  /** Returns the path of a local file that its table can take as it is; otherwise null. */
+  private @Nullable Path linkable(ImportedFile piece) throws IOException {
+    Path local = request.exports().local();
+    if (local == null || piece.columns() != null) {
+      return null;
+    }
+    SSTable source = tableFiles.openElsewhere(store, piece.key());
+    try {
+      return source.hasEntriesIn(TokenRange.complement(piece.owned()))
+          ? null
+          : local.resolve(piece.key());
+    } finally {
+      source.release();
     }
   }
 
@@ -605,9 +660,14 @@ public final class SnapshotImport {
     }
     for (int i = 0; i < mostBytes.length && needed > room; i++) {
       ImportMerge merge = merges.get(i);
-      needed +=
-          isCopied(merge) ? merge.files().getFirst().file().bytes() : merge.measureBytes(task);
-      needed -= mostBytes[i];
+      ImportedFile first = merge.files().getFirst();
+      if (linkable(first) != null) {
+        needed -= mostBytes[i];
+      } else if (isCopied(merge)) {
+        needed += first.file().bytes() - mostBytes[i];
+      } else if (!request.targets().gainsIndexes(first.table().id())) {
+        needed += merge.measureBytes(task) - mostBytes[i];
+      }
     }
     if (needed > room) {
       throw new DiskFullException(

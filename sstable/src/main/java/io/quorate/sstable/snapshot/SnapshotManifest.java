@@ -114,7 +114,7 @@ public record SnapshotManifest(
    * @param crc CRC-32C of the whole file
    * @param missing whether it was damaged when the snapshot was made, and is not part of it
    * @param uploadedBy in the export of a backup, the number of the backup that has uploaded the
-   *     file; otherwise 0
+   *     file; in an auto snapshot, its epoch; otherwise 0
    */
   public record DataFile(
       long number,

@@ -438,14 +438,18 @@ public final class Snapshots {
   private void verify(Table table, SSTable sstable) throws IOException {
     try {
       sstable.verifySections();
-      EntryCursor entries = sstable.scanCursor(bytes -> {});
-      boolean more = entries.seekAtOrAfter(RowKeys.LOWEST, 0);
-      while (more) {
-        more = entries.next();
-      }
+      verifyBlocks(sstable);
     } catch (CorruptFileException e) {
       tableFiles.quarantine(table, e);
       throw e;
+    }
+  }
+
+  static void verifyBlocks(SSTable sstable) throws IOException {
+    EntryCursor entries = sstable.scanCursor(bytes -> {});
+    boolean more = entries.seekAtOrAfter(RowKeys.LOWEST, 0);
+    while (more) {
+      more = entries.next();
     }
   }
 

@@ -4,6 +4,7 @@
  * <ul>
  *   <li>{@link Snapshots}: keeps links to the SSTables of tables, which a {@link SnapshotManifest}
  *       lists.
+ *   <li>{@link AutoSnapshots}: keeps the SSTables of truncated and dropped tables for a while.
  *   <li>{@link SnapshotExport} and {@link SnapshotImport}: copy a snapshot to and from {@link
  *       Exports}, with {@code CheckedCopy}. An import can add {@link LaterWrites}. {@code
  *       ImportMerge} makes one copy of the {@code ImportedFile}s of all replicas.

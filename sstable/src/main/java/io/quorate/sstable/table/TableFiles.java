@@ -56,6 +56,7 @@ public final class TableFiles {
   private final PinnedFiles pinned = new PinnedFiles();
   private volatile DiskSpace lastSpace;
   private volatile boolean isClosed;
+  private volatile RoomMaker roomMaker = bytes -> {};
 
   /**
    * The memory and the disk space that the tables may use.
@@ -73,6 +74,11 @@ public final class TableFiles {
   /** Writes a whole file to a path. */
   public interface FileMaker {
     void make(Path path) throws IOException;
+  }
+
+  /** Deletes dispensable files, so that further bytes fit on the disk. Blocks. */
+  public interface RoomMaker {
+    void makeRoom(long bytes) throws IOException;
   }
 
   /** Begins without tables. Blocks. */
@@ -297,8 +303,13 @@ public final class TableFiles {
     return lastSpace;
   }
 
+  public void makeRoomWith(RoomMaker maker) {
+    roomMaker = maker;
+  }
+
   /** Fails unless new files of the table may take so many bytes. */
   public void requireSpace(Table table, long bytes) throws IOException {
+    roomMaker.makeRoom(bytes);
     long free = usableBytes(table.directory());
     if (free < bytes) {
       throw new DiskFullException(

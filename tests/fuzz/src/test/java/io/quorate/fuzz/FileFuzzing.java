@@ -11,7 +11,7 @@ import io.quorate.environment.simulated.SimulatedFileSystem;
 import io.quorate.environment.simulated.SimulatedWorld;
 import io.quorate.node.api.Json;
 import io.quorate.node.backup.BackupFolder;
-import io.quorate.node.backup.SavedSchema;
+import io.quorate.node.core.SavedSchema;
 import io.quorate.protocol.Murmur3;
 import io.quorate.sstable.block.BlockBuffers;
 import io.quorate.sstable.block.BlockCache;

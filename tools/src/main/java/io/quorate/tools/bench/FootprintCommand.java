@@ -175,7 +175,7 @@ final class FootprintCommand implements Callable<Integer> {
     for (File entry : Objects.requireNonNullElse(directory.listFiles(), new File[0])) {
       if (entry.isFile()) {
         bytes += isOfTable ? entry.length() : 0;
-      } else if (!isOfTable && !entry.getName().equals("snapshots")) {
+      } else if (!isOfTable && !entry.getName().endsWith("snapshots")) {
         bytes += size(entry, digits);
       }
     }

@@ -128,6 +128,7 @@ public final class NodeTool implements Callable<Integer> {
                 Raft.class,
                 BackupCommand.class,
                 RestoreCommand.class,
+                AutoSnapshotCommands.class,
                 RepairCommand.class,
                 UpgradeCommands.class,
                 TaskCommands.class,

@@ -37,6 +37,8 @@ import picocli.CommandLine.ParentCommand;
     })
 final class RestoreCommand implements Callable<Integer> {
   static final String MERGE = "go on although rows that were deleted since can come back";
+  static final String REPLACE = "truncate the restored tables first";
+  static final String AS = "restore under another name: KEYSPACE, TABLE or KEYSPACE.TABLE";
 
   @ParentCommand private @Nullable NodeTool parent;
 
@@ -66,10 +68,10 @@ final class RestoreCommand implements Callable<Integer> {
   @Option(
       names = "--as",
       paramLabel = "NAME",
-      description = "restore under another name: KEYSPACE, TABLE or KEYSPACE.TABLE")
+      description = AS)
   private @Nullable String newName;
 
-  @Option(names = "--replace", description = "truncate the restored tables first")
+  @Option(names = "--replace", description = REPLACE)
   private boolean replaces;
 
   @Option(
@@ -169,18 +171,24 @@ final class RestoreCommand implements Callable<Integer> {
     }
     String name = findsBackup ? backup : names.removeFirst();
     Map<String, String> state =
-        new LinkedHashMap<>(
-            NodeTool.tables(
-                names.isEmpty() ? null : names.get(0), names.size() < 2 ? null : names.get(1)));
+        scope(names.isEmpty() ? null : names.get(0), names.size() < 2 ? null : names.get(1), newName);
+    state.put("name", name);
+    state.put("to", time);
+    state.put("directory", directory);
+    state.values().removeIf(Objects::isNull);
+    return state;
+  }
+
+  /** Returns the request parameters that select tables, and give them other names. */
+  static Map<String, String> scope(
+      @Nullable String keyspace, @Nullable String table, @Nullable String newName) {
+    Map<String, String> state = new LinkedHashMap<>(NodeTool.tables(keyspace, table));
     if (newName != null) {
       Map<String, String> given = NodeTool.tables(newName, null);
       boolean isTableAlone = state.containsKey("table") && !given.containsKey("table");
       state.put("as_keyspace", (isTableAlone ? state : given).get("keyspace"));
       state.put("as_table", given.get(isTableAlone ? "keyspace" : "table"));
     }
-    state.put("name", name);
-    state.put("to", time);
-    state.put("directory", directory);
     state.values().removeIf(Objects::isNull);
     return state;
   }

@@ -91,6 +91,8 @@ class GuideSessionsTest {
         "Get a few rows back",
         "Restore a table as it was",
         "Restore roles and settings");
+    cluster.tool(0, "autosnapshot", "clear", "--all");
+    runOnly("backup.md", "Undo a TRUNCATE or DROP");
     runOnly("configure.md", "Change a setting at run time");
     // Log levels belong to the JVM, in which other tests follow.
     cluster.tool(0, "settings", "reset", "log_levels");

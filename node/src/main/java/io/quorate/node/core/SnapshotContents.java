@@ -1,8 +1,9 @@
-package io.quorate.node.backup;
+package io.quorate.node.core;
 
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.metadata.schema.KeyspaceMetadata;
+import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.sstable.row.TokenRange;
 import io.quorate.sstable.snapshot.SnapshotManifest;
 import io.quorate.sstable.snapshot.Snapshots;
@@ -31,14 +32,16 @@ public record SnapshotContents(SnapshotManifest.Origin origin, Map<UUID, Snapsho
       @Nullable String keyspace,
       @Nullable String table) {
     checkExists(metadata, keyspace, table);
+    return of(metadata, hostId, cluster, SavedSchema.of(metadata, keyspace, table));
+  }
+
+  static SnapshotContents of(
+      ClusterMetadata metadata, UUID hostId, String cluster, SavedSchema schema) {
     Map<UUID, Snapshots.Named> tables = new LinkedHashMap<>();
-    for (KeyspaceMetadata each : metadata.keyspaces()) {
-      if (keyspace == null || keyspace.equals(each.name())) {
-        List<TokenRange> owned = metadata.readTokens(hostId, each.name());
-        each.tables().values().stream()
-            .filter(candidate -> table == null || table.equals(candidate.name()))
-            .forEach(
-                chosen -> tables.put(chosen.id(), new Snapshots.Named(chosen.toString(), owned)));
+    for (KeyspaceMetadata keyspace : schema.keyspaces().values()) {
+      List<TokenRange> owned = metadata.readTokens(hostId, keyspace.name());
+      for (TableMetadata table : keyspace.tables().values()) {
+        tables.put(table.id(), new Snapshots.Named(table.toString(), owned));
       }
     }
     NodeInfo own = metadata.member(hostId);
@@ -49,7 +52,7 @@ public record SnapshotContents(SnapshotManifest.Origin origin, Map<UUID, Snapsho
             metadata.epoch(),
             own == null ? List.of() : own.tokens(),
             List.copyOf(metadata.readingNodes()),
-            SavedSchema.of(metadata, keyspace, table).encode()),
+            schema.encode()),
         tables);
   }
 

@@ -1,0 +1,112 @@
+package io.quorate.node.core;
+
+import io.quorate.metadata.ClusterMetadata;
+import io.quorate.metadata.Feature;
+import io.quorate.metadata.roles.Resource;
+import io.quorate.metadata.roles.Role;
+import io.quorate.metadata.schema.KeyspaceMetadata;
+import io.quorate.metadata.schema.TableMetadata;
+import io.quorate.sstable.snapshot.AutoSnapshots;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A {@code TRUNCATE}, {@code DROP TABLE} or {@code DROP KEYSPACE}, as the metadata before and after
+ * it show it. Immutable.
+ *
+ * @param subject the keyspace or table that the statement has named
+ * @param keyspace with the affected tables only
+ */
+record TableRemoval(
+    boolean isDrop,
+    String subject,
+    KeyspaceMetadata keyspace,
+    ClusterMetadata before,
+    long epoch) {
+  private static final int MAX_NAME_LENGTH = 100;
+
+  /** Returns the removals between two versions. Unchanged objects keep their identity. */
+  @SuppressWarnings("ReferenceEquality")
+  static List<TableRemoval> between(ClusterMetadata before, ClusterMetadata after, DroppedViews views) {
+    List<TableRemoval> found = new ArrayList<>();
+    for (KeyspaceMetadata old : before.keyspaces()) {
+      KeyspaceMetadata now = after.keyspace(old.name());
+      if (now == null) {
+        old.tables().values().forEach(views::remove);
+        found.add(new TableRemoval(true, old.name(), old, before, after.epoch()));
+      } else if (now != old) {
+        for (TableMetadata table : old.tables().values()) {
+          TableMetadata changed = after.table(table.id());
+          if (changed != null && changed != table) {
+            views.changed(table, changed);
+          }
+          boolean isDrop = changed == null;
+          long epoch = isDrop ? after.epoch() : after.truncatedAt(table);
+          if (epoch > before.epoch()) {
+            TableMetadata saved = isDrop ? views.remove(table) : table;
+            KeyspaceMetadata one = old.with(new TreeMap<>(Map.of(table.name(), saved)), old.types());
+            found.add(new TableRemoval(isDrop, table.toString(), one, before, epoch));
+          }
+        }
+      }
+    }
+    return found;
+  }
+
+  List<UUID> tableIds() {
+    return keyspace.tables().values().stream().map(TableMetadata::id).toList();
+  }
+
+  /** Returns the snapshot of a node, which has the same name on all; null if none is allowed. */
+  AutoSnapshots.@Nullable Request snapshot(
+      UUID hostId, String cluster, long nowMillis, boolean isReplayed) {
+    SortedMap<String, TableMetadata> tables = new TreeMap<>(keyspace.tables());
+    tables.values().removeIf(table -> !table.options().allowAutoSnapshot());
+    if (tables.isEmpty() || !before.features().contains(Feature.AUTO_SNAPSHOTS)) {
+      return null;
+    }
+    String name = (isDrop ? "dropped-" : "truncated-") + epoch + "-" + subject;
+    return new AutoSnapshots.Request(
+        name.substring(0, Math.min(name.length(), MAX_NAME_LENGTH)).replaceAll("[^\\w.-]", "_"),
+        subject,
+        epoch,
+        nowMillis,
+        isReplayed,
+        tables.values().stream().map(TableMetadata::id).collect(Collectors.toSet()),
+        () -> {
+          SortedMap<String, KeyspaceMetadata> saved = new TreeMap<>();
+          saved.put(keyspace.name(), keyspace.with(tables, keyspace.types()));
+          SnapshotContents contents =
+              SnapshotContents.of(before, hostId, cluster, new SavedSchema(saved, null, lostGrants()));
+          return new AutoSnapshots.Contents(contents.origin(), contents.tables());
+        });
+  }
+
+  /** Returns the permissions that the statement has revoked, in roles without credentials. */
+  private List<Role> lostGrants() {
+    List<Role> grants = new ArrayList<>();
+    for (Role role : isDrop ? before.roles().all() : List.<Role>of()) {
+      Role lost = Role.named(role.id(), role.name());
+      for (Resource resource : role.permissions().keySet()) {
+        if (isDropped(resource)) {
+          lost = lost.withPermissionsOn(resource, role.permissionsOn(resource));
+        }
+      }
+      if (!lost.permissions().isEmpty()) {
+        grants.add(lost);
+      }
+    }
+    return grants;
+  }
+
+  private boolean isDropped(Resource resource) {
+    return resource.keyspace().equals(keyspace.name())
+        && (subject.equals(keyspace.name()) || keyspace.hasTableOrView(resource.name()));
+  }
+}

@@ -1,0 +1,504 @@
+package io.quorate.sstable.snapshot;
+
+import io.quorate.environment.Answer;
+import io.quorate.environment.CorruptFileException;
+import io.quorate.environment.DirectoryStore;
+import io.quorate.environment.Done;
+import io.quorate.environment.Environment;
+import io.quorate.environment.FileSystem;
+import io.quorate.sstable.file.SSTable;
+import io.quorate.sstable.file.SSTableStatistics;
+import io.quorate.sstable.snapshot.SnapshotManifest.DataFile;
+import io.quorate.sstable.snapshot.SnapshotManifest.SavedTable;
+import io.quorate.sstable.table.StorageEvents;
+import io.quorate.sstable.table.Table;
+import io.quorate.sstable.table.TableFiles;
+import io.quorate.sstable.table.TableManifest;
+import io.quorate.sstable.table.Version;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.Deque;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.UUID;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The snapshots that are taken before a table is truncated or dropped. A statement waits for them,
+ * so they do less than {@link Snapshots}: they read no file, and take two syncs after the flush.
+ *
+ * <pre>
+ * auto-snapshots/&lt;name&gt;.manifest            see {@link SnapshotManifest}; its checksums are 0
+ * auto-snapshots/&lt;n&gt;-00000000@&lt;epoch&gt;.sst   links
+ * </pre>
+ *
+ * <p>A snapshot is deleted when it has expired, when the disk needs its space, or when there are
+ * too many. The one that is being restored is exempt.
+ *
+ * <p>Safe for concurrent use. The admin thread does the work and calls back; other background
+ * threads only {@linkplain #makeRoom make room} and read manifests.
+ */
+public final class AutoSnapshots {
+  private static final Logger LOG = LoggerFactory.getLogger(AutoSnapshots.class);
+  private static final String SUFFIX = ".manifest";
+  private static final long LOOK_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+  /** Snapshots give way below this share of free space, which is above that of the alert. */
+  private static final double LEAST_FREE_SHARE = 0.15;
+
+  /** They stay even then, while they are this many times smaller than the free space. */
+  private static final int NEGLIGIBLE = 8;
+
+  static final int MAX_PER_SUBJECT = 8;
+  private static final int MAX_SNAPSHOTS = 1_000;
+
+  private final Environment environment;
+  private final FileSystem files;
+  private final TableFiles tableFiles;
+  private final Snapshots.Flusher flusher;
+  private final LongSupplier confirmedSeconds;
+  private final Path directory;
+  private final StorageEvents events;
+
+  /** By name, oldest first. Guarded by this object, like the next field. */
+  private final Map<String, Kept> kept = new LinkedHashMap<>();
+
+  private boolean isLookPlanned;
+
+  /** Commands, in their order; the first one is running. Used by the admin thread only. */
+  private final Deque<Consumer<Runnable>> commands = new ArrayDeque<>();
+
+  private volatile long lifetimeMillis = Long.MAX_VALUE;
+  private volatile String exempt = "";
+  private volatile boolean isClosed;
+
+  /**
+   * The parameters of a snapshot.
+   *
+   * @param subject the keyspace or table that the statement has named
+   * @param epoch the epoch of the statement
+   * @param isReplayed true if the node may have carried out the statement before its start. Empty
+   *     tables then get no snapshot, which would claim that they have had no rows
+   * @param contents called on the admin thread
+   */
+  public record Request(
+      String name,
+      String subject,
+      long epoch,
+      long createdMillis,
+      boolean isReplayed,
+      Set<UUID> tables,
+      Supplier<Contents> contents) {}
+
+  /** The description of the tables, for the manifest. */
+  public record Contents(SnapshotManifest.Origin origin, Map<UUID, Snapshots.Named> tables) {}
+
+  /**
+   * An existing snapshot.
+   *
+   * @param bytes the size of its files
+   */
+  public record Summary(String name, String subject, long createdMillis, long bytes) {}
+
+  /**
+   * @param sinceNanos the time at which this process has made or found it
+   * @param isNew true if this process has made it, so that its age needs no wall clock
+   */
+  private record Kept(Summary summary, List<String> links, long sinceNanos, boolean isNew) {
+    long bytes() {
+      return summary.bytes();
+    }
+  }
+
+  /**
+   * @param confirmedSeconds gives a time that has passed even if this node's clock is wrong
+   */
+  public AutoSnapshots(
+      Environment environment,
+      TableFiles tableFiles,
+      Snapshots.Flusher flusher,
+      LongSupplier confirmedSeconds,
+      Path directory,
+      StorageEvents events) {
+    this.environment = environment;
+    this.files = environment.files();
+    this.tableFiles = tableFiles;
+    this.flusher = flusher;
+    this.confirmedSeconds = confirmedSeconds;
+    this.directory = directory;
+    this.events = events;
+  }
+
+  /** Finds the snapshots, and removes incomplete ones. Called at start; blocks. */
+  public synchronized void recover() {
+    try {
+      Set<String> unused = new TreeSet<>(files.list(directory));
+      List<Kept> found = new ArrayList<>();
+      for (String entry : List.copyOf(unused)) {
+        Kept one = entry.endsWith(SUFFIX) ? load(directory.resolve(entry)) : null;
+        if (one != null && unused.containsAll(one.links())) {
+          found.add(one);
+          unused.remove(entry);
+          one.links().forEach(unused::remove);
+        }
+      }
+      found.sort(Comparator.comparingLong(one -> one.summary().createdMillis()));
+      found.forEach(one -> kept.put(one.summary().name(), one));
+      delete(unused);
+      makeRoom(0);
+    } catch (IOException e) {
+      events.backgroundWorkFailed("reading the auto snapshots", e);
+    }
+  }
+
+  /** Begins to watch the age of the snapshots, and the free space. */
+  public synchronized void start() {
+    planLook();
+  }
+
+  /** Returns null if the manifest is damaged. Its files are of no use without the schema. */
+  private @Nullable Kept load(Path path) throws IOException {
+    try {
+      byte[] bytes = files.readAll(path);
+      return describe(SnapshotManifest.decode(bytes, path), bytes.length, false);
+    } catch (CorruptFileException e) {
+      events.backgroundWorkFailed("reading " + path, e);
+      return null;
+    }
+  }
+
+  private Kept describe(SnapshotManifest manifest, int manifestBytes, boolean isNew) {
+    return new Kept(
+        new Summary(
+            manifest.name(),
+            manifest.series(),
+            manifest.createdMillis(),
+            manifest.bytes() + manifestBytes),
+        manifest.tables().stream()
+            .flatMap(table -> table.files().stream())
+            .filter(file -> !file.missing())
+            .map(DataFile::exportedName)
+            .toList(),
+        environment.clock().nanos(),
+        isNew);
+  }
+
+  /** Sets the age at which snapshots are deleted. Until the first call, none expires. */
+  public void expireAfter(long millis) {
+    lifetimeMillis = millis;
+  }
+
+  /** Names the snapshot that a restore reads; empty for none. */
+  public void exempt(String name) {
+    exempt = name;
+  }
+
+  /** Ends all work. An unfinished request is never answered, so its rows stay for the next start. */
+  public void close() {
+    isClosed = true;
+  }
+
+  // ---- creation ----
+
+  /**
+   * Takes a snapshot of all writes that were applied before this call. Does nothing if the snapshot
+   * exists, or if the table was truncated at this epoch already.
+   *
+   * @param done also called after a failure, because the statement may be meant to free a full disk
+   */
+  public void create(Request request, Runnable done) {
+    enqueue(next -> {
+      Runnable end = () -> {
+        done.run();
+        next.run();
+      };
+      if (isNeeded(request)) {
+        flush(request, isFlushed -> execute(() -> {
+          write(request, isFlushed);
+          end.run();
+        }));
+      } else {
+        end.run();
+      }
+    });
+  }
+
+  /** Flushes twice. The second flush is short, and has the writes that came during the first. */
+  private void flush(Request request, Consumer<Boolean> isFlushed) {
+    Predicate<UUID> chosen = request.tables()::contains;
+    Answer<Done, IOException> last = Answer.of(_ -> isFlushed.accept(true), _ -> isFlushed.accept(false));
+    flusher.flush(chosen, Answer.ended(() -> flusher.flush(chosen, last)));
+  }
+
+  /** Runs a task when the snapshots that were requested so far exist. */
+  public void whenTaken(Runnable task) {
+    enqueue(next -> {
+      task.run();
+      next.run();
+    });
+  }
+
+  private void enqueue(Consumer<Runnable> command) {
+    execute(() -> {
+      commands.add(command);
+      if (commands.size() == 1) {
+        runFirst();
+      }
+    });
+  }
+
+  private void runFirst() {
+    commands.getFirst().accept(() -> execute(() -> {
+      commands.removeFirst();
+      if (!commands.isEmpty()) {
+        runFirst();
+      }
+    }));
+  }
+
+  private void execute(Runnable task) {
+    tableFiles.execute(() -> {
+      if (!isClosed) {
+        task.run();
+      }
+    });
+  }
+
+  private synchronized boolean isNeeded(Request request) {
+    return !kept.containsKey(request.name())
+        && (!request.isReplayed() || request.tables().stream().anyMatch(tableFiles.tables()::containsKey))
+        && request.tables().stream()
+            .allMatch(table -> tableFiles.truncations().epochOf(table) < request.epoch());
+  }
+
+  private synchronized void write(Request request, boolean isFlushed) {
+    if (request.isReplayed()
+        && request.tables().stream().allMatch(id -> tableFiles.version(id).tables().isEmpty())) {
+      return;
+    }
+    String manifestName = request.name() + SUFFIX;
+    List<String> made = new ArrayList<>(List.of(manifestName, manifestName + ".new"));
+    try {
+      if (!files.exists(directory)) {
+        files.createDirectories(directory);
+      }
+      Contents contents = request.contents().get();
+      List<SavedTable> tables = new ArrayList<>();
+      for (Map.Entry<UUID, Snapshots.Named> table : contents.tables().entrySet()) {
+        List<DataFile> linked = link(table.getKey(), request.epoch(), made);
+        if (!isFlushed) {
+          linked.add(new DataFile(0, 0, 0, Long.MIN_VALUE, Long.MAX_VALUE, true, 0));
+        }
+        Snapshots.Named named = table.getValue();
+        tables.add(new SavedTable(table.getKey(), named.name(), linked, named.owned()));
+      }
+      long millis = request.createdMillis();
+      SnapshotManifest manifest =
+          new SnapshotManifest(
+              request.name(), request.subject(), millis, millis, 0, contents.origin(), tables);
+      byte[] bytes = manifest.encode();
+      files.replace(directory.resolve(manifestName), bytes); // also syncs the links
+      limitCount(one -> one.summary().subject().equals(request.subject()), MAX_PER_SUBJECT);
+      limitCount(_ -> true, MAX_SNAPSHOTS);
+      kept.put(request.name(), describe(manifest, bytes.length, true));
+      LOG.info("auto snapshot {} keeps {} bytes", request.name(), manifest.bytes());
+      planLook();
+    } catch (IOException e) {
+      events.backgroundWorkFailed("taking the auto snapshot " + request.name(), e);
+      deleteOrReport(made);
+    }
+  }
+
+  /**
+   * @param made receives the names of the links
+   */
+  private List<DataFile> link(UUID tableId, long epoch, List<String> made) throws IOException {
+    List<DataFile> linked = new ArrayList<>();
+    Table table = tableFiles.tables().get(tableId);
+    Version version = table == null ? Version.EMPTY : table.retainVersion();
+    try {
+      for (SSTable sstable : version.tables()) {
+        SSTableStatistics span = sstable.statistics();
+        DataFile file =
+            new DataFile(
+                sstable.number(), sstable.fileBytes(), 0, span.minToken(), span.maxToken(), false, epoch);
+        files.link(sstable.path(), directory.resolve(file.exportedName()));
+        made.add(file.exportedName());
+        linked.add(file);
+      }
+    } finally {
+      tableFiles.release(version.tables());
+    }
+    for (TableManifest.Listed aside : version.quarantined()) {
+      linked.add(new DataFile(aside.number(), 0, 0, aside.minToken(), aside.maxToken(), true, 0));
+    }
+    return linked;
+  }
+
+  // ---- reading ----
+
+  /** Lists the snapshots, oldest first. */
+  public void list(Consumer<List<Summary>> answer) {
+    whenTaken(() -> answer.accept(summaries()));
+  }
+
+  private synchronized List<Summary> summaries() {
+    return kept.values().stream().map(Kept::summary).toList();
+  }
+
+  /** Returns the snapshots as the source of a {@link SnapshotImport}. */
+  public Exports asExports() {
+    return new Exports(
+        new DirectoryStore(files, environment.random(), directory), "", this::named, directory);
+  }
+
+  private synchronized List<SnapshotManifest> named(String name) throws IOException {
+    if (!kept.containsKey(name)) {
+      return List.of();
+    }
+    Path path = directory.resolve(name + SUFFIX);
+    return List.of(SnapshotManifest.decode(files.readAll(path), path));
+  }
+
+  // ---- deletion ----
+
+  /** Deletes some snapshots durably, and answers with them. */
+  public void clear(Predicate<Summary> chosen, Answer<List<Summary>, IOException> answer) {
+    whenTaken(() -> {
+      try {
+        answer.succeeded(clear(chosen));
+      } catch (IOException e) {
+        answer.failed(e);
+      }
+    });
+  }
+
+  private synchronized List<Summary> clear(Predicate<Summary> chosen) throws IOException {
+    List<Kept> cleared = kept.values().stream().filter(one -> chosen.test(one.summary())).toList();
+    if (cleared.stream().anyMatch(this::isExempt)) {
+      throw new IOException(
+          exempt + " is being restored: wait, or run 'nodetool restore --cancel'");
+    }
+    for (Kept one : cleared) {
+      remove(one, "an operator has cleared it");
+    }
+    if (files.exists(directory)) {
+      files.syncDirectory(directory);
+    }
+    return cleared.stream().map(Kept::summary).toList();
+  }
+
+  /**
+   * Deletes snapshots if the disk would be short of space with further bytes. Blocks. The oldest
+   * one goes first, but small ones are not given up for a large one that has to go anyway.
+   */
+  public synchronized void makeRoom(long neededBytes) throws IOException {
+    for (List<Kept> left = removable(); !left.isEmpty(); left = removable()) {
+      long free = tableFiles.usableBytes(directory) - neededBytes;
+      long bytes = left.stream().mapToLong(Kept::bytes).sum();
+      boolean isInVain = free + bytes < 0;
+      if (isInVain
+          || free >= LEAST_FREE_SHARE * files.totalBytes(directory)
+          || bytes <= free / NEGLIGIBLE) {
+        return;
+      }
+      long smallBytes = Math.max(free / NEGLIGIBLE, bytes / left.size() / NEGLIGIBLE);
+      Stream<Kept> large = left.stream().filter(one -> one.bytes() > smallBytes);
+      remove(large.findFirst().orElse(left.getFirst()), "the disk needs its space");
+    }
+  }
+
+  /** The smallest one goes, so that repeated truncations do not push out the first one. */
+  private void limitCount(Predicate<Kept> counted, int most) {
+    List<Kept> all = removable().stream().filter(counted).toList();
+    if (all.size() >= most) {
+      Kept smallest = Collections.min(all, Comparator.comparingLong(Kept::bytes));
+      try {
+        remove(smallest, "there are too many");
+      } catch (IOException e) {
+        events.backgroundWorkFailed("deleting an auto snapshot", e);
+      }
+    }
+  }
+
+  private List<Kept> removable() {
+    return kept.values().stream().filter(one -> !isExempt(one)).toList();
+  }
+
+  private boolean isExempt(Kept one) {
+    return one.summary().name().equals(exempt);
+  }
+
+  private void planLook() {
+    if (!isLookPlanned && !kept.isEmpty()) {
+      isLookPlanned = true;
+      environment.shards().get(0).schedule(LOOK_NANOS, () -> execute(this::look));
+    }
+  }
+
+  private synchronized void look() {
+    try {
+      for (Kept one : removable()) {
+        if (ageMillis(one) >= lifetimeMillis) {
+          remove(one, "it has expired");
+        }
+      }
+      makeRoom(0);
+    } catch (IOException e) {
+      events.backgroundWorkFailed("deleting an auto snapshot", e);
+    }
+    isLookPlanned = false;
+    planLook();
+  }
+
+  /** Returns an age that a snapshot has even if this node's wall clock is wrong. */
+  private long ageMillis(Kept one) {
+    long millis = TimeUnit.NANOSECONDS.toMillis(environment.clock().nanos() - one.sinceNanos());
+    return one.isNew()
+        ? millis
+        : Math.max(
+            millis,
+            TimeUnit.SECONDS.toMillis(confirmedSeconds.getAsLong()) - one.summary().createdMillis());
+  }
+
+  /** Needs no sync: a start removes a snapshot that lacks any of its files. */
+  private void remove(Kept one, String why) throws IOException {
+    String name = one.summary().name();
+    delete(List.of(name + SUFFIX));
+    delete(one.links());
+    kept.remove(name);
+    LOG.info("auto snapshot {} is deleted: {}", name, why);
+  }
+
+  private void delete(Collection<String> names) throws IOException {
+    for (String name : names) {
+      if (files.exists(directory.resolve(name))) {
+        files.delete(directory.resolve(name));
+      }
+    }
+  }
+
+  private void deleteOrReport(Collection<String> names) {
+    try {
+      delete(names);
+    } catch (IOException e) {
+      events.backgroundWorkFailed("removing an incomplete auto snapshot", e);
+    }
+  }
+}

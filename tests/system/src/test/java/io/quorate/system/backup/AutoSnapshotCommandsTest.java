@@ -1,0 +1,74 @@
+package io.quorate.system.backup;
+
+import io.quorate.client.Session;
+import io.quorate.system.Clients;
+import io.quorate.system.TestCluster;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** If this breaks, the guide's command does not bring a dropped table back. */
+@Tag("ci")
+class AutoSnapshotCommandsTest {
+  private static final String SECRET = "the secret of all";
+
+  @Test
+  void aDroppedTableComesBackWithItsIndexViewAndPermissions(@TempDir Path directory) throws Exception {
+    Path password = Files.writeString(directory.resolve("password"), SECRET);
+    String settings = "allow_anonymous: false\nsuperuser_password_file: " + password + "\n";
+    try (TestCluster cluster = new TestCluster(directory).with(settings).startNodes(3);
+        Session admin = connect(cluster, "admin")) {
+      admin.execute(
+          "CREATE KEYSPACE shop WITH replication = {'class': 'SimpleStrategy', 'replication_factor': 2}");
+      admin.execute("CREATE TABLE shop.orders (id int PRIMARY KEY, item text, customer text)");
+      admin.execute("CREATE INDEX ON shop.orders (item)");
+      admin.execute(
+          "CREATE MATERIALIZED VIEW shop.by_customer AS SELECT * FROM shop.orders"
+              + " WHERE customer IS NOT NULL AND id IS NOT NULL PRIMARY KEY (customer, id)");
+      admin.execute("CREATE ROLE anna WITH LOGIN = true AND PASSWORD = '" + SECRET + "'");
+      admin.execute("GRANT SELECT ON shop.orders TO anna");
+      for (int id = 0; id < 60; id++) {
+        admin.execute("INSERT INTO shop.orders (id, item, customer) VALUES (?, ?, ?)", id, "i" + id % 2, "c" + id % 3);
+      }
+      admin.execute("DROP MATERIALIZED VIEW shop.by_customer");
+      admin.execute("DROP TABLE shop.orders");
+
+      assertThat(tool(cluster, 0, "restore", "shop.orders")).contains("at 3 nodes: 1 table", "anna");
+      assertRestored(cluster);
+
+      admin.execute("DROP KEYSPACE shop");
+      tool(cluster, 0, "restore", "shop");
+      assertRestored(cluster);
+
+      admin.execute("TRUNCATE shop.orders");
+      assertThat(tool(cluster, 1, "restore", "shop.orders")).contains("name one", "truncated-", "3 of 3");
+      tool(cluster, 0, "restore", "shop", "orders", "--as", "copy");
+      assertThat(admin.execute("SELECT * FROM shop.copy").rows()).hasSize(60);
+      assertThat(tool(cluster, 0, "clear", "shop")).isEqualTo("cleared 3 auto snapshots\n");
+      assertThat(tool(cluster, 0, "list")).isEqualTo("no auto snapshots\n");
+      assertThat(cluster.directory(3).resolve("data/storage/auto-snapshots")).isEmptyDirectory();
+    }
+  }
+
+  private static void assertRestored(TestCluster cluster) {
+    cluster.awaitSettled();
+    try (Session anna = connect(cluster, "anna")) {
+      assertThat(anna.execute("SELECT * FROM shop.orders").rows()).hasSize(60);
+      assertThat(anna.execute("SELECT * FROM shop.orders WHERE item = 'i1'").rows()).hasSize(30);
+      assertThat(anna.execute("SELECT * FROM shop.by_customer WHERE customer = 'c1'").rows()).hasSize(20);
+    }
+  }
+
+  private static Session connect(TestCluster cluster, String role) {
+    return Clients.builder().contactPoint(cluster.address(1)).credentials(role, SECRET).build();
+  }
+
+  private static String tool(TestCluster cluster, int code, String... words) {
+    Stream<String> first = Stream.of("-u", "admin", "-pw", SECRET, "autosnapshot");
+    return cluster.tool(code, Stream.concat(first, Stream.of(words)).toArray(String[]::new));
+  }
+}

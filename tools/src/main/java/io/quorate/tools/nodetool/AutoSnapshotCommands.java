@@ -1,0 +1,172 @@
+package io.quorate.tools.nodetool;
+
+import io.quorate.node.api.SnapshotAnswers.AutoSnapshot;
+import io.quorate.node.api.ClusterAnswers.Status;
+import io.quorate.node.api.ClusterAnswers.NodeStatus;
+import io.quorate.tools.cli.AdminClient;
+import io.quorate.tools.cli.Amounts;
+import io.quorate.tools.cli.CommandFailed;
+import io.quorate.tools.cli.TextTable;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code nodetool autosnapshot}. Each command concerns all nodes. */
+@Command(
+    name = "autosnapshot",
+    description = "Undoes a TRUNCATE or DROP, from the snapshots that the nodes took before it.")
+final class AutoSnapshotCommands extends CommandGroup {
+  private static final String PATH = "/v1/auto-snapshots";
+  private static final int ANSWER_MILLIS = 60_000;
+  private static final String NAMES = "a snapshot, or the keyspace or table of the statement";
+
+  /** The nodes that have not answered, each with the reason. */
+  private final List<String> failures = new ArrayList<>();
+
+  private int nodes;
+
+  @Command(description = "Shows the auto snapshots.")
+  int list() {
+    nodetool().print(find(), this::describe);
+    return requireAllNodes("the list lacks");
+  }
+
+  @Command(
+      sortOptions = false,
+      description = "Brings back the rows, indexes, views and permissions of an auto snapshot.")
+  int restore(
+      @Parameters(index = "0", paramLabel = "NAME", description = NAMES) String name,
+      @Parameters(
+              index = "1",
+              arity = "0..1",
+              paramLabel = "TABLE",
+              description = "restore only this table of a dropped keyspace")
+          @Nullable String table,
+      @Option(names = "--as", paramLabel = "NAME", description = RestoreCommand.AS)
+          @Nullable String newName,
+      @Option(names = "--replace", description = RestoreCommand.REPLACE) boolean replaces,
+      @Option(names = "--merge", description = RestoreCommand.MERGE) boolean merges,
+      @Option(names = "--partial", description = "go on when nodes are down, or lack the snapshot")
+          boolean partial,
+      @Option(names = "--no-roles", description = "do not bring back the permissions")
+          boolean withoutRoles) {
+    if (replaces && merges) {
+      throw new CommandFailed("--replace discards the present rows: it excludes --merge");
+    }
+    AutoSnapshot chosen = choose(name);
+    Map<String, String> parameters = RestoreCommand.scope(chosen.subject(), table, newName);
+    parameters.put("name", chosen.snapshot());
+    parameters.put("auto_snapshot", "true");
+    parameters.put("replace", Boolean.toString(replaces));
+    parameters.put("merge", Boolean.toString(merges));
+    parameters.put("partial", Boolean.toString(partial));
+    if (withoutRoles) {
+      parameters.put("roles", "false");
+    }
+    ClusterRestore restore = new ClusterRestore(nodetool().node(), nodetool().progress());
+    return nodetool().print(restore.restore(parameters), SnapshotReports::restored);
+  }
+
+  /** The newest one may be the wrong one: a second TRUNCATE leaves an empty snapshot. */
+  private AutoSnapshot choose(String name) {
+    AutoSnapshot[] found =
+        Arrays.stream(find())
+            .filter(one -> one.snapshot().equals(name) || one.subject().equals(name))
+            .toArray(AutoSnapshot[]::new);
+    if (found.length == 0) {
+      requireAllNodes("no auto snapshot of " + name + " was found without");
+      throw new CommandFailed(
+          "there is no auto snapshot of " + name + "; see 'nodetool autosnapshot list'");
+    }
+    if (found.length > 1) {
+      throw new CommandFailed("name one of these auto snapshots:\n" + describe(found).strip());
+    }
+    return found[0];
+  }
+
+  @Command(description = "Deletes auto snapshots now.")
+  int clear(
+      @Parameters(arity = "0..1", paramLabel = "NAME", description = NAMES) @Nullable String name,
+      @Option(names = "--all", description = "delete all of them") boolean all) {
+    if (all == (name != null)) {
+      throw new CommandFailed("give either a name, or --all");
+    }
+    Map<String, String> parameters = name == null ? Map.of("all", "true") : Map.of("name", name);
+    AutoSnapshot[] cleared = askAll(node -> node.post(PATH + "/clear", parameters, AutoSnapshot[].class));
+    if (cleared.length == 0 && !all && failures.isEmpty()) {
+      throw new CommandFailed(
+          "there is no auto snapshot of " + name + "; see 'nodetool autosnapshot list'");
+    }
+    nodetool().print(cleared, them -> "cleared " + SnapshotReports.count(them.length, "auto snapshot") + "\n");
+    return requireAllNodes("repeat the command for");
+  }
+
+  private AutoSnapshot[] find() {
+    return askAll(node -> node.get(PATH, AutoSnapshot[].class));
+  }
+
+  /** Adds up the answers of all nodes, oldest snapshot first. */
+  private AutoSnapshot[] askAll(Function<AdminClient, AutoSnapshot[]> request) {
+    AdminClient contacted = nodetool().node();
+    Status status = contacted.get("/v1/status", Status.class);
+    Map<String, AutoSnapshot> sums = new TreeMap<>();
+    for (NodeStatus node : status.nodes()) {
+      if (node.role().equals("witness")) {
+        continue;
+      }
+      nodes++;
+      try {
+        AdminClient admin =
+            node.hostId().equals(status.hostId())
+                ? contacted
+                : contacted.at(node.address(), status, ANSWER_MILLIS);
+        for (AutoSnapshot one : request.apply(admin)) {
+          sums.merge(one.snapshot(), one, AutoSnapshotCommands::sum);
+        }
+      } catch (CommandFailed failure) {
+        failures.add(node.address() + " (" + failure.getMessage() + ")");
+      }
+    }
+    return sums.values().stream()
+        .sorted(Comparator.comparingLong(AutoSnapshot::createdMillis))
+        .toArray(AutoSnapshot[]::new);
+  }
+
+  private static AutoSnapshot sum(AutoSnapshot one, AutoSnapshot other) {
+    return new AutoSnapshot(
+        one.snapshot(),
+        one.subject(),
+        Math.min(one.createdMillis(), other.createdMillis()),
+        Math.min(one.expiresMillis(), other.expiresMillis()),
+        one.nodes() + other.nodes(),
+        one.bytes() + other.bytes());
+  }
+
+  private int requireAllNodes(String consequence) {
+    if (!failures.isEmpty()) {
+      throw new CommandFailed(consequence + " these nodes: " + String.join(", ", failures));
+    }
+    return 0;
+  }
+
+  private String describe(AutoSnapshot[] all) {
+    TextTable table = new TextTable("Name", "Created", "Nodes", "Size", "Expires");
+    for (AutoSnapshot one : all) {
+      table.row(
+          one.snapshot(),
+          SnapshotReports.time(one.createdMillis()),
+          one.nodes() + " of " + nodes,
+          Amounts.bytes(one.bytes()),
+          SnapshotReports.time(one.expiresMillis()));
+    }
+    return all.length == 0 ? "no auto snapshots\n" : table.toString();
+  }
+}
