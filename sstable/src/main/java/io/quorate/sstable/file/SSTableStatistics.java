@@ -143,6 +143,15 @@ public record SSTableStatistics(
         && minLiveMicros(seconds) <= other.maxTimestampMicros;
   }
 
+  /** Returns whether two SSTables may have versions of the same row. */
+  public boolean mayShareRows(SSTableStatistics other) {
+    return minToken <= other.maxToken
+        && maxToken >= other.minToken
+        && ((hasStatics && other.hasStatics)
+            || (Arrays.compareUnsigned(minRow, other.maxRow) <= 0
+                && Arrays.compareUnsigned(other.minRow, maxRow) <= 0));
+  }
+
   /** Returns whether a purge leaves nothing of this SSTable. */
   public boolean isDroppedBy(Purge purge) {
     return purge.drops(maxTimestampMicros, expiries.lastWriteSeconds(), maxLocalSeconds);

@@ -524,7 +524,8 @@ public final class Compaction {
     boolean begins =
         asked != null
             && (running.stream().noneMatch(each -> each.request == asked.request)
-                || asked.job.spaceBytes() <= usableBytes(asked.job.table));
+                || (!asked.job.followsEarlierJobs()
+                    && asked.job.spaceBytes() <= usableBytes(asked.job.table)));
     return begins ? ready.remove() : nextDue();
   }
 
@@ -548,7 +549,7 @@ public final class Compaction {
   }
 
   /** A due job and the reason for it. */
-  private record Due(String why, CompactionJob job) {}
+  record Due(String why, CompactionJob job) {}
 
   private @Nullable Due due(Table table, StorageTask task) {
     CompactionSettings settings = table.settings().compaction();
@@ -592,6 +593,12 @@ public final class Compaction {
       postponed = plan;
     }
 
+    if (queue(table).isIdle()) {
+      Due window = queue(table).windows.next(settings, merges, received(table), nowSeconds(), task);
+      if (window != null) {
+        return window;
+      }
+    }
     for (CompactionPlan plan : toCompress(table, tables)) {
       CompactionJob job = merges.jobWithinRun(plan, task);
       if (job != null) {
@@ -781,7 +788,7 @@ public final class Compaction {
     boolean over;
     try {
       over = job.isCancelled() || stepOrSetAside(job);
-      if (over && !job.isCancelled()) {
+      if (over && !job.isCancelled() && !job.isDryRun()) {
         complete(work);
       }
     } catch (IOException e) {

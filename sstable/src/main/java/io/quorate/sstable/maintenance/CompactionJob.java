@@ -96,6 +96,16 @@ abstract class CompactionJob {
     return fileNumbers();
   }
 
+  /** Returns whether the job waits until the earlier jobs of its request have ended. */
+  boolean followsEarlierJobs() {
+    return false;
+  }
+
+  /** Returns whether the job only measures. Then it does not count as a compaction. */
+  boolean isDryRun() {
+    return false;
+  }
+
   /** Prepares the job. Called before the memtables are searched for older data. */
   void prepare() {
     // Only jobs that purge tombstones need this.

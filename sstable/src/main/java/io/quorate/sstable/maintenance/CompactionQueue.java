@@ -35,6 +35,7 @@ final class CompactionQueue {
 
   private final List<CompactionJob> running = new ArrayList<>();
   final GarbageRule garbage = new GarbageRule();
+  final WindowRule windows = new WindowRule();
 
   /** True for a while after a due compaction has not found enough disk space. */
   boolean isShortOfSpace;

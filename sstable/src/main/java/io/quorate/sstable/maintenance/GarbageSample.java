@@ -41,22 +41,27 @@ final class GarbageSample {
   /** The multiples of this number lie evenly between whole numbers, however many are taken. */
   private static final double GOLDEN_RATIO = 0.618_033_988_749_895;
 
-  private final List<SSTable> sstables;
+  private final List<SSTable> all;
   private final BlockBuffers buffers = new BlockBuffers();
   private final PartitionMerger merger = new PartitionMerger();
   private long readBytes;
 
-  private GarbageSample(List<SSTable> sstables) {
-    this.sstables = sstables;
+  private GarbageSample(List<SSTable> all) {
+    this.all = all;
   }
 
-  /** Returns the estimate, 0 to 1, from about a number of rows. */
-  static double share(List<SSTable> sstables, long rows) throws IOException {
+  /**
+   * Returns the estimate, 0 to 1, from about a number of rows.
+   *
+   * @param sstables the SSTables from which the rows are picked
+   * @param merged these SSTables, and any others whose versions of the rows count
+   */
+  static double share(List<SSTable> sstables, List<SSTable> merged, long rows) throws IOException {
     long entries = sstables.stream().mapToLong(each -> each.statistics().entryCount()).sum();
-    return new GarbageSample(sstables).share(Math.min(rows, entries));
+    return new GarbageSample(merged).share(sstables, Math.min(rows, entries));
   }
 
-  private double share(long rows) throws IOException {
+  private double share(List<SSTable> sstables, long rows) throws IOException {
     long bytes = CompactionJob.bytes(sstables);
     double garbage = 0;
     int picked = 0;
@@ -80,7 +85,7 @@ final class GarbageSample {
   /** Returns the share of a row's versions that a merge leaves out. */
   private double shareOfRow(byte[] key) throws IOException {
     List<SSTable> sources = new ArrayList<>();
-    for (SSTable sstable : sstables) {
+    for (SSTable sstable : all) {
       if (sstable.mayContain(StoreKey.token(key, 0), buffers.reuse(), true)) {
         sources.add(sstable);
       }

@@ -16,6 +16,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -134,7 +135,8 @@ final class Merges {
   }
 
   private RewriteJob job(CompactionPlan plan, long stageBytes, StorageTask task) {
-    return job(MergeStage.divide(inputs(plan), stageBytes), plan, compaction.nowSeconds(), task);
+    return job(MergeStage.divide(inputs(plan), stageBytes), plan, compaction.nowSeconds(), task)
+        .consultingWindows();
   }
 
   /** If the room is short, a sample tells how much smaller than its inputs the result will be. */
@@ -153,7 +155,7 @@ final class Merges {
     return disk.fragmentBytes(tableBytes, garbage.isOverwritten());
   }
 
-  private List<SSTable> inputs(CompactionPlan plan) {
+  List<SSTable> inputs(CompactionPlan plan) {
     return plan.inputs().stream().map(this::sstable).toList();
   }
 
@@ -161,12 +163,28 @@ final class Merges {
     return Objects.requireNonNull(byNumber.get(candidate.number()));
   }
 
-  /** Returns the result of a {@link GarbageSample}; 0 if the SSTables cannot be read. */
+  /** Returns the SSTables of other time windows that may cover rows of a window. */
+  List<SSTable> covering(List<SSTable> window) {
+    List<SSTable> all = candidates.stream().map(this::sstable).toList();
+    return OtherWindows.covering(window, OtherWindows.of(table, window, all));
+  }
+
+  /** Estimates the garbage among all versions of the rows of a time window. */
+  double coveredShare(List<SSTable> window, List<SSTable> covering) {
+    List<SSTable> both = Stream.concat(window.stream(), covering.stream()).toList();
+    return garbageShare(window, both, GarbageSample.ROWS / 8);
+  }
+
   private double garbageShare(List<SSTable> sstables, long rows) {
+    return garbageShare(sstables, sstables, rows);
+  }
+
+  /** Returns the result of a {@link GarbageSample}; 0 if the SSTables cannot be read. */
+  private double garbageShare(List<SSTable> picked, List<SSTable> sstables, long rows) {
     List<SSTable> retained = table.retainAll();
     try {
       boolean areOpen = new HashSet<>(retained).containsAll(sstables);
-      return areOpen ? GarbageSample.share(sstables, rows) : 0;
+      return areOpen ? GarbageSample.share(picked, sstables, rows) : 0;
     } catch (CorruptFileException damage) {
       files.quarantine(table, damage);
     } catch (IOException e) {

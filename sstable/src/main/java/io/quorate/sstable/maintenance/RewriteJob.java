@@ -2,6 +2,7 @@ package io.quorate.sstable.maintenance;
 
 import io.quorate.sstable.block.CompressionDictionary;
 import io.quorate.sstable.compaction.CompactionPlan;
+import io.quorate.sstable.compaction.CompactionSettings;
 import io.quorate.sstable.file.SSTable;
 import io.quorate.sstable.file.SSTableStatistics;
 import io.quorate.sstable.row.EntryCursor;
@@ -23,6 +24,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.function.BooleanSupplier;
+import java.util.function.DoubleConsumer;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -64,6 +66,11 @@ final class RewriteJob extends CompactionJob {
   private PurgeRule.Horizon received = PurgeRule.Horizon.of(Purge.NONE);
   private LongFunction<Purge> purge = token -> Purge.NONE;
   private @Nullable PartitionCopy copy;
+  private boolean consultsWindows;
+  private @Nullable OtherWindows otherWindows;
+
+  /** Null unless this is a dry run. */
+  private @Nullable DoubleConsumer onMeasured;
 
   /** True when the first strong SSTable of a merge has chosen the dictionary for all others. */
   private boolean isDictionaryChosen;
@@ -155,6 +162,35 @@ final class RewriteJob extends CompactionJob {
     this.plannedSeconds = compaction.nowSeconds();
     this.leftOut = leftOut;
     this.spaceBytes = peakBytes();
+  }
+
+  /** Lets a merge consult the {@link OtherWindows}. */
+  RewriteJob consultingWindows() {
+    consultsWindows = true;
+    return this;
+  }
+
+  /**
+   * Makes a merge in one stage a dry run, which writes and replaces nothing.
+   *
+   * @param result gets the share of the data that the merge would leave out, on the job's thread
+   */
+  RewriteJob measuring(DoubleConsumer result) {
+    onMeasured = result;
+    parts.element().out.onlyCount();
+    spaceBytes = 0;
+    return this;
+  }
+
+  @Override
+  boolean isDryRun() {
+    return onMeasured != null;
+  }
+
+  /** The tombstones of a window can be purged only when the older windows have been rewritten. */
+  @Override
+  boolean followsEarlierJobs() {
+    return isMajor && CompactionSettings.hasTimeWindows(table.settings().compaction().options());
   }
 
   /** Lowers the estimate of the disk space, because a share of the inputs is garbage. */
@@ -249,32 +285,44 @@ final class RewriteJob extends CompactionJob {
     if (isMerge) {
       List<SSTable> others = new ArrayList<>(current);
       others.removeAll(new HashSet<>(parts.element().stage.replaced()));
-      Version version = table.version();
-      PurgeLimit purgeLimit = compaction.purgeLimit();
-      long oldestSeconds =
-          reading.stream()
-              .mapToLong(input -> input.statistics().minLocalSeconds())
-              .min()
-              .orElse(Long.MAX_VALUE);
-      purge =
-          token -> {
-            Purge here = received.at(token);
-            if (here.beforeSeconds() <= oldestSeconds) {
-              // All data here is newer, so the filters of the other SSTables need not be searched.
-              return Purge.NONE;
-            }
-            try {
-              long below =
-                  version.isDamagedAt(token)
-                      ? Long.MIN_VALUE
-                      : purgeLimit.leastTimestampMicros(
-                          token, leastTimestampMicros, others, here.beforeSeconds());
-              return here.below(below);
-            } catch (IOException e) {
-              throw new UncheckedIOException(e); // a filter of another SSTable is unreadable
-            }
-          };
+      purge = purgeBeside(List.copyOf(others), leastTimestampMicros);
+      List<SSTable> windows =
+          OtherWindows.of(table, inputs, others).stream()
+              .filter(each -> !compaction.isSetAside(each.number()))
+              .toList();
+      others.removeAll(new HashSet<>(windows));
+      otherWindows =
+          windows.isEmpty() || !consultsWindows
+              ? null
+              : new OtherWindows(reading, windows, purgeBeside(others, leastTimestampMicros));
     }
+  }
+
+  private LongFunction<Purge> purgeBeside(List<SSTable> others, long leastTimestampMicros) {
+    Version version = table.version();
+    PurgeLimit purgeLimit = compaction.purgeLimit();
+    long oldestSeconds =
+        reading.stream()
+            .mapToLong(input -> input.statistics().minLocalSeconds())
+            .min()
+            .orElse(Long.MAX_VALUE);
+    return token -> {
+      Purge here = received.at(token);
+      if (here.beforeSeconds() <= oldestSeconds) {
+        // All data here is newer, so the filters of the other SSTables need not be searched.
+        return Purge.NONE;
+      }
+      try {
+        long below =
+            version.isDamagedAt(token)
+                ? Long.MIN_VALUE
+                : purgeLimit.leastTimestampMicros(
+                    token, leastTimestampMicros, others, here.beforeSeconds());
+        return here.below(below);
+      } catch (IOException e) {
+        throw new UncheckedIOException(e); // a filter of another SSTable is unreadable
+      }
+    };
   }
 
   @Override
@@ -295,6 +343,9 @@ final class RewriteJob extends CompactionJob {
               leftOut != null);
       begun.leaveOutRows(leftOut == null ? null : leftOut.rows);
       begun.limitTo(part.stage.tokens());
+      if (otherWindows != null) {
+        begun.consult(otherWindows);
+      }
       copy = begun;
     }
     boolean isCopied;
@@ -303,7 +354,10 @@ final class RewriteJob extends CompactionJob {
     } catch (UncheckedIOException e) {
       throw e.getCause();
     }
-    if (isCopied) {
+    if (isCopied && onMeasured != null) {
+      long dataBytes = inputs.stream().mapToLong(input -> input.statistics().dataBytes()).sum();
+      onMeasured.accept(1 - (double) part.out.dataBytes() / dataBytes);
+    } else if (isCopied) {
       written.addAll(part.out.finish());
       replaced.addAll(parts.remove().stage.replaced());
       copy = null;

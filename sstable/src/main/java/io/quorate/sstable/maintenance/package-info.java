@@ -16,6 +16,8 @@
  *   <li>{@code Merges}: fits the merges of a table to the disk. The {@code GarbageRule} makes them
  *       due when a {@code GarbageSample} finds too many overwritten rows. A large merge takes
  *       effect one {@code MergeStage} after the other.
+ *   <li>{@code OtherWindows}: the SSTables that the merge of a time window consults. The {@code
+ *       WindowRule} makes such a merge due for an old window.
  * </ul>
  *
  * <p>Invariants:

@@ -17,6 +17,10 @@ final class CellMerger {
 
   private boolean[] atCell = new boolean[2];
   private int sourceCount;
+
+  /** The sources from this index on only cover cells of the sources before them. */
+  private int firstOutside;
+
   private Deletion covering = Deletion.NONE;
 
   /** Column and timestamp of the last complex deletion. */
@@ -26,6 +30,26 @@ final class CellMerger {
 
   void begin() {
     sourceCount = 0;
+    firstOutside = Integer.MAX_VALUE;
+  }
+
+  /** Lets the cells of all further sources count as covered. They lose against equal cells. */
+  void beginOutside() {
+    firstOutside = sourceCount;
+  }
+
+  /** Returns the number of sources whose data is part of the result. */
+  int insideCount() {
+    return Math.min(firstOutside, sourceCount);
+  }
+
+  boolean isOutside(RowReader source) {
+    for (int i = firstOutside; i < sourceCount; i++) {
+      if (sources[i] == source) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /**
@@ -98,9 +122,10 @@ final class CellMerger {
     return winner;
   }
 
-  /** Returns whether a deletion of the row, or of its collection, covers the winner. */
+  /** Returns whether the winner is outside, or deleted with its row or its collection. */
   boolean isCovered(RowReader winner) {
     return covering.covers(winner.timestampMicros())
+        || isOutside(winner)
         || (winner.columnId() == complexColumnId
             && winner.timestampMicros() <= complexTimestampMicros);
   }

@@ -52,6 +52,8 @@ public final class PartitionMerger {
   int keyLength;
 
   private Purge purge = Purge.NONE;
+  private Purge rowPurge = Purge.NONE;
+  private @Nullable OutsideRows outside;
 
   /**
    * Begins a partition.
@@ -62,6 +64,8 @@ public final class PartitionMerger {
   public void begin(long nowSeconds, Purge purge) {
     this.nowSeconds = nowSeconds;
     this.purge = purge;
+    rowPurge = purge;
+    outside = null;
     allRanges.clear();
     ranges.clear();
     windowEnd = RowKeys.LOWEST;
@@ -72,6 +76,11 @@ public final class PartitionMerger {
     visitedRows = 0;
     deletedRows = 0;
     visitLimit = Integer.MAX_VALUE;
+  }
+
+  /** Leaves out the data that other rows cover; null for none. Only for ascending merges. */
+  public void consult(@Nullable OutsideRows rows) {
+    outside = rows;
   }
 
   /** Limits the number of further rows that {@link #next} and {@link #previous} read. */
@@ -100,7 +109,7 @@ public final class PartitionMerger {
 
   /** Replaces the body of the merged row by its next cells. */
   public void nextPart() throws IOException {
-    row.mergeNextPart(nowSeconds, purge);
+    row.mergeNextPart(nowSeconds, rowPurge);
   }
 
   /** Replaces the body of the merged row by its cells from the start of a column on. */
@@ -361,7 +370,13 @@ public final class PartitionMerger {
         row.add(cursor);
       }
     }
-    boolean remains = row.merge(covering(), nowSeconds, purge);
+    Deletion cover = covering();
+    if (outside != null) {
+      byte[] key = keyCopy();
+      cover = cover.or(outside.covering(key));
+      rowPurge = outside.addVersions(key, row, purge);
+    }
+    boolean remains = row.merge(cover, nowSeconds, rowPurge);
     deletedRows += row.live ? 0 : 1;
     return remains;
   }

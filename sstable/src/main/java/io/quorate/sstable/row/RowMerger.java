@@ -113,6 +113,11 @@ public final class RowMerger {
     length = bodyLength;
   }
 
+  /** Lets all further versions only remove the data that they cover; see {@link OutsideRows}. */
+  void beginOutside() {
+    cells.beginOutside();
+  }
+
   /** Merges two bodies. Nothing expires. */
   public void merge(
       byte[] one, int oneOffset, int oneLength, byte[] other, int otherOffset, int otherLength) {
@@ -238,18 +243,21 @@ public final class RowMerger {
 
   private Deletion mergeDeletion(Deletion cover, Purge purge) {
     Deletion greatest = Deletion.NONE;
+    boolean isOutside = false;
     for (int i = 0; i < cells.sourceCount(); i++) {
       RowReader source = cells.source(i);
       if (source.hasDeletion()) {
-        greatest =
-            greatest.or(
-                new Deletion(source.deletionTimestampMicros(), source.deletionLocalSeconds()));
+        Deletion its = new Deletion(source.deletionTimestampMicros(), source.deletionLocalSeconds());
+        if (its.supersedes(greatest)) {
+          greatest = its;
+          isOutside = i >= cells.insideCount();
+        }
       }
     }
     if (!greatest.supersedes(cover)) {
       return cover;
     }
-    if (!purge.drops(greatest)) {
+    if (!isOutside && !purge.drops(greatest)) {
       writer.deletion(greatest.timestampMicros(), greatest.localSeconds());
     }
     return greatest;
@@ -263,6 +271,7 @@ public final class RowMerger {
       }
     }
     if (!best.hasLiveness()
+        || cells.isOutside(best)
         || covering.covers(best.livenessTimestampMicros())
         || (best.livenessExpired(nowSeconds)
             && purge.dropsExpired(
@@ -291,7 +300,7 @@ public final class RowMerger {
   private long mergeOriginalKey(Deletion covering, Purge purge) {
     RowReader best = cells.source(0);
     long livenessMicros = best.livenessTimestampMicros();
-    for (int i = 1; i < cells.sourceCount(); i++) {
+    for (int i = 1; i < cells.insideCount(); i++) {
       livenessMicros = Math.max(livenessMicros, cells.source(i).livenessTimestampMicros());
       if (RowReader.compareOriginalKeys(cells.source(i), best) > 0) {
         best = cells.source(i);

@@ -36,6 +36,8 @@
  *       ({@link io.quorate.sstable.row.StoredRanges}) or in memory ({@link
  *       io.quorate.sstable.row.RangeTombstoneMap}). {@code RangeMerger} merges them one range at a
  *       time.
+ *   <li>{@link io.quorate.sstable.row.OutsideRows}: lets a merge consult further SSTables, one row
+ *       at a time.
  *   <li>{@code MutationSplit}: divides a repair that the commit log cannot hold.
  * </ul>
  *

@@ -4,6 +4,7 @@ import io.quorate.sstable.row.ByteWriter;
 import io.quorate.sstable.row.ColumnMapping;
 import io.quorate.sstable.row.Deletion;
 import io.quorate.sstable.row.EntryCursor;
+import io.quorate.sstable.row.OutsideRows;
 import io.quorate.sstable.row.PartitionHead;
 import io.quorate.sstable.row.PartitionMerger;
 import io.quorate.sstable.row.PartitionWalk;
@@ -51,6 +52,8 @@ public final class PartitionCopy {
   private @Nullable ColumnMapping columns;
   private @Nullable LongFunction<List<Slice>> unwanted;
   private TokenRange tokens = TokenRange.ALL;
+  private Outside outside = (_, _) -> null;
+  private @Nullable OutsideRows outsideHere;
   private boolean begun;
   private Step step = Step.NEXT_PARTITION;
   private int partitionLength;
@@ -63,6 +66,12 @@ public final class PartitionCopy {
 
   /** The last merged range, which the next one may continue. */
   private @Nullable RangeTombstone unwrittenRange;
+
+  /** Finds a partition in SSTables that are not among the sources. */
+  public interface Outside {
+    /** Returns null if these SSTables make no difference. Valid until the next call. */
+    @Nullable OutsideRows find(long token, ByteWriter partition) throws IOException;
+  }
 
   /** The work with which the copy continues. */
   private enum Step {
@@ -118,6 +127,11 @@ public final class PartitionCopy {
     unwanted = slices;
   }
 
+  /** Leaves out the data that other SSTables cover. */
+  public void consult(Outside sstables) {
+    outside = sstables;
+  }
+
   /** Copies only the partitions of a range. The sources are not read outside of it. */
   public void limitTo(TokenRange range) {
     tokens = range;
@@ -157,7 +171,12 @@ public final class PartitionCopy {
   private void beginPartition() throws IOException {
     out.beginPartition(walk.token());
     purgeHere = null;
-    if (walk.hasOnlySourceOfRows() && !leavesOutValues && columns == null && unwanted == null) {
+    outsideHere = outside.find(walk.token(), walk.partition());
+    if (walk.hasOnlySourceOfRows()
+        && !leavesOutValues
+        && columns == null
+        && unwanted == null
+        && outsideHere == null) {
       step = Step.COPY_ROWS;
       copyRow();
     } else {
@@ -168,6 +187,7 @@ public final class PartitionCopy {
   /** Merges the partition from where its sources are. */
   private void beginMerging() throws IOException {
     merger.begin(nowSeconds, purgeHere());
+    merger.consult(outsideHere);
     walk.load(merger);
     key.clear();
     key.put(walk.partition().bytes(), 0, walk.partition().length());

@@ -42,6 +42,8 @@ public final class SSTableSeries {
   private @Nullable NewFile file;
   private @Nullable SSTableWriter writer;
   private boolean writesIndexes = true;
+  private boolean onlyCounts;
+  private long dataBytes;
 
   /** Null unless the SSTables get strong compression. */
   private @Nullable DictionarySource dictionaries;
@@ -80,6 +82,16 @@ public final class SSTableSeries {
   /** Returns the size above which a row is written in pieces. */
   int entryBytes() {
     return entryBytes;
+  }
+
+  /** Lets the series write nothing, and only count its {@link #dataBytes}. */
+  public void onlyCount() {
+    onlyCounts = true;
+  }
+
+  /** Returns the size of the added keys and values. */
+  public long dataBytes() {
+    return dataBytes;
   }
 
   /** Leaves out the secondary indexes. Searches then scan the SSTables. */
@@ -125,6 +137,10 @@ public final class SSTableSeries {
       int valueOffset,
       int valueLength)
       throws IOException {
+    dataBytes += keyLength + valueLength;
+    if (onlyCounts) {
+      return;
+    }
     openWriter()
         .add(key, keyOffset, keyLength, hasPartitionersToken, value, valueOffset, valueLength);
   }
