@@ -18,6 +18,7 @@ public final class SettableRing implements MetadataRing {
 
   private final Environment environment;
   private final List<Waiter> waiters = new ArrayList<>();
+  private final List<Consumer<ClusterMetadata>> listeners = new ArrayList<>();
   private ClusterMetadata metadata;
   public boolean hasMajority = true;
 
@@ -28,6 +29,7 @@ public final class SettableRing implements MetadataRing {
 
   public void adopt(ClusterMetadata newer) {
     metadata = newer;
+    listeners.forEach(listener -> listener.accept(newer));
     for (Waiter waiter : List.copyOf(waiters)) {
       if (waiter.epoch <= newer.epoch()) {
         waiters.remove(waiter);
@@ -79,6 +81,6 @@ public final class SettableRing implements MetadataRing {
 
   @Override
   public void onMetadata(Consumer<ClusterMetadata> onNewer) {
-    throw new UnsupportedOperationException("nobody listens here");
+    listeners.add(onNewer);
   }
 }

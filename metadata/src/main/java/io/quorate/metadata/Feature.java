@@ -56,12 +56,16 @@ public final class Feature {
   /** The options of a table tell whether it has named the default {@code gc_grace_seconds}. */
   public static final String GRACE_PERIODS = "grace-periods";
 
+  /** A node continues its parts of counters after a restart, and adds a mark to their values. */
+  public static final String COUNTER_TERMS = "counter-terms";
+
   /** The features that this build supports. */
   public static final SortedSet<String> KNOWN =
       Collections.unmodifiableSortedSet(
           new TreeSet<>(
               List.of(
                   ANNOTATIONS,
+                  COUNTER_TERMS,
                   GRACE_PERIODS,
                   REPLICATION_CHECKS,
                   CONSTRAINTS,

@@ -14,14 +14,12 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.UUID;
-import java.util.function.LongSupplier;
 
 /**
  * Adds to counters, as the leader that a coordinator has chosen among the replicas.
  *
- * <p>A counter is stored as several cells, its <em>parts</em>. Each part has one writer: a replica,
- * from one of its starts to the next. The writer keeps the total of its own increments there. The
+ * <p>A counter is stored as several cells, its <em>parts</em>. Each part has one writer: a replica.
+ * The writer keeps the total of its own increments there. The
  * value of the counter is the sum of all parts. Example with replicas A, B and C, where A leads the
  * first two increments and B leads the third:
  *
@@ -36,9 +34,9 @@ import java.util.function.LongSupplier;
  * arrives twice, a hint, or a read repair changes nothing: the total with the greater timestamp
  * wins.
  *
- * <p>Each start of a node, each change of ownership and each truncation of the table begins new
- * parts. Afterwards the node may have an older total than other replicas or snapshots, because it
- * has lost or deleted rows. If it continued from there, its next total would replace a greater one.
+ * <p>In a new {@link CounterTerm}, the node may have an older total than other replicas, because it
+ * has lost or deleted rows. If it continued from there, its next total would replace a later one.
+ * So it first reads the counter from all replicas. If that fails, it begins a new part.
  *
  * <p>{@link CounterQueue} has the steps of an increment. Safe for use from every shard. The state
  * of a partition belongs to the shard that owns its token.
@@ -48,31 +46,8 @@ final class CounterLeader {
   private final Writer writer;
   private final List<Lane> lanes = new ArrayList<>();
 
-  /**
-   * The services of the node that increments use.
-   *
-   * @param generation grows when this node may have older totals than others
-   */
-  record Writer(UUID hostId, LongSupplier generation, ClusterClock clock, Replicas replicas) {
-
-    /**
-     * Returns the path of the cells that this node writes now.
-     *
-     * <pre>
-     *   part := host id 16 bytes | generation i64 | epoch i64
-     * </pre>
-     *
-     * @param epoch of the last change of ownership, or of the last truncation if that was later
-     */
-    byte[] part(long epoch) {
-      return ByteBuffer.allocate(32)
-          .putLong(hostId.getMostSignificantBits())
-          .putLong(hostId.getLeastSignificantBits())
-          .putLong(generation.getAsLong())
-          .putLong(epoch)
-          .array();
-    }
-  }
+  /** The services of the node that increments use. */
+  record Writer(CounterTerms terms, ClusterClock clock, Replicas replicas) {}
 
   /**
    * An increment of counters of one partition.

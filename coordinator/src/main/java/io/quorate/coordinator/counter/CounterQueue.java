@@ -7,6 +7,7 @@ import io.quorate.coordinator.quorum.CoordinationTrace;
 import io.quorate.coordinator.quorum.Replanning;
 import io.quorate.coordinator.quorum.Replicas;
 import io.quorate.coordinator.quorum.RequestQuorum;
+import io.quorate.coordinator.read.ReadCoordination;
 import io.quorate.coordinator.replica.AwaitedUpdates;
 import io.quorate.coordinator.request.PartitionRead;
 import io.quorate.coordinator.request.RequestContext;
@@ -16,6 +17,7 @@ import io.quorate.environment.Answer;
 import io.quorate.environment.Done;
 import io.quorate.environment.Shard;
 import io.quorate.metadata.ClusterMetadata;
+import io.quorate.metadata.Feature;
 import io.quorate.metadata.schema.RowCopies;
 import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.protocol.ConsistencyLevel;
@@ -26,6 +28,7 @@ import io.quorate.sstable.row.ReadLimits;
 import io.quorate.sstable.row.ReadResult;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Iterator;
 import java.util.List;
 import java.util.UUID;
@@ -35,7 +38,8 @@ import org.jspecify.annotations.Nullable;
  * The increments of one partition at its leader. They are written in batches, each in these steps:
  *
  * <ol>
- *   <li>Read the totals of this node's own part.
+ *   <li>Read the totals of this node's own parts. If they are from an earlier {@link CounterTerm},
+ *       read them from all replicas.
  *   <li>Add the amounts of the waiting increments, and write the new totals. Now the next batch can
  *       begin.
  *   <li>When the totals are in the commit log, send them to the other replicas, as an ordinary
@@ -58,8 +62,14 @@ final class CounterQueue {
   private final ArrayDeque<Increment> waiting = new ArrayDeque<>();
   private boolean isBusy;
 
+  /** The number of batches between their write and their answer. */
+  private int unanswered;
+
+  /** The totals on their way to other replicas. Meanwhile a cleanup may remove them here. */
+  private final ArrayDeque<Mutation> replicating = new ArrayDeque<>();
+
   /**
-   * @param whenEmpty called when all increments are written, and the queue is not needed any more
+   * @param whenEmpty called when all increments are answered, and the queue is not needed any more
    */
   CounterQueue(Writer writer, Shard shard, UUID tableId, Runnable whenEmpty) {
     this.writer = writer;
@@ -90,7 +100,8 @@ final class CounterQueue {
       waiting.clear();
     }
     if (waiting.isEmpty() || table == null) {
-      whenEmpty.run();
+      isBusy = false;
+      endIfIdle();
       return;
     }
     ConsistencyLevel level = waiting.getFirst().level();
@@ -105,16 +116,18 @@ final class CounterQueue {
     batch.begin();
   }
 
+  private void endIfIdle() {
+    if (!isBusy && unanswered == 0) {
+      whenEmpty.run();
+    }
+  }
+
   /** Increments that are written together. */
   private final class Batch {
     private final ConsistencyLevel level;
     private final ClusterMetadata metadata;
     private final TableMetadata table;
-
-    /** The epoch since which this node has written to its present part. */
-    private final long partEpoch;
-
-    private final byte[] part;
+    private final CounterTerm term;
     private final List<Increment> increments = new ArrayList<>();
 
     /** The amounts, and later the totals. */
@@ -127,12 +140,11 @@ final class CounterQueue {
       this.level = level;
       this.metadata = metadata;
       this.table = table;
-      this.partEpoch = Math.max(metadata.ownershipEpoch(), metadata.truncatedAt(table));
-      this.part = writer.part(partEpoch);
+      this.term = writer.terms().of(metadata, table);
     }
 
     void add(Increment increment) {
-      if (increment.epoch() < partEpoch) {
+      if (increment.epoch() < Math.max(metadata.ownershipEpoch(), metadata.truncatedAt(table))) {
         refuse(increment, "the request was planned with outdated metadata");
         return;
       }
@@ -171,14 +183,64 @@ final class CounterQueue {
 
     /** Continues a read that has ended early. */
     private void readSome(CounterUpdate totals, ReadResult found) {
-      totals.addStored(found, part);
-      byte[] reached = found.reached();
-      ReadLimits rest = reached == null ? null : totals.rowsAfter(reached);
-      if (rest == null) {
-        write(totals);
-      } else {
+      ReadLimits rest = addStored(totals, found);
+      if (rest != null) {
         read(totals, rest);
+      } else if (totals.chooseParts(term, false)
+          && metadata.features().contains(Feature.COUNTER_TERMS)) {
+        for (Mutation sent : replicating) {
+          int start = sent.fragmentOffset();
+          totals.addStored(Arrays.copyOfRange(sent.bytes(), start, start + sent.fragmentLength()));
+        }
+        long now = replicas.nowNanos();
+        long leftNanos = increments.getFirst().deadlineNanos() - now;
+        readAllReplicas(totals, totals.rowsToRead(), now + leftNanos / 4);
+      } else {
+        write(totals);
       }
+    }
+
+    /** Returns the rows that the read has not reached; null if there are none. */
+    private @Nullable ReadLimits addStored(CounterUpdate totals, ReadResult found) {
+      totals.addStored(found.fragment());
+      byte[] reached = found.reached();
+      return reached == null ? null : totals.rowsAfter(reached);
+    }
+
+    /** Finds the latest totals of earlier terms. After a failure, the counters get new parts. */
+    private void readAllReplicas(CounterUpdate totals, ReadLimits rows, long deadlineNanos) {
+      long token = totals.mutation().token();
+      ConsistencyLevel all = ConsistencyLevel.ALL;
+      Replanning.<ReadResult>start(
+          replicas,
+          deadlineNanos,
+          Answer.of(
+              found -> {
+                ReadLimits rest = addStored(totals, found);
+                if (rest != null) {
+                  readAllReplicas(totals, rest, deadlineNanos);
+                } else {
+                  totals.chooseParts(term, true);
+                  write(totals);
+                }
+              },
+              _ -> {
+                totals.chooseParts(term, false);
+                write(totals);
+              }),
+          (current, planned) -> {
+            if (current.table(tableId) == null || replicas.isStale(metadata.epoch())) {
+              refuseAll(Replicas.STALE.why());
+              return;
+            }
+            ReadCoordination.start(
+                replicas,
+                new PartitionRead(table, token, totals.partitionKey(), rows),
+                RequestQuorum.ofExisting(
+                    current, table.keyspace(), token, all, replicas.localDatacenter()),
+                new RequestContext(all, deadlineNanos),
+                planned);
+          });
     }
 
     private void write(CounterUpdate sums) {
@@ -192,25 +254,27 @@ final class CounterQueue {
         refuseAll(Replicas.STALE.why());
         return;
       }
-      Mutation totals = sums.totals(part, now);
+      Mutation totals = sums.totals(term, now);
+      unanswered++;
       // Refused if the table was truncated since the read.
       replicas
           .local()
           .apply(
               totals,
               metadata.epoch(),
-              Answer.of(done -> replicate(totals), refusal -> failAll(refusal)));
+              Answer.of(done -> replicate(totals), refusal -> failAll(totals, refusal)));
       // Runs after the write, and reads what it has written.
       shard.execute(CounterQueue.this::beginNext);
     }
 
     private void replicate(Mutation totals) {
+      replicating.add(totals);
       long deadlineNanos =
           increments.stream().mapToLong(Increment::deadlineNanos).max().orElseThrow();
       Replanning.start(
           replicas,
           deadlineNanos,
-          new ToAll(),
+          new ToAll(totals),
           (current, planned) -> {
             TableMetadata now = current.table(tableId);
             if (now == null || metadata.epoch() < current.truncatedAt(now)) {
@@ -229,12 +293,13 @@ final class CounterQueue {
           });
     }
 
-    private void failAll(ReplicaRefusal refusal) {
+    private void failAll(Mutation totals, ReplicaRefusal refusal) {
       if (refusal.isStale()) {
+        answered(totals);
         increments.forEach(increment -> refuse(increment, refusal.why()));
       } else {
         // The disk may have failed after the write. The next total would include these amounts.
-        new ToAll()
+        new ToAll(totals)
             .failed(RequestFailure.writeFailure(level, 0, 1, 1, WriteType.COUNTER, refusal.why()));
       }
     }
@@ -244,15 +309,29 @@ final class CounterQueue {
       shard.execute(CounterQueue.this::beginNext);
     }
 
+    private void answered(Mutation totals) {
+      unanswered--;
+      replicating.remove(totals);
+      endIfIdle();
+    }
+
     /** Answers all increments of the batch. */
     private final class ToAll implements Answer<Done, RequestFailure> {
+      private final Mutation totals;
+
+      ToAll(Mutation totals) {
+        this.totals = totals;
+      }
+
       @Override
       public void succeeded(Done done) {
+        answered(totals);
         increments.forEach(increment -> increment.answer().succeeded(done));
       }
 
       @Override
       public void failed(RequestFailure failure) {
+        answered(totals);
         increments.forEach(increment -> increment.answer().failed(failure));
       }
     }

@@ -10,10 +10,10 @@ import io.quorate.coordinator.replica.ReplicaService;
 import io.quorate.coordinator.request.RequestContext;
 import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.environment.Answer;
-import io.quorate.environment.Clock;
 import io.quorate.environment.Done;
 import io.quorate.environment.Endpoint;
 import io.quorate.environment.Environment;
+import io.quorate.environment.Randomness;
 import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.sstable.row.Mutation;
@@ -26,11 +26,11 @@ import java.util.concurrent.atomic.AtomicLong;
  * for the increments of other nodes. Safe for use from every shard.
  */
 public final class CounterService {
-  private final Clock clock;
+  private final Randomness random;
   private final Replicas replicas;
   private final CounterLeader leader;
   private final long generation;
-  private final AtomicLong partGeneration;
+  private final CounterTerms terms;
   private final AtomicLong increments = new AtomicLong();
   private final Map<Endpoint, SeenNumbers> senders = new ConcurrentHashMap<>();
 
@@ -45,15 +45,14 @@ public final class CounterService {
       ClusterClock timestamps,
       Replicas replicas,
       ReplicaService requests) {
-    this.clock = environment.clock();
+    this.random = environment.random();
     this.replicas = replicas;
     this.generation = generation;
-    this.partGeneration = new AtomicLong(generation);
+    this.terms = new CounterTerms(replicas.localHostId(), generation);
+    replicas.ring().onMetadata(terms::metadataChanged);
     this.leader =
         new CounterLeader(
-            environment.shards(),
-            new CounterLeader.Writer(
-                replicas.localHostId(), partGeneration::get, timestamps, replicas));
+            environment.shards(), new CounterLeader.Writer(terms, timestamps, replicas));
     Internode.RequestHandler<ForwardedIncrement> ifOwned =
         requests.ifOwned(
             request -> ReplicaService.Target.of(request.update().mutation()), this::lead);
@@ -120,11 +119,8 @@ public final class CounterService {
                 .start());
   }
 
-  /**
-   * Begins new parts of all counters. Called when this node may have lost totals that others have.
-   */
-  public void beginParts() {
-    long wallSeconds = clock.wallSeconds(); // generations are seconds, too
-    partGeneration.updateAndGet(last -> Math.max(last + 1, wallSeconds));
+  /** Begins a new term. Called when this node may have lost totals that others have. */
+  public void beginTerm() {
+    terms.begin(random.nextLong() | Long.MIN_VALUE); // no start has a negative generation
   }
 }

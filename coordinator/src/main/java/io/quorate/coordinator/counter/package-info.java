@@ -8,6 +8,8 @@
  *       ForwardedIncrement}.
  *   <li>{@code CounterLeader}: adds to counters, in one {@code CounterQueue} for each partition.
  *       {@code CounterUpdate}: the amounts and the totals.
+ *   <li>{@code CounterTerm}: a time in which a leader can trust its own totals. {@code
+ *       CounterTerms} begins the next one.
  *   <li>{@code SeenNumbers}: recognises increments that arrive twice.
  * </ul>
  *

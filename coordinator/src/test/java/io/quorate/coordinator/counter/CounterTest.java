@@ -12,6 +12,7 @@ import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.environment.Done;
 import io.quorate.environment.simulated.RecordedAnswer;
 import io.quorate.environment.simulated.Seeds;
+import io.quorate.metadata.Feature;
 import io.quorate.metadata.MetadataChange;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.metadata.schema.Replication;
@@ -20,15 +21,21 @@ import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.ErrorDetails;
 import io.quorate.protocol.Murmur3;
 import io.quorate.protocol.WriteType;
+import io.quorate.sstable.row.FragmentReader;
 import io.quorate.sstable.row.FragmentWriter;
+import io.quorate.sstable.row.ReadResult;
+import io.quorate.sstable.row.RowReader;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** If this breaks, counters lose increments or count them twice. */
@@ -37,7 +44,77 @@ class CounterTest {
   private static final long MOMENT_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
   private static SimulatedReplicas threeReplicas() throws IOException {
-    return new SimulatedReplicas(3, new Replication.Simple(3));
+    return finalized(new SimulatedReplicas(3, new Replication.Simple(3)));
+  }
+
+  private static SimulatedReplicas finalized(SimulatedReplicas nodes) {
+    SortedSet<String> features = new TreeSet<>(List.of(Feature.COUNTER_TERMS));
+    for (NodeInfo node : nodes.metadata().nodes()) {
+      nodes.change(
+          new MetadataChange.RegisterNode(
+              new NodeInfo(
+                  node.hostId(),
+                  node.internode(),
+                  node.nativeTransport(),
+                  node.datacenter(),
+                  node.rack(),
+                  node.releaseVersion(),
+                  node.tokens(),
+                  features,
+                  node.name())));
+    }
+    nodes.change(new MetadataChange.EnableFeatures(features));
+    nodes.peers.forEach(peer -> peer.ring.adopt(nodes.metadata()));
+    return nodes;
+  }
+
+  private static void addAtFirst(SimulatedReplicas nodes, long amount) {
+    RecordedAnswer<Done, RequestFailure> answer =
+        nodes.peer(1).increment(KEY, amount, ConsistencyLevel.QUORUM);
+    nodes.run(SimulatedReplicas.TIMEOUT_NANOS);
+    answer.value();
+  }
+
+  /** Node 1 goes back to an old total. Only node 2 has the latest one. */
+  @ParameterizedTest
+  @CsvSource({"up, 1", "down, 2", "paused, 2", "old, 2"})
+  void aPartIsContinuedOnlyFromTheTotalOfAllReplicas(String second, int parts) throws IOException {
+    SimulatedReplicas nodes =
+        second.equals("old")
+            ? new SimulatedReplicas(3, new Replication.Simple(3))
+            : threeReplicas();
+    nodes.dead.add(nodes.peer(3).info.hostId());
+    addAtFirst(nodes, 1);
+    byte[] oldTotal = nodes.peer(1).hints.getFirst();
+    addAtFirst(nodes, 100);
+    nodes.dead.clear();
+    nodes.peer(1).loseTable();
+    Peer restarted = nodes.peer(1).crashAndStart();
+    nodes.peer(3).deliver(oldTotal, restarted);
+    nodes.run(MOMENT_NANOS);
+    assertThat(restarted.counter(KEY, ConsistencyLevel.ONE)).isOne();
+
+    if (second.equals("down")) {
+      nodes.dead.add(nodes.peer(2).info.hostId());
+    } else if (second.equals("paused")) {
+      nodes.peer(2).host.pause(SimulatedReplicas.TIMEOUT_NANOS);
+    }
+    addAtFirst(nodes, 10);
+    // The next increment of the term needs no other total.
+    nodes.dead.add(nodes.peer(2).info.hostId());
+    addAtFirst(nodes, 1_000);
+    nodes.dead.clear();
+
+    assertThat(restarted.counter(KEY, ConsistencyLevel.ALL)).isEqualTo(1_111);
+    RecordedAnswer<ReadResult, RequestFailure> read = restarted.read(KEY, ConsistencyLevel.ALL);
+    nodes.run(MOMENT_NANOS);
+    FragmentReader fragment = new FragmentReader().reset(read.value().fragment());
+    assertThat(fragment.next()).isEqualTo(FragmentReader.Entry.ROW);
+    int cells = 0;
+    for (RowReader row = fragment.row(new RowReader()); row.nextCell(); ) {
+      cells++;
+    }
+    assertThat(cells).isEqualTo(parts);
   }
 
   @Test
@@ -221,7 +298,7 @@ class CounterTest {
    * @param repeats a bug on purpose: increments are repeated after a timeout
    */
   private static Count simulate(long seed, boolean repeats) throws IOException {
-    SimulatedReplicas nodes = new SimulatedReplicas(seed, 3, new Replication.Simple(3));
+    SimulatedReplicas nodes = finalized(new SimulatedReplicas(seed, 3, new Replication.Simple(3)));
     Random random = Seeds.random(seed);
     nodes.world.links().unreliable(0.05, 0.1, 0.05);
     List<RecordedAnswer<Done, RequestFailure>> answers = new ArrayList<>();

@@ -449,7 +449,8 @@ public final class RowSource {
      * Adds a part of a counter. Its value is the sum, and its timestamp that of the latest part.
      */
     private void part() {
-      if (body.valueLength() != Long.BYTES) {
+      // The total may be followed by a mark, which only its writer needs.
+      if (body.valueLength() != Long.BYTES && body.valueLength() != 2 * Long.BYTES) {
         throw damaged(columns.get(slot));
       }
       total += BigEndian.readLong(body.bytes(), body.valueOffset());

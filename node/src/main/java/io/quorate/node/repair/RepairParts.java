@@ -35,7 +35,7 @@ public record RepairParts(TableRepairs tables, RoundMember rounds, List<NodeServ
         rounds,
         List.of(
             rounds,
-            new DamagedRows(node, fetches, data.counters()::beginParts),
+            new DamagedRows(node, fetches, data.counters()::beginTerm),
             new DamagedRegisters(services, fetches)));
   }
 }

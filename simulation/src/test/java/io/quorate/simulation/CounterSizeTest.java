@@ -1,0 +1,106 @@
+package io.quorate.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.fail;
+
+import io.quorate.coordinator.request.RequestContext;
+import io.quorate.environment.Answer;
+import io.quorate.environment.simulated.SimulatedHost;
+import io.quorate.metadata.schema.TableMetadata;
+import io.quorate.protocol.ConsistencyLevel;
+import io.quorate.protocol.Response;
+import io.quorate.simulation.cluster.KeyedTables;
+import io.quorate.sstable.row.FragmentReader;
+import io.quorate.sstable.row.ReadResult;
+import io.quorate.sstable.row.RowReader;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** If this breaks, counters grow with the age of their cluster, or lose increments. */
+@Tag("soak")
+class CounterSizeTest {
+  private static final int COUNTERS = 12;
+
+  private final StoryCluster story = new StoryCluster(3, _ -> {});
+  private int rounds;
+
+  CounterSizeTest() {
+    story.run("CREATE KEYSPACE k" + StoryCluster.replication(3));
+    story.run("CREATE TABLE k.t (k int PRIMARY KEY, n counter)");
+    story.runFor(1);
+  }
+
+  private void incrementAtAllNodes() {
+    for (SimulatedHost host : story.cluster.hosts()) {
+      for (int key = 0; key < COUNTERS; key++) {
+        story.run(host, ConsistencyLevel.QUORUM, "UPDATE k.t SET n = n + 1 WHERE k = " + key);
+      }
+    }
+    rounds++;
+  }
+
+  /** Changes a replication factor, with increments during the change and after it. */
+  private void replicate(String keyspace, int factor) {
+    story.run("ALTER KEYSPACE " + keyspace + StoryCluster.replication(factor));
+    incrementAtAllNodes();
+    story.await(() -> !story.cluster.metadata(story.first).isChanging());
+    story.runFor(10);
+    incrementAtAllNodes();
+  }
+
+  /** Checks the values, and returns the size of the value of each part. */
+  private List<Integer> parts() {
+    String select = "SELECT k FROM k.t WHERE n = " + 3 * rounds + " ALLOW FILTERING";
+    assertThat(((Response.Rows) story.run(select)).rowCount()).isEqualTo(COUNTERS);
+    TableMetadata table = story.cluster.metadata(story.first).table("k", "t");
+    List<ReadResult> results = new ArrayList<>();
+    RequestContext all =
+        new RequestContext(ConsistencyLevel.ALL, story.cluster.deadline(2_000_000_000L));
+    story.cluster.request(
+        story.first,
+        coordinator -> {
+          for (int key = 0; key < COUNTERS; key++) {
+            coordinator.read(
+                KeyedTables.read(table, key), all, Answer.of(results::add, e -> fail(e.message())));
+          }
+        });
+    story.await(() -> results.size() == COUNTERS);
+    List<Integer> sizes = new ArrayList<>();
+    for (ReadResult result : results) {
+      FragmentReader fragment = new FragmentReader().reset(result.fragment());
+      assertThat(fragment.next()).isEqualTo(FragmentReader.Entry.ROW);
+      for (RowReader row = fragment.row(new RowReader()); row.nextCell(); ) {
+        sizes.add(row.valueLength());
+      }
+    }
+    return sizes;
+  }
+
+  @Test
+  void changesOfAnotherKeyspaceBeginNoTerm() {
+    story.run("CREATE KEYSPACE other" + StoryCluster.replication(3));
+    story.run("CREATE TABLE other.t (k int PRIMARY KEY)");
+    List.of(2, 3, 1, 3).forEach(factor -> replicate("other", factor));
+    assertThat(parts()).hasSize(3 * COUNTERS).containsOnly(Long.BYTES);
+  }
+
+  @Test
+  void rangesThatAreLostAndRegainedAddNoParts() {
+    List.of(2, 3, 1, 3).forEach(factor -> replicate("k", factor));
+    assertThat(parts()).hasSize(3 * COUNTERS);
+  }
+
+  @Test
+  void crashesAddNoParts() {
+    incrementAtAllNodes();
+    for (SimulatedHost host : story.cluster.hosts()) {
+      host.crash();
+      story.start(host);
+      story.runFor(5);
+      incrementAtAllNodes();
+    }
+    assertThat(parts()).hasSize(3 * COUNTERS);
+  }
+}
