@@ -150,6 +150,7 @@ class TimeWindowGarbageTest {
 
   @ParameterizedTest
   @EnumSource
+  @Tag("soak")
   void muchGarbageLeavesAfterOneInterval(Change change) {
     long before = writeAndChange(change, 20);
     runFor(250);
@@ -158,6 +159,7 @@ class TimeWindowGarbageTest {
   }
 
   @Test
+  @Tag("soak")
   void aSinglePartitionLeavesAfterTenIntervals() {
     long before = writeAndChange(Change.PARTITION, 1);
     runFor(800);
@@ -169,6 +171,7 @@ class TimeWindowGarbageTest {
 
   /** A repair can bring a row into a second window. Neither copy covers the other. */
   @Test
+  @Tag("soak")
   void windowsWithoutGarbageAreNotRewritten() {
     for (int day = 1; day <= 3; day++) {
       put("repaired", 1, day(1), bytes("kept"));
