@@ -58,6 +58,8 @@ public final class Feature {
 
   /** A node continues its parts of counters after a restart, and adds a mark to their values. */
   public static final String COUNTER_TERMS = "counter-terms";
+  /** Archived logs are marked as superseded, and not deleted, when a clock goes back. */
+  public static final String SUPERSEDED_LOGS = "superseded-logs";
 
   /** The features that this build supports. */
   public static final SortedSet<String> KNOWN =
@@ -76,6 +78,7 @@ public final class Feature {
                   TRANSACTIONS,
                   REGIONS,
                   RESTORES,
+                  SUPERSEDED_LOGS,
                   CHANGE_FEED,
                   STRONG_COMPRESSION)));
 

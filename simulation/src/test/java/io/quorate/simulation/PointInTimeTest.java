@@ -394,7 +394,22 @@ class PointInTimeTest {
         .anyMatch(problem -> problem.contains("the backup lacks 10.0.0.3"));
   }
 
-  /** The nodes delete their parts that end in the future. The gap begins before the backup. */
+  @Test
+  void clocksThatGoBackDestroyNoArchivedWrite() throws IOException {
+    begin(5);
+    runFor(3);
+    long time = nowMicros();
+    end();
+    for (long hours : List.of(-1L, 1L)) {
+      cluster.hosts().forEach(host -> host.jumpClock(TimeUnit.HOURS.toMicros(hours)));
+      runFor(3);
+    }
+
+    restore(source(time, "copy"), true);
+    assertThat(mistakes("copy", time)).isEmpty();
+  }
+
+  /** The parts that end in the future are superseded. The gap begins before the backup. */
   @Test
   void clocksThatGoBackBeyondTheBackupHideNoGap() throws IOException {
     begin(5);

@@ -59,6 +59,10 @@ class WrongClockTest {
             () -> test.aReadInTheFutureRepairsNoExpiry(""),
             new Edit("coordinator.quorum.Replicas", "read.nowSeconds() > seconds", "false")),
         mistake(
+            "DELETES_ARCHIVED_LOGS",
+            () -> new PointInTimeTest().clocksThatGoBackDestroyNoArchivedWrite(),
+            new Edit("node.backup.LogArchiver", "node.metadata().features().contains(Feature.SUPERSEDED_LOGS)", "false")),
+        mistake(
             "A_PAUSE_IS_A_LEAD",
             test::aPauseDoesNotAdvanceTheClusterClock,
             new Edit(

@@ -15,8 +15,11 @@ import java.time.ZoneOffset;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
@@ -37,6 +40,13 @@ import org.jspecify.annotations.Nullable;
  * &lt;host id&gt;/log/steps/&lt;epoch&gt;-&lt;time after the step&gt;
  * </pre>
  *
+ * <p>The parts that end after such a step are <i>superseded</i>: either their times or the new time
+ * are wrong. They keep their writes, but cover no time. An empty object marks each of them:
+ *
+ * <pre>
+ * &lt;name of the part&gt;.superseded-&lt;epoch of the step&gt;
+ * </pre>
+ *
  * <p>Another one records each span in which the clock may have been wrong ({@link Doubt}):
  *
  * <pre>
@@ -54,11 +64,20 @@ public record ArchivedLogs(Exports folder) {
   private static final Pattern NAME =
       Pattern.compile(".*/([0-9]{1,18})-([0-9]{1,18})\\.(nothing|writes|changes)");
 
+  private static final String SUPERSEDED = ".superseded-";
+  private static final Pattern MARK = Pattern.compile("(.*)\\.superseded-([0-9]{1,18})");
   private static final Pattern TWO_NUMBERS = Pattern.compile(".*/([0-9]{1,18})-([0-9]{1,18})");
 
   /** An object with the records that a node has logged after one time, and up to another. */
   public record Part(
       UUID host, long fromMicros, long untilMicros, Content content, long storedBytes) {}
+
+  /**
+   * The parts of a node that end on one day.
+   *
+   * @param superseded the marked parts, each with the epoch of its mark
+   */
+  private record Day(List<Part> current, Map<Part, Long> superseded) {}
 
   public static Instant instant(long micros) {
     return Instant.EPOCH.plus(micros, ChronoUnit.MICROS);
@@ -84,13 +103,13 @@ public record ArchivedLogs(Exports folder) {
         + part.content().name().toLowerCase(Locale.ROOT);
   }
 
-  /** Returns the parts of a node that reach into a window of time, in their order. */
+  /** Returns the current parts of a node that reach into a window of time, in their order. */
   public List<Part> parts(UUID host, long firstMicros, long lastMicros) throws IOException {
     List<Part> parts = new ArrayList<>();
     boolean isBeyond = false;
     for (String day : days(host)) {
       if (!isBeyond && day.compareTo(day(firstMicros)) >= 0) {
-        for (Part part : partsOf(host, day)) {
+        for (Part part : partsOf(host, day).current()) {
           isBeyond |= part.untilMicros() >= lastMicros;
           if (part.untilMicros() >= firstMicros && part.fromMicros() < lastMicros) {
             parts.add(part);
@@ -102,24 +121,51 @@ public record ArchivedLogs(Exports folder) {
     return parts;
   }
 
+  /** Returns the parts in a window of time that were superseded at an epoch or later. */
+  public List<Part> superseded(UUID host, long sinceEpoch, long firstMicros, long lastMicros)
+      throws IOException {
+    List<Part> parts = new ArrayList<>();
+    if (hasSteppedBack(host, sinceEpoch, Long.MAX_VALUE)) {
+      for (String day : days(host)) {
+        Map<Part, Long> epochs = partsOf(host, day).superseded();
+        epochs.values().removeIf(epoch -> epoch < sinceEpoch);
+        parts.addAll(epochs.keySet());
+      }
+    }
+    parts.removeIf(part -> part.untilMicros() < firstMicros || part.fromMicros() >= lastMicros);
+    return parts;
+  }
+
   private List<String> days(UUID host) throws IOException {
     return folder.store().children(logOf(host)).stream()
         .filter(name -> !name.equals(STEPS) && !name.equals(DOUBTS))
         .toList();
   }
 
-  private List<Part> partsOf(UUID host, String day) throws IOException {
-    List<Part> parts = new ArrayList<>();
-    for (ObjectStore.Entry entry : folder.store().list(logOf(host) + "/" + day)) {
+  private Day partsOf(UUID host, String day) throws IOException {
+    List<ObjectStore.Entry> entries = folder.store().list(logOf(host) + "/" + day);
+    Map<String, Long> marks = new HashMap<>();
+    entries.stream()
+        .map(entry -> MARK.matcher(entry.key()))
+        .filter(Matcher::matches)
+        .forEach(mark -> marks.put(mark.group(1), Long.parseLong(mark.group(2))));
+    Day parts = new Day(new ArrayList<>(), new LinkedHashMap<>());
+    for (ObjectStore.Entry entry : entries) {
       Matcher name = NAME.matcher(entry.key());
       if (name.matches()) {
-        parts.add(
+        Part part =
             new Part(
                 host,
                 Long.parseLong(name.group(1)),
                 Long.parseLong(name.group(2)),
                 Content.valueOf(name.group(3).toUpperCase(Locale.ROOT)),
-                entry.storedBytes()));
+                entry.storedBytes());
+        Long epoch = marks.get(entry.key());
+        if (epoch == null) {
+          parts.current().add(part);
+        } else {
+          parts.superseded().put(part, epoch);
+        }
       }
     }
     return parts;
@@ -143,7 +189,7 @@ public record ArchivedLogs(Exports folder) {
     byte[] bytes = records.encode(fromMicros);
     Part part = new Part(host, fromMicros, records.untilMicros(), records.content(), bytes.length);
     (isEmpty ? folder.store().unencrypted() : folder.store()).put(key(part), bytes);
-    if (extended != null) {
+    if (extended != null && extended.untilMicros() != part.untilMicros()) {
       folder.store().delete(key(extended));
     }
     return part;
@@ -180,13 +226,20 @@ public record ArchivedLogs(Exports folder) {
   }
 
   /**
-   * Records that the clock of a node has gone back to a time. Deletes the parts that end after it,
-   * because they claim to cover times that are still to come.
+   * Records that the clock of a node has gone back to a time. Supersedes the parts that end after
+   * it, because they claim to cover times that may be still to come.
+   *
+   * @param mayMark false while release 0.2.0 may read the archive. It ignores marks, and would
+   *     overlook gaps, so the parts are deleted
    */
-  void stepBack(UUID host, long epoch, long micros) throws IOException {
+  void stepBack(UUID host, long epoch, long micros, boolean mayMark) throws IOException {
     folder.store().put(logOf(host) + "/" + STEPS + "/" + epoch + "-" + micros, new byte[0]);
     for (Part part : parts(host, micros + 1, Long.MAX_VALUE)) {
-      folder.store().delete(key(part));
+      if (mayMark) {
+        folder.store().unencrypted().put(key(part) + SUPERSEDED + epoch, new byte[0]);
+      } else {
+        folder.store().delete(key(part));
+      }
     }
     // From here on the gap keeps the log from counting. A doubt could last for years.
     for (Doubt doubt : doubts(host)) {
@@ -236,9 +289,11 @@ public record ArchivedLogs(Exports folder) {
       }
       for (String day : days(host)) {
         if (day.compareTo(day(micros)) <= 0) {
-          for (Part part : partsOf(host, day)) {
-            if (part.untilMicros() < micros) {
-              folder.store().delete(key(part));
+          for (ObjectStore.Entry entry : folder.store().list(logOf(host) + "/" + day)) {
+            Matcher name = NAME.matcher(entry.key());
+            // The name of a mark begins with that of its part.
+            if (name.lookingAt() && Long.parseLong(name.group(2)) < micros) {
+              folder.store().delete(entry.key());
             }
           }
         }

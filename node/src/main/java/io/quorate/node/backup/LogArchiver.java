@@ -6,6 +6,7 @@ import io.quorate.environment.Answer;
 import io.quorate.environment.FileFailure;
 import io.quorate.environment.Timer;
 import io.quorate.metadata.BackupState;
+import io.quorate.metadata.Feature;
 import io.quorate.metadata.KeptBackup;
 import io.quorate.metadata.schema.InternalTable;
 import io.quorate.node.backup.ArchivedLogs.Part;
@@ -237,13 +238,16 @@ public final class LogArchiver implements NodeService {
       for (Doubt doubt : read.doubts()) {
         logs.store(node.hostId(), doubt);
       }
+      lastPart = logs.store(node.hostId(), read.part(), lastPart);
       long nextMicros = read.next().wallMicros();
       if (read.gap() != null && nextMicros < read.part().untilMicros()) {
         // After a restart, either epoch may be an old one.
         long epoch = Math.max(read.part().epoch(), node.metadata().epoch());
-        logs.stepBack(node.hostId(), epoch, nextMicros);
-      } else {
-        lastPart = logs.store(node.hostId(), read.part(), lastPart);
+        boolean mayMark = node.metadata().features().contains(Feature.SUPERSEDED_LOGS);
+        if (!mayMark && !mayDiscard) {
+          throw new IOException("the clock has gone back, and this node may have old metadata");
+        }
+        logs.stepBack(node.hostId(), epoch, nextMicros, mayMark);
       }
       archive.advance(read.next());
       if (read.gap() != null) {

@@ -34,6 +34,7 @@ import java.util.NavigableSet;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.function.BinaryOperator;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -57,6 +58,7 @@ final class LogHistory {
   private final long batchesMicros;
   private final long backupFence;
   private final List<Part> parts = new ArrayList<>();
+  private final List<Part> superseded = new ArrayList<>();
   private final LogCoverage coverage = new LogCoverage();
   private final NavigableMap<Long, Change> changesByEpoch = new TreeMap<>();
   private final Map<UUID, Long> importsByTable = new TreeMap<>();
@@ -71,7 +73,11 @@ final class LogHistory {
 
   /** A change of the metadata, with the first time at which a node has applied it. */
   @SuppressWarnings("ArrayRecordComponent") // never compared
-  private record Change(long micros, byte[] bytes) {}
+  private record Change(long micros, byte[] bytes, boolean isSuperseded) {
+    /** The time in a superseded part counts only if no other part has the change. */
+    static final Comparator<Change> BEST_FIRST =
+        Comparator.comparing(Change::isSuperseded).thenComparingLong(Change::micros);
+  }
 
   /**
    * The reason why times from {@code micros} on cannot be restored completely.
@@ -120,10 +126,14 @@ final class LogHistory {
         }
       }
     }
-    parts.sort(Comparator.comparingLong(Part::fromMicros));
     wrongClocks.sort(Comparator.comparingLong(each -> each.times().fromMicros()));
     findMissingSnapshots(beganMicros.keySet());
     follow();
+    // The times of these parts may be wrong, so only an incomplete restore takes their writes.
+    if (!obstacles.isEmpty()) {
+      parts.addAll(superseded);
+    }
+    parts.sort(Comparator.comparingLong(Part::fromMicros));
   }
 
   /** Returns the epoch at which the last pause of transactions before the backup began. */
@@ -156,7 +166,14 @@ final class LogHistory {
     parts.addAll(own);
     for (Part part : own) {
       if (part.content() == Content.CHANGES) {
-        readChanges(part);
+        readChanges(part, false);
+      }
+    }
+    // The backup has the writes from before an earlier step. A replay could undo their deletion.
+    for (Part part : logs.superseded(host, metadata.epoch(), firstMicros, lastMicros)) {
+      superseded.add(part);
+      if (part.content() == Content.CHANGES) {
+        readChanges(part, true);
       }
     }
   }
@@ -176,7 +193,7 @@ final class LogHistory {
     }
   }
 
-  private void readChanges(Part part) throws IOException {
+  private void readChanges(Part part, boolean isSuperseded) throws IOException {
     try {
       logs.read(
           part,
@@ -188,8 +205,8 @@ final class LogHistory {
               if (epoch > metadata.epoch()) {
                 changesByEpoch.merge(
                     epoch,
-                    new Change(micros, bytes),
-                    (one, other) -> one.micros() <= other.micros() ? one : other);
+                    new Change(micros, bytes, isSuperseded),
+                    BinaryOperator.minBy(Change.BEST_FIRST));
               }
             }
 

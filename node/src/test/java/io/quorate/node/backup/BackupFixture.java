@@ -104,6 +104,10 @@ public final class BackupFixture {
     archive(host, fromMicros, untilMicros, _ -> {});
   }
 
+  public void stepBack(UUID host, long epoch, long micros) throws IOException {
+    logs.stepBack(host, epoch, micros, true);
+  }
+
   public List<String> keys() throws IOException {
     return store.list("").stream().map(ObjectStore.Entry::key).toList();
   }

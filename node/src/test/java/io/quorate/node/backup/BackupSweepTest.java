@@ -189,4 +189,13 @@ class BackupSweepTest {
         .extracting(Part::untilMicros)
         .containsExactly(neededMicros);
   }
+
+  @Test
+  void oldSupersededLogsAreDeletedWithTheirMarks() throws IOException {
+    fixture.archive(A, 5, 7);
+    fixture.stepBack(A, 1, 6);
+    assertThat(fixture.keys()).filteredOn(key -> key.contains("/5-7.")).hasSize(2);
+    sweep(first);
+    assertThat(fixture.keys()).noneMatch(key -> key.contains("/5-7."));
+  }
 }

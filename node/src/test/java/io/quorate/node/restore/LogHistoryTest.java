@@ -153,4 +153,23 @@ class LogHistoryTest {
                 "shop", new Replication.Simple(3), false, SyncMode.DEFAULT)));
     assertObstacle(MIDDLE, "has no durable writes");
   }
+
+  @Test
+  void supersededPartsCoverNoTimeButServeAnIncompleteRestore() throws IOException {
+    archiveAll(change(1, DROP));
+    fixture.stepBack(A, METADATA.epoch(), BACKUP + 1);
+    assertThat(history(END).partsWithWrites()).isEmpty();
+    fixture.stepBack(B, METADATA.epoch(), BACKUP + 1);
+    assertObstacle(BACKUP + 1, "a quorum for rows of shop");
+    assertThat(history(END).partsWithWrites()).hasSize(1);
+    assertThat(history(END).metadata().table("shop", "orders")).isNull();
+  }
+
+  @Test
+  void partsThatWereSupersededBeforeTheBackupAreNotReplayed() throws IOException {
+    fixture.archive(A, BACKUP, MIDDLE, change(1, DROP));
+    fixture.stepBack(A, METADATA.epoch() - 1, BACKUP - 1);
+    fixture.stepBack(A, METADATA.epoch(), BACKUP + 1);
+    assertThat(history(END).partsWithWrites()).isEmpty();
+  }
 }
