@@ -14,6 +14,14 @@ public interface Clock {
     return Math.floorDiv(wallMicros(), 1_000_000L);
   }
 
+  /**
+   * Returns the wall time that may decide a deletion. A clock that is checked against others gives
+   * only a time that they have confirmed.
+   */
+  default long confirmedSeconds() {
+    return wallSeconds();
+  }
+
   /** Returns {@link #wallMicros} in milliseconds. */
   default long wallMillis() {
     return wallMicros() / 1_000;

@@ -17,6 +17,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -62,6 +64,22 @@ class WrongClockTest {
             "DELETES_ARCHIVED_LOGS",
             () -> new PointInTimeTest().clocksThatGoBackDestroyNoArchivedWrite(),
             new Edit("node.backup.LogArchiver", "node.metadata().features().contains(Feature.SUPERSEDED_LOGS)", "false")),
+        mistake(
+            "FOLLOWS_ITS_CLOCK_BACK",
+            () -> test.aNodeThatHearsNoClockShortensNoLifetime("cut off"),
+            new Edit("coordinator.internode.CheckedClock", "own.nanos() / 1_000 + leastLeadMicros", "0")),
+        mistake(
+            "FORGETS_THE_LAST_ROUND",
+            () -> test.aNodeThatHearsNoClockShortensNoLifetime("before its start"),
+            new Edit("coordinator.internode.ClusterClock", "ring.metadata().repairRounds().equalSeconds()", "0")),
+        mistake(
+            "DROPS_BATCHES_BY_ITS_OWN_CLOCK",
+            test::aNodeThatHearsNoClockKeepsItsBatches,
+            new Edit("coordinator.write.BatchLog", "replicas.clock().confirmedSeconds()", "replicas.clock().wallSeconds()")),
+        mistake(
+            "DROPS_HINTS_BY_ITS_OWN_CLOCK",
+            test::aClockThatIsDaysAheadDropsNoHint,
+            new Edit("node.data.DataParts", "files.withClock(node.checkedClock())", "files")),
         mistake(
             "A_PAUSE_IS_A_LEAD",
             test::aPauseDoesNotAdvanceTheClusterClock,
@@ -336,5 +354,70 @@ class WrongClockTest {
       nodes.runFor(seconds);
     }
     assertThat(exists).containsExactly(true, false);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"cut off", "before its start", "after its start"})
+  void aNodeThatHearsNoClockShortensNoLifetime(String when) {
+    StoryCluster nodes =
+        new StoryCluster(3, cluster -> cluster.setRepairInterval(6_000)).withTable(3, "");
+    nodes.await(() -> nodes.cluster.metadata().repairRounds().equalSeconds() > 0);
+    nodes.runFor(2);
+    List<SimulatedHost> others = nodes.cluster.hosts().subList(0, 2);
+    others.forEach(SimulatedHost::kill);
+    long earlyMicros = when.equals("before its start") ? ERROR_MICROS : 0;
+    if (when.equals("cut off")) {
+      nodes.runFor(65);
+    } else {
+      nodes.last.kill();
+      nodes.last.jumpClock(-earlyMicros);
+      nodes.start(nodes.last);
+    }
+    nodes.last.jumpClock(earlyMicros - ERROR_MICROS);
+    nodes.runFor(1);
+    nodes.run(nodes.last, ConsistencyLevel.ONE, "UPDATE k.t USING TTL 1800 SET v = 1 WHERE k = 1");
+    others.forEach(nodes::start);
+    nodes.runFor(5);
+
+    assertThat(nodes.values()).isOne();
+  }
+
+  /** Each row has one replica, and only the last node has the batch. */
+  @Test
+  void aNodeThatHearsNoClockKeepsItsBatches() {
+    StoryCluster nodes = new StoryCluster(3, _ -> {}).withTable(1, BY_AGE);
+    List<SimulatedHost> others = nodes.cluster.hosts().subList(0, 2);
+    others.forEach(SimulatedHost::kill);
+    nodes.runFor(15);
+    String batch =
+        IntStream.range(0, ROWS)
+            .mapToObj(key -> "INSERT INTO k.t (k, v) VALUES (%d, 1);".formatted(key))
+            .collect(Collectors.joining(" ", "BEGIN BATCH ", " APPLY BATCH"));
+    assertThat(nodes.ask(nodes.last, QueryParameters.of(ConsistencyLevel.ANY), batch))
+        .isInstanceOf(Response.Failure.class);
+    nodes.last.kill();
+    nodes.last.jumpClock(ERROR_MICROS);
+    nodes.start(nodes.last);
+    nodes.runFor(12);
+    others.forEach(nodes::start);
+    nodes.runFor(25);
+
+    assertThat(nodes.values()).isEqualTo(ROWS);
+  }
+
+  @Test
+  void aClockThatIsDaysAheadDropsNoHint() {
+    StoryCluster nodes =
+        new StoryCluster(3, cluster -> cluster.setHintWindow(3_600_000)).withTable(1, "");
+    nodes.first.kill();
+    nodes.runFor(15);
+    for (int key = 0; key < ROWS; key++) {
+      nodes.run(nodes.last, ConsistencyLevel.ANY, "UPDATE k.t SET v = 1 WHERE k = " + key);
+    }
+    nodes.last.jumpClock(TimeUnit.DAYS.toMicros(4));
+    nodes.start(nodes.first);
+    nodes.runFor(15);
+
+    assertThat(nodes.values()).isEqualTo(ROWS);
   }
 }

@@ -19,6 +19,9 @@ import io.quorate.environment.Clock;
  * <p>Between two comparisons the monotonic clock carries the time on. So a jump of the wall clock
  * has no effect before it was compared. The only node of a cluster has to trust its own clock.
  *
+ * <p>A node that hears no other clock does not follow its own clock back, which would shorten TTLs.
+ * It does follow it forward, because the end of a suspension of the machine looks the same.
+ *
  * <p>Safe for concurrent use; only one shard supplies comparisons.
  */
 public final class CheckedClock implements Clock {
@@ -27,6 +30,9 @@ public final class CheckedClock implements Clock {
 
   private final Clock own;
   private volatile Reference reference = new Reference(Evidence.NONE, 0);
+
+  /** The least lead over the monotonic clock while this node hears no other clock. */
+  private volatile long leastLeadMicros = Long.MIN_VALUE / 2;
 
   private enum Evidence {
     /** This node has heard no other clock since its start. */
@@ -66,6 +72,13 @@ public final class CheckedClock implements Clock {
     return own;
   }
 
+  /** Notes a wall time that this node has seen. It counts until two clocks agree on another. */
+  void hasSeen(long wallMicros) {
+    if (reference.evidence == Evidence.NONE) {
+      leastLeadMicros = Math.max(leastLeadMicros, wallMicros - own.nanos() / 1_000);
+    }
+  }
+
   /**
    * Uses the newest comparison of the clocks.
    *
@@ -74,6 +87,9 @@ public final class CheckedClock implements Clock {
   void follow(ClockLead clocks, boolean isAlone) {
     Reference last = reference;
     long median = clocks.medianLead();
+    if (isAlone || clocks.isMedianConfirmed()) {
+      leastLeadMicros = median;
+    }
     if (isAlone) {
       reference = new Reference(Evidence.ALONE, median);
     } else if (clocks.isMedianConfirmed()) {
@@ -97,10 +113,7 @@ public final class CheckedClock implements Clock {
   public long wallMicros() {
     Reference now = reference;
     long wall = own.wallMicros();
-    if (!now.overrules()) {
-      return wall;
-    }
-    long agreed = micros(now);
+    long agreed = expectedMicros(now, wall);
     return Math.abs(wall - agreed) <= ClockLead.MAX_AHEAD_MICROS ? wall : agreed;
   }
 
@@ -109,8 +122,17 @@ public final class CheckedClock implements Clock {
   public long wallSeconds() {
     Reference now = reference;
     long wall = own.wallSeconds();
-    long agreed = now.overrules() ? micros(now) / 1_000_000 : wall;
+    long agreed = expectedMicros(now, wall * 1_000_000) / 1_000_000;
     return Math.abs(wall - agreed) < TOLERANCE_SECONDS ? wall : wallMicros() / 1_000_000;
+  }
+
+  private long expectedMicros(Reference now, long wallMicros) {
+    if (now.overrules()) {
+      return micros(now);
+    }
+    return now.evidence == Evidence.ALONE
+        ? wallMicros
+        : Math.max(wallMicros, own.nanos() / 1_000 + leastLeadMicros);
   }
 
   /** Returns whether the time may be far too early, so that no lifetime may begin with it. */
@@ -129,6 +151,7 @@ public final class CheckedClock implements Clock {
    * Returns a wall time that has passed even if one clock is wrong; 0 if there is none yet. Only
    * this time may decide a step that cannot be undone.
    */
+  @Override
   public long confirmedSeconds() {
     Reference now = reference;
     return switch (now.evidence) {

@@ -124,6 +124,7 @@ public final class ClusterClock {
     this.timestamps = new HybridClock(clock);
     long nowMicros = timestamps.monotonicMicros();
     this.lead = new ClockLead(nowMicros, wallMicrosAt(nowMicros));
+    checked.hasSeen(nowMicros + lead.lead());
     this.links = new LinkWatch(nowMicros);
     internode.peers().useLiveness(alive);
     internode.onOneWay(Verb.CLOCK, Message::read, this::received);
@@ -287,6 +288,7 @@ public final class ClusterClock {
 
   /** Tells the checked clock the median. */
   private void check() {
+    checked.hasSeen(TimeUnit.SECONDS.toMicros(ring.metadata().repairRounds().equalSeconds()));
     // While a node replays its metadata, it may see the time at which it was the only member.
     checked.follow(lead, hasJoined && ring.metadata().members().size() == 1);
   }

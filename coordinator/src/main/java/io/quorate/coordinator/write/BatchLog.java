@@ -313,14 +313,14 @@ public final class BatchLog {
    * Returns whether rows that a mutation writes may have been deleted since, and the tombstones may
    * have been purged. The mutation would bring such rows back.
    */
-  private boolean mayUndoDeletions(byte[] bytes, BatchEntry entry) {
+  private boolean mayUndoDeletions(byte[] bytes, BatchEntry entry, long nowSeconds) {
     Mutation mutation = Mutation.of(bytes);
     ClusterMetadata metadata = ring.metadata();
     TableMetadata table = metadata.table(mutation.tableId());
     return table != null
         && (PurgeHorizon.isLate(metadata, entry.epoch())
             || CompactionSettings.purgesByAge(table.options().compaction()))
-        && PurgeHorizon.mayUndoDeletions(metadata, table, mutation, replicas.clock().wallSeconds());
+        && PurgeHorizon.mayUndoDeletions(metadata, table, mutation, nowSeconds);
   }
 
   /**
@@ -384,8 +384,9 @@ public final class BatchLog {
   private @Nullable BatchEntry entryToComplete(PartitionRows partition) {
     try {
       BatchEntry entry = BatchEntry.of(partition);
+      long nowSeconds = replicas.clock().wallSeconds();
       return entry == null
-              || entry.decoded().stream().anyMatch(each -> mayUndoDeletions(each, entry))
+              || entry.decoded().stream().anyMatch(each -> mayUndoDeletions(each, entry, nowSeconds))
           ? null
           : entry;
     } catch (RuntimeException bug) {
@@ -525,8 +526,12 @@ public final class BatchLog {
     }
 
     private void replay(byte[] mutation, BatchEntry entry, Replayed replayed) {
-      if (!mayUndoDeletions(mutation, entry)) {
+      if (!mayUndoDeletions(mutation, entry, replicas.clock().wallSeconds())) {
         resend(mutation, entry.epoch(), replayed);
+        return;
+      }
+      if (!mayUndoDeletions(mutation, entry, replicas.clock().confirmedSeconds())) {
+        replayed.keep(); // until another clock confirms or contradicts its age
         return;
       }
       if (logLimit.permits()) {
@@ -569,6 +574,10 @@ public final class BatchLog {
 
     @Override
     public void failed(RequestFailure failure) {
+      keep();
+    }
+
+    void keep() {
       hasFailed = true; // the entry stays, and the next replay retries it
       answered();
     }

@@ -164,7 +164,9 @@ public final class HintDelivery {
     }
     if (PurgeHorizon.isLate(metadata, hint.epoch())
         && PurgeHorizon.mayUndoDeletions(metadata, table, mutation, clock.wallSeconds())) {
-      acknowledged.accept(true); // the target has it, or got it when the replicas were compared
+      // The target has it, or got it when the replicas were compared. One clock cannot prove that.
+      acknowledged.accept(
+          PurgeHorizon.mayUndoDeletions(metadata, table, mutation, clock.confirmedSeconds()));
       return;
     }
     long epoch = PurgeHorizon.epochOfReplay(metadata, hint.epoch());
