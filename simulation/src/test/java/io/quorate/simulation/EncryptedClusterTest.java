@@ -23,6 +23,7 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.UUID;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -185,7 +186,7 @@ class EncryptedClusterTest {
       try {
         StorageTask task = new StorageTask(StorageTask.Kind.KEY_ROTATION, "keys");
         Objects.requireNonNull(node.parts().encryption())
-            .rotate(Path.of("/backups"), new UUID(0, 0), task);
+            .rotate(Path.of("/backups"), new UUID(0, 0), Set.of(), task);
         host.disk().cancelPowerLoss();
         keys.subList(0, keys.size() - 1).clear();
         store(host, keys);

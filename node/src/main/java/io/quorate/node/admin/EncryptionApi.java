@@ -19,7 +19,9 @@ import io.quorate.node.keys.Encryption.Group;
 import io.quorate.node.state.Tasks;
 import io.quorate.sstable.table.StorageTask;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -31,6 +33,7 @@ import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -102,7 +105,7 @@ final class EncryptionApi {
     Map<Group, Amount> counted = new HashMap<>(encryption.count(config.directory(), node.hostId()));
     if (config.bucket() != null) {
       BackupState state = node.metadata().backups();
-      for (KeptBackup backup : state.kept()) {
+      for (KeptBackup backup : state.needed()) {
         Amount amount = new Amount(backup.files(), backup.bytes());
         if (backup.keyIds().isEmpty()) {
           counted.merge(new Group(null, Area.BACKUPS), amount, Amount::plus);
@@ -110,6 +113,10 @@ final class EncryptionApi {
         backup
             .keyIds()
             .forEach(id -> counted.merge(new Group(id, Area.BACKUPS), amount, Amount::plus));
+        if (backup.order().hasAllKeyspaces()) {
+          keysSince(backup)
+              .forEach(id -> counted.putIfAbsent(new Group(id, Area.BACKUPS), new Amount(0, 0)));
+        }
       }
       // The nodes that have not reported yet may have uploaded files under any of their keys.
       if (state.running() != null) {
@@ -120,6 +127,25 @@ final class EncryptionApi {
       }
     }
     return counted;
+  }
+
+  /**
+   * Returns the keys that may have been current since a backup, by the order of their lines. The
+   * archived log after the backup may be under any of them.
+   */
+  private List<String> keysSince(KeptBackup backup) {
+    List<String> all = encryption.keys().ids();
+    List<String> later = all.stream().dropWhile(id -> !backup.keyIds().contains(id)).toList();
+    return later.isEmpty() ? all : later;
+  }
+
+  private Set<String> keysOfBackups() throws IOException {
+    Set<Area> areas = EnumSet.of(Area.EXPORTS, Area.EXPORTS_OF_OTHER_NODES, Area.BACKUPS);
+    return count().keySet().stream()
+        .filter(group -> areas.contains(group.area()))
+        .map(Group::keyId)
+        .filter(Objects::nonNull)
+        .collect(Collectors.toSet());
   }
 
   private EncryptionStatus describe(Map<Group, Amount> counted) {
@@ -159,7 +185,8 @@ final class EncryptionApi {
     StartedTasks begun = new StartedTasks(null, ids(List.of(task)));
     rotations.execute(() -> {
       try {
-        int changed = encryption.rotate(node.config().backups().directory(), node.hostId(), task);
+        Path backups = node.config().backups().directory();
+        int changed = encryption.rotate(backups, node.hostId(), keysOfBackups(), task);
         String current = encryption.keys().currentId();
         task.end(StorageTask.State.DONE, "moved " + changed + " files to key " + current);
       } catch (IOException e) {

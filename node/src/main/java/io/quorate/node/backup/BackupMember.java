@@ -182,6 +182,10 @@ public final class BackupMember implements NodeService {
     private final RunningBackup backup;
     private final BackupId id;
     private final Backoff backoff = new Backoff(node.environment().random(), 1_000, 8_000);
+
+    /** The current key before the snapshot. */
+    private final SortedSet<String> firstKey = currentKey();
+
     private int failures;
     private boolean isReported;
 
@@ -457,7 +461,7 @@ public final class BackupMember implements NodeService {
         if (keys != null && store.hasOutdatedEncryption(manifestKey())) {
           keyIds.addAll(keys.get().ids());
         }
-        succeed(new BackupChange.Uploaded(id.number(), node.hostId(), keyIds));
+        reportUpload(keyIds);
         return;
       }
       SnapshotExport source = node.engine().snapshots().exportOf(id.toString(), folder.exports());
@@ -501,6 +505,14 @@ public final class BackupMember implements NodeService {
       progress.end(StorageTask.State.DONE, "uploaded " + running.uploadedFiles() + " files");
       upload = null;
       task = null;
+      reportUpload(keyIds);
+    }
+
+    private void reportUpload(SortedSet<String> keyIds) {
+      // After a rotation during the upload, the archived log since the snapshot needs the old key.
+      if (node.engine().archive().position() != null) {
+        keyIds.addAll(firstKey);
+      }
       succeed(new BackupChange.Uploaded(id.number(), node.hostId(), keyIds));
     }
 

@@ -162,15 +162,24 @@ public final class Encryption {
    * Reads the keys again, and puts the files of the node and its own exports under the current one.
    * It may be interrupted and repeated.
    *
+   * @param ofBackups the ids of the keys that backups, exports and archived logs need
    * @return the number of files that have changed
    * @throws IOException also if a key was removed too early; then the node keeps its keys
    */
-  public int rotate(Path backups, UUID self, StorageTask task) throws IOException {
+  public int rotate(Path backups, UUID self, Set<String> ofBackups, StorageTask task)
+      throws IOException {
     MasterKeys next = source.load(environment);
     if (!next.ids().contains(keys().currentId())) {
       throw new MissingKeyException(dataFiles.data(), keys().currentId(), next.source());
     }
     checkKeys(next);
+    for (String id : keys().ids()) {
+      if (ofBackups.contains(id) && !next.ids().contains(id)) {
+        throw new IOException(
+            "a backup or an archived log needs the encryption key %s: add that key to %s"
+                .formatted(id, next.source()));
+      }
+    }
     files.useKeys(next);
     log.info("new files are encrypted with key {}", next.currentId());
 

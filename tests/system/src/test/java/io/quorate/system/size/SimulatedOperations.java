@@ -197,6 +197,7 @@ final class SimulatedOperations implements Dimension.Database {
           .rotate(
               Path.of("/backups"),
               node().coordinator().localHostId(),
+              Set.of(),
               new StorageTask(StorageTask.Kind.KEY_ROTATION, "keys"));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
