@@ -16,6 +16,8 @@ import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * If this breaks, an acknowledged write can lose against an older one when the clocks of the nodes
@@ -148,6 +150,43 @@ class ClusterClockTest {
     run.rewrite(WRITES / 2);
     assertThat(run.lost).isZero();
     assertThat(run.refused).isZero();
+  }
+
+  /** The event comes at each stage of a period. A clock that stays ahead limits the fall. */
+  @ParameterizedTest
+  @CsvSource({"3, none", "3, pause", "3, restart", "3, outage", "20, none"})
+  @Tag("soak")
+  void theNodesLoseASurplusTogether(int nodes, String event) {
+    for (int second = 0; second < (event.equals("none") ? 1 : 18); second++) {
+      Run run = new Run(second, Flaw.NONE, new long[nodes]);
+      run.seconds(nodes > 16 ? 60 : 0); // until the nodes forget their peers from the start
+      run.host(0).jumpClock(SECOND_MICROS);
+      run.host(1).jumpClock(4 * SECOND_MICROS);
+      run.seconds(1);
+      run.host(1).jumpClock(-4 * SECOND_MICROS);
+      assertTogether(run, second);
+      if (event.equals("pause")) {
+        run.host(2).pause(TimeUnit.SECONDS.toNanos(4));
+      } else if (!event.equals("none")) {
+        run.host(2).crash();
+        assertTogether(run, event.equals("outage") ? 12 : 0);
+        run.cluster.start(run.host(2));
+      }
+      assertTogether(run, 30);
+      long micros = run.cluster.node(run.host(0)).coordinator().nextTimestampMicros();
+      assertThat(micros - run.cluster.clock(run.host(0)).wallMicros()).isBetween(-100L, 3_000L);
+    }
+  }
+
+  private static void assertTogether(Run run, int seconds) {
+    for (int millis = 0; millis < 1_000 * seconds; millis += 7) {
+      run.world.runFor(TimeUnit.MILLISECONDS.toNanos(7));
+      LongSummaryStatistics timestamps =
+          run.cluster.serving().stream()
+              .mapToLong(host -> run.cluster.node(host).coordinator().nextTimestampMicros())
+              .summaryStatistics();
+      assertThat(timestamps.getMax() - timestamps.getMin()).as("at %d ms", millis).isLessThan(1_000);
+    }
   }
 
   /** Its disk has no timestamps that it gave before. */

@@ -81,6 +81,10 @@ class WrongClockTest {
             test::aClockThatIsDaysAheadDropsNoHint,
             new Edit("node.data.DataParts", "files.withClock(node.checkedClock())", "files")),
         mistake(
+            "KEEPS_A_SURPLUS",
+            test::theLeadOfACorrectedClockEndsSoon,
+            new Edit("coordinator.internode.ClockLead", "own - DRIFT_MICROS", "0")),
+        mistake(
             "A_PAUSE_IS_A_LEAD",
             test::aPauseDoesNotAdvanceTheClusterClock,
             new Edit(
@@ -419,5 +423,19 @@ class WrongClockTest {
     nodes.runFor(15);
 
     assertThat(nodes.values()).isEqualTo(ROWS);
+  }
+
+  @Test
+  void theLeadOfACorrectedClockEndsSoon() {
+    StoryCluster nodes = three("");
+    nodes.last.jumpClock(4_900_000);
+    nodes.runFor(1);
+    nodes.last.jumpClock(-4_900_000);
+    nodes.runFor(40);
+    nodes.run("INSERT INTO k.t (k, v) VALUES (1, 1) IF NOT EXISTS");
+    long micros = nodes.cluster.clock(nodes.first).wallMicros();
+    nodes.run("DELETE FROM k.t USING TIMESTAMP " + micros + " WHERE k = 1");
+
+    assertThat(nodes.values()).isZero();
   }
 }

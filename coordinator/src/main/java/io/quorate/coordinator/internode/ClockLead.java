@@ -28,7 +28,19 @@ import org.jspecify.annotations.Nullable;
  * LinkProbe}). So the median has bounds too. A clock is wrong only if it is ahead of the upper one.
  *
  * <p>The lead of the cluster clock rises at once and falls slowly, so that a clock that is set back
- * causes no jump. Does no I/O and reads no clock. Not thread-safe.
+ * causes no jump. A lead over all wall clocks is a <i>surplus</i>. The nodes must lose it at the
+ * same time, or their timestamps would differ. So the cluster clock itself is divided into periods:
+ *
+ * <pre>
+ *   0 s   each node offers its lead over its own wall clock, and passes on the least offer
+ *   1 s   a node that has not heard all its peers in this period offers 0
+ *   3 s   the cluster clock runs at half speed, until it has lost the least offer
+ *   8 s   the next period begins
+ * </pre>
+ *
+ * <p>A node also offers 0 while a member is down, and in the period of its start.
+ *
+ * <p>Does no I/O and reads no clock. Not thread-safe.
  */
 final class ClockLead {
   /** A clock that is further ahead of the median is considered wrong. */
@@ -39,8 +51,15 @@ final class ClockLead {
 
   private static final long NO_LEAP = Long.MAX_VALUE / 2;
 
-  /** The lead falls by 0.1 ms per second at most. */
+  /** Without an agreement on a surplus, the lead falls by 0.1 ms per second at most. */
   private static final long FALL_DIVISOR = 10_000;
+
+  private static final long HEARD_BY_MICROS = 1_000_000;
+  private static final long SLOW_FROM_MICROS = 3_000_000;
+  private static final long PERIOD_MICROS = SLOW_FROM_MICROS + MAX_AHEAD_MICROS;
+
+  /** This part of a surplus is left to the slow fall, because the clocks drift during a period. */
+  private static final long DRIFT_MICROS = 2_000;
 
   /** A clock that is ahead by no more than this is still followed when it exceeds the limit. */
   private static final long FOLLOWED_MICROS = 100_000;
@@ -56,8 +75,10 @@ final class ClockLead {
    *
    * @param isSample true if the wall clock counts in the median of the receiver
    * @param isChecked true if the sender has {@link #hasFullSample a full sample}
+   * @param surplusMicros the least offer that the sender knows in the period of its cluster clock
    */
-  record Clocks(long clusterMicros, long wallMicros, boolean isSample, boolean isChecked) {
+  record Clocks(
+      long clusterMicros, long wallMicros, boolean isSample, boolean isChecked, int surplusMicros) {
     /** The year 2200. Later readings are invalid. */
     private static final long LATEST_MICROS = 7_258_118_400_000_000L;
 
@@ -67,6 +88,21 @@ final class ClockLead {
         throw new IllegalArgumentException(
             "invalid clock readings: " + clusterMicros + " and " + wallMicros);
       }
+      if (surplusMicros < 0) {
+        throw new IllegalArgumentException("invalid surplus of a clock: " + surplusMicros);
+      }
+    }
+
+    Clocks(long clusterMicros, long wallMicros, boolean isSample, boolean isChecked) {
+      this(clusterMicros, wallMicros, isSample, isChecked, 0);
+    }
+
+    Clocks offering(int micros) {
+      return new Clocks(clusterMicros, wallMicros, isSample, isChecked, micros);
+    }
+
+    long period() {
+      return clusterMicros / PERIOD_MICROS;
     }
   }
 
@@ -104,7 +140,15 @@ final class ClockLead {
   private long wallLead;
   private long lead;
   private long leadBeforeLeap = NO_LEAP;
+  private long tickMicros;
+
+  /** The monotonic time at which the cluster clock had {@link #lead}. */
   private long atMicros;
+
+  private long period;
+  private int surplusMicros;
+  private boolean hasHeardAll;
+  private boolean areAllUp;
 
   ClockLead(long monotonicMicros, long wallMicros) {
     wallLead = wallMicros - monotonicMicros;
@@ -112,16 +156,25 @@ final class ClockLead {
     median = wallLead;
     highMedian = wallLead;
     atMicros = monotonicMicros;
+    tickMicros = monotonicMicros;
+    period = wallMicros / PERIOD_MICROS;
+  }
+
+  /** Notes whether all members are up. A node that is cut off would not slow down with the rest. */
+  void setAllUp(boolean allUp) {
+    areAllUp = allUp;
   }
 
   /** Records the current readings of this node's clocks. */
   void tick(long monotonicMicros, long wallMicros) {
     others.values().removeIf(reading -> monotonicMicros - reading.atMicros > FORGET_MICROS);
     wallLead = wallMicros - monotonicMicros;
-    lead -= (monotonicMicros - atMicros) / FALL_DIVISOR;
-    atMicros = monotonicMicros;
+    advance(monotonicMicros);
+    lead -= (monotonicMicros - tickMicros) / FALL_DIVISOR;
+    tickMicros = monotonicMicros;
     findMedian();
     update();
+    offer();
   }
 
   /**
@@ -130,6 +183,7 @@ final class ClockLead {
    * @param delay of their message; null if it has no bound
    */
   void record(Endpoint from, Clocks clocks, @Nullable Delay delay, long monotonicMicros) {
+    advance(monotonicMicros);
     Reading reading = new Reading(clocks, delay, monotonicMicros);
     Reading before = others.putLast(from, reading);
     if (before == null || before.isSample() != reading.isSample()) {
@@ -140,9 +194,65 @@ final class ClockLead {
     }
     // When the median falls, all nodes exceed the new limit at once. They have to stay together.
     if (isWithinLimit(reading) || reading.clusterLead() <= lead + FOLLOWED_MICROS) {
-      follow(reading.clusterLead());
+      follow(presentLead(reading));
     }
     update();
+    offer();
+    if (clocks.period() == period) {
+      surplusMicros = Math.min(surplusMicros, clocks.surplusMicros);
+    }
+  }
+
+  private void advance(long monotonicMicros) {
+    if (monotonicMicros > atMicros) {
+      lead = pace().leadAt(monotonicMicros);
+      atMicros = monotonicMicros;
+    }
+  }
+
+  /** Makes the offer of a new period, or withdraws it. */
+  private void offer() {
+    long clusterMicros = atMicros + lead;
+    // The cluster clock does not follow a wrong wall clock.
+    long own = isWrong() ? MAX_AHEAD_MICROS : lead - wallLead;
+    if (clusterMicros / PERIOD_MICROS != period) {
+      period = clusterMicros / PERIOD_MICROS;
+      surplusMicros = areAllUp ? Math.clamp(own - DRIFT_MICROS, 0, (int) MAX_AHEAD_MICROS) : 0;
+      hasHeardAll = false;
+    }
+    if (own <= 0 || (!hasHeardAll && clusterMicros % PERIOD_MICROS > HEARD_BY_MICROS)) {
+      surplusMicros = 0;
+    } else if (surplusMicros > 0 && !hasHeardAll) {
+      hasHeardAll = others.values().stream().allMatch(each -> each.clocks.period() == period);
+    }
+  }
+
+  /** Returns the course of the cluster clock from now on. */
+  ClockPace pace() {
+    return paceFrom(atMicros, lead);
+  }
+
+  private ClockPace paceFrom(long monotonicMicros, long itsLead) {
+    long untilSlow = period * PERIOD_MICROS + SLOW_FROM_MICROS - (monotonicMicros + itsLead);
+    long fall = hasHeardAll ? Math.clamp(untilSlow + surplusMicros, 0, surplusMicros) : 0;
+    return new ClockPace(itsLead, monotonicMicros + Math.max(0, untilSlow), fall);
+  }
+
+  /** The cluster clock of the sender may have slowed down since the reading has arrived. */
+  private long presentLead(Reading reading) {
+    return paceFrom(reading.atMicros, reading.clusterLead()).leadAt(atMicros);
+  }
+
+  /** Returns the least offer of this period. */
+  int surplusMicros() {
+    return surplusMicros;
+  }
+
+  /** Returns the cluster clock for a message, and begins its period if that is new. */
+  long clusterMicros(long monotonicMicros) {
+    advance(monotonicMicros);
+    offer();
+    return atMicros + lead;
   }
 
   private void update() {
@@ -155,7 +265,7 @@ final class ClockLead {
       lead = Long.MIN_VALUE;
       for (Reading reading : others.values()) {
         if (isWithinLimit(reading)) {
-          lead = Math.max(lead, reading.clusterLead());
+          lead = Math.max(lead, presentLead(reading));
         }
       }
       lead = Math.max(lead, median);
@@ -237,7 +347,7 @@ final class ClockLead {
 
   /** Returns whether the cluster clock of another node is too far ahead to be followed. */
   boolean ignoresAClock() {
-    return others.values().stream().anyMatch(each -> each.clusterLead() > lead + FOLLOWED_MICROS);
+    return others.values().stream().anyMatch(each -> presentLead(each) > lead + FOLLOWED_MICROS);
   }
 
   /** Returns the number of other nodes whose wall clocks count in the median. */

@@ -32,9 +32,11 @@ import org.slf4j.LoggerFactory;
  *   CLOCK := cluster clock i64 | wall clock i64 | is sample u8 | is checked u8
  *          | is only an echo u8 | sent i64 | echo i64 | held i64 | is new u8     see LinkProbe
  *          | sync u32 | nearest u32                                              see LinkWatch
+ *          | surplus u32, unless it is 0                                         see ClockLead
  * </pre>
  *
- * <p>Release 0.1.0 sends and reads only the first line.
+ * <p>Release 0.1.0 sends and reads only the first line, and 0.2.0 lacks the last one. So a node of
+ * these releases offers no surplus, and no node slows down.
  *
  * <p>The exchange runs on one shard; timestamps can be taken on every shard.
  */
@@ -87,13 +89,15 @@ public final class ClusterClock {
 
     static Message read(ByteBuf in) {
       Clocks clocks = new Clocks(in.readLong(), in.readLong(), in.readBoolean(), in.readBoolean());
-      return in.isReadable()
-          ? new Message(
-              clocks,
-              in.readBoolean(),
-              new LinkProbe.Stamp(in.readLong(), in.readLong(), in.readLong(), in.readBoolean()),
-              new Condition(in.readInt(), in.readInt()))
-          : new Message(clocks, false, null, Condition.UNKNOWN);
+      if (!in.isReadable()) {
+        return new Message(clocks, false, null, Condition.UNKNOWN);
+      }
+      boolean isOnlyEcho = in.readBoolean();
+      LinkProbe.Stamp stamp =
+          new LinkProbe.Stamp(in.readLong(), in.readLong(), in.readLong(), in.readBoolean());
+      Condition condition = new Condition(in.readInt(), in.readInt());
+      return new Message(
+          in.isReadable() ? clocks.offering(in.readInt()) : clocks, isOnlyEcho, stamp, condition);
     }
   }
 
@@ -184,6 +188,7 @@ public final class ClusterClock {
     if (metadata != peersOf) {
       peersOf = metadata;
       peers = selectPeers(metadata);
+      lead.setAllUp(!metadata.members().isEmpty() && metadata.members().stream().allMatch(this::isUp));
     }
     peers.ofCluster().forEach(node -> send(node, true, false));
     peers.ofDatacenter().forEach(node -> send(node, false, false));
@@ -194,24 +199,28 @@ public final class ClusterClock {
     if (self == null) {
       return ClockPeers.NONE; // the others would ignore this node
     }
-    return ClockPeers.of(
-        self,
-        metadata.members().stream()
-            .filter(node -> node.hostId().equals(hostId) || alive.test(node.hostId()))
-            .toList());
+    return ClockPeers.of(self, metadata.members().stream().filter(this::isUp).toList());
+  }
+
+  private boolean isUp(NodeInfo node) {
+    return node.hostId().equals(hostId) || alive.test(node.hostId());
   }
 
   private void send(NodeInfo node, boolean isSample, boolean isOnlyEcho) {
     long nowMicros = timestamps.monotonicMicros();
+    long clusterMicros = lead.clusterMicros(nowMicros);
     ByteBuffer message =
-        ByteBuffer.allocate(Message.BYTES)
-            .putLong(nowMicros + lead.lead())
+        ByteBuffer.allocate(Message.BYTES + (lead.surplusMicros() > 0 ? Integer.BYTES : 0))
+            .putLong(clusterMicros)
             .putLong(wallMicrosAt(nowMicros))
             .put((byte) (isSample ? 1 : 0))
             .put((byte) (lead.hasFullSample() ? 1 : 0))
             .put((byte) (isOnlyEcho ? 1 : 0));
     links.stamp(node, nowMicros).write(message);
     message.putInt(links.condition().syncMicros()).putInt(links.condition().nearestMicros());
+    if (message.hasRemaining()) {
+      message.putInt(lead.surplusMicros());
+    }
     internode.sendOneWay(node.internode(), Verb.CLOCK, message.array());
   }
 
@@ -271,13 +280,15 @@ public final class ClusterClock {
   private void record(Endpoint from, Clocks clocks, @Nullable Delay delay, long arrivedMicros) {
     long before = lead.lead();
     int samples = lead.samples();
+    boolean hadSurplus = lead.surplusMicros() > 0;
     lead.record(from, clocks, delay, arrivedMicros);
     follow();
     if (lead.samples() != samples) {
       check();
     }
-    // Otherwise a clock that was set forward would need one exchange for each hop.
-    if (lead.lead() - before >= STEP_MICROS && !hasPassedOnAStep) {
+    // Otherwise a clock that was set forward, or an offer of 0, would need an exchange a hop.
+    if ((lead.lead() - before >= STEP_MICROS && !hasPassedOnAStep)
+        || (hadSurplus && lead.surplusMicros() == 0)) {
       hasPassedOnAStep = true;
       sendToPeers();
     }
@@ -294,7 +305,7 @@ public final class ClusterClock {
   }
 
   private void follow() {
-    timestamps.lead(lead.isWrong() ? HybridClock.NONE : lead.lead());
+    timestamps.follow(lead.isWrong() ? null : lead.pace());
     long offset = lead.offsetMicros();
     offsetMicros = offset;
     boolean isLarge = Math.abs(offset) >= WARN_MICROS;

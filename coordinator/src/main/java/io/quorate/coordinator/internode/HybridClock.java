@@ -2,6 +2,7 @@ package io.quorate.coordinator.internode;
 
 import io.quorate.environment.Clock;
 import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Write timestamps in microseconds since the Unix epoch: the monotonic clock plus a lead, which
@@ -24,12 +25,12 @@ public final class HybridClock {
   private final Clock clock;
   private final AtomicLong lastMicros = new AtomicLong();
 
-  /** The lead over the monotonic clock, or {@link #NONE}. */
-  private volatile long leadMicros;
+  /** The lead over the monotonic clock, or null while this node gives no timestamps. */
+  private volatile @Nullable ClockPace pace;
 
   HybridClock(Clock clock) {
     this.clock = clock;
-    this.leadMicros = clock.wallLeadMicros();
+    this.pace = new ClockPace(clock.wallLeadMicros(), 0, 0);
   }
 
   long monotonicMicros() {
@@ -38,11 +39,11 @@ public final class HybridClock {
 
   /** Returns the next timestamp, or {@link #NONE}. */
   long nextMicros() {
-    long lead = leadMicros;
-    if (lead == NONE) {
+    ClockPace followed = pace;
+    if (followed == null) {
       return NONE;
     }
-    long now = monotonicMicros() + lead;
+    long now = nowMicros(followed);
     while (true) {
       long last = lastMicros.get();
       long next = Math.max(now, last + 1);
@@ -52,11 +53,16 @@ public final class HybridClock {
     }
   }
 
-  /** Sets the lead; {@link #NONE} stops this node from giving timestamps. */
-  void lead(long micros) {
-    leadMicros = micros;
-    if (micros != NONE) {
-      long now = monotonicMicros() + micros;
+  private long nowMicros(ClockPace followed) {
+    long monotonic = monotonicMicros();
+    return monotonic + followed.leadAt(monotonic);
+  }
+
+  /** Sets the lead; null stops this node from giving timestamps. */
+  void follow(@Nullable ClockPace next) {
+    pace = next;
+    if (next != null) {
+      long now = nowMicros(next);
       lastMicros.updateAndGet(last -> last - now > ClockLead.LEAP_MICROS ? now : last);
     }
   }

@@ -15,7 +15,8 @@
  *       SlowReplicas}: the nodes that reads avoid, like Cassandra's dynamic snitch.
  *   <li>{@code ClusterClock}: the clock that all nodes follow. {@code ClockLead} selects it, and
  *       {@code HybridClock} takes write timestamps from it. {@link CheckedClock}: the wall clock by
- *       which data expire. {@code ClockPeers}: the nodes that exchange their clocks.
+ *       which data expire. {@code ClockPeers}: the nodes that exchange their clocks. {@code
+ *       ClockPace}: the course of the cluster clock between two exchanges.
  * </ul>
  *
  * <p>Invariant: each request ends once, with a response or at its deadline.

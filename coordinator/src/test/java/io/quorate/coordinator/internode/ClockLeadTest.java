@@ -241,4 +241,17 @@ class ClockLeadTest {
 
     assertThat(lead.isWrong()).isTrue();
   }
+
+  /** Release 0.2.0 offers no surplus. */
+  @ParameterizedTest
+  @ValueSource(ints = {0, 1_000_000})
+  void theLeadFallsByTheLeastOffer(int offer) {
+    ClockLead lead = new ClockLead(0, EPOCH - SECOND);
+    lead.setAllUp(true);
+    lead.tick(0, EPOCH - 4 * SECOND);
+    Clocks clocks = new Clocks(EPOCH, EPOCH - 3 * SECOND, true, false, offer);
+    lead.record(node(1), clocks, LinkProbe.Delay.NONE, SECOND);
+
+    assertThat(lead.pace().leadAt(20 * SECOND)).isEqualTo(EPOCH - SECOND - offer);
+  }
 }
