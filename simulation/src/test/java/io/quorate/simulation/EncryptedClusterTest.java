@@ -12,6 +12,7 @@ import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.environment.simulated.SimulatedWorld;
 import io.quorate.node.RunningNode;
 import io.quorate.protocol.ConsistencyLevel;
+import io.quorate.simulation.Mutant.Edit;
 import io.quorate.simulation.cluster.Registers;
 import io.quorate.simulation.cluster.SimulatedCluster;
 import io.quorate.simulation.model.History;
@@ -198,5 +199,57 @@ class EncryptedClusterTest {
         throw new UncheckedIOException(e);
       }
     }
+  }
+
+  /** The second key was current only between two backups. */
+  @Test
+  void theKeysOfABackupAndOfTheLogAfterItStay() {
+    List<String> keys = new ArrayList<>();
+    BackupCluster backups =
+        new BackupCluster(
+            1,
+            1,
+            1,
+            cluster -> {
+              keys.add(newKey(cluster.world()));
+              store(cluster.hosts().getFirst(), keys);
+              cluster.setEncryptionKeys(new KeySource.InFile(KEYS));
+            });
+    SimulatedHost host = backups.serving().getFirst();
+    assertThat(backups.backUp(host, "first")).isEmpty();
+    for (int i = 0; i < 2; i++) {
+      keys.add(newKey(backups.world));
+      assertThat(statusAfterRotation(backups, keys)).doesNotContain("unused");
+    }
+    assertThat(statusAfterRotation(backups, keys.subList(2, 3))).doesNotContain("missing");
+
+    assertThat(backups.backUp(host, "second")).isEmpty();
+    assertThat(backups.command(host, (control, answer) -> control.delete("first", false, answer)))
+        .isEmpty();
+    assertThat(statusAfterRotation(backups, keys)).contains("unused").doesNotContain("needed");
+    assertThat(statusAfterRotation(backups, keys.subList(2, 3))).doesNotContain("unused");
+  }
+
+  private static String statusAfterRotation(BackupCluster backups, List<String> keys) {
+    SimulatedHost host = backups.serving().getFirst();
+    store(host, keys);
+    AdminRequests.send(backups.world, host, "POST /v1/encryption/rotate", 5);
+    backups.world.runFor(SECONDS.toNanos(2));
+    return AdminRequests.send(backups.world, host, "GET /v1/encryption", 5);
+  }
+
+  static List<PlantedMistake> mistakes() {
+    PlantedMistake.Trial trial =
+        PlantedMistake.Trial.ofTest(
+            new EncryptedClusterTest()::theKeysOfABackupAndOfTheLogAfterItStay);
+    return List.of(
+        new PlantedMistake(
+            "keys.IGNORES_THE_ARCHIVE",
+            trial,
+            new Edit("node.admin.EncryptionApi", "backup.order().hasAllKeyspaces()", "false")),
+        new PlantedMistake(
+            "keys.IGNORES_BACKUPS",
+            trial,
+            new Edit("node.keys.Encryption", "ofBackups.contains(id)", "false")));
   }
 }

@@ -79,6 +79,7 @@ record PlantedMistake(String name, Trial trial, List<Edit> edits) {
             FeedMistakes.ALL,
             RareCasesTest.mistakes(),
             WrongClockTest.mistakes(),
+            EncryptedClusterTest.mistakes(),
             OldProposalsTest.mistakes(),
             StagedMergeTest.mistakes(),
             AbsentNodesTest.mistakes(),

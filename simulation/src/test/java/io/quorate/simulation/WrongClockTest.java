@@ -5,11 +5,13 @@ import static org.assertj.core.api.Assertions.fail;
 
 import io.quorate.environment.Answer;
 import io.quorate.environment.simulated.SimulatedHost;
+import io.quorate.node.backup.BackupFolder;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.QueryParameters;
 import io.quorate.protocol.Response;
 import io.quorate.simulation.Mutant.Edit;
 import io.quorate.simulation.cluster.MessageTap;
+import io.quorate.sstable.snapshot.Exports;
 import io.quorate.sstable.snapshot.SnapshotManifest;
 import io.quorate.sstable.snapshot.Snapshots;
 import java.util.ArrayList;
@@ -84,6 +86,10 @@ class WrongClockTest {
             "KEEPS_A_SURPLUS",
             test::theLeadOfACorrectedClockEndsSoon,
             new Edit("coordinator.internode.ClockLead", "own - DRIFT_MICROS", "0")),
+        mistake(
+            "ENDS_LEASES_BY_ITS_OWN_CLOCK",
+            test::aWrongClockNeitherDatesABackupNorEndsItsLease,
+            new Edit("node.backup.BackupControl", "isForced, node.checkedClock()", "isForced, (ON ? node.clock() : node.checkedClock())")),
         mistake(
             "A_PAUSE_IS_A_LEAD",
             test::aPauseDoesNotAdvanceTheClusterClock,
@@ -437,5 +443,26 @@ class WrongClockTest {
     nodes.run("DELETE FROM k.t USING TIMESTAMP " + micros + " WHERE k = 1");
 
     assertThat(nodes.values()).isZero();
+  }
+
+  @Test
+  void aWrongClockNeitherDatesABackupNorEndsItsLease() {
+    BackupCluster backups = new BackupCluster(1, 3, 3, _ -> {});
+    SimulatedHost right = backups.serving().getFirst();
+    SimulatedHost wrong = backups.serving().getLast();
+    wrong.jumpClock(TimeUnit.DAYS.toMicros(4));
+    assertThat(backups.backUp(wrong, "first")).isEmpty();
+    assertThat(backups.backUp(right, "second")).isEmpty();
+    assertThat(backups.state().named("first").createdMillis())
+        .isLessThan(backups.state().named("second").createdMillis());
+
+    Exports place = new BackupFolder(backups.store(), "").exports();
+    UUID reader = new UUID(2, 2);
+    assertThat(
+            backups.command(
+                right, (control, answer) -> control.takeLease(place, "first", reader, answer)))
+        .isEmpty();
+    backups.command(wrong, (control, answer) -> control.delete("first", false, answer));
+    assertThat(backups.state().needed()).hasSize(2);
   }
 }
