@@ -98,11 +98,18 @@ final class Combinations {
                       each != Workload.BANK && each != Workload.RESTORES && each != Workload.LISTS)
                   .toList()),
           new Rule(
+              "only the checker of lifetimes allows for a clock that is hours ahead",
+              List.of(Fault.CLOCK_HOURS_AHEAD),
+              Stream.<Ingredient>of(Workload.values())
+                  .filter(each -> each != Workload.LIFETIMES)
+                  .toList()),
+          new Rule(
               "the last check needs all replicas",
               List.of(Fault.FINAL_DEATH),
               List.of(
                   Workload.REGISTERS,
                   Workload.COUNTERS,
+                  Workload.LIFETIMES,
                   Workload.DELETES,
                   Workload.CHANGES,
                   Workload.BACKUPS,

@@ -64,6 +64,8 @@ public enum Fault implements Ingredient {
   CLOCK_JUMPS(9_600),
   /** One clock or all clocks are wrong by up to 55 s, and right again after some seconds. */
   CLOCK_EXCURSIONS(4_000),
+  /** The clock of one node, always the same, is hours ahead for up to 10 s. It may restart. */
+  CLOCK_HOURS_AHEAD(3_000, false),
 
   /** All disks are slow, so that requests meet flushes and builds of indexes. */
   SLOW_DISKS,

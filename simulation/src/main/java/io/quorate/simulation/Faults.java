@@ -120,6 +120,7 @@ final class Faults {
       case CLOCK_EXCURSIONS ->
           nodes.missetClocks(
               random.nextInt(2) == 0 ? List.of(victim) : List.copyOf(run.cluster.hosts()), random);
+      case CLOCK_HOURS_AHEAD -> nodes.setHoursAhead(random);
       case SLOW_DISKS -> disks.slowAll();
       case DISK_STALLS -> disks.stall(victim, random);
       case FLUSHES -> disks.flushOrCompact(random);

@@ -2,6 +2,7 @@ package io.quorate.simulation;
 
 import io.quorate.environment.Randomness;
 import io.quorate.environment.simulated.SimulatedHost;
+import io.quorate.simulation.cluster.LivingValues;
 import io.quorate.simulation.cluster.SimulatedCluster;
 import io.quorate.simulation.cluster.Story;
 import java.util.ArrayList;
@@ -191,6 +192,20 @@ final class NodeFaults {
     run.after(
         random.nextInt(3_000),
         () -> victims.forEach(host -> host.jumpClock(TimeUnit.MILLISECONDS.toMicros(-millis))));
+  }
+
+  /** Nodes remember a reading for a minute, so a second victim would make two wrong clocks. */
+  void setHoursAhead(Randomness random) {
+    SimulatedHost victim = cluster.hosts().get(Math.floorMod(run.recipe.seed(), 3));
+    long seconds = LivingValues.TTL_SECONDS + random.nextLong(TimeUnit.HOURS.toSeconds(10));
+    story.count("clocks_hours_ahead");
+    story.tell("the clock of " + victim.name() + " jumps by " + seconds + " s");
+    if (random.nextInt(2) == 0) {
+      interruptPower(victim, 100);
+    }
+    victim.jumpClock(TimeUnit.SECONDS.toMicros(seconds));
+    run.faults.endAfter(
+        random.nextInt(10_000), () -> victim.jumpClock(-TimeUnit.SECONDS.toMicros(seconds)));
   }
 
   /**

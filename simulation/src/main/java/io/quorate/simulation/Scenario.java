@@ -23,6 +23,8 @@ public enum Scenario {
   BACKUPS,
   /** Consumers follow change feeds. The last digit of the seed chooses what they meet. */
   CHANGES,
+  /** One clock is hours ahead, beside values with a TTL. */
+  CLOCKS,
 
   /** One to three data centres, with distance, congestion, slow disks and sick nodes. */
   SLOW_WORLD,
@@ -71,6 +73,12 @@ public enum Scenario {
               .percent(50, Fault.OPERATOR)
               .recipe(70, 1, 4);
       case CHANGES -> changes(draw);
+      case CLOCKS ->
+          draw.add(Workload.LIFETIMES, Fault.CLOCK_HOURS_AHEAD, Fault.FLUSHES)
+              .percent(50, Setting.ROUNDS, Setting.NO_HINTS, Fault.MISSED_WRITES)
+              .percent(30, Fault.CUTS, Fault.POWER_LOSSES, Fault.BLACKOUTS, Fault.PAUSES)
+              .percent(25, Fault.ONE_JOIN)
+              .recipe(15, draw.below(2), 1 + draw.below(2));
       case SLOW_WORLD -> slowWorld(draw);
       case SWARM -> swarm(draw);
     };

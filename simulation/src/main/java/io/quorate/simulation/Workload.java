@@ -1,5 +1,7 @@
 package io.quorate.simulation;
 
+import io.quorate.protocol.ConsistencyLevel;
+import io.quorate.simulation.cluster.LivingValues;
 import io.quorate.simulation.cluster.Story;
 import java.util.Collections;
 import java.util.List;
@@ -49,7 +51,9 @@ public enum Workload implements Ingredient {
   FUTURE_TIMESTAMPS(Map.of("changes_beside_future_timestamps", 5)),
 
   /** Consumers of change feeds keep copies of three tables. */
-  CHANGES(Map.of("complete_pages", 20, "delivered_rows", 100, "followed_writes", 30));
+  CHANGES(Map.of("complete_pages", 20, "delivered_rows", 100, "followed_writes", 30)),
+  /** Values whose TTL outlasts the run. */
+  LIFETIMES(Map.of("living_values", 10));
 
   private final SortedMap<String, Integer> leastCounts;
 
@@ -87,6 +91,25 @@ public enum Workload implements Ingredient {
       case RESTORES -> new BankRestores(run);
       case FUTURE_TIMESTAMPS -> new FutureTimestamps(run.clients, run.world.random());
       case CHANGES -> new FeedClients(run);
+      case LIFETIMES -> new LifetimeClients(new LivingValues(run.cluster));
     };
+  }
+
+  private record LifetimeClients(LivingValues values) implements Actor {
+    @Override
+    public void create(Simulation run) {
+      run.schema.create(LivingValues.KEYSPACE, List.of(LivingValues.CREATE));
+    }
+
+    @Override
+    public void begin(Simulation run) {
+      run.repeat(400, values::write);
+      run.repeat(400, values::read);
+    }
+
+    @Override
+    public void check(Simulation run) {
+      values.check(run.clients.execute(LivingValues.SCAN, ConsistencyLevel.ALL));
+    }
   }
 }

@@ -28,7 +28,7 @@
  *   <li>{@code RegisterClients} and {@code CausalClients} use {@code Registers}, and record a
  *       {@link io.quorate.simulation.model.History}. {@code Counters}, {@code
  *       ConditionalRegisters}, {@code MetadataRegister}, {@code SchemaClient} and {@code
- *       DeletedRows} have tables of their own.
+ *       DeletedRows} have tables of their own. So has {@code LivingValues}.
  *   <li>{@code ModelClients} compare answers with a model: {@code QueryClients} those to a {@code
  *       RandomQuery} or a {@code ViewQuery} with a {@code TableModel}, and {@code SearchClients}
  *       those to vector searches.

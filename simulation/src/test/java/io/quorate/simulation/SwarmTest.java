@@ -38,11 +38,11 @@ class SwarmTest {
   void theSwarmDrawsEveryIngredient() {
     List<Recipe> recipes = LongStream.range(0, 1_000).mapToObj(Scenario.SWARM::recipe).toList();
 
-    // Contention excludes all faults, and wrong clocks most workloads. TRANSACTIONS has both.
+    // Contention excludes all faults, and wrong clocks most workloads. Other scenarios have them.
     assertThat(Ingredient.all())
         .filteredOn(each -> !(each instanceof NegativeControl))
         .filteredOn(each -> recipes.stream().noneMatch(recipe -> recipe.has(each)))
-        .containsExactly(Fault.CLOCK_EXCURSIONS, Setting.CONTENTION);
+        .containsExactly(Fault.CLOCK_EXCURSIONS, Fault.CLOCK_HOURS_AHEAD, Setting.CONTENTION);
     List<Ingredient> together =
         List.of(Workload.LISTS, Workload.BACKUPS, Workload.VIEWS, Fault.LOST_DISKS);
     Stream<Recipe> more = LongStream.range(0, 20_000).mapToObj(Scenario.SWARM::recipe);

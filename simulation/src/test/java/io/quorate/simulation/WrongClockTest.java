@@ -21,6 +21,7 @@ import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -37,9 +38,9 @@ class WrongClockTest {
   static List<PlantedMistake> mistakes() {
     WrongClockTest test = new WrongClockTest();
     return List.of(
-        mistake(
-            "COMPACTS_BY_ITS_OWN_CLOCK",
-            () -> test.aCompactionKeepsLiveValues(""),
+        new PlantedMistake(
+            "clocks.COMPACTS_BY_ITS_OWN_CLOCK",
+            PlantedMistake.Trial.of(1, 1, 20, Scenario.CLOCKS::recipe, "before their expiry"),
             new Edit(
                 "sstable.maintenance.RewriteJob",
                 "compaction.confirmedSeconds()",
@@ -56,8 +57,8 @@ class WrongClockTest {
             test::aClockThatIsBehindShortensNoLifetime,
             new Edit(
                 "coordinator.internode.CheckedClock",
-                "evidence == Evidence.AGREED || evidence == Evidence.DISPUTED",
-                "false")),
+                "expectedMicros(now, wall)",
+                "wall")),
         mistake(
             "REPAIRS_FROM_THE_FUTURE",
             () -> test.aReadInTheFutureRepairsNoExpiry(""),
@@ -322,6 +323,8 @@ class WrongClockTest {
     for (int pause = 0; pause < 100; pause++) {
       nodes.last.pause(TimeUnit.MILLISECONDS.toNanos(300));
       nodes.world.runFor(TimeUnit.MILLISECONDS.toNanos(450 + pause));
+      assertThat(nodes.cluster.node(nodes.first).coordinator().nextTimestampMicros())
+          .isLessThan(nodes.cluster.clock(nodes.first).wallMicros() + 1_000);
     }
     nodes.run("INSERT INTO k.t (k, v) VALUES (1, 1) IF NOT EXISTS");
     long micros = nodes.cluster.clock(nodes.first).wallMicros();
@@ -464,5 +467,11 @@ class WrongClockTest {
         .isEmpty();
     backups.command(wrong, (control, answer) -> control.delete("first", false, answer));
     assertThat(backups.state().needed()).hasSize(2);
+  }
+
+  @Test
+  @Tag("soak")
+  void randomRunsLoseNoValue() {
+    ScenarioRuns.pass(Scenario.CLOCKS, 20, "clocks_hours_ahead");
   }
 }
