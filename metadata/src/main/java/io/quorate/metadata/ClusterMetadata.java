@@ -386,7 +386,7 @@ public final class ClusterMetadata {
   }
 
   private TransitionRules transitionRules() {
-    return new TransitionRules(topology, keyspaces.values(), epoch + 1);
+    return new TransitionRules(topology, keyspaces.values(), epoch + 1, features);
   }
 
   /**
@@ -697,7 +697,13 @@ public final class ClusterMetadata {
   public boolean hasRows(UUID hostId, String keyspace, long token) {
     return missed().lostBy(keyspace, token).contains(hostId)
         || (reading.isReplica(hostId, keyspace, token)
-            && !missed().gainedBy(keyspace, token).contains(hostId));
+            && !missed().gainedBy(keyspace, token).contains(hostId))
+        || getsFirstReplicas(keyspace);
+  }
+
+  /** Returns whether a keyspace without replicas is getting some. Any node may have its rows. */
+  private boolean getsFirstReplicas(String keyspace) {
+    return isMoving(keyspace) && replicas(keyspace, 0).isEmpty();
   }
 
   /**
@@ -767,7 +773,7 @@ public final class ClusterMetadata {
               || (other != null && other.isReplica(hostId, keyspace, token))
               || missed().lostBy(keyspace, token).contains(hostId);
       if (!owns) {
-        return false;
+        return getsFirstReplicas(keyspace);
       }
       long end = lastTokenOfRange(token);
       if (end >= last) {

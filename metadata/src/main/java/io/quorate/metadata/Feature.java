@@ -49,7 +49,7 @@ public final class Feature {
 
   /**
    * The ring refuses changes that leave rows without a replica, and an ALTER KEYSPACE that was
-   * planned with outdated options.
+   * planned with outdated options. The first replicas of a keyspace fetch from all nodes.
    */
   public static final String REPLICATION_CHECKS = "replication-checks";
 

@@ -15,20 +15,28 @@ import java.util.stream.Stream;
  * @param old the replicas before the change
  * @param next the replicas after it
  * @param lacking the old replicas that lack the rows, because they are {@link MissedRanges behind}
+ * @param isUnowned whether the range had no replica. Release 0.2.0 allowed that, and left the rows
+ *     on their last owners. These are unknown, so {@code old} has all nodes, and each is needed
  */
 record MovingRange(
     String keyspace,
     TokenRange tokens,
     List<NodeInfo> old,
     List<NodeInfo> next,
-    List<UUID> lacking) {
+    List<UUID> lacking,
+    boolean isUnowned) {
 
   /**
    * Returns the ranges that a change moves. Keyspaces without tables have none: if one gets a table
    * later, all its writes go to the old and the new replicas.
+   *
+   * @param findsUnowned whether {@link Feature#REPLICATION_CHECKS} is enabled
    */
   static List<MovingRange> of(
-      Transition transition, Topology topology, Collection<KeyspaceMetadata> keyspaces) {
+      Transition transition,
+      Topology topology,
+      Collection<KeyspaceMetadata> keyspaces,
+      boolean findsUnowned) {
     Transition.Alteration alteration = transition.alteration();
     List<KeyspaceMetadata> concerned =
         keyspaces.stream()
@@ -50,24 +58,31 @@ record MovingRange(
             Math.min(
                 Math.min(before.ring().lastTokenOfRange(token), missed.lastTokenOfRange(token)),
                 after.ring().lastTokenOfRange(token));
+    List<NodeInfo> all = topology.nodes().values().stream().filter(n -> !n.isWitness()).toList();
     for (KeyspaceMetadata keyspace : concerned) {
       String name = keyspace.name();
+      boolean isUnowned =
+          findsUnowned
+              && alteration != null
+              && before.replicas(name, 0).isEmpty()
+              && !after.replicas(name, 0).isEmpty();
       for (TokenRange tokens : TokenRange.ALL.split(lastOfRange)) {
         long first = tokens.first();
         MovingRange range =
             new MovingRange(
                 name,
                 tokens,
-                before.replicas(name, first),
+                isUnowned ? all : before.replicas(name, first),
                 after.replicas(name, first),
-                missed.gainedBy(name, first));
+                isUnowned ? List.of() : missed.gainedBy(name, first),
+                isUnowned);
         boolean moves =
             transition.kind() == Transition.Kind.CATCH_UP
                 ? Stream.concat(range.lacking.stream(), missed.lostBy(name, first).stream())
                     .anyMatch(transition::isOf)
                 : !Ownership.isSame(range.old, range.next)
                     && (!range.givers().isEmpty() || !range.takers().isEmpty());
-        if (moves) {
+        if (moves || isUnowned) {
           moving.add(range);
         }
       }
@@ -117,6 +132,9 @@ record MovingRange(
   boolean hasQuorums(Transition transition) {
     if (transition.kind() == Transition.Kind.CATCH_UP) {
       return !partners(transition).isEmpty();
+    }
+    if (isUnowned) {
+      return present(old, transition).size() == old.size();
     }
     for (List<NodeInfo> replicas : List.of(old, next)) {
       if (!hasQuorum(replicas, transition)) {

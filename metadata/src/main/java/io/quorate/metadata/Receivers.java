@@ -105,13 +105,14 @@ public final class Receivers {
    *       those that go. Example: A, B and C have been replicas, and only A stays. A write may be
    *       on B and C alone, so A asks both.
    *   <li>If an old replica is absent, each of these fetches from all the others.
+   *   <li>If there was no replica, each new one fetches from all other nodes.
    * </ul>
    */
   private void addAltered(MovingRange range) {
     List<NodeInfo> presentOld = range.present(range.old(), transition);
     for (NodeInfo replica : range.present(range.next(), transition)) {
       List<NodeInfo> sources = sources(replica, range.old(), range.next());
-      if (!presentOld.containsAll(sources)) {
+      if (range.isUnowned() || !presentOld.containsAll(sources)) {
         sources = MovingRange.without(presentOld, List.of(replica));
       }
       if (!sources.isEmpty()) {

@@ -106,7 +106,9 @@ final class SchemaRules {
           ? metadata.withSchema(changed, topology.ownedSince(nextEpoch))
           : overlap;
     }
-    return switch (new TransitionRules(topology, changed.values(), nextEpoch).alter(alteration)) {
+    TransitionRules rules =
+        new TransitionRules(topology, changed.values(), nextEpoch, metadata.features());
+    return switch (rules.alter(alteration)) {
       case Topology.Outcome.Changed begun -> metadata.withSchema(changed, begun.topology());
       case Topology.Outcome.Unchanged unchanged ->
           metadata.withSchema(changed, topology.ownedSince(nextEpoch));

@@ -28,19 +28,22 @@ final class TransitionRules {
   private final SortedMap<UUID, NodeInfo> nodes;
   private final Collection<KeyspaceMetadata> keyspaces;
   private final long epoch;
+  private final Set<String> features;
 
   /**
    * @param epoch epoch of the change
    */
-  TransitionRules(Topology topology, Collection<KeyspaceMetadata> keyspaces, long epoch) {
+  TransitionRules(
+      Topology topology, Collection<KeyspaceMetadata> keyspaces, long epoch, Set<String> features) {
     this.topology = topology;
     this.nodes = topology.nodes();
     this.keyspaces = keyspaces;
     this.epoch = epoch;
+    this.features = features;
   }
 
   private TransitionRules on(Topology changed) {
-    return new TransitionRules(changed, keyspaces, epoch);
+    return new TransitionRules(changed, keyspaces, epoch, features);
   }
 
   // ---------------------------------------------------------------------------------------------
@@ -107,7 +110,8 @@ final class TransitionRules {
     return new TransitionRules(
         topology.without(cancelled),
         alteration == null ? keyspaces : keyspaces.stream().map(alteration::undoneIn).toList(),
-        epoch);
+        epoch,
+        features);
   }
 
   /**
@@ -432,6 +436,7 @@ final class TransitionRules {
   }
 
   private List<MovingRange> moving(Transition transition) {
-    return MovingRange.of(transition, topology, keyspaces);
+    return MovingRange.of(
+        transition, topology, keyspaces, features.contains(Feature.REPLICATION_CHECKS));
   }
 }
