@@ -8,8 +8,10 @@ import io.quorate.metadata.ChangeOutcome;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.Feature;
 import io.quorate.metadata.MetadataChange;
+import io.quorate.metadata.Newcomer;
 import io.quorate.metadata.Transition;
 import io.quorate.metadata.schema.Replication;
+import io.quorate.node.ownership.NextChange;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.ErrorDetails;
 import io.quorate.protocol.QueryParameters;
@@ -43,6 +45,7 @@ class ReplicationFactorTest {
 
   @ParameterizedTest
   @CsvSource({"1", "3"})
+  @Tag("soak")
   void rowsThatAnOldReleaseLeftWithoutAReplicaAreFoundAgain(int factor) {
     StoryCluster nodes =
         new StoryCluster(
@@ -155,5 +158,25 @@ class ReplicationFactorTest {
     nodes.last.kill();
 
     nodes.failure(ConsistencyLevel.QUORUM, INSERT);
+  }
+
+  @Test
+  void aReplacementGivesUpTheOnlyReplicaOnlyWithConsent() {
+    StoryCluster nodes =
+        new StoryCluster(3, cluster -> cluster.setReplaceAcceptsDataLoss(false)).withTable(1, "");
+    nodes.last.kill();
+    SimulatedHost replacement = nodes.cluster.addReplacement(nodes.last);
+    nodes.cluster.start(replacement);
+    nodes.runFor(40);
+
+    ClusterMetadata metadata = nodes.cluster.metadata(nodes.first);
+    assertThat(metadata.removed()).isEmpty();
+    Newcomer waiting = metadata.newcomers().firstEntry().getValue();
+    assertThat(NextChange.whyWaiting(metadata, waiting, id -> id.equals(waiting.replaced())))
+        .contains("keyspace k", "replace_accepts_data_loss");
+
+    replacement.kill();
+    nodes.cluster.setReplaceAcceptsDataLoss(true);
+    nodes.start(replacement);
   }
 }

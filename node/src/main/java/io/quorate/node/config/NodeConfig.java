@@ -42,6 +42,7 @@ import org.jspecify.annotations.Nullable;
  * @param backups the only place for exports and imports of snapshots
  * @param adminHostNames accepted host names of the admin server; addresses are always accepted
  * @param replaceNode host ID or address of a dead node that this node replaces; null for none
+ * @param replaceAcceptsDataLoss whether rows may be lost whose only replica was that node
  * @param nodeName a name that outlives the disk and the address of this node; empty for none
  * @param hintBytesPerSecond rate limit for the delivery of hints to each node; 0 for none
  * @param source the file that these values come from, for {@link NodeSettings}
@@ -91,6 +92,7 @@ public record NodeConfig(
     BackupConfig backups,
     Set<String> adminHostNames,
     @Nullable String replaceNode,
+    boolean replaceAcceptsDataLoss,
     String nodeName,
     OwnershipPolicy ownershipPolicy,
     SecurityConfig security,

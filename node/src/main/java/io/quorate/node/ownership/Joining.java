@@ -300,8 +300,12 @@ public final class Joining {
       refuse(
           node + " is in data centre " + dead.datacenter() + "; only a node there can replace it");
     } else {
-      add(metadata, new Newcomer(withTokens(dead.tokens()), dead.hostId(), replacedNode != null));
+      add(metadata, new Newcomer(withTokens(dead.tokens()), dead.hostId(), acceptsLoss()));
     }
+  }
+
+  private boolean acceptsLoss() {
+    return replacedNode != null && core.config().replaceAcceptsDataLoss();
   }
 
   private void change(MetadataChange change) {
@@ -333,8 +337,13 @@ public final class Joining {
   // Steps 3 to 6
 
   private void waitForRows(ClusterMetadata metadata, Newcomer newcomer) {
-    if (!newcomer.node().internode().equals(self.internode())) {
-      change(new MetadataChange.DropNewcomer(self.hostId())); // and ask again with this address
+    boolean hasOtherConsent =
+        newcomer.replaced() != null
+            && newcomer.acceptsLoss() != acceptsLoss()
+            && !isBegun
+            && metadata.transitionOf(self.hostId()) == null;
+    if (hasOtherConsent || !newcomer.node().internode().equals(self.internode())) {
+      change(new MetadataChange.DropNewcomer(self.hostId())); // and ask again as configured now
       return;
     }
     long now = core.clock().nanos();

@@ -297,9 +297,16 @@ public final class NextChange {
             .filter(each -> each.replaced() != null && metadata.transitionOf(each.hostId()) == null)
             .toList();
     boolean isTogether = obstacle != null && together.contains(newcomer);
-    return metadata.apply(isTogether ? BeginTransition.of(together) : begin)
-            instanceof ChangeOutcome.Invalid invalid
-        ? "waits, because " + invalid.message()
-        : obstacle;
+    BeginTransition due = isTogether ? BeginTransition.of(together) : begin;
+    if (!(metadata.apply(due) instanceof ChangeOutcome.Invalid invalid)) {
+      return obstacle;
+    }
+    BeginTransition accepted =
+        new BeginTransition(due.kind(), due.nodes(), due.dead(), false, true);
+    return "waits, because "
+        + invalid.message()
+        + (metadata.apply(accepted) instanceof ChangeOutcome.Applied
+            ? "; or restart the new node with replace_node and replace_accepts_data_loss: true"
+            : "");
   }
 }

@@ -102,6 +102,7 @@ class ConfigFileTest {
       backup_throughput: 5
       admin_host_names: [node7, DB.example.org]
       replace_node: 10.0.0.5
+      replace_accepts_data_loss: true
       node_name: db-7
       leave_out_nodes_after: 5s
       remove_dead_nodes_after: 1h
@@ -188,6 +189,7 @@ class ConfigFileTest {
             new BackupConfig(Path.of("/etc/quorate/backups"), null, 64L << 20),
             Set.of("localhost", "127.0.0.1"),
             null,
+            false,
             "",
             OwnershipPolicy.DEFAULT,
             SecurityConfig.OPEN,
@@ -276,6 +278,7 @@ class ConfigFileTest {
                     5L << 20),
                 Set.of("localhost", "0.0.0.0", "10.0.0.7", "node7", "db.example.org"),
                 "10.0.0.5",
+                true,
                 "db-7",
                 new OwnershipPolicy(5_000, 3_600_000),
                 new SecurityConfig(

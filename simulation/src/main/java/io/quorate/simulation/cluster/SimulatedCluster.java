@@ -78,6 +78,7 @@ public final class SimulatedCluster {
   private final TreeMap<String, String> datacenters = new TreeMap<>();
   private final TreeMap<String, SortedSet<String>> features = new TreeMap<>();
   private final TreeMap<String, String> names = new TreeMap<>();
+  private boolean replaceAcceptsDataLoss = true;
   private OwnershipPolicy ownershipPolicy = OwnershipPolicy.DEFAULT;
   private VoterPolicy voterPolicy = VoterPolicy.DEFAULT;
   private int metadataSnapshotEntries = 10_000;
@@ -148,6 +149,11 @@ public final class SimulatedCluster {
 
     racks.put(added.name(), racks.getOrDefault(dead.name(), "rack1"));
     return added;
+  }
+
+  /** Sets whether replacements give up rows with a single replica, from their next start on. */
+  public void setReplaceAcceptsDataLoss(boolean accepts) {
+    replaceAcceptsDataLoss = accepts;
   }
 
   /** Replaces the disk of a host that is down. Its next node replaces the old one. */
@@ -482,6 +488,7 @@ public final class SimulatedCluster {
         backups,
         Set.of(),
         replaced.get(address),
+        replaceAcceptsDataLoss,
         names.getOrDefault(address, ""),
         ownershipPolicy,
         security.withEncryptionKeys(encryptionKeys),

@@ -175,7 +175,8 @@ class EveryFeatureTest {
       assertEachReplicaHas(expected, cluster);
 
       cluster.stop(3).awaitSettled();
-      cluster.start(5, "replace_node: " + cluster.address(3) + "\n").awaitSettled();
+      String replace = "replace_node: " + cluster.address(3);
+      cluster.start(5, replace + "\nreplace_accepts_data_loss: true\n").awaitSettled();
       assertEachReplicaHas(expected, cluster);
 
       cluster.session().execute(replication("shop", 1));
