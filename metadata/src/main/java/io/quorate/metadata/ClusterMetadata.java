@@ -850,7 +850,10 @@ public final class ClusterMetadata {
     if (loss != null) {
       return new ChangeOutcome.Invalid(loss);
     }
-    ChangeOutcome outcome = needsPause(change) ? new ChangeOutcome.Conflict() : applyAtOnce(change);
+    ChangeOutcome outcome =
+        needsPause(change)
+            ? new ChangeOutcome.Conflict()
+            : MetadataLimits.apply(this, change, () -> applyAtOnce(change));
     return outcome instanceof ChangeOutcome.Applied applied ? followedByFeeds(applied) : outcome;
   }
 

@@ -40,6 +40,8 @@ public final class Feature {
 
   /** Nodes keep the files of truncated and dropped tables, and a restore can read them. */
   public static final String AUTO_SNAPSHOTS = "auto-snapshots";
+  /** The ring refuses changes that make the schema or the roles too large. */
+  public static final String METADATA_LIMITS = "metadata-limits";
 
   /** Columns have constraints. */
   public static final String CONSTRAINTS = "constraints";
@@ -71,6 +73,7 @@ public final class Feature {
                   GRACE_PERIODS,
                   REPLICATION_CHECKS,
                   CONSTRAINTS,
+                  METADATA_LIMITS,
                   REPLICA_SCANS,
                   VECTOR_SEARCH,
                   VIEWS,

@@ -19,6 +19,7 @@
  *   <li>{@link io.quorate.metadata.Feature}: names of features that the previous release lacks.
  *   <li>{@link io.quorate.metadata.ChangeFeeds}: the epoch at which each change feed began.
  *   <li>{@code SchemaRules}: applies the changes of the schema.
+ *   <li>{@code MetadataLimits}: bounds the schema and the roles in bytes.
  * </ul>
  *
  * <p>Ownership:

@@ -17,6 +17,7 @@ import io.quorate.metadata.schema.ColumnConstraint.Matched;
 import io.quorate.metadata.schema.ColumnConstraint.Measure;
 import io.quorate.metadata.schema.ColumnMetadata;
 import io.quorate.metadata.schema.Regexp;
+import io.quorate.metadata.schema.SchemaSize;
 import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.protocol.ColumnSpec;
 import io.quorate.protocol.types.ByteComparable;
@@ -39,6 +40,7 @@ final class ConstraintDefinitions {
 
   /** Each node keeps the compiled patterns in its memory. */
   private static final int MAX_PATTERNS_PER_TABLE = 100;
+  private static final int MAX_PATTERN_BYTES = 32 << 20;
 
   /** Compiling a pattern takes about as long as matching a value of this length. */
   private static final int COMPILATION_BYTES = 1 << 10;
@@ -81,11 +83,16 @@ final class ConstraintDefinitions {
           "Columns can have constraints when the upgrade is finalized: run 'nodetool upgrade finalize'");
     }
     int patterns = 0;
+    long patternBytes = 0;
     for (ColumnMetadata column : table.columns()) {
       for (ColumnConstraint constraint : column.constraints()) {
         if (constraint instanceof Matched matched) {
           if (++patterns > MAX_PATTERNS_PER_TABLE) {
             throw invalid("A table can have at most %d REGEXP constraints", MAX_PATTERNS_PER_TABLE);
+          }
+          patternBytes += SchemaSize.of(matched.regexp());
+          if (patternBytes > MAX_PATTERN_BYTES) {
+            throw invalid("The REGEXP constraints of %s have too many Unicode classes", table);
           }
           work.examined((long) COMPILATION_BYTES * matched.regexp().stepsPerByte());
         }

@@ -1,5 +1,6 @@
 package io.quorate.metadata.roles;
 
+import io.quorate.metadata.schema.SchemaSize;
 import java.util.Collections;
 import java.util.EnumSet;
 import java.util.Set;
@@ -94,5 +95,23 @@ public record Role(
     SortedMap<Resource, Set<Permission>> kept = new TreeMap<>(permissions);
     kept.keySet().removeIf(isDropped);
     return new Role(id, name, canLogin, isSuperuser, credentials, limits, memberOf, kept);
+  }
+
+  /**
+   * Estimates the heap for this role, as {@link SchemaSize} does. Passwords, tokens and the kinds
+   * of permissions have a fixed share, so they can always be changed.
+   */
+  long sizeBytes() {
+    long bytes =
+        1_024
+            + SchemaSize.of(name)
+            + SchemaSize.ofTexts(credentials.identities())
+            + SchemaSize.ofTexts(memberOf)
+            + SchemaSize.ofTexts(limits.datacenters())
+            + 256L * limits.networks().size();
+    for (Resource resource : permissions.keySet()) {
+      bytes += 256 + SchemaSize.of(resource.keyspace()) + SchemaSize.of(resource.name());
+    }
+    return bytes;
   }
 }

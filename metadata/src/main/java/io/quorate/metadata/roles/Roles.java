@@ -20,6 +20,7 @@ public final class Roles {
 
   private final long epoch;
   private final PersistentMap<String, Role> byName;
+  private final long sizeBytes;
 
   /** Computed at the first login, so that a replay of many changes does not compute it for each. */
   private volatile @Nullable Proofs proofs;
@@ -31,6 +32,11 @@ public final class Roles {
   private record Proofs(Map<String, Role> byIdentity, Map<String, Role> byTokenHash) {}
 
   public Roles(long epoch, SortedMap<String, Role> byName) {
+    this(epoch, byName, byName.values().stream().mapToLong(Role::sizeBytes).sum());
+  }
+
+  private Roles(long epoch, SortedMap<String, Role> byName, long sizeBytes) {
+    this.sizeBytes = sizeBytes;
     this.epoch = epoch;
     this.byName = PersistentMap.copyOf(byName);
   }
@@ -55,6 +61,11 @@ public final class Roles {
   /** Returns the epoch of the last change; 0 if there was none. */
   public long epoch() {
     return epoch;
+  }
+
+  /** Returns an estimate of the heap that the roles need. It is the same on all nodes. */
+  public long sizeBytes() {
+    return sizeBytes;
   }
 
   /** Returns all roles, sorted by name. */
@@ -122,7 +133,9 @@ public final class Roles {
 
   /** Adds a role, or replaces the role with the same name. */
   public Roles with(Role role, long newEpoch) {
-    return new Roles(newEpoch, byName.with(role.name(), role));
+    Role old = byName.get(role.name());
+    long growthBytes = role.sizeBytes() - (old == null ? 0 : old.sizeBytes());
+    return new Roles(newEpoch, byName.with(role.name(), role), sizeBytes + growthBytes);
   }
 
   /** Removes a role, its members' membership in it, and all permissions on it. */

@@ -46,6 +46,9 @@ public final class TableMetadata {
   /** Null for a table. */
   private final @Nullable OfView ofView;
 
+  /** Computed at the first use; 0 before. */
+  private volatile long sizeBytes;
+
   private record OfView(TableMetadata table, ViewMetadata definition, ViewKeys keys) {}
 
   /**
@@ -175,6 +178,16 @@ public final class TableMetadata {
             ? Comparator.comparingInt(ColumnMetadata::position)
             : Comparator.comparing(ColumnMetadata::name);
     return columns.stream().filter(column -> column.kind() == kind).sorted(order).toList();
+  }
+
+  /** Returns the {@link SchemaSize} of this table with its indexes and views. */
+  long sizeBytes() {
+    long bytes = sizeBytes;
+    if (bytes == 0) {
+      bytes = SchemaSize.ofTable(this);
+      sizeBytes = bytes;
+    }
+    return bytes;
   }
 
   public UUID id() {

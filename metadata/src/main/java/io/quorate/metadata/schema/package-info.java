@@ -11,6 +11,7 @@
  *   <li>{@link ViewMetadata}, {@link ViewRestriction}: a materialized view. {@link ViewKeys}
  *       computes the key of a row in it, and {@code ViewFilter} tests the restrictions.
  *   <li>{@link RowCopies}: the memory that keys and views add to a mutation.
+ *   <li>{@link SchemaSize}: the memory that the schema needs.
  *   <li>{@link UserTypes}: finds and replaces user types inside other types.
  *   <li>{@link Renaming}: gives a schema other names.
  *   <li>{@link LifetimeLimits}: lets expired values go while a replica is absent.
