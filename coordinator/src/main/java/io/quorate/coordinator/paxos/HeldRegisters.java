@@ -31,10 +31,15 @@ final class HeldRegisters {
   private record Waiting(Answer<?, ReplicaRefusal> answer, Consumer<PaxosRegister> then) {}
 
   private static final class Held {
+    final int keyBytes;
     PaxosRegister register = PaxosRegister.EMPTY;
 
     /** The requests that wait until the register was read from the storage engine; then null. */
     @Nullable List<Waiting> waiting = new ArrayList<>();
+
+    Held(Partition partition) {
+      keyBytes = partition.key().length;
+    }
 
     List<Waiting> endLoading() {
       List<Waiting> loaded = Objects.requireNonNull(waiting);
@@ -43,7 +48,9 @@ final class HeldRegisters {
     }
 
     long sizeBytes() {
-      return waiting != null ? 0 : 200L + size(register.accepted()) + size(register.committed());
+      return waiting != null
+          ? 0
+          : 200L + keyBytes + size(register.accepted()) + size(register.committed());
     }
 
     private static long size(@Nullable Proposal proposal) {
@@ -79,7 +86,7 @@ final class HeldRegisters {
     }
     Held known = held.get(partition);
     if (known == null) {
-      Held loading = new Held();
+      Held loading = new Held(partition);
       Objects.requireNonNull(loading.waiting).add(new Waiting(answer, then));
       held.put(partition, loading);
       byToken.computeIfAbsent(partition.token(), token -> new ArrayList<>(1)).add(partition);

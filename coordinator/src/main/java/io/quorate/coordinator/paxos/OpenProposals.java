@@ -70,6 +70,7 @@ final class OpenProposals {
   private static final int MAX_READS = 10_000;
 
   private static final int MAX_OPEN = 100_000;
+  private static final long MAX_KEY_BYTES = 16 << 20;
 
   private static final ReplicaRefusal TOO_MANY_READS =
       new ReplicaRefusal("too many reads wait for the outcome of conditional updates");
@@ -99,6 +100,7 @@ final class OpenProposals {
 
   private boolean isPlanned;
   private long changeBytes;
+  private long keyBytes;
 
   /** Completes open proposals. */
   interface Settler {
@@ -202,9 +204,9 @@ final class OpenProposals {
     return its != null && !its.reads.isEmpty();
   }
 
-  /** Returns whether a partition may have an open proposal. Their number is limited. */
+  /** Returns whether a partition may have an open proposal. Their memory is limited. */
   boolean hasRoomFor(Partition partition) {
-    return open.size() < MAX_OPEN || open.containsKey(partition);
+    return (open.size() < MAX_OPEN && keyBytes < MAX_KEY_BYTES) || open.containsKey(partition);
   }
 
   /** Returns the partitions whose open proposal changes rows, and was planned before an epoch. */
@@ -255,6 +257,7 @@ final class OpenProposals {
     if (hasProposal || !writers.isEmpty()) {
       if (its == null) {
         its = new Open(partition, settler);
+        keyBytes += partition.key().length;
         byToken.computeIfAbsent(partition.token(), token -> new ArrayList<>(1)).add(its);
       }
       its.sinceNanos = clock.nanos();
@@ -264,6 +267,7 @@ final class OpenProposals {
     } else if (its != null) {
       List<Open> ofToken = Objects.requireNonNull(byToken.get(partition.token()));
       ofToken.remove(its);
+      keyBytes -= partition.key().length;
       if (ofToken.isEmpty()) {
         byToken.remove(partition.token());
       }

@@ -231,7 +231,7 @@ final class PaxosQueue {
 
   /** Returns the memory that the queue takes while it is empty. */
   long idleBytes() {
-    return chosen == null ? 0 : chosen.sizeBytes();
+    return partition().key().length + (chosen == null ? 0 : chosen.sizeBytes());
   }
 
   /** Returns whether further steps are expected, because the latest proposal has intents. */

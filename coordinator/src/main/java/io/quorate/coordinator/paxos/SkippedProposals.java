@@ -31,6 +31,7 @@ final class SkippedProposals {
   private static final long MARGIN_NANOS = 4 * TimeoutWheel.TICK_NANOS;
 
   private static final int MAX_PARTITIONS = 1_000;
+  private static final int MAX_KEY_BYTES = 1 << 20;
 
   private final Clock clock;
 
@@ -40,15 +41,21 @@ final class SkippedProposals {
   /** The time of the last skip that had no room in the map. It counts for all partitions. */
   private long overflowNanos;
 
+  private long keyBytes;
+
   SkippedProposals(Clock clock) {
     this.clock = clock;
     this.overflowNanos = clock.nanos() - KEPT_NANOS;
   }
 
   void add(Partition partition) {
-    skipped.putLast(partition, clock.nanos());
-    if (skipped.size() > MAX_PARTITIONS) {
-      overflowNanos = skipped.pollFirstEntry().getValue();
+    if (skipped.putLast(partition, clock.nanos()) == null) {
+      keyBytes += partition.key().length;
+    }
+    while (skipped.size() > MAX_PARTITIONS || keyBytes > MAX_KEY_BYTES) {
+      Map.Entry<Partition, Long> oldest = skipped.pollFirstEntry();
+      keyBytes -= oldest.getKey().key().length;
+      overflowNanos = oldest.getValue();
     }
   }
 
@@ -56,6 +63,7 @@ final class SkippedProposals {
   boolean isEmpty() {
     if (!skipped.isEmpty() && clock.nanos() - skipped.lastEntry().getValue() >= KEPT_NANOS) {
       skipped.clear();
+      keyBytes = 0;
     }
     return skipped.isEmpty();
   }

@@ -65,4 +65,15 @@ class HeldRegistersTest {
     registers.forget(PARTITION.token());
     assertThat(registers.sizeBytes()).isZero();
   }
+
+  /** Conditions that fail leave registers without a mutation. Their keys would fill the heap. */
+  @Test
+  void longKeysCount() {
+    HeldRegisters held = new HeldRegisters((partition, answer) -> answer.succeeded(promised(1)));
+    byte[] key = new byte[60_000];
+    for (int token = 0; token < 200; token++) {
+      held.use(new Partition(new UUID(1, 2), token, key, ""), refused, used::add);
+    }
+    assertThat(held.find(new Partition(new UUID(1, 2), 0, key, ""))).isNull();
+  }
 }
