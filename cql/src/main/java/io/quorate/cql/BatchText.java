@@ -1,12 +1,14 @@
 package io.quorate.cql;
 
 import io.quorate.cql.parser.Fingerprint;
+import io.quorate.cql.parser.StatementOutline;
 import io.quorate.cql.request.ExecutedStatement;
 import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.protocol.Request;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -14,12 +16,6 @@ import org.jspecify.annotations.Nullable;
 /** Describes a batch that a client has sent as several statements. */
 record BatchText(Request.Batch.Kind kind, List<PlannedStatement> statements)
     implements ExecutedStatement {
-  /** A batch can have thousands of statements. */
-  private static final int SHOWN = 10;
-
-  /** A short batch can name a long prepared statement many times. */
-  private static final int SHOWN_LENGTH = 500;
-
   @Override
   public Subject subject() {
     return Subject.ROWS;
@@ -37,12 +33,15 @@ record BatchText(Request.Batch.Kind kind, List<PlannedStatement> statements)
 
   @Override
   public String text() {
-    String shown =
-        statements.stream()
-            .limit(SHOWN)
-            .map(PlannedStatement::text)
-            .map(text -> text.substring(0, Math.min(SHOWN_LENGTH, text.length())))
-            .collect(Collectors.joining("; "));
+    StatementOutline shown = new StatementOutline("; ");
+    for (PlannedStatement statement : statements) {
+      // The fingerprint has neither comments nor literals, and begins with the verb.
+      String plain = statement.fingerprint().text();
+      String verb = plain.substring(0, Math.min("DELETE".length(), plain.length()));
+      shown.add(
+          verb.toUpperCase(Locale.ROOT) + " " + statement.tables(),
+          statement.text().length() > StatementOutline.STATEMENT_LENGTH ? plain : statement.text());
+    }
     return "batch of " + statements.size() + " statements: " + shown;
   }
 

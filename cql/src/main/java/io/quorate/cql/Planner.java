@@ -6,6 +6,7 @@ import io.quorate.cql.expression.Markers;
 import io.quorate.cql.expression.PlanSize;
 import io.quorate.cql.parser.CqlText;
 import io.quorate.cql.parser.ParsedStatement;
+import io.quorate.cql.parser.StatementOutline;
 import io.quorate.cql.parser.Term;
 import io.quorate.cql.read.SelectPlan;
 import io.quorate.cql.read.SelectPlanner;
@@ -131,10 +132,14 @@ final class Planner {
     };
   }
 
-  /** Returns the text for logs. Comments must not push a statement out of its audit event. */
+  /** Returns the text for logs. Padding must not push a statement out of its audit event. */
   private static String shown(String query, Plan plan) {
     if (plan instanceof Plan.Direct direct) {
       return direct.text();
+    }
+    if (query.length() > StatementOutline.ROOM
+        && (plan instanceof Plan.WriteBatch || plan instanceof Plan.Transact)) {
+      return StatementOutline.of(query);
     }
     boolean isLong = query.length() > QueryProcessor.SHORT_TEXT_LENGTH;
     return isLong && CqlText.mayBePadded(query) ? CqlText.withoutSecrets(query) : query;

@@ -72,7 +72,7 @@ public final class Cql {
   final List<String> warnings = new ArrayList<>();
 
   /** The last statement, as logs show it. */
-  String lastText = "";
+  @Nullable ExecutedStatement lastStatement;
 
   /** The outliers that each table is said to have. */
   final List<Outlier> outliers = new ArrayList<>();
@@ -140,7 +140,7 @@ public final class Cql {
         new ResponseReceiver() {
           @Override
           public void executes(ExecutedStatement statement) {
-            lastText = statement.text();
+            lastStatement = statement;
           }
 
           @Override

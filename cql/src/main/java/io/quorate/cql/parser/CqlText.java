@@ -80,7 +80,7 @@ public final class CqlText {
     for (Token token = lexer.nextToken(); token.getType() != Token.EOF; token = lexer.nextToken()) {
       shown.append(shown.isEmpty() || token.getStartIndex() == end ? "" : " ");
       boolean isSecret = followsPassword && token.getType() == CqlLexer.STRING;
-      shown.append(isSecret ? "'*******'" : shortened(token.getText()));
+      shown.append(isSecret ? "'*******'" : shortened(token.getText(), SHOWN_TOKEN_LENGTH));
       followsPassword =
           token.getType() == CqlLexer.PASSWORD || (followsPassword && token.getText().equals("="));
       end = token.getStopIndex() + 1;
@@ -100,10 +100,10 @@ public final class CqlText {
         || text.contains("//");
   }
 
-  private static String shortened(String token) {
-    return token.length() <= SHOWN_TOKEN_LENGTH
+  static String shortened(String token, int length) {
+    return token.length() <= length
         ? token
-        : token.substring(0, SHOWN_TOKEN_LENGTH) + "…" + token.substring(token.length() - 2);
+        : token.substring(0, length) + "…" + token.substring(token.length() - 2);
   }
 
   /** Throws an exception at the first error. */

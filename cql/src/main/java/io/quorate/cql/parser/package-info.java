@@ -6,7 +6,8 @@
  * rules of the grammar. The parser does not know the schema: names and types are text. All values
  * are immutable. {@link io.quorate.cql.parser.ExpectedTokens} lists what can follow an incomplete
  * statement. A {@link io.quorate.cql.parser.Fingerprint} is a statement without its values. A
- * {@link io.quorate.cql.parser.StatementTemplate} has markers in place of its literals.
+ * {@link io.quorate.cql.parser.StatementTemplate} has markers in place of its literals. A {@link
+ * io.quorate.cql.parser.StatementOutline} shortens a batch or transaction for logs.
  *
  * <p>A statement may have several megabytes. {@code Characters} and {@code Tokens} read it without
  * a copy, and {@code TreePruning} converts its parts as soon as they are parsed. {@link

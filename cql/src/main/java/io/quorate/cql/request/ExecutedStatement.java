@@ -30,7 +30,7 @@ public interface ExecutedStatement {
   /** Returns whether it reads or writes rows in one of these keyspaces. */
   boolean usesAny(Set<String> keyspaces);
 
-  /** Returns the CQL text without passwords; of a batch, the texts of its first statements. */
+  /** Returns the CQL text without passwords; of a long batch or transaction, an outline. */
   String text();
 
   /**

@@ -1,6 +1,7 @@
 package io.quorate.node.access;
 
 import com.fasterxml.jackson.jr.ob.JSON;
+import io.quorate.cql.parser.StatementOutline;
 import io.quorate.environment.Clock;
 import io.quorate.environment.Endpoint;
 import io.quorate.environment.Environment;
@@ -46,7 +47,7 @@ final class AuditFile {
   private static final long MAX_QUEUED_BYTES = 4 << 20;
 
   /** Longer texts lose their middle. */
-  private static final int MAX_TEXT_LENGTH = 8 << 10;
+  private static final int MAX_TEXT_LENGTH = StatementOutline.ROOM;
 
   /** The memory of a waiting event without its texts. */
   private static final int EVENT_BYTES = 200;
