@@ -204,4 +204,20 @@ class OptionsTest {
     assertThat(cql.error(create + "'chunk_length_kb': 4, 'chunk_length_in_kb': 8}"))
         .contains("only one of");
   }
+
+  @ParameterizedTest
+  @CsvSource({"5", "864000"})
+  void aNamedGracePeriodSurvivesChangesCopiesAndTheReplayOfItsDescription(int seconds) {
+    cql.finalizeUpgrade();
+    cql.run("CREATE TABLE t (k int PRIMARY KEY) WITH gc_grace_seconds = " + seconds);
+    cql.run("ALTER TABLE t WITH comment = 'changed'");
+    cql.run("CREATE TABLE copy LIKE t");
+    String described = cql.rows("DESCRIBE TABLE t").getFirst().replace("''", "'");
+    cql.run("DROP TABLE t");
+    cql.run(described.substring(described.indexOf("CREATE"), described.lastIndexOf(';')));
+
+    assertThat(cql.coordinator.metadata().keyspace("ks").tables().values())
+        .extracting(table -> table.options().leastGraceSeconds())
+        .containsExactly(seconds, seconds);
+  }
 }

@@ -19,7 +19,7 @@ import java.util.regex.Pattern;
  *   <li>The copy writes the older row, and nothing hides it.
  * </ol>
  *
- * <p>A held table has a {@code gc_grace_seconds} of 20 years. Quorate heeds this option only with
+ * <p>A held table has a {@code gc_grace_seconds} of 20 years. Quorate 0.2.0 heeds it only with
  * {@code only_purge_repaired_tombstones = false}, so it gets that too. The same statement adds the
  * old values to the comment of the table. So the hold needs no other state, and {@code DESCRIBE}
  * shows it.
