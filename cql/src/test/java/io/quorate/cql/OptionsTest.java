@@ -27,6 +27,7 @@ class OptionsTest {
           "default_time_to_live", "5",
           "allow_auto_snapshot", "false",
           "gc_grace_seconds", "5",
+          "memtable_flush_period_in_ms", "1000",
           "read_repair", "'NONE'");
 
   private static final Map<String, String> WARNING =
@@ -40,7 +41,6 @@ class OptionsTest {
           Map.entry("incremental_backups", "false"),
           Map.entry("max_index_interval", "4096"),
           Map.entry("memtable", "'trie'"),
-          Map.entry("memtable_flush_period_in_ms", "1000"),
           Map.entry("min_index_interval", "64"),
           Map.entry("read_repair_chance", "0.0"),
           Map.entry("speculative_retry", "'10ms'"));
@@ -135,7 +135,8 @@ class OptionsTest {
         .containsExactly("keyspace_name", "commitlog_sync", "durable_writes", "replication");
     assertNamed(warnings("ALTER KEYSPACE ks WITH commitlog_sync = 'batch'"), "");
     assertNamed(warnings("ALTER KEYSPACE ks WITH durable_writes = false"), "");
-    assertNamed(warnings("ALTER KEYSPACE ks WITH commitlog_sync = 'group'"), "commitlog_sync");
+    assertThat(cql.error("ALTER KEYSPACE ks WITH commitlog_sync = 'group'"))
+        .contains("durable_writes = true");
     assertNamed(
         warnings(
             "CREATE KEYSPACE k2 WITH replication = {'class': 'SimpleStrategy'} AND durable_writes = false AND commitlog_sync = 'group'"),

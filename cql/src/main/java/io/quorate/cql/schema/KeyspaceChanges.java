@@ -94,6 +94,11 @@ final class KeyspaceChanges {
     if (!isDurable
         && options.commitLogSync() != null
         && options.commitLogSync() != SyncMode.DEFAULT) {
+      if (options.durableWrites() == null) {
+        throw RequestException.invalid(
+            "commitlog_sync would protect no write, because this keyspace does not use the commit"
+                + " log. Add AND durable_writes = true");
+      }
       warnings.noEffect("commitlog_sync", "without durable_writes, the commit log is not used");
     }
   }

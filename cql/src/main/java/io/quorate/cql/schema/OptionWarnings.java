@@ -30,10 +30,6 @@ final class OptionWarnings {
               "a backup treats all tables alike"),
           new Ignored("max_index_interval", TableOptions::maxIndexInterval, NO_SUMMARY),
           new Ignored("memtable", TableOptions::memtable, "there is one kind of memtable"),
-          new Ignored(
-              "memtable_flush_period_in_ms",
-              TableOptions::memtableFlushPeriodMillis,
-              "the configuration of the node decides when memtables are flushed"),
           new Ignored("min_index_interval", TableOptions::minIndexInterval, NO_SUMMARY),
           new Ignored(
               "speculative_retry",

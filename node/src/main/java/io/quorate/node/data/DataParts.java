@@ -123,7 +123,7 @@ public record DataParts(
         upkeep,
         coordinator,
         List.of(upkeep), // a joining node takes writes too
-        List.of(replay));
+        List.of(replay, new PeriodicFlushes(node)));
   }
 
   private static ClusterClock clock(NodeCore node) {
