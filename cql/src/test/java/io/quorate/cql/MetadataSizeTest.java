@@ -1,6 +1,7 @@
 package io.quorate.cql;
 
 import static org.assertj.core.api.Assertions.assertThat;
+
 import io.quorate.metadata.ChangeOutcome;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.MetadataChange;
@@ -14,6 +15,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+
 /** If this breaks, statements fill the heap of all nodes, or a full schema cannot be reduced. */
 class MetadataSizeTest {
   private static final String FULL = "schema of the cluster would need more than 64 MiB";

@@ -333,7 +333,9 @@ public final class HintStore {
         target,
         () -> {
           TargetHints hints = targets.get(target);
-          return hints == null ? null : hints.next(maxBytes, environment.clock().confirmedSeconds());
+          return hints == null
+              ? null
+              : hints.next(maxBytes, environment.clock().confirmedSeconds());
         },
         batch -> shard.execute(() -> hand.accept(batch)));
   }

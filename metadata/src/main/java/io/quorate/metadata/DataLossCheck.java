@@ -51,8 +51,8 @@ final class DataLossCheck {
 
   /**
    * Returns the refusal of a change after which no node would own the rows of a keyspace; otherwise
-   * null. Their next owner would find no source, and the cleanup would delete the only copies.
-   * For the same reason, rows without an owner get none before {@link Feature#REPLICATION_CHECKS}.
+   * null. Their next owner would find no source, and the cleanup would delete the only copies. For
+   * the same reason, rows without an owner get none before {@link Feature#REPLICATION_CHECKS}.
    */
   static @Nullable String ofLastReplica(ClusterMetadata metadata, MetadataChange change) {
     if (change instanceof MetadataChange.AlterKeyspace alter) {

@@ -40,6 +40,7 @@ public final class Feature {
 
   /** Nodes keep the files of truncated and dropped tables, and a restore can read them. */
   public static final String AUTO_SNAPSHOTS = "auto-snapshots";
+
   /** The ring refuses changes that make the schema or the roles too large. */
   public static final String METADATA_LIMITS = "metadata-limits";
 
@@ -60,6 +61,7 @@ public final class Feature {
 
   /** A node continues its parts of counters after a restart, and adds a mark to their values. */
   public static final String COUNTER_TERMS = "counter-terms";
+
   /** Archived logs are marked as superseded, and not deleted, when a clock goes back. */
   public static final String SUPERSEDED_LOGS = "superseded-logs";
 

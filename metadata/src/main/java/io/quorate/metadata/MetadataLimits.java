@@ -3,6 +3,7 @@ package io.quorate.metadata;
 import io.quorate.metadata.schema.KeyspaceMetadata;
 import io.quorate.metadata.schema.SchemaSize;
 import java.util.function.Supplier;
+
 /**
  * Bounds the schema and the roles, which each node keeps in its heap. They have separate limits, so
  * a full schema does not stop the administration of roles. A change that adds nothing is never

@@ -3,12 +3,10 @@ package io.quorate.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorate.environment.Answer;
 import io.quorate.environment.simulated.SimulatedFileSystem;
 import io.quorate.environment.simulated.SimulatedHost;
-import io.quorate.metadata.MetadataChange;
-import io.quorate.metadata.RestoreOrder.PresentRows;
 import io.quorate.metadata.RestoreOrder;
+import io.quorate.metadata.RestoreOrder.PresentRows;
 import io.quorate.metadata.RestoreScope;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.QueryParameters;
@@ -51,7 +49,16 @@ class AutoSnapshotTest {
     String name = snapshots(story.first).getFirst().name();
     RestoreOrder.Wish no = RestoreOrder.Wish.NO;
     return new RestoreOrder(
-        name, "", RestoreOrder.AUTO_SNAPSHOTS, RestoreScope.ALL, rows, false, isPartial, no, no, "");
+        name,
+        "",
+        RestoreOrder.AUTO_SNAPSHOTS,
+        RestoreScope.ALL,
+        rows,
+        false,
+        isPartial,
+        no,
+        no,
+        "");
   }
 
   private void restore(PresentRows rows, boolean isPartial) {

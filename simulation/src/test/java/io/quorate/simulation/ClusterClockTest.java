@@ -185,7 +185,9 @@ class ClusterClockTest {
           run.cluster.serving().stream()
               .mapToLong(host -> run.cluster.node(host).coordinator().nextTimestampMicros())
               .summaryStatistics();
-      assertThat(timestamps.getMax() - timestamps.getMin()).as("at %d ms", millis).isLessThan(1_000);
+      assertThat(timestamps.getMax() - timestamps.getMin())
+          .as("at %d ms", millis)
+          .isLessThan(1_000);
     }
   }
 

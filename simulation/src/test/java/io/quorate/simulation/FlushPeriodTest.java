@@ -1,8 +1,10 @@
 package io.quorate.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
+
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+
 /** If this breaks, a table without durable writes loses more in a crash than it has allowed. */
 class FlushPeriodTest {
   @ParameterizedTest

@@ -55,10 +55,7 @@ class WrongClockTest {
         mistake(
             "WRITES_BY_ITS_OWN_CLOCK",
             test::aClockThatIsBehindShortensNoLifetime,
-            new Edit(
-                "coordinator.internode.CheckedClock",
-                "expectedMicros(now, wall)",
-                "wall")),
+            new Edit("coordinator.internode.CheckedClock", "expectedMicros(now, wall)", "wall")),
         mistake(
             "REPAIRS_FROM_THE_FUTURE",
             () -> test.aReadInTheFutureRepairsNoExpiry(""),
@@ -66,19 +63,31 @@ class WrongClockTest {
         mistake(
             "DELETES_ARCHIVED_LOGS",
             () -> new PointInTimeTest().clocksThatGoBackDestroyNoArchivedWrite(),
-            new Edit("node.backup.LogArchiver", "node.metadata().features().contains(Feature.SUPERSEDED_LOGS)", "false")),
+            new Edit(
+                "node.backup.LogArchiver",
+                "node.metadata().features().contains(Feature.SUPERSEDED_LOGS)",
+                "false")),
         mistake(
             "FOLLOWS_ITS_CLOCK_BACK",
             () -> test.aNodeThatHearsNoClockShortensNoLifetime("cut off"),
-            new Edit("coordinator.internode.CheckedClock", "own.nanos() / 1_000 + leastLeadMicros", "0")),
+            new Edit(
+                "coordinator.internode.CheckedClock",
+                "own.nanos() / 1_000 + leastLeadMicros",
+                "0")),
         mistake(
             "FORGETS_THE_LAST_ROUND",
             () -> test.aNodeThatHearsNoClockShortensNoLifetime("before its start"),
-            new Edit("coordinator.internode.ClusterClock", "ring.metadata().repairRounds().equalSeconds()", "0")),
+            new Edit(
+                "coordinator.internode.ClusterClock",
+                "ring.metadata().repairRounds().equalSeconds()",
+                "0")),
         mistake(
             "DROPS_BATCHES_BY_ITS_OWN_CLOCK",
             test::aNodeThatHearsNoClockKeepsItsBatches,
-            new Edit("coordinator.write.BatchLog", "replicas.clock().confirmedSeconds()", "replicas.clock().wallSeconds()")),
+            new Edit(
+                "coordinator.write.BatchLog",
+                "replicas.clock().confirmedSeconds()",
+                "replicas.clock().wallSeconds()")),
         mistake(
             "DROPS_HINTS_BY_ITS_OWN_CLOCK",
             test::aClockThatIsDaysAheadDropsNoHint,
@@ -90,7 +99,10 @@ class WrongClockTest {
         mistake(
             "ENDS_LEASES_BY_ITS_OWN_CLOCK",
             test::aWrongClockNeitherDatesABackupNorEndsItsLease,
-            new Edit("node.backup.BackupControl", "isForced, node.checkedClock()", "isForced, (ON ? node.clock() : node.checkedClock())")),
+            new Edit(
+                "node.backup.BackupControl",
+                "isForced, node.checkedClock()",
+                "isForced, (ON ? node.clock() : node.checkedClock())")),
         mistake(
             "A_PAUSE_IS_A_LEAD",
             test::aPauseDoesNotAdvanceTheClusterClock,

@@ -129,7 +129,12 @@ public final class StorageEngine {
     transfers = new FileTransfers(environment, files, flush, compaction);
     autoSnapshots =
         new AutoSnapshots(
-            environment, files, flush::flushWhere, compaction::confirmedSeconds, directory.resolve("auto-snapshots"), events);
+            environment,
+            files,
+            flush::flushWhere,
+            compaction::confirmedSeconds,
+            directory.resolve("auto-snapshots"),
+            events);
     autoSnapshots.recover(); // before the replay, which may need their space
     files.makeRoomWith(autoSnapshots::makeRoom);
     Recovery recovery = new Recovery(environment, directory, options, events, files);

@@ -19,9 +19,9 @@ import java.util.Map;
  * Adds to counters, as the leader that a coordinator has chosen among the replicas.
  *
  * <p>A counter is stored as several cells, its <em>parts</em>. Each part has one writer: a replica.
- * The writer keeps the total of its own increments there. The
- * value of the counter is the sum of all parts. Example with replicas A, B and C, where A leads the
- * first two increments and B leads the third:
+ * The writer keeps the total of its own increments there. The value of the counter is the sum of
+ * all parts. Example with replicas A, B and C, where A leads the first two increments and B leads
+ * the third:
  *
  * <pre>
  *                       part of A   part of B   value

@@ -7,7 +7,8 @@ import java.util.UUID;
 
 /**
  * A time in which this node has lost no rows of a table. So the node has the latest total of each
- * part that it has written in this term. Of its earlier parts, other replicas may have later totals.
+ * part that it has written in this term. Of its earlier parts, other replicas may have later
+ * totals.
  *
  * <pre>
  *   path  := writer 16 bytes | generation i64 | epoch i64      of the term that began the part

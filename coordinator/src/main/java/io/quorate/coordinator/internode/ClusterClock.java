@@ -188,7 +188,8 @@ public final class ClusterClock {
     if (metadata != peersOf) {
       peersOf = metadata;
       peers = selectPeers(metadata);
-      lead.setAllUp(!metadata.members().isEmpty() && metadata.members().stream().allMatch(this::isUp));
+      lead.setAllUp(
+          !metadata.members().isEmpty() && metadata.members().stream().allMatch(this::isUp));
     }
     peers.ofCluster().forEach(node -> send(node, true, false));
     peers.ofDatacenter().forEach(node -> send(node, false, false));

@@ -386,7 +386,8 @@ public final class BatchLog {
       BatchEntry entry = BatchEntry.of(partition);
       long nowSeconds = replicas.clock().wallSeconds();
       return entry == null
-              || entry.decoded().stream().anyMatch(each -> mayUndoDeletions(each, entry, nowSeconds))
+              || entry.decoded().stream()
+                  .anyMatch(each -> mayUndoDeletions(each, entry, nowSeconds))
           ? null
           : entry;
     } catch (RuntimeException bug) {

@@ -4,6 +4,7 @@ import java.util.HashSet;
 import java.util.Locale;
 import java.util.Set;
 import org.antlr.v4.runtime.Token;
+
 /**
  * Shortens a batch or transaction for logs, so that no statement pushes another kind out. The
  * <em>kind</em> of a statement is its verb and its table, such as {@code DELETE shop.orders}.

@@ -40,6 +40,7 @@ final class ConstraintDefinitions {
 
   /** Each node keeps the compiled patterns in its memory. */
   private static final int MAX_PATTERNS_PER_TABLE = 100;
+
   private static final int MAX_PATTERN_BYTES = 32 << 20;
 
   /** Compiling a pattern takes about as long as matching a value of this length. */

@@ -1,11 +1,12 @@
 package io.quorate.metadata.schema;
 
-import io.quorate.protocol.types.CqlType.UserType;
 import io.quorate.protocol.types.CqlType;
+import io.quorate.protocol.types.CqlType.UserType;
 import io.quorate.protocol.types.TypeSize;
 import java.util.Collection;
 import java.util.Map;
 import java.util.function.ToLongFunction;
+
 /**
  * Estimates the heap that a node needs for parts of the schema, in bytes. The metadata ring decides
  * by these numbers, so another formula needs a new feature. Stateless.

@@ -14,9 +14,9 @@ import io.quorate.node.api.SnapshotAnswers.Intact;
 import io.quorate.node.api.SnapshotAnswers.ListedSnapshot;
 import io.quorate.node.api.SnapshotAnswers.Verified;
 import io.quorate.node.api.TaskAnswers.StartedTasks;
-import io.quorate.node.core.SnapshotContents;
 import io.quorate.node.core.NodeCore;
 import io.quorate.node.core.Procedure;
+import io.quorate.node.core.SnapshotContents;
 import io.quorate.node.repair.ImportAdmission;
 import io.quorate.node.restore.ImportTargets;
 import io.quorate.node.restore.LocalImports;
@@ -79,16 +79,20 @@ final class SnapshotApi {
     server.post("/v1/snapshots/import", this::importFrom);
     server.get(
         "/v1/auto-snapshots",
-        (request, reply) -> node.engine().autoSnapshots().list(all -> reply.accept(Reply.json(describeAll(all)))));
+        (request, reply) ->
+            node.engine().autoSnapshots().list(all -> reply.accept(Reply.json(describeAll(all)))));
     server.post("/v1/auto-snapshots/clear", this::clearAutoSnapshots);
   }
 
   private void clearAutoSnapshots(Request request, Consumer<Reply> reply) {
     String name = request.isTrue("all") ? null : request.required("name");
     Predicate<AutoSnapshots.Summary> chosen =
-        one -> name == null || one.name().equals(name) || (one.subject() + ".").startsWith(name + ".");
+        one ->
+            name == null || one.name().equals(name) || (one.subject() + ".").startsWith(name + ".");
     LaterSteps.caughtUp(
-        node, reply, () -> node.engine().autoSnapshots().clear(chosen, answering(reply, this::describeAll)));
+        node,
+        reply,
+        () -> node.engine().autoSnapshots().clear(chosen, answering(reply, this::describeAll)));
   }
 
   private List<AutoSnapshot> describeAll(List<AutoSnapshots.Summary> all) {
@@ -96,7 +100,12 @@ final class SnapshotApi {
     return all.stream()
         .map(one ->
             new AutoSnapshot(
-                one.name(), one.subject(), one.createdMillis(), one.createdMillis() + lifetimeMillis, 1, one.bytes()))
+                one.name(),
+                one.subject(),
+                one.createdMillis(),
+                one.createdMillis() + lifetimeMillis,
+                1,
+                one.bytes()))
         .toList();
   }
 

@@ -33,7 +33,12 @@ public interface SnapshotAnswers {
    * @param nodes the number of nodes that have it: 1, until nodetool adds up the answers
    */
   record AutoSnapshot(
-      String snapshot, String subject, long createdMillis, long expiresMillis, int nodes, long bytes) {}
+      String snapshot,
+      String subject,
+      long createdMillis,
+      long expiresMillis,
+      int nodes,
+      long bytes) {}
 
   /** {@code /v1/snapshots/clear}. */
   record Cleared(String snapshot) {}

@@ -101,7 +101,7 @@ public final class ConfigFile {
                   "canary_interval",
                   "repair_interval",
                   "change_feed_retention",
-          "auto_snapshot_ttl",
+                  "auto_snapshot_ttl",
                   "max_hint_window_ms",
                   "hint_throughput",
                   "stream_throughput",

@@ -33,12 +33,15 @@ import org.jspecify.annotations.Nullable;
  * @param grants the roles that had permissions on dropped tables, with nothing but these
  */
 public record SavedSchema(
-    SortedMap<String, KeyspaceMetadata> keyspaces, @Nullable ClusterMetadata whole, List<Role> grants) {
+    SortedMap<String, KeyspaceMetadata> keyspaces,
+    @Nullable ClusterMetadata whole,
+    List<Role> grants) {
   private static final byte SOME = 1;
   private static final byte WHOLE = 2;
   private static final byte GRANTED = 3;
 
-  public SavedSchema(SortedMap<String, KeyspaceMetadata> keyspaces, @Nullable ClusterMetadata whole) {
+  public SavedSchema(
+      SortedMap<String, KeyspaceMetadata> keyspaces, @Nullable ClusterMetadata whole) {
     this(keyspaces, whole, List.of());
   }
 
@@ -121,7 +124,8 @@ public record SavedSchema(
     if (grants.isEmpty()) {
       data = ByteBuffer.allocate(1 + encoded.length).put(whole == null ? SOME : WHOLE).put(encoded);
     } else {
-      byte[] roles = MetadataCodec.encode(new MetadataChange.ChangeRoles(0, grants, new TreeSet<>()));
+      byte[] roles =
+          MetadataCodec.encode(new MetadataChange.ChangeRoles(0, grants, new TreeSet<>()));
       data = ByteBuffer.allocate(1 + Integer.BYTES + encoded.length + roles.length);
       data.put(GRANTED).putInt(encoded.length).put(encoded).put(roles);
     }

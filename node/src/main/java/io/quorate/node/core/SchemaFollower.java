@@ -7,7 +7,6 @@ import io.quorate.environment.Answer;
 import io.quorate.environment.Backoff;
 import io.quorate.environment.Done;
 import io.quorate.environment.Environment;
-import io.quorate.environment.Randomness;
 import io.quorate.environment.Shard;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.Feature;
@@ -96,14 +95,20 @@ final class SchemaFollower implements RaftMetadataRing.Preparation {
     removals.clear();
     boolean isReplayed = !hasRecovered;
     Procedure.steps()
-        .forEach(truncations, one ->
-            snapshot(one, isReplayed)
-                .await(done -> truncate(one.tableIds().getFirst(), one.epoch(), done)))
-        .await(done -> followTables(next, () -> {
-          ready.run();
-          done.run();
-        }))
-        .run(() -> drops.forEach(one -> snapshot(one, isReplayed).run(() -> drop(one)).start(shard)))
+        .forEach(
+            truncations,
+            one ->
+                snapshot(one, isReplayed)
+                    .await(done -> truncate(one.tableIds().getFirst(), one.epoch(), done)))
+        .await(done ->
+            followTables(
+                next,
+                () -> {
+                  ready.run();
+                  done.run();
+                }))
+        .run(
+            () -> drops.forEach(one -> snapshot(one, isReplayed).run(() -> drop(one)).start(shard)))
         .start(shard);
   }
 
@@ -144,8 +149,8 @@ final class SchemaFollower implements RaftMetadataRing.Preparation {
 
   /**
    * Applies the changes of settings that a crash has kept from the manifests. This must not happen
-   * earlier: a start begins with old metadata, whose settings might purge tombstones or expire
-   * auto snapshots too soon.
+   * earlier: a start begins with old metadata, whose settings might purge tombstones or expire auto
+   * snapshots too soon.
    */
   @Override
   public void recovered() {

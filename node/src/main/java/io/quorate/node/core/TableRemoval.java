@@ -24,16 +24,13 @@ import org.jspecify.annotations.Nullable;
  * @param keyspace with the affected tables only
  */
 record TableRemoval(
-    boolean isDrop,
-    String subject,
-    KeyspaceMetadata keyspace,
-    ClusterMetadata before,
-    long epoch) {
+    boolean isDrop, String subject, KeyspaceMetadata keyspace, ClusterMetadata before, long epoch) {
   private static final int MAX_NAME_LENGTH = 100;
 
   /** Returns the removals between two versions. Unchanged objects keep their identity. */
   @SuppressWarnings("ReferenceEquality")
-  static List<TableRemoval> between(ClusterMetadata before, ClusterMetadata after, DroppedViews views) {
+  static List<TableRemoval> between(
+      ClusterMetadata before, ClusterMetadata after, DroppedViews views) {
     List<TableRemoval> found = new ArrayList<>();
     for (KeyspaceMetadata old : before.keyspaces()) {
       KeyspaceMetadata now = after.keyspace(old.name());
@@ -50,7 +47,8 @@ record TableRemoval(
           long epoch = isDrop ? after.epoch() : after.truncatedAt(table);
           if (epoch > before.epoch()) {
             TableMetadata saved = isDrop ? views.remove(table) : table;
-            KeyspaceMetadata one = old.with(new TreeMap<>(Map.of(table.name(), saved)), old.types());
+            KeyspaceMetadata one =
+                old.with(new TreeMap<>(Map.of(table.name(), saved)), old.types());
             found.add(new TableRemoval(isDrop, table.toString(), one, before, epoch));
           }
         }
@@ -83,7 +81,8 @@ record TableRemoval(
           SortedMap<String, KeyspaceMetadata> saved = new TreeMap<>();
           saved.put(keyspace.name(), keyspace.with(tables, keyspace.types()));
           SnapshotContents contents =
-              SnapshotContents.of(before, hostId, cluster, new SavedSchema(saved, null, lostGrants()));
+              SnapshotContents.of(
+                  before, hostId, cluster, new SavedSchema(saved, null, lostGrants()));
           return new AutoSnapshots.Contents(contents.origin(), contents.tables());
         });
   }

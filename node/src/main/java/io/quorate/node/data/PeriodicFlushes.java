@@ -14,6 +14,7 @@ import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+
 /**
  * Flushes the tables that have a {@code memtable_flush_period_in_ms}. Without durable writes, this
  * period bounds the writes that a crash loses. A period is rounded up to whole seconds.

@@ -27,9 +27,9 @@ import io.quorate.node.restore.SchemaRestoration.Stage;
 import io.quorate.sstable.row.TokenRange;
 import io.quorate.sstable.snapshot.Exports;
 import io.quorate.sstable.snapshot.SnapshotImport;
+import io.quorate.sstable.snapshot.SnapshotManifest;
 import io.quorate.sstable.snapshot.SnapshotManifest.DataFile;
 import io.quorate.sstable.snapshot.SnapshotManifest.SavedTable;
-import io.quorate.sstable.snapshot.SnapshotManifest;
 import io.quorate.sstable.table.StorageTask;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
@@ -103,14 +103,19 @@ final class RestoreTurn {
   private Procedure step() {
     boolean importsRows =
         restore.step() == Restore.Step.VERIFYING || restore.step() == Restore.Step.IMPORTING;
-    if (importsRows && order.isOfAutoSnapshot() && !restore.found().readers().contains(node.hostId())) {
+    if (importsRows
+        && order.isOfAutoSnapshot()
+        && !restore.found().readers().contains(node.hostId())) {
       imports.rowsImported(); // this node differs from the other replicas now
       return NOTHING;
     }
     return switch (restore.step()) {
       case ARCHIVING -> steps().await(archiver::uploadNow);
       case RESOLVING -> read(this::resolve, this::found);
-      case SEARCHING -> archiveLaterWrites().await(node.engine().autoSnapshots()::whenTaken).then(read(this::search, this::found));
+      case SEARCHING ->
+          archiveLaterWrites()
+              .await(node.engine().autoSnapshots()::whenTaken)
+              .then(read(this::search, this::found));
       case CREATING -> withSource(this::create);
       case VERIFYING ->
           read(this::lackingExports, this::acceptIfPartial).then(withSource(this::verify));
@@ -153,9 +158,7 @@ final class RestoreTurn {
    * on the contents of a backup belongs there: it may be long, and it may refuse them.
    */
   private <T> Procedure read(LocalImports.Reading<T> reading, Function<T, Procedure> next) {
-    return steps()
-        .<T, String>ask(
-            answer -> imports.read(order, reading, answer), why -> why, next);
+    return steps().<T, String>ask(answer -> imports.read(order, reading, answer), why -> why, next);
   }
 
   private Procedure found(Restore.Finding result) {
@@ -235,7 +238,9 @@ final class RestoreTurn {
   private void acceptGap(String gap) throws IOException {
     if (!order.isPartial()) {
       throw new IOException(
-          "it " + gap + "; use --partial, and then 'nodetool repair' to copy the rows of other replicas");
+          "it "
+              + gap
+              + "; use --partial, and then 'nodetool repair' to copy the rows of other replicas");
     }
     notes.add(node.self().internode() + " " + gap + ": run 'nodetool repair'");
   }

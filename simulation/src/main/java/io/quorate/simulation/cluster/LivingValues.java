@@ -7,6 +7,7 @@ import io.quorate.protocol.Response;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+
 /** Writes values whose TTL outlasts the run, and checks that none of them is lost. */
 public final class LivingValues {
   public static final int TTL_SECONDS = 7_200;

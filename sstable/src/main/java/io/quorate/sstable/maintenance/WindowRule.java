@@ -22,9 +22,9 @@ import org.jspecify.annotations.Nullable;
  * Finds the time windows of a table that are worth a rewrite with the {@link OtherWindows}. A dry
  * run measures the garbage first, so a window without garbage is never rewritten.
  *
- * <p>The age of a window counts from its last SSTable, in intervals of the {@link TombstoneRule}. In
- * each interval, a window is rewritten if its garbage exceeds the threshold. In each tenth interval,
- * any garbage is enough. Owned by the compaction thread.
+ * <p>The age of a window counts from its last SSTable, in intervals of the {@link TombstoneRule}.
+ * In each interval, a window is rewritten if its garbage exceeds the threshold. In each tenth
+ * interval, any garbage is enough. Owned by the compaction thread.
  */
 final class WindowRule {
   private static final int THOROUGH_INTERVALS = 10;

@@ -247,7 +247,8 @@ public final class RowMerger {
     for (int i = 0; i < cells.sourceCount(); i++) {
       RowReader source = cells.source(i);
       if (source.hasDeletion()) {
-        Deletion its = new Deletion(source.deletionTimestampMicros(), source.deletionLocalSeconds());
+        Deletion its =
+            new Deletion(source.deletionTimestampMicros(), source.deletionLocalSeconds());
         if (its.supersedes(greatest)) {
           greatest = its;
           isOutside = i >= cells.insideCount();

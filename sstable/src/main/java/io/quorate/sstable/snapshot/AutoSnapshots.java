@@ -209,7 +209,9 @@ public final class AutoSnapshots {
     exempt = name;
   }
 
-  /** Ends all work. An unfinished request is never answered, so its rows stay for the next start. */
+  /**
+   * Ends all work. An unfinished request is never answered, so its rows stay for the next start.
+   */
   public void close() {
     isClosed = true;
   }
@@ -224,15 +226,19 @@ public final class AutoSnapshots {
    */
   public void create(Request request, Runnable done) {
     enqueue(next -> {
-      Runnable end = () -> {
-        done.run();
-        next.run();
-      };
+      Runnable end =
+          () -> {
+            done.run();
+            next.run();
+          };
       if (isNeeded(request)) {
-        flush(request, isFlushed -> execute(() -> {
-          write(request, isFlushed);
-          end.run();
-        }));
+        flush(
+            request,
+            isFlushed ->
+                execute(() -> {
+                  write(request, isFlushed);
+                  end.run();
+                }));
       } else {
         end.run();
       }
@@ -242,7 +248,8 @@ public final class AutoSnapshots {
   /** Flushes twice. The second flush is short, and has the writes that came during the first. */
   private void flush(Request request, Consumer<Boolean> isFlushed) {
     Predicate<UUID> chosen = request.tables()::contains;
-    Answer<Done, IOException> last = Answer.of(_ -> isFlushed.accept(true), _ -> isFlushed.accept(false));
+    Answer<Done, IOException> last =
+        Answer.of(_ -> isFlushed.accept(true), _ -> isFlushed.accept(false));
     flusher.flush(chosen, Answer.ended(() -> flusher.flush(chosen, last)));
   }
 
@@ -264,12 +271,15 @@ public final class AutoSnapshots {
   }
 
   private void runFirst() {
-    commands.getFirst().accept(() -> execute(() -> {
-      commands.removeFirst();
-      if (!commands.isEmpty()) {
-        runFirst();
-      }
-    }));
+    commands
+        .getFirst()
+        .accept(() ->
+            execute(() -> {
+              commands.removeFirst();
+              if (!commands.isEmpty()) {
+                runFirst();
+              }
+            }));
   }
 
   private void execute(Runnable task) {
@@ -282,7 +292,8 @@ public final class AutoSnapshots {
 
   private synchronized boolean isNeeded(Request request) {
     return !kept.containsKey(request.name())
-        && (!request.isReplayed() || request.tables().stream().anyMatch(tableFiles.tables()::containsKey))
+        && (!request.isReplayed()
+            || request.tables().stream().anyMatch(tableFiles.tables()::containsKey))
         && request.tables().stream()
             .allMatch(table -> tableFiles.truncations().epochOf(table) < request.epoch());
   }
@@ -337,7 +348,13 @@ public final class AutoSnapshots {
         SSTableStatistics span = sstable.statistics();
         DataFile file =
             new DataFile(
-                sstable.number(), sstable.fileBytes(), 0, span.minToken(), span.maxToken(), false, epoch);
+                sstable.number(),
+                sstable.fileBytes(),
+                0,
+                span.minToken(),
+                span.maxToken(),
+                false,
+                epoch);
         files.link(sstable.path(), directory.resolve(file.exportedName()));
         made.add(file.exportedName());
         linked.add(file);
@@ -474,7 +491,8 @@ public final class AutoSnapshots {
         ? millis
         : Math.max(
             millis,
-            TimeUnit.SECONDS.toMillis(confirmedSeconds.getAsLong()) - one.summary().createdMillis());
+            TimeUnit.SECONDS.toMillis(confirmedSeconds.getAsLong())
+                - one.summary().createdMillis());
   }
 
   /** Needs no sync: a start removes a snapshot that lacks any of its files. */

@@ -1,8 +1,8 @@
 package io.quorate.tools.nodetool;
 
-import io.quorate.node.api.SnapshotAnswers.AutoSnapshot;
-import io.quorate.node.api.ClusterAnswers.Status;
 import io.quorate.node.api.ClusterAnswers.NodeStatus;
+import io.quorate.node.api.ClusterAnswers.Status;
+import io.quorate.node.api.SnapshotAnswers.AutoSnapshot;
 import io.quorate.tools.cli.AdminClient;
 import io.quorate.tools.cli.Amounts;
 import io.quorate.tools.cli.CommandFailed;
@@ -100,12 +100,16 @@ final class AutoSnapshotCommands extends CommandGroup {
       throw new CommandFailed("give either a name, or --all");
     }
     Map<String, String> parameters = name == null ? Map.of("all", "true") : Map.of("name", name);
-    AutoSnapshot[] cleared = askAll(node -> node.post(PATH + "/clear", parameters, AutoSnapshot[].class));
+    AutoSnapshot[] cleared =
+        askAll(node -> node.post(PATH + "/clear", parameters, AutoSnapshot[].class));
     if (cleared.length == 0 && !all && failures.isEmpty()) {
       throw new CommandFailed(
           "there is no auto snapshot of " + name + "; see 'nodetool autosnapshot list'");
     }
-    nodetool().print(cleared, them -> "cleared " + SnapshotReports.count(them.length, "auto snapshot") + "\n");
+    nodetool()
+        .print(
+            cleared,
+            them -> "cleared " + SnapshotReports.count(them.length, "auto snapshot") + "\n");
     return requireAllNodes("repeat the command for");
   }
 

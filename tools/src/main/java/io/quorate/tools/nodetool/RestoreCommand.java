@@ -65,10 +65,7 @@ final class RestoreCommand implements Callable<Integer> {
       description = "with --to: begin at this backup, not at the last one before the time")
   private @Nullable String backup;
 
-  @Option(
-      names = "--as",
-      paramLabel = "NAME",
-      description = AS)
+  @Option(names = "--as", paramLabel = "NAME", description = AS)
   private @Nullable String newName;
 
   @Option(names = "--replace", description = REPLACE)
@@ -171,7 +168,8 @@ final class RestoreCommand implements Callable<Integer> {
     }
     String name = findsBackup ? backup : names.removeFirst();
     Map<String, String> state =
-        scope(names.isEmpty() ? null : names.get(0), names.size() < 2 ? null : names.get(1), newName);
+        scope(
+            names.isEmpty() ? null : names.get(0), names.size() < 2 ? null : names.get(1), newName);
     state.put("name", name);
     state.put("to", time);
     state.put("directory", directory);

@@ -1,5 +1,7 @@
 package io.quorate.system.backup;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.quorate.client.Session;
 import io.quorate.system.Clients;
 import io.quorate.system.TestCluster;
@@ -9,7 +11,6 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import static org.assertj.core.api.Assertions.assertThat;
 
 /** If this breaks, the guide's command does not bring a dropped table back. */
 @Tag("ci")
@@ -17,7 +18,8 @@ class AutoSnapshotCommandsTest {
   private static final String SECRET = "the secret of all";
 
   @Test
-  void aDroppedTableComesBackWithItsIndexViewAndPermissions(@TempDir Path directory) throws Exception {
+  void aDroppedTableComesBackWithItsIndexViewAndPermissions(@TempDir Path directory)
+      throws Exception {
     Path password = Files.writeString(directory.resolve("password"), SECRET);
     String settings = "allow_anonymous: false\nsuperuser_password_file: " + password + "\n";
     try (TestCluster cluster = new TestCluster(directory).with(settings).startNodes(3);
@@ -32,12 +34,17 @@ class AutoSnapshotCommandsTest {
       admin.execute("CREATE ROLE anna WITH LOGIN = true AND PASSWORD = '" + SECRET + "'");
       admin.execute("GRANT SELECT ON shop.orders TO anna");
       for (int id = 0; id < 60; id++) {
-        admin.execute("INSERT INTO shop.orders (id, item, customer) VALUES (?, ?, ?)", id, "i" + id % 2, "c" + id % 3);
+        admin.execute(
+            "INSERT INTO shop.orders (id, item, customer) VALUES (?, ?, ?)",
+            id,
+            "i" + id % 2,
+            "c" + id % 3);
       }
       admin.execute("DROP MATERIALIZED VIEW shop.by_customer");
       admin.execute("DROP TABLE shop.orders");
 
-      assertThat(tool(cluster, 0, "restore", "shop.orders")).contains("at 3 nodes: 1 table", "anna");
+      assertThat(tool(cluster, 0, "restore", "shop.orders"))
+          .contains("at 3 nodes: 1 table", "anna");
       assertRestored(cluster);
 
       admin.execute("DROP KEYSPACE shop");
@@ -45,7 +52,8 @@ class AutoSnapshotCommandsTest {
       assertRestored(cluster);
 
       admin.execute("TRUNCATE shop.orders");
-      assertThat(tool(cluster, 1, "restore", "shop.orders")).contains("name one", "truncated-", "3 of 3");
+      assertThat(tool(cluster, 1, "restore", "shop.orders"))
+          .contains("name one", "truncated-", "3 of 3");
       tool(cluster, 0, "restore", "shop", "orders", "--as", "copy");
       assertThat(admin.execute("SELECT * FROM shop.copy").rows()).hasSize(60);
       assertThat(tool(cluster, 0, "clear", "shop")).isEqualTo("cleared 3 auto snapshots\n");
@@ -59,7 +67,8 @@ class AutoSnapshotCommandsTest {
     try (Session anna = connect(cluster, "anna")) {
       assertThat(anna.execute("SELECT * FROM shop.orders").rows()).hasSize(60);
       assertThat(anna.execute("SELECT * FROM shop.orders WHERE item = 'i1'").rows()).hasSize(30);
-      assertThat(anna.execute("SELECT * FROM shop.by_customer WHERE customer = 'c1'").rows()).hasSize(20);
+      assertThat(anna.execute("SELECT * FROM shop.by_customer WHERE customer = 'c1'").rows())
+          .hasSize(20);
     }
   }
 
