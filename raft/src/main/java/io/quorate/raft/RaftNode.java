@@ -685,16 +685,22 @@ public final class RaftNode {
     Snapshot taken =
         new Snapshot(
             index, running.termAt(index), running.configurationAt(index), state.snapshot());
-    disk.saveSnapshot(
-        taken,
-        () -> {
-          isSnapshotting = false;
-          if (move != null) {
-            moveOn();
-          } else {
-            running.compact(taken);
-          }
-        });
+    state.whenReplayIsNeedless(isNewest -> {
+      if (isNewest && running.appliedIndex() == state.index()) {
+        disk.saveSnapshot(taken, () -> endSnapshot(() -> running.compact(taken)));
+      } else {
+        endSnapshot(() -> {});
+      }
+    });
+  }
+
+  private void endSnapshot(Runnable unlessMoving) {
+    isSnapshotting = false;
+    if (move != null) {
+      moveOn();
+    } else {
+      unlessMoving.run();
+    }
   }
 
   private void restore(Snapshot snapshot) {

@@ -4,6 +4,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.quorate.raft.AppliedProposals.Applied;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,6 +22,7 @@ final class ReplicatedState {
   private final AppliedProposals applied;
   private volatile long index;
   private long lastCommandIndex;
+  private long restoredIndex;
 
   ReplicatedState(StateMachine machine, int maxAppliedProposals) {
     this.machine = machine;
@@ -68,6 +70,16 @@ final class ReplicatedState {
     return machine.stateHash();
   }
 
+  /**
+   * Waits until a snapshot of the present state may be stored.
+   *
+   * @param then gets false if another snapshot was restored meanwhile
+   */
+  void whenReplayIsNeedless(Consumer<Boolean> then) {
+    long before = restoredIndex;
+    machine.whenReplayIsNeedless(() -> then.accept(restoredIndex == before));
+  }
+
   byte[] snapshot() {
     ByteBuf out = Unpooled.buffer(1 << 10);
     applied.write(out);
@@ -81,5 +93,6 @@ final class ReplicatedState {
     machine.restore(snapshot.index(), ByteBufUtil.getBytes(in));
     index = snapshot.index();
     lastCommandIndex = snapshot.index();
+    restoredIndex = snapshot.index();
   }
 }

@@ -30,6 +30,14 @@ public interface StateMachine {
   long settledIndex();
 
   /**
+   * Runs a task on the calling thread when a start need not repeat the commands that were applied
+   * so far. Only then a snapshot replaces them.
+   */
+  default void whenReplayIsNeedless(Runnable then) {
+    then.run();
+  }
+
+  /**
    * Returns a hash of the whole state after the last applied command, even if its effects are not
    * complete. Called every {@link RaftConfig#stateHashEveryEntries} entries.
    */

@@ -214,4 +214,26 @@ class AutoSnapshotTest {
     assertThat(story.values()).isZero();
     assertThat(files(story.first)).isEmpty();
   }
+
+  @Test
+  @Tag("soak")
+  void aRaftSnapshotDoesNotHideAnUnfinishedDrop() {
+    story = new StoryCluster(1, cluster -> cluster.setSnapshotInterval(1)).withTable(1, "");
+    for (int table = 0; table < 20; table++) {
+      story.run("CREATE TABLE k.more" + table + " (k int PRIMARY KEY)");
+      story.run("INSERT INTO k.more" + table + " (k) VALUES (1)");
+    }
+    insert(0, ROWS);
+    story.first.slowSyncs(TimeUnit.MILLISECONDS.toNanos(50));
+    story.run("DROP KEYSPACE k");
+    story.run("CREATE KEYSPACE other" + StoryCluster.replication(1));
+    story.runFor(1);
+    assertThat(files(story.first)).as("the flushes go on").isEmpty();
+    story.first.crash();
+    story.first.slowSyncs(0);
+    story.start(story.first);
+    story.runFor(10);
+    restore(PresentRows.KEEP, false);
+    assertThat(story.values()).isEqualTo(ROWS);
+  }
 }

@@ -110,6 +110,11 @@ public final class RaftMetadataRing implements MetadataRing, StateMachine {
      * start.
      */
     default void recovered() {}
+
+    /** Runs a task on the shard when the work that follows the published metadata is complete. */
+    default void whenComplete(Runnable then) {
+      then.run();
+    }
   }
 
   /**
@@ -273,8 +278,10 @@ public final class RaftMetadataRing implements MetadataRing, StateMachine {
       }
       Waiter waiter = new Waiter(epoch, caller, then);
       waiters.add(waiter);
-      long patience = Math.max(0, deadlineNanos - environment.clock().nanos());
-      waiter.timeout = shard.schedule(patience, () -> waiters.remove(waiter));
+      if (deadlineNanos != Long.MAX_VALUE) {
+        long patience = Math.max(0, deadlineNanos - environment.clock().nanos());
+        waiter.timeout = shard.schedule(patience, () -> waiters.remove(waiter));
+      }
     });
   }
 
@@ -318,6 +325,12 @@ public final class RaftMetadataRing implements MetadataRing, StateMachine {
   @Override
   public long settledIndex() {
     return preparing ? publishedIndex : orderedIndex;
+  }
+
+  /** A start finds a drop, and the schema for an auto snapshot, only in the log. */
+  @Override
+  public void whenReplayIsNeedless(Runnable then) {
+    whenPublished(() -> preparation.whenComplete(then));
   }
 
   @Override

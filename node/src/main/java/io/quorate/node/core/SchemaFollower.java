@@ -6,7 +6,7 @@ import io.quorate.coordinator.internode.CheckedClock;
 import io.quorate.environment.Answer;
 import io.quorate.environment.Backoff;
 import io.quorate.environment.Done;
-import io.quorate.environment.Environment;
+import io.quorate.environment.Randomness;
 import io.quorate.environment.Shard;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.Feature;
@@ -23,9 +23,12 @@ import io.quorate.sstable.table.CompressionSettings;
 import io.quorate.sstable.table.TableSettings;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -37,6 +40,7 @@ import org.slf4j.LoggerFactory;
  */
 final class SchemaFollower implements RaftMetadataRing.Preparation {
   private static final Logger log = LoggerFactory.getLogger(SchemaFollower.class);
+  private static final long POLL_NANOS = 50_000_000;
 
   private final StorageEngine engine;
   private final Shard shard;
@@ -44,7 +48,7 @@ final class SchemaFollower implements RaftMetadataRing.Preparation {
   private final NodeSettings settings;
   private final CheckedClock clock;
   private final UUID hostId;
-  private final DroppedViews droppedViews;
+  private final DroppedViews droppedViews = new DroppedViews();
 
   /** The metadata that were applied last. */
   private ClusterMetadata known = ClusterMetadata.EMPTY;
@@ -52,19 +56,21 @@ final class SchemaFollower implements RaftMetadataRing.Preparation {
   /** The truncations and drops since then, in their order. */
   private final List<TableRemoval> removals = new ArrayList<>();
 
+  /** The dropped tables that the engine still has. Changed on any thread. */
+  private final Set<UUID> dropping = ConcurrentHashMap.newKeySet();
+
   private boolean hasRecovered;
 
   SchemaFollower(
       StorageEngine engine,
       Shard shard,
-      Environment environment,
+      Randomness random,
       NodeSettings settings,
       CheckedClock clock,
       UUID hostId) {
     this.engine = engine;
     this.shard = shard;
-    this.backoff = Backoff.afterFailure(environment.random());
-    this.droppedViews = new DroppedViews(environment.clock());
+    this.backoff = Backoff.afterFailure(random);
     this.settings = settings;
     this.clock = clock;
     this.hostId = hostId;
@@ -93,6 +99,7 @@ final class SchemaFollower implements RaftMetadataRing.Preparation {
     List<TableRemoval> drops = removals.stream().filter(TableRemoval::isDrop).toList();
     List<TableRemoval> truncations = removals.stream().filter(one -> !one.isDrop()).toList();
     removals.clear();
+    drops.forEach(one -> dropping.addAll(one.tableIds()));
     boolean isReplayed = !hasRecovered;
     Procedure.steps()
         .forEach(
@@ -123,7 +130,16 @@ final class SchemaFollower implements RaftMetadataRing.Preparation {
   }
 
   private void drop(TableRemoval removal) {
-    removal.tableIds().forEach(id -> engine.dropTable(id, logging("dropping", id, () -> {})));
+    removal.tableIds().forEach(id -> engine.dropTable(id, logging("dropping", id, () -> dropping.remove(id))));
+  }
+
+  @Override
+  public void whenComplete(Runnable then) {
+    List<UUID> awaited = List.copyOf(dropping);
+    Procedure.steps()
+        .until(() -> Collections.disjoint(dropping, awaited), POLL_NANOS)
+        .run(then)
+        .start(shard);
   }
 
   private void followTables(ClusterMetadata next, Runnable ready) {

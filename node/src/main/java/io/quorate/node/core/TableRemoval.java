@@ -35,18 +35,17 @@ record TableRemoval(
     for (KeyspaceMetadata old : before.keyspaces()) {
       KeyspaceMetadata now = after.keyspace(old.name());
       if (now == null) {
-        old.tables().values().forEach(views::remove);
         found.add(new TableRemoval(true, old.name(), old, before, after.epoch()));
       } else if (now != old) {
         for (TableMetadata table : old.tables().values()) {
           TableMetadata changed = after.table(table.id());
           if (changed != null && changed != table) {
-            views.changed(table, changed);
+            views.changed(table, changed, after.epoch());
           }
           boolean isDrop = changed == null;
           long epoch = isDrop ? after.epoch() : after.truncatedAt(table);
           if (epoch > before.epoch()) {
-            TableMetadata saved = isDrop ? views.remove(table) : table;
+            TableMetadata saved = isDrop ? views.remove(table, epoch) : table;
             KeyspaceMetadata one =
                 old.with(new TreeMap<>(Map.of(table.name(), saved)), old.types());
             found.add(new TableRemoval(isDrop, table.toString(), one, before, epoch));
@@ -61,7 +60,7 @@ record TableRemoval(
     return keyspace.tables().values().stream().map(TableMetadata::id).toList();
   }
 
-  /** Returns the snapshot of a node, which has the same name on all; null if none is allowed. */
+  /** Returns the snapshot of a node; null if none is allowed. */
   AutoSnapshots.@Nullable Request snapshot(
       UUID hostId, String cluster, long nowMillis, boolean isReplayed) {
     SortedMap<String, TableMetadata> tables = new TreeMap<>(keyspace.tables());
