@@ -101,7 +101,7 @@ final class SnapshotApi {
         .map(one ->
             new AutoSnapshot(
                 one.name(),
-                one.subject(),
+                one.subject(), one.tables(),
                 one.createdMillis(),
                 one.createdMillis() + lifetimeMillis,
                 1,

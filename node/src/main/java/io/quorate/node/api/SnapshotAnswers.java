@@ -34,7 +34,7 @@ public interface SnapshotAnswers {
    */
   record AutoSnapshot(
       String snapshot,
-      String subject,
+      String subject, List<String> tables,
       long createdMillis,
       long expiresMillis,
       int nodes,

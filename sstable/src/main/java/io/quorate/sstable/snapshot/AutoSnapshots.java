@@ -114,13 +114,13 @@ public final class AutoSnapshots {
    *
    * @param bytes the size of its files
    */
-  public record Summary(String name, String subject, long createdMillis, long bytes) {}
+  public record Summary(String name, String subject, List<String> tables, long createdMillis, long bytes) {}
 
   /**
    * @param sinceNanos the time at which this process has made or found it
-   * @param isNew true if this process has made it, so that its age needs no wall clock
+   * @param usesWallTime true if an earlier process has made it, at a time that was confirmed
    */
-  private record Kept(Summary summary, List<String> links, long sinceNanos, boolean isNew) {
+  private record Kept(Summary summary, List<String> links, long sinceNanos, boolean usesWallTime) {
     long bytes() {
       return summary.bytes();
     }
@@ -188,6 +188,7 @@ public final class AutoSnapshots {
         new Summary(
             manifest.name(),
             manifest.series(),
+manifest.tables().stream().map(SavedTable::name).toList(),
             manifest.createdMillis(),
             manifest.bytes() + manifestBytes),
         manifest.tables().stream()
@@ -196,7 +197,7 @@ public final class AutoSnapshots {
             .map(DataFile::exportedName)
             .toList(),
         environment.clock().nanos(),
-        isNew);
+        !isNew && manifest.beganMillis() > 0);
   }
 
   /** Sets the age at which snapshots are deleted. Until the first call, none expires. */
@@ -322,7 +323,7 @@ public final class AutoSnapshots {
       long millis = request.createdMillis();
       SnapshotManifest manifest =
           new SnapshotManifest(
-              request.name(), request.subject(), millis, millis, 0, contents.origin(), tables);
+              request.name(), request.subject(), confirmedMillis(), millis, 0, contents.origin(), tables);
       byte[] bytes = manifest.encode();
       files.replace(directory.resolve(manifestName), bytes); // also syncs the links
       limitCount(one -> one.summary().subject().equals(request.subject()), MAX_PER_SUBJECT);
@@ -437,6 +438,7 @@ public final class AutoSnapshots {
       }
       long smallBytes = Math.max(free / NEGLIGIBLE, bytes / left.size() / NEGLIGIBLE);
       Stream<Kept> large = left.stream().filter(one -> one.bytes() > smallBytes);
+      LOG.warn("the disk is short of space, so an auto snapshot is deleted before its time");
       remove(large.findFirst().orElse(left.getFirst()), "the disk needs its space");
     }
   }
@@ -487,12 +489,17 @@ public final class AutoSnapshots {
   /** Returns an age that a snapshot has even if this node's wall clock is wrong. */
   private long ageMillis(Kept one) {
     long millis = TimeUnit.NANOSECONDS.toMillis(environment.clock().nanos() - one.sinceNanos());
-    return one.isNew()
+    return !one.usesWallTime()
         ? millis
         : Math.max(
             millis,
-            TimeUnit.SECONDS.toMillis(confirmedSeconds.getAsLong())
+            confirmedMillis()
                 - one.summary().createdMillis());
+  }
+
+  /** Returns 0 until this node has compared its clock. */
+  private long confirmedMillis() {
+    return TimeUnit.SECONDS.toMillis(confirmedSeconds.getAsLong());
   }
 
   /** Needs no sync: a start removes a snapshot that lacks any of its files. */

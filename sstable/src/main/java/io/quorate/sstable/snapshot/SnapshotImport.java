@@ -646,7 +646,8 @@ public final class SnapshotImport {
       return;
     }
     long room = tableFiles.usableBytes(replaced.getFirst().directory());
-    for (Table table : replaced) {
+    // After an earlier restore, the present files may be links to those of the auto snapshot.
+    for (Table table : request.exports().local() == null ? replaced : List.<Table>of()) {
       List<SSTable> present = table.version().tables();
       room += present.stream().mapToLong(SSTable::fileBytes).sum();
       room -= tableFiles.pinned().bytesOf(present); // snapshots keep these
@@ -672,7 +673,7 @@ public final class SnapshotImport {
     if (needed > room) {
       throw new DiskFullException(
           ("the restored rows need %d bytes, but the disk has room for %d, even without the present"
-                  + " rows. No table was emptied. Free some space, for example by clearing snapshots")
+                  + " rows. No table was emptied. Free some space, for example by clearing snapshots and auto snapshots")
               .formatted(needed, room),
           null);
     }

@@ -62,7 +62,8 @@ final class AutoSnapshotCommands extends CommandGroup {
       throw new CommandFailed("--replace discards the present rows: it excludes --merge");
     }
     AutoSnapshot chosen = choose(name);
-    Map<String, String> parameters = RestoreCommand.scope(chosen.subject(), table, newName);
+    String subject = chosen.tables().contains(name) ? name : chosen.subject();
+    Map<String, String> parameters = RestoreCommand.scope(subject, table, newName);
     parameters.put("name", chosen.snapshot());
     parameters.put("auto_snapshot", "true");
     parameters.put("replace", Boolean.toString(replaces));
@@ -79,7 +80,7 @@ final class AutoSnapshotCommands extends CommandGroup {
   private AutoSnapshot choose(String name) {
     AutoSnapshot[] found =
         Arrays.stream(find())
-            .filter(one -> one.snapshot().equals(name) || one.subject().equals(name))
+            .filter(one -> one.snapshot().equals(name) || one.subject().equals(name) || one.tables().contains(name))
             .toArray(AutoSnapshot[]::new);
     if (found.length == 0) {
       requireAllNodes("no auto snapshot of " + name + " was found without");
@@ -98,6 +99,13 @@ final class AutoSnapshotCommands extends CommandGroup {
       @Option(names = "--all", description = "delete all of them") boolean all) {
     if (all == (name != null)) {
       throw new CommandFailed("give either a name, or --all");
+    }
+    for (AutoSnapshot one : find()) {
+      if (name != null && one.tables().contains(name) && !one.subject().equals(name)) {
+        throw new CommandFailed(
+            "nothing was cleared: %s has %s among the tables of its keyspace; clear it by its name"
+                .formatted(one.snapshot(), name));
+      }
     }
     Map<String, String> parameters = name == null ? Map.of("all", "true") : Map.of("name", name);
     AutoSnapshot[] cleared =
@@ -121,6 +129,8 @@ final class AutoSnapshotCommands extends CommandGroup {
   private AutoSnapshot[] askAll(Function<AdminClient, AutoSnapshot[]> request) {
     AdminClient contacted = nodetool().node();
     Status status = contacted.get("/v1/status", Status.class);
+    nodes = 0;
+    failures.clear();
     Map<String, AutoSnapshot> sums = new TreeMap<>();
     for (NodeStatus node : status.nodes()) {
       if (node.role().equals("witness")) {
@@ -147,7 +157,7 @@ final class AutoSnapshotCommands extends CommandGroup {
   private static AutoSnapshot sum(AutoSnapshot one, AutoSnapshot other) {
     return new AutoSnapshot(
         one.snapshot(),
-        one.subject(),
+        one.subject(), one.tables(),
         Math.min(one.createdMillis(), other.createdMillis()),
         Math.min(one.expiresMillis(), other.expiresMillis()),
         one.nodes() + other.nodes(),

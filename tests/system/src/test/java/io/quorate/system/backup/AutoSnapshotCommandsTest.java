@@ -56,6 +56,7 @@ class AutoSnapshotCommandsTest {
           .contains("name one", "truncated-", "3 of 3");
       tool(cluster, 0, "restore", "shop", "orders", "--as", "copy");
       assertThat(admin.execute("SELECT * FROM shop.copy").rows()).hasSize(60);
+      assertThat(tool(cluster, 1, "clear", "shop.orders")).contains("nothing was cleared");
       assertThat(tool(cluster, 0, "clear", "shop")).isEqualTo("cleared 3 auto snapshots\n");
       assertThat(tool(cluster, 0, "list")).isEqualTo("no auto snapshots\n");
       assertThat(cluster.directory(3).resolve("data/storage/auto-snapshots")).isEmptyDirectory();
