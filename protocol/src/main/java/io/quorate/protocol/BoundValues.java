@@ -81,7 +81,7 @@ public final class BoundValues {
     return new BoundValues(bytes, ordered, null);
   }
 
-  static BoundValues read(MessageReader in, boolean named) {
+  static BoundValues read(MessageReader in, boolean named, ProtocolVersion version) {
     int count = in.unsignedShort();
     if (count > in.remaining() / Integer.BYTES) {
       throw new ProtocolException("The message ends before its " + count + " values");
@@ -93,7 +93,9 @@ public final class BoundValues {
         names[i] = in.string();
       }
       int length = in.readInt();
-      if (length < UNSET) {
+      if (length < 0 && version == ProtocolVersion.V3) {
+        length = NULL;
+      } else if (length < UNSET) {
         throw new ProtocolException("Invalid length of a value: " + length);
       }
       slices[2 * i] = in.skip(Math.max(0, length));

@@ -25,7 +25,8 @@ import java.util.Map;
 final class ErrorCodec {
   private ErrorCodec() {}
 
-  static void encode(Response.Failure error, ProtocolVersion version, ByteSink out) {
+  static void encode(Response.Failure failure, ProtocolVersion version, ByteSink out) {
+    Response.Failure error = version == ProtocolVersion.V3 ? forVersion3(failure) : failure;
     out.writeInt(error.code().code());
     MessageWriter.string(shortened(error.message()), out);
     ErrorDetails details = error.details();
@@ -62,6 +63,25 @@ final class ErrorCodec {
     } else if (details instanceof ErrorDetails.Unprepared it) {
       MessageWriter.md5(it.statementId(), out);
     }
+  }
+
+  /** Replaces the errors that version 3 lacks, as Cassandra does. */
+  private static Response.Failure forVersion3(Response.Failure error) {
+    if (error.details() instanceof ErrorDetails.ReadFailure it) {
+      return new Response.Failure(
+          ErrorCode.READ_TIMEOUT,
+          error.message(),
+          new ErrorDetails.ReadTimeout(it.consistency(), it.received(), it.required(), it.dataPresent()));
+    }
+    if (error.details() instanceof ErrorDetails.WriteFailure it) {
+      return new Response.Failure(
+          ErrorCode.WRITE_TIMEOUT,
+          error.message(),
+          new ErrorDetails.WriteTimeout(it.consistency(), it.received(), it.required(), it.writeType()));
+    }
+    return error.code() == ErrorCode.FUNCTION_FAILURE
+        ? new Response.Failure(ErrorCode.INVALID, error.message())
+        : error;
   }
 
   /** Shortens a message, which may quote a long statement, to fit into a protocol string. */

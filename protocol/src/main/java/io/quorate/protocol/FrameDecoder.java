@@ -238,7 +238,7 @@ public final class FrameDecoder {
   /** Returns the uncompressed body, or null when there is no memory for it. */
   private byte @Nullable [] uncompressed(int flags, Handler handler) {
     // In version 5, only segments are compressed.
-    if ((flags & Envelope.FLAG_COMPRESSED) == 0 || version != ProtocolVersion.V4) {
+    if ((flags & Envelope.FLAG_COMPRESSED) == 0 || version == ProtocolVersion.V5) {
       return body;
     }
     if (compression == null) {

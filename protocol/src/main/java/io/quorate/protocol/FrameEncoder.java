@@ -96,6 +96,10 @@ public final class FrameEncoder {
       @Nullable UUID traceId,
       List<String> warnings,
       @Nullable CustomPayload payload) {
+    if (version == ProtocolVersion.V3 && (payload != null || !warnings.isEmpty())) {
+      add(version, stream, response, traceId, List.of(), null); // it has no place for them
+      return;
+    }
     int start = pending.length();
     int flags =
         (traceId != null ? Envelope.FLAG_TRACING : 0)
@@ -171,7 +175,7 @@ public final class FrameEncoder {
   private void complete(ProtocolVersion version, int start) {
     int bodyStart = start + Envelope.HEADER_BYTES;
     int bodyLength = pending.length() - bodyStart;
-    if (version == ProtocolVersion.V4
+    if (version != ProtocolVersion.V5
         && compression != null
         && bodyLength >= MIN_COMPRESSED_BYTES) {
       block.clear();

@@ -6,6 +6,8 @@ import org.jspecify.annotations.Nullable;
 
 /** The supported versions of the native protocol. */
 public enum ProtocolVersion {
+  V3(3),
+  /** Adds warnings, custom payloads, unset values, failures of replicas, and four types. */
   V4(4),
   /** Adds segments with checksums, a keyspace and time per request, and result metadata ids. */
   V5(5);
@@ -22,8 +24,9 @@ public enum ProtocolVersion {
     return number;
   }
 
-  static @Nullable ProtocolVersion ofNumber(int number) {
-    return number == 4 ? V4 : number == 5 ? V5 : null;
+  /** Returns null if the version is not supported. */
+  public static @Nullable ProtocolVersion ofNumber(int number) {
+    return number == 4 ? V4 : number == 5 ? V5 : number == 3 ? V3 : null;
   }
 
   /** The error message for another version. Drivers parse the list of versions in it. */

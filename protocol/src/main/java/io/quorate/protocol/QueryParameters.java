@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
  * The options for the execution of a query or a prepared statement.
  *
  * <pre>
- * consistency u16 | flags u8 (v4) or i32 (v5) | then, by flag:
+ * consistency u16 | flags u8 (v3, v4) or i32 (v5) | then, by flag:
  * 01 values | 02 skip metadata: nothing | 04 i32 page size | 08 bytes paging state
  * 10 u16 serial consistency | 20 i64 timestamp | 40 the values have names
  * 80 string keyspace (v5) | 100 i32 now in seconds (v5)
@@ -158,7 +158,7 @@ public record QueryParameters(
     ConsistencyLevel consistency = in.consistency();
     int flags = version == ProtocolVersion.V5 ? in.readInt() : in.unsignedByte();
     BoundValues values =
-        (flags & VALUES) != 0 ? BoundValues.read(in, (flags & NAMES) != 0) : BoundValues.NONE;
+        (flags & VALUES) != 0 ? BoundValues.read(in, (flags & NAMES) != 0, version) : BoundValues.NONE;
     int pageSize = (flags & PAGE_SIZE) != 0 ? Math.max(0, in.readInt()) : 0;
     byte[] pagingState = (flags & PAGING_STATE) != 0 ? in.value() : null;
     ConsistencyLevel serial =

@@ -31,6 +31,9 @@ public final class RequestCodec {
   public static Request decode(Envelope envelope) {
     MessageReader in = new MessageReader(envelope.body());
     if (envelope.has(Envelope.FLAG_CUSTOM_PAYLOAD)) {
+      if (envelope.version() == ProtocolVersion.V3) {
+        throw new ProtocolException("A custom payload needs version 4 of the protocol");
+      }
       CustomPayload payload = CustomPayload.read(in);
       return with(payload, decode(envelope, in));
     }
@@ -104,8 +107,8 @@ public final class RequestCodec {
       int form = in.unsignedByte();
       statements.add(
           switch (form) {
-            case 0 -> new Request.Batch.Text(in.longString(), BoundValues.read(in, false));
-            case 1 -> new Request.Batch.Prepared(in.md5(), BoundValues.read(in, false));
+            case 0 -> new Request.Batch.Text(in.longString(), BoundValues.read(in, false, version));
+            case 1 -> new Request.Batch.Prepared(in.md5(), BoundValues.read(in, false, version));
             default ->
                 throw new ProtocolException(
                     "Invalid query kind in BATCH messages. Must be 0 or 1 but got " + form);

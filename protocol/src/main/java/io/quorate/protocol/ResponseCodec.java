@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  *          | 4 prepared: short bytes id, v5 short bytes result metadata id, markers, metadata
  *          | 5 schema change
  * metadata i32 flags | i32 columns | [bytes paging state] | [short bytes new id] | [specs]
- * markers  i32 flags | i32 columns | i32 n | n times u16 partition key index | specs
+ * markers  i32 flags | i32 columns | from v4: i32 n, n times u16 partition key index | specs
  * </pre>
  */
 public final class ResponseCodec {
@@ -126,7 +126,7 @@ public final class ResponseCodec {
     Md5 resultId = version == ProtocolVersion.V5 ? in.md5() : null;
     int flags = in.readInt();
     int markerCount = in.readInt();
-    int keyCount = in.readInt();
+    int keyCount = version == ProtocolVersion.V3 ? 0 : in.readInt();
     List<Integer> keyIndexes = new ArrayList<>();
     for (int i = 0; i < keyCount; i++) {
       keyIndexes.add(in.unsignedShort());
@@ -201,7 +201,7 @@ public final class ResponseCodec {
       MessageWriter.md5(metadata.id(), out);
     }
     if (told) {
-      metadata.writeSpecs(out);
+      metadata.writeSpecs(version, out);
     }
     out.writeInt(rows.rowCount());
   }
@@ -216,16 +216,16 @@ public final class ResponseCodec {
     }
     out.writeInt(prepared.markers().flags() | (prepared.isMarked() ? ConditionalMark.FLAG : 0));
     out.writeInt(prepared.markers().columns().size());
-    out.writeInt(prepared.partitionKeyIndexes().size());
-    for (int index : prepared.partitionKeyIndexes()) {
-      out.writeShort(index);
+    if (version != ProtocolVersion.V3) {
+      out.writeInt(prepared.partitionKeyIndexes().size());
+      prepared.partitionKeyIndexes().forEach(out::writeShort);
     }
-    prepared.markers().writeSpecs(out);
+    prepared.markers().writeSpecs(version, out);
     boolean hasRows = !result.columns().isEmpty();
     out.writeInt(hasRows ? result.flags() : ResultMetadata.NO_METADATA);
     out.writeInt(result.columns().size());
     if (hasRows) {
-      result.writeSpecs(out);
+      result.writeSpecs(version, out);
     }
   }
 

@@ -45,6 +45,11 @@ public final class ResultMetadata {
                 .allMatch(column ->
                     column.keyspace().equals(columns.get(0).keyspace())
                         && column.table().equals(columns.get(0).table()));
+    this.encodedSpecs = encode(false);
+    this.id = id;
+  }
+
+  private byte[] encode(boolean isVersion3) {
     ByteSink out = new ByteSink();
     if (isOneTable) {
       MessageWriter.string(columns.get(0).keyspace(), out);
@@ -56,10 +61,9 @@ public final class ResultMetadata {
         MessageWriter.string(column.table(), out);
       }
       MessageWriter.string(column.name(), out);
-      TypeCode.encode(column.type(), out);
+      TypeCode.encode(column.type(), isVersion3, out);
     }
-    this.encodedSpecs = out.toByteArray();
-    this.id = id;
+    return out.toByteArray();
   }
 
   public List<ColumnSpec> columns() {
@@ -83,8 +87,8 @@ public final class ResultMetadata {
     return isOneTable ? GLOBAL_TABLE : 0;
   }
 
-  void writeSpecs(ByteSink out) {
-    out.write(encodedSpecs);
+  void writeSpecs(ProtocolVersion version, ByteSink out) {
+    out.write(version == ProtocolVersion.V3 ? encode(true) : encodedSpecs);
   }
 
   static ResultMetadata readSpecs(MessageReader in, int count, int flags, @Nullable Md5 id) {

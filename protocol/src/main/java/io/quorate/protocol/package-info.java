@@ -1,5 +1,5 @@
 /**
- * The CQL native protocol, versions 4 and 5: frames, messages and (in {@link
+ * The CQL native protocol, versions 3 to 5: frames, messages and (in {@link
  * io.quorate.protocol.types}) values. The server and the client driver both use it. It does no I/O,
  * and uses no threads and no clock.
  *

@@ -129,7 +129,7 @@ class FrameTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"66", "65", "3", "6", "1"})
+  @CsvSource({"66", "65", "2", "6", "1"})
   void anotherVersionIsAnsweredWithTheSupportedVersions(int version) {
     FrameDecoder decoder = new FrameDecoder(FrameDecoder.Receives.REQUESTS);
     ByteBuf in = Unpooled.wrappedBuffer(new byte[] {(byte) version, 0, 0, 7, 5, 0, 0, 0, 0});
@@ -141,7 +141,7 @@ class FrameTest {
               assertThat(e.answerVersion()).isEqualTo(ProtocolVersion.V5);
             })
         .hasMessage(
-            "Invalid or unsupported protocol version (%d); supported versions are (4/v4, 5/v5)",
+            "Invalid or unsupported protocol version (%d); supported versions are (3/v3, 4/v4, 5/v5)",
             version);
   }
 

@@ -160,7 +160,7 @@ class MessageTest {
     assertThat(p.nowSeconds()).isEqualTo(isV5 ? 77 : QueryParameters.NO_NOW);
     assertThat(p.values().copy(0)).containsExactly(1, 2, 3);
     assertThat(p.values().length(1)).isEqualTo(BoundValues.NULL);
-    assertThat(p.values().isUnset(2)).isTrue();
+    assertThat(p.values().isUnset(2)).isEqualTo(version != ProtocolVersion.V3);
     assertThat(p.values().copy(3)).isEmpty();
   }
 
@@ -217,13 +217,14 @@ class MessageTest {
   @ParameterizedTest
   @EnumSource(ProtocolVersion.class)
   void theDriverDecodesPreparedResults(ProtocolVersion version) {
+    List<Integer> key = version == ProtocolVersion.V3 ? List.of() : List.of(0);
     Prepared read =
         (Prepared)
             toDriver(
                 version,
-                new Response.Prepared(Md5.read(ID, 0), COLUMNS, List.of(0), COLUMNS, true));
+                new Response.Prepared(Md5.read(ID, 0), COLUMNS, key, COLUMNS, true));
     assertThat(read.preparedQueryId).isEqualTo(ID);
-    assertThat(read.variablesMetadata.pkIndices).containsExactly(0);
+    assertThat(read.variablesMetadata.pkIndices).isEqualTo(key.isEmpty() ? null : new int[] {0});
     assertThat(read.variablesMetadata.columnSpecs).hasSize(2);
     assertThat(read.resultMetadata.columnSpecs).hasSize(2);
     toDriver(
@@ -232,7 +233,7 @@ class MessageTest {
   }
 
   @ParameterizedTest
-  @EnumSource(ProtocolVersion.class)
+  @EnumSource(names = {"V4", "V5"})
   void theDriverDecodesErrors(ProtocolVersion version) {
     Unavailable unavailable =
         (Unavailable)
@@ -302,6 +303,23 @@ class MessageTest {
     toDriver(version, new Response.Ready());
     toDriver(version, new Response.AuthChallenge(new byte[] {1}));
     toDriver(version, Response.VoidResult.INSTANCE);
+  }
+
+  @Test
+  void version3GetsOnlyTheErrorsThatItHas() {
+    ConsistencyLevel one = ConsistencyLevel.ONE;
+    assertThat(inVersion3(ErrorCode.READ_FAILURE, new ErrorDetails.ReadFailure(one, 0, 1, 1, Map.of(), true)))
+        .isEqualTo(ErrorCode.READ_TIMEOUT);
+    assertThat(inVersion3(ErrorCode.WRITE_FAILURE, new ErrorDetails.WriteFailure(one, 0, 1, 1, Map.of(), WriteType.CAS)))
+        .isEqualTo(ErrorCode.WRITE_TIMEOUT);
+    assertThat(inVersion3(ErrorCode.FUNCTION_FAILURE, new ErrorDetails.FunctionFailure("k", "f", List.of())))
+        .isEqualTo(ErrorCode.INVALID);
+  }
+
+  private static ErrorCode inVersion3(ErrorCode code, ErrorDetails details) {
+    ByteSink out = new ByteSink();
+    ErrorCodec.encode(new Response.Failure(code, "why", details), ProtocolVersion.V3, out);
+    return ErrorCodec.decode(new MessageReader(out.toByteArray()), ProtocolVersion.V3).code();
   }
 
   /** {@code WorstCaseBenchmark} in the module cql limits the time. */

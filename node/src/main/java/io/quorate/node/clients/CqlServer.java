@@ -91,6 +91,9 @@ public final class CqlServer {
      */
     void process(Request request, ResponseReceiver answer);
 
+    /** Notes that the driver accepts another id when it prepares a statement again. */
+    default void acceptNewIds() {}
+
     /** The keyspace of the last USE; null before it. */
     default @Nullable String keyspace() {
       return null;
@@ -226,7 +229,7 @@ public final class CqlServer {
 
   private Response.Supported supported(Shard shard) {
     Map<String, List<String>> options = new LinkedHashMap<>();
-    options.put("PROTOCOL_VERSIONS", List.of("4/v4", "5/v5"));
+    options.put("PROTOCOL_VERSIONS", List.of("3/v3", "4/v4", "5/v5"));
     options.put("COMPRESSION", List.of(Compression.NAME));
     options.put("CQL_VERSION", List.of("3.4.7"));
     options.put(ConditionalMark.OPTION, List.of(ConditionalMark.DESCRIPTION));

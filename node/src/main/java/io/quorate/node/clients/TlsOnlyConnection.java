@@ -47,9 +47,9 @@ final class TlsOnlyConnection implements Handler {
   }
 
   private void refuse() {
-    boolean isV4 = head >>> 24 <= ProtocolVersion.V4.number();
+    ProtocolVersion spoken = ProtocolVersion.ofNumber(Math.max(3, head >>> 24));
     FrameEncoder encoder = new FrameEncoder();
-    encoder.add(isV4 ? ProtocolVersion.V4 : ProtocolVersion.V5, (short) head, REFUSAL);
+    encoder.add(spoken == null ? ProtocolVersion.NEWEST : spoken, (short) head, REFUSAL);
     ByteBuf out = Unpooled.buffer();
     encoder.flush(out);
     connection.write(out);

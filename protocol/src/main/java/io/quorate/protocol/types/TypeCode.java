@@ -62,20 +62,35 @@ public final class TypeCode {
 
   /** Appends the encoding of a type. */
   public static void encode(CqlType type, ByteSink out) {
+    encode(type, false, out);
+  }
+
+  /**
+   * Appends the encoding of a type.
+   *
+   * @param isVersion3 true to describe the types that version 3 lacks by their class names
+   */
+  public static void encode(CqlType type, boolean isVersion3, ByteSink out) {
     switch (type.kind()) {
-      case SCALAR -> out.writeShort(code((Scalar) type));
+      case SCALAR -> {
+        boolean isCustom = isVersion3 && code((Scalar) type) > code(Scalar.INET);
+        out.writeShort(isCustom ? CUSTOM : code((Scalar) type));
+        if (isCustom) {
+          string(ClassNames.of(type), out);
+        }
+      }
       case LIST -> {
         out.writeShort(LIST);
-        encode(((ListType) type).element(), out);
+        encode(((ListType) type).element(), isVersion3, out);
       }
       case SET -> {
         out.writeShort(SET);
-        encode(((SetType) type).element(), out);
+        encode(((SetType) type).element(), isVersion3, out);
       }
       case MAP -> {
         out.writeShort(MAP);
-        encode(((MapType) type).key(), out);
-        encode(((MapType) type).value(), out);
+        encode(((MapType) type).key(), isVersion3, out);
+        encode(((MapType) type).value(), isVersion3, out);
       }
       case USER -> {
         UserType user = (UserType) type;
@@ -85,7 +100,7 @@ public final class TypeCode {
         out.writeShort(user.fieldNames().size());
         for (int i = 0; i < user.fieldNames().size(); i++) {
           string(user.fieldNames().get(i), out);
-          encode(user.fieldTypes().get(i), out);
+          encode(user.fieldTypes().get(i), isVersion3, out);
         }
       }
       case TUPLE -> {
@@ -93,7 +108,7 @@ public final class TypeCode {
         out.writeShort(TUPLE);
         out.writeShort(fields.size());
         for (CqlType field : fields) {
-          encode(field, out);
+          encode(field, isVersion3, out);
         }
       }
       case VECTOR -> {

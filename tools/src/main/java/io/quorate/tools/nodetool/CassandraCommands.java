@@ -137,7 +137,7 @@ public final class CassandraCommands {
             + " tasks list' shows a build");
     add(
         "enableoldprotocolversions disableoldprotocolversions",
-        "versions 4 and 5 of the native protocol are always accepted");
+        "versions 3 to 5 of the native protocol are always accepted");
   }
 
   private static String setting(String key) {

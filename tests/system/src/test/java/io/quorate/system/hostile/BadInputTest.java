@@ -199,7 +199,7 @@ class BadInputTest {
 
   /** Drivers learn the supported versions from the version and the text of this answer. */
   @ParameterizedTest
-  @ValueSource(ints = {1, 3, 6, 66})
+  @ValueSource(ints = {1, 2, 6, 66})
   void anUnsupportedVersionGetsTheSupportedOnes(int version) throws IOException {
     try (RawClient client = new RawClient(HOST, CQL)) {
       client.send(RawClient.frame(version, 3, RawClient.STARTUP, RawClient.startupBody()));
@@ -209,7 +209,7 @@ class BadInputTest {
           RawClient.PROTOCOL_ERROR,
           "Invalid or unsupported protocol version ("
               + version
-              + "); supported versions are (4/v4, 5/v5)");
+              + "); supported versions are (3/v3, 4/v4, 5/v5)");
       assertThat(answer.version()).isEqualTo(0x85);
       assertThat(answer.stream()).isEqualTo(3);
     }
