@@ -19,7 +19,7 @@ final class CellMerger {
   private int sourceCount;
 
   /** The sources from this index on only cover cells of the sources before them. */
-  private int firstOutside;
+  private int firstOutside = Integer.MAX_VALUE;
 
   private Deletion covering = Deletion.NONE;
 
