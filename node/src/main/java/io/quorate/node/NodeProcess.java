@@ -32,6 +32,7 @@ import java.nio.file.Path;
 import java.security.Security;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Objects;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -51,6 +52,7 @@ public final class NodeProcess {
   private NodeProcess() {}
 
   public static void main(String[] arguments) {
+    Locale.setDefault(Locale.ROOT); // the names of files and the messages contain numbers
     if (arguments.length != 1) {
       System.err.println("usage: node --config FILE");
       System.exit(2);

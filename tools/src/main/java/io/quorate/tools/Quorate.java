@@ -3,6 +3,7 @@ package io.quorate.tools;
 import io.quorate.tools.bench.BenchCommand;
 import io.quorate.tools.cli.CommandFailed;
 import io.quorate.tools.cli.ErrorText;
+import io.quorate.tools.cli.UserTerminal;
 import io.quorate.tools.cluster.CertificatesCommand;
 import io.quorate.tools.cluster.DownCommand;
 import io.quorate.tools.cluster.InitCommand;
@@ -17,6 +18,7 @@ import io.quorate.tools.sim.LabCommand;
 import io.quorate.tools.sim.SimCommand;
 import java.io.PrintWriter;
 import java.util.List;
+import java.util.Locale;
 import java.util.concurrent.Callable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -62,6 +64,7 @@ public final class Quorate implements Callable<Integer> {
   @Spec private CommandSpec spec = CommandSpec.create();
 
   public static void main(String[] arguments) {
+    Locale.setDefault(Locale.ROOT); // scripts read the numbers, and statements contain them
     System.exit(run(arguments));
   }
 
@@ -88,6 +91,7 @@ public final class Quorate implements Callable<Integer> {
     addHelp(line);
     line.setExecutionStrategy(parsed -> {
       refuseMisplacedOptions(parsed);
+      refuseUndecodedText(parsed);
       return new CommandLine.RunLast().execute(parsed);
     });
     line.setExecutionExceptionHandler(Quorate::failed);
@@ -112,6 +116,12 @@ public final class Quorate implements Callable<Integer> {
               .build());
     }
     line.getSubcommands().values().forEach(Quorate::addHelp);
+  }
+
+  private static void refuseUndecodedText(ParseResult parsed) {
+    if (parsed.expandedArgs().stream().anyMatch(UserTerminal::isUndecoded)) {
+      throw new ParameterException(parsed.commandSpec().commandLine(), UserTerminal.undecoded("an argument"));
+    }
   }
 
   /** In {@code bench --host HOST suite}, the suite would run against its own default host. */

@@ -31,4 +31,16 @@ public final class UserTerminal {
   private static Optional<Console> console() {
     return Optional.ofNullable(System.console()).filter(Console::isTerminal);
   }
+
+  /** Returns whether Java has replaced bytes of a text that are invalid in the user's locale. */
+  public static boolean isUndecoded(String text) {
+    return text.indexOf('\uFFFD') >= 0;
+  }
+
+  /** Returns the error for such a text. */
+  public static String undecoded(String what) {
+    return ("%s is not valid %s, or has U+FFFD: set LC_ALL to a locale with its encoding, or put"
+            + " the statements into a file in UTF-8")
+        .formatted(what, System.getProperty("native.encoding"));
+  }
 }

@@ -6,6 +6,7 @@ import io.quorate.environment.real.PrivateFiles;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.types.Identifiers;
 import io.quorate.tools.cli.Colour;
+import io.quorate.tools.cli.CommandFailed;
 import io.quorate.tools.cli.ErrorText;
 import io.quorate.tools.cli.HostPort;
 import io.quorate.tools.cli.Screen;
@@ -236,7 +237,14 @@ public final class ShellCommand implements Callable<Integer> {
       }
       line = reader.readLine(prompt, null, edited);
     }
-    return line;
+    return decoded(line);
+  }
+
+  private static String decoded(String typed) {
+    if (UserTerminal.isUndecoded(typed)) {
+      throw new CommandFailed(UserTerminal.undecoded("the input"));
+    }
+    return typed;
   }
 
   /** Returns the last input that is no command with a backslash. */
@@ -273,7 +281,7 @@ public final class ShellCommand implements Callable<Integer> {
   /** Reads a row of {@code COPY FROM STDIN}. Ctrl-D ends the rows. */
   private static String readRow(LineReader reader) {
     try {
-      return reader.readLine("[copy] ");
+      return decoded(reader.readLine("[copy] "));
     } catch (EndOfFileException e) {
       return CsvReader.END_OF_ROWS;
     }
