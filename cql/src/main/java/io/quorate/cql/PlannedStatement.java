@@ -93,6 +93,18 @@ record PlannedStatement(
     return PlanText.of(plan);
   }
 
+  /**
+   * Returns an id that also changes with the columns of the result, and with the fields of user
+   * types. It tells what the client expects, even while its other requests prepare again.
+   */
+  Md5 exactId() {
+    return new Md5(id.high() ^ plan.result().id().high(), id.low() ^ markers.id().low());
+  }
+
+  boolean hasId(Md5 given) {
+    return id.equals(given) || exactId().equals(given);
+  }
+
   /** Returns whether the plan was checked against this version of the schema. */
   boolean isOf(ClusterMetadata metadata) {
     return schemaVersion.equals(metadata.schemaVersion());

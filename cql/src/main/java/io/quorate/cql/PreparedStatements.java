@@ -46,10 +46,11 @@ final class PreparedStatements {
    * Plans a statement, and keeps it.
    *
    * @param keyspace of names without one
+   * @param isExact true to keep it under its {@link PlannedStatement#exactId}
    */
-  PlannedStatement prepare(String text, @Nullable String keyspace, PlanSize size) {
+  PlannedStatement prepare(String text, @Nullable String keyspace, boolean isExact, PlanSize size) {
     PlannedStatement statement = Planner.prepare(text, schema(keyspace), size);
-    keep(statement.id(), statement);
+    keep(isExact ? statement.exactId() : statement.id(), statement);
     return statement;
   }
 
@@ -60,7 +61,7 @@ final class PreparedStatements {
    */
   PlannedStatement forwarded(Md5 id, String text, @Nullable String keyspace, PlanSize size) {
     PlannedStatement known = current(id);
-    PlannedStatement statement = known != null ? known : prepare(text, keyspace, size);
+    PlannedStatement statement = known != null ? known : prepare(text, keyspace, false, size);
     if (!statement.id().equals(id)) {
       throw RequestException.invalid(
           "The types of the columns have changed while the statement was executed. It was not"
@@ -109,7 +110,7 @@ final class PreparedStatements {
         return null;
       }
       renewed = Planner.prepare(statement.query(), schema(statement.keyspace()), new PlanSize());
-      if (!renewed.acceptsValuesOf(statement)) {
+      if (!renewed.acceptsValuesOf(statement) || !renewed.hasId(id)) {
         cache.asMap().remove(id, statement);
         return null;
       }

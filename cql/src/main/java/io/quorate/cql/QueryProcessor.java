@@ -42,10 +42,12 @@ import io.quorate.metadata.roles.Permission;
 import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.protocol.BoundValues;
 import io.quorate.protocol.ErrorCode;
+import io.quorate.protocol.ErrorDetails;
 import io.quorate.protocol.Md5;
 import io.quorate.protocol.QueryParameters;
 import io.quorate.protocol.Request;
 import io.quorate.protocol.Response;
+import io.quorate.protocol.ResultMetadata;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -60,7 +62,7 @@ import org.jspecify.annotations.Nullable;
  * protocol to reads and writes of the coordinator, and the results to responses.
  *
  * <p>Safe for concurrent use by all shards, which share the coordinator and the caches of plans
- * with * their immutable entries. A request is answered on the shard that received it, possibly
+ * with their immutable entries. A request is answered on the shard that received it, possibly
  * before the call returns.
  */
 public final class QueryProcessor {
@@ -176,18 +178,23 @@ public final class QueryProcessor {
   /** Answers a PREPARE request exactly once. */
   public void prepare(Request.Prepare request, ClientState client, ResponseReceiver answer) {
     String keyspace = keyspace(request.keyspace(), client);
+    boolean isExact = client.acceptsNewIds();
     plan(
         request.query().length(),
         answer,
-        size -> prepared.prepare(request.query(), keyspace, size),
-        statement ->
+        size -> prepared.prepare(request.query(), keyspace, isExact, size),
+        statement -> {
+            if (!isExact && !statement.plan().result().columns().isEmpty()) {
+              client.knownColumns().add(statement.id(), statement.plan().result().id());
+            }
             answer.accept(
                 new Response.Prepared(
-                    statement.id(),
+                    isExact ? statement.exactId() : statement.id(),
                     statement.markers(),
                     statement.partitionKeyIndexes(),
                     statement.plan().result(),
-                    statement.isConditional())));
+                    statement.isConditional()));
+});
   }
 
   /** Answers an EXECUTE request exactly once. */
@@ -196,11 +203,29 @@ public final class QueryProcessor {
         answer,
         () ->
             run(
-                prepared.known(request.statementId(), client.countExecution()),
+                executed(request, client),
                 request.parameters(),
                 request.resultMetadataId(),
                 client,
                 answer));
+  }
+
+  /** Returns the statement of a request, unless the client may decode its rows by old columns. */
+  private PlannedStatement executed(Request.Execute request, ClientState client) {
+    Md5 id = request.statementId();
+    PlannedStatement statement = prepared.known(id, client.countExecution());
+    if (request.resultMetadataId() == null && request.parameters().skipMetadata()) {
+      ResultMetadata result = statement.plan().result();
+      if (!result.columns().isEmpty()
+          && id.equals(statement.id())
+          && !client.knownColumns().contains(id, result.id())) {
+        throw new RequestException(
+            ErrorCode.UNPREPARED,
+            "The columns of the result may have changed; prepare the query with ID " + id + " again",
+            new ErrorDetails.Unprepared(id));
+      }
+    }
+    return statement;
   }
 
   /** Answers a BATCH request exactly once. */
@@ -229,7 +254,7 @@ public final class QueryProcessor {
     for (Request.Batch.Statement part : request.statements()) {
       switch (part) {
         case Request.Batch.Prepared byId -> {
-          if (last == null || !last.id().equals(byId.statementId())) {
+          if (last == null || !last.hasId(byId.statementId())) {
             last = prepared.known(byId.statementId());
           }
           statements.add(last);

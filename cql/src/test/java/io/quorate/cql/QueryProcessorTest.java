@@ -522,6 +522,17 @@ class QueryProcessorTest {
         (Response.Rows) cql.answer(to -> cql.processor.execute(execute, cql.client, to));
     assertThat(changed.metadataChanged()).isTrue();
     assertThat(changed.metadata().columns()).hasSize(3);
+
+    // In version 4, each connection prepares again, and not only the first one.
+    for (ClientState each : List.of(cql.client, new ClientState(cql.client.memory(), null))) {
+      cql.client = each;
+      each.use("ks");
+      Response refused = cql.answer(to -> cql.processor.execute(ofVersion4, each, to));
+      assertThat(((Response.Failure) refused).code()).isEqualTo(ErrorCode.UNPREPARED);
+      assertThat(cql.prepare("SELECT * FROM u").statementId()).isEqualTo(select.statementId());
+      assertThat(cql.answer(to -> cql.processor.execute(ofVersion4, each, to)))
+          .isInstanceOf(Response.Rows.class);
+    }
   }
 
   @Test

@@ -14,6 +14,8 @@ import org.jspecify.annotations.Nullable;
 public final class ClientState {
   private @Nullable String keyspace;
   private long executions;
+  private boolean acceptsNewIds;
+  private final KnownColumns knownColumns = new KnownColumns();
 
   private final MemoryBudget.Account memory;
   private final @Nullable Login login;
@@ -100,6 +102,19 @@ public final class ClientState {
 
   public void use(String newKeyspace) {
     keyspace = newKeyspace;
+  }
+
+  public KnownColumns knownColumns() {
+    return knownColumns;
+  }
+
+  /** Notes that the driver accepts another id when it prepares a statement again. */
+  public void acceptNewIds() {
+    acceptsNewIds = true;
+  }
+
+  public boolean acceptsNewIds() {
+    return acceptsNewIds;
   }
 
   /** Counts an execution of a prepared statement. Returns the number of earlier ones. */

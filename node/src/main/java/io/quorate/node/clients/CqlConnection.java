@@ -156,6 +156,8 @@ final class CqlConnection implements Handler {
   /** True if the driver knows the mark of conditional statements. */
   private boolean wantsMarks;
 
+  private boolean hasAskedForOptions;
+  private boolean isGocql;
   private boolean flushScheduled;
   private boolean closed;
 
@@ -391,6 +393,7 @@ final class CqlConnection implements Handler {
 
   private void handle(Envelope envelope, Request request) {
     if (request instanceof Request.Options) {
+      hasAskedForOptions = true;
       respond(envelope, supported);
     } else if (request instanceof Request.Startup startup) {
       start(envelope, startup);
@@ -427,6 +430,7 @@ final class CqlConnection implements Handler {
       }
       return;
     }
+    isGocql = isGocql(startup);
     Response answer = admission.start(this::end);
     answerLogin(envelope, answer);
     if (answer instanceof Response.Failure) {
@@ -448,11 +452,22 @@ final class CqlConnection implements Handler {
     }
   }
 
+  /** Old releases of gocql have no name. They ask for the versions of CQL, and ignore them. */
+  private boolean isGocql(Request.Startup startup) {
+    String name = startup.options().get(Request.Startup.DRIVER_NAME);
+    return name == null
+        ? hasAskedForOptions && "3.0.0".equals(startup.options().get(Request.Startup.CQL_VERSION))
+        : name.toLowerCase(Locale.ROOT).contains("gocql");
+  }
+
   /** Answers a step of the login. After the last step, the client may send statements. */
   private void answerLogin(Envelope request, Response answer) {
     respond(request, answer);
     session = admission.session();
     if (session != null) {
+      if (isGocql) {
+        session.acceptNewIds();
+      }
       startupTimer.cancel();
       listener.admitted(this);
     }

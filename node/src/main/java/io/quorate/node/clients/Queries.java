@@ -109,6 +109,11 @@ public final class Queries {
     }
 
     @Override
+    public void acceptNewIds() {
+      client.acceptNewIds();
+    }
+
+    @Override
     public @Nullable String keyspace() {
       return client.keyspace();
     }

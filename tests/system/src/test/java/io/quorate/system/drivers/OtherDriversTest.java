@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import com.datastax.oss.driver.api.core.CqlSession;
+import com.datastax.oss.driver.api.core.config.DefaultDriverOption;
+import com.datastax.oss.driver.api.core.config.DriverConfigLoader;
 import io.quorate.client.Session;
 import io.quorate.environment.real.CertificateAuthority;
 import io.quorate.system.Clients;
@@ -24,6 +27,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Logins, TLS and traces with the official drivers of other languages and with cqlsh. If this
@@ -180,6 +185,50 @@ class OtherDriversTest {
         run(
             path,
             List.of("node", SCRIPTS + "/login.js", SUBNET.address(1), PASSWORD, authority())));
+  }
+
+  @Test
+  void gocqlFollowsChangedColumnsInVersions3And4() throws Exception {
+    String sources = "/usr/share/gocode";
+    assumeTrue(Files.exists(Path.of(sources, "src/github.com/gocql")), "needs Debian's gocql");
+    String cache = Path.of("target/go").toAbsolutePath().toString();
+    Result result =
+        run(
+            Map.of("GOPATH", sources, "GO111MODULE", "off", "GOCACHE", cache, "CGO_ENABLED", "0"),
+            List.of("go", "run", SCRIPTS + "/columns.go", SUBNET.address(1), PASSWORD));
+    assertThat(result.output())
+        .as(result.errors())
+        .isEqualTo("map[id:1 name:Zoë place:map[city:Bern zip:7]]\n".repeat(2));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"V3", "V4"})
+  @Tag("soak")
+  void apachesJavaDriverFollowsChangedColumns(String version) {
+    DriverConfigLoader config =
+        DriverConfigLoader.programmaticBuilder()
+            .withString(DefaultDriverOption.PROTOCOL_VERSION, version)
+            .withString(DefaultDriverOption.PROTOCOL_COMPRESSION, "lz4")
+            .withString(DefaultDriverOption.REQUEST_CONSISTENCY, "ALL")
+            .withInt(DefaultDriverOption.CONNECTION_POOL_LOCAL_SIZE, 2)
+            .withDuration(DefaultDriverOption.REQUEST_TIMEOUT, Duration.ofSeconds(LIMIT_SECONDS))
+            .build();
+    try (CqlSession session =
+        cluster.driver().withConfigLoader(config).withAuthCredentials("admin", PASSWORD).build()) {
+      String table = "app." + version;
+      String name = "long enough to be compressed ".repeat(100);
+      // The option causes a warning, which version 3 cannot carry.
+      session.execute("CREATE TABLE " + table + " (k int PRIMARY KEY, name text, day date) WITH crc_check_chance = 0.5");
+      session.execute("INSERT INTO " + table + " (k, name) VALUES (1, ?)", name);
+      var select = session.prepare("SELECT * FROM " + table + " WHERE k = ?");
+      session.execute("ALTER TABLE " + table + " ADD hash text");
+      for (int i = 0; i < 8; i++) {
+        var row = session.execute(select.bind(1)).one();
+        assertThat(row.getString("name")).isEqualTo(name);
+        assertThat(row.getType("day").asCql(false, true))
+            .contains(version.equals("V3") ? "SimpleDateType" : "date");
+      }
+    }
   }
 
   /**
