@@ -16,9 +16,11 @@ shell -e "CREATE KEYSPACE LIST_I WITH replication = {'class': 'NetworkTopologySt
   INSERT INTO list_i.t (id, v) VALUES ('Zoë 東京', 1.5);
   INSERT INTO list_i.t (id, v) VALUES ('Zoé 東京', 1.5)"
 
-# "script" gives the shell a terminal.
-printf "INSERT INTO list_i.t (id, v) VALUES ('Zoè 東京', 1.5);\nEXIT\n" |
-  script -qec "sh ./quorate shell $address" /dev/null
+# "script" gives the shell a terminal. Input before the first prompt would be taken for its answers.
+{
+  timeout 60 sh -c 'until grep -qs "cql>" screen; do sleep 0.2; done'
+  printf "INSERT INTO list_i.t (id, v) VALUES ('Zoè 東京', 1.5); EXIT;\r"
+} | TERM=xterm timeout 60 script -qfec "stty cols 80 rows 24; sh ./quorate shell $address" screen
 shell -e "$(printf "INSERT INTO list_i.t (id) VALUES ('Zo\353')")" 2>&1 | grep 'not valid UTF-8'
 
 quorate nodetool -h "$address" backup first | grep -v '[0-9],[0-9]'
