@@ -184,17 +184,17 @@ public final class QueryProcessor {
         answer,
         size -> prepared.prepare(request.query(), keyspace, isExact, size),
         statement -> {
-            if (!isExact && !statement.plan().result().columns().isEmpty()) {
-              client.knownColumns().add(statement.id(), statement.plan().result().id());
-            }
-            answer.accept(
-                new Response.Prepared(
-                    isExact ? statement.exactId() : statement.id(),
-                    statement.markers(),
-                    statement.partitionKeyIndexes(),
-                    statement.plan().result(),
-                    statement.isConditional()));
-});
+          if (!isExact && !statement.plan().result().columns().isEmpty()) {
+            client.knownColumns().add(statement.id(), statement.plan().result().id());
+          }
+          answer.accept(
+              new Response.Prepared(
+                  isExact ? statement.exactId() : statement.id(),
+                  statement.markers(),
+                  statement.partitionKeyIndexes(),
+                  statement.plan().result(),
+                  statement.isConditional()));
+        });
   }
 
   /** Answers an EXECUTE request exactly once. */
@@ -221,7 +221,9 @@ public final class QueryProcessor {
           && !client.knownColumns().contains(id, result.id())) {
         throw new RequestException(
             ErrorCode.UNPREPARED,
-            "The columns of the result may have changed; prepare the query with ID " + id + " again",
+            "The columns of the result may have changed; prepare the query with ID "
+                + id
+                + " again",
             new ErrorDetails.Unprepared(id));
       }
     }

@@ -71,13 +71,15 @@ final class ErrorCodec {
       return new Response.Failure(
           ErrorCode.READ_TIMEOUT,
           error.message(),
-          new ErrorDetails.ReadTimeout(it.consistency(), it.received(), it.required(), it.dataPresent()));
+          new ErrorDetails.ReadTimeout(
+              it.consistency(), it.received(), it.required(), it.dataPresent()));
     }
     if (error.details() instanceof ErrorDetails.WriteFailure it) {
       return new Response.Failure(
           ErrorCode.WRITE_TIMEOUT,
           error.message(),
-          new ErrorDetails.WriteTimeout(it.consistency(), it.received(), it.required(), it.writeType()));
+          new ErrorDetails.WriteTimeout(
+              it.consistency(), it.received(), it.required(), it.writeType()));
     }
     return error.code() == ErrorCode.FUNCTION_FAILURE
         ? new Response.Failure(ErrorCode.INVALID, error.message())

@@ -158,7 +158,9 @@ public record QueryParameters(
     ConsistencyLevel consistency = in.consistency();
     int flags = version == ProtocolVersion.V5 ? in.readInt() : in.unsignedByte();
     BoundValues values =
-        (flags & VALUES) != 0 ? BoundValues.read(in, (flags & NAMES) != 0, version) : BoundValues.NONE;
+        (flags & VALUES) != 0
+            ? BoundValues.read(in, (flags & NAMES) != 0, version)
+            : BoundValues.NONE;
     int pageSize = (flags & PAGE_SIZE) != 0 ? Math.max(0, in.readInt()) : 0;
     byte[] pagingState = (flags & PAGING_STATE) != 0 ? in.value() : null;
     ConsistencyLevel serial =

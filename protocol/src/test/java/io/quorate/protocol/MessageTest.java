@@ -220,9 +220,7 @@ class MessageTest {
     List<Integer> key = version == ProtocolVersion.V3 ? List.of() : List.of(0);
     Prepared read =
         (Prepared)
-            toDriver(
-                version,
-                new Response.Prepared(Md5.read(ID, 0), COLUMNS, key, COLUMNS, true));
+            toDriver(version, new Response.Prepared(Md5.read(ID, 0), COLUMNS, key, COLUMNS, true));
     assertThat(read.preparedQueryId).isEqualTo(ID);
     assertThat(read.variablesMetadata.pkIndices).isEqualTo(key.isEmpty() ? null : new int[] {0});
     assertThat(read.variablesMetadata.columnSpecs).hasSize(2);
@@ -308,11 +306,18 @@ class MessageTest {
   @Test
   void version3GetsOnlyTheErrorsThatItHas() {
     ConsistencyLevel one = ConsistencyLevel.ONE;
-    assertThat(inVersion3(ErrorCode.READ_FAILURE, new ErrorDetails.ReadFailure(one, 0, 1, 1, Map.of(), true)))
+    assertThat(
+            inVersion3(
+                ErrorCode.READ_FAILURE, new ErrorDetails.ReadFailure(one, 0, 1, 1, Map.of(), true)))
         .isEqualTo(ErrorCode.READ_TIMEOUT);
-    assertThat(inVersion3(ErrorCode.WRITE_FAILURE, new ErrorDetails.WriteFailure(one, 0, 1, 1, Map.of(), WriteType.CAS)))
+    assertThat(
+            inVersion3(
+                ErrorCode.WRITE_FAILURE,
+                new ErrorDetails.WriteFailure(one, 0, 1, 1, Map.of(), WriteType.CAS)))
         .isEqualTo(ErrorCode.WRITE_TIMEOUT);
-    assertThat(inVersion3(ErrorCode.FUNCTION_FAILURE, new ErrorDetails.FunctionFailure("k", "f", List.of())))
+    assertThat(
+            inVersion3(
+                ErrorCode.FUNCTION_FAILURE, new ErrorDetails.FunctionFailure("k", "f", List.of())))
         .isEqualTo(ErrorCode.INVALID);
   }
 

@@ -120,7 +120,8 @@ public final class Quorate implements Callable<Integer> {
 
   private static void refuseUndecodedText(ParseResult parsed) {
     if (parsed.expandedArgs().stream().anyMatch(UserTerminal::isUndecoded)) {
-      throw new ParameterException(parsed.commandSpec().commandLine(), UserTerminal.undecoded("an argument"));
+      throw new ParameterException(
+          parsed.commandSpec().commandLine(), UserTerminal.undecoded("an argument"));
     }
   }
 

@@ -101,7 +101,8 @@ final class SnapshotApi {
         .map(one ->
             new AutoSnapshot(
                 one.name(),
-                one.subject(), one.tables(),
+                one.subject(),
+                one.tables(),
                 one.createdMillis(),
                 one.createdMillis() + lifetimeMillis,
                 1,

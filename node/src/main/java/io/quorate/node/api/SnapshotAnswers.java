@@ -34,7 +34,8 @@ public interface SnapshotAnswers {
    */
   record AutoSnapshot(
       String snapshot,
-      String subject, List<String> tables,
+      String subject,
+      List<String> tables,
       long createdMillis,
       long expiresMillis,
       int nodes,

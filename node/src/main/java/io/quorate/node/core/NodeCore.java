@@ -75,7 +75,8 @@ public record NodeCore(
     RaftMetadataRing.Preparation preparation =
         config.isWitness()
             ? (next, ready) -> ready.run()
-            : new SchemaFollower(engine, shard, environment.random(), settings, checkedClock, self.hostId());
+            : new SchemaFollower(
+                engine, shard, environment.random(), settings, checkedClock, self.hostId());
     RaftMetadataRing ring = new RaftMetadataRing(environment, shard, preparation);
     ring.onMetadata(settings::metadataChanged);
     settings.follow(NodeConfig::compaction, engine.maintenance()::configure);

@@ -130,7 +130,9 @@ final class SchemaFollower implements RaftMetadataRing.Preparation {
   }
 
   private void drop(TableRemoval removal) {
-    removal.tableIds().forEach(id -> engine.dropTable(id, logging("dropping", id, () -> dropping.remove(id))));
+    removal
+        .tableIds()
+        .forEach(id -> engine.dropTable(id, logging("dropping", id, () -> dropping.remove(id))));
   }
 
   @Override

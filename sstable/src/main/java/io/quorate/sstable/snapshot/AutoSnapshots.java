@@ -114,7 +114,8 @@ public final class AutoSnapshots {
    *
    * @param bytes the size of its files
    */
-  public record Summary(String name, String subject, List<String> tables, long createdMillis, long bytes) {}
+  public record Summary(
+      String name, String subject, List<String> tables, long createdMillis, long bytes) {}
 
   /**
    * @param sinceNanos the time at which this process has made or found it
@@ -188,7 +189,7 @@ public final class AutoSnapshots {
         new Summary(
             manifest.name(),
             manifest.series(),
-manifest.tables().stream().map(SavedTable::name).toList(),
+            manifest.tables().stream().map(SavedTable::name).toList(),
             manifest.createdMillis(),
             manifest.bytes() + manifestBytes),
         manifest.tables().stream()
@@ -323,7 +324,13 @@ manifest.tables().stream().map(SavedTable::name).toList(),
       long millis = request.createdMillis();
       SnapshotManifest manifest =
           new SnapshotManifest(
-              request.name(), request.subject(), confirmedMillis(), millis, 0, contents.origin(), tables);
+              request.name(),
+              request.subject(),
+              confirmedMillis(),
+              millis,
+              0,
+              contents.origin(),
+              tables);
       byte[] bytes = manifest.encode();
       files.replace(directory.resolve(manifestName), bytes); // also syncs the links
       limitCount(one -> one.summary().subject().equals(request.subject()), MAX_PER_SUBJECT);
@@ -491,10 +498,7 @@ manifest.tables().stream().map(SavedTable::name).toList(),
     long millis = TimeUnit.NANOSECONDS.toMillis(environment.clock().nanos() - one.sinceNanos());
     return !one.usesWallTime()
         ? millis
-        : Math.max(
-            millis,
-            confirmedMillis()
-                - one.summary().createdMillis());
+        : Math.max(millis, confirmedMillis() - one.summary().createdMillis());
   }
 
   /** Returns 0 until this node has compared its clock. */

@@ -80,7 +80,10 @@ final class AutoSnapshotCommands extends CommandGroup {
   private AutoSnapshot choose(String name) {
     AutoSnapshot[] found =
         Arrays.stream(find())
-            .filter(one -> one.snapshot().equals(name) || one.subject().equals(name) || one.tables().contains(name))
+            .filter(one ->
+                one.snapshot().equals(name)
+                    || one.subject().equals(name)
+                    || one.tables().contains(name))
             .toArray(AutoSnapshot[]::new);
     if (found.length == 0) {
       requireAllNodes("no auto snapshot of " + name + " was found without");
@@ -157,7 +160,8 @@ final class AutoSnapshotCommands extends CommandGroup {
   private static AutoSnapshot sum(AutoSnapshot one, AutoSnapshot other) {
     return new AutoSnapshot(
         one.snapshot(),
-        one.subject(), one.tables(),
+        one.subject(),
+        one.tables(),
         Math.min(one.createdMillis(), other.createdMillis()),
         Math.min(one.expiresMillis(), other.expiresMillis()),
         one.nodes() + other.nodes(),

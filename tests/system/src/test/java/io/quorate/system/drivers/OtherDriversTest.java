@@ -218,7 +218,10 @@ class OtherDriversTest {
       String table = "app." + version;
       String name = "long enough to be compressed ".repeat(100);
       // The option causes a warning, which version 3 cannot carry.
-      session.execute("CREATE TABLE " + table + " (k int PRIMARY KEY, name text, day date) WITH crc_check_chance = 0.5");
+      session.execute(
+          "CREATE TABLE "
+              + table
+              + " (k int PRIMARY KEY, name text, day date) WITH crc_check_chance = 0.5");
       session.execute("INSERT INTO " + table + " (k, name) VALUES (1, ?)", name);
       var select = session.prepare("SELECT * FROM " + table + " WHERE k = ?");
       session.execute("ALTER TABLE " + table + " ADD hash text");

@@ -1,5 +1,7 @@
 package io.quorate.system.startup;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.quorate.system.Subnet;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -8,7 +10,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import static org.assertj.core.api.Assertions.assertThat;
 
 /** If this breaks, the tools destroy text or fail under cron, in a container, or abroad. */
 @Tag("soak")
@@ -22,7 +23,8 @@ class LocalesIT {
     new Distribution(home);
     Path output = home.resolve("output");
     String script = Path.of("src/test/resources/locales.sh").toAbsolutePath().toString();
-    ProcessBuilder builder = new ProcessBuilder("/bin/sh", script, Subnet.reserve().address(1), locale);
+    ProcessBuilder builder =
+        new ProcessBuilder("/bin/sh", script, Subnet.reserve().address(1), locale);
     builder.environment().clear();
     builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
     builder.directory(home.toFile()).redirectErrorStream(true).redirectOutput(output.toFile());
