@@ -47,6 +47,12 @@ public record QueryParameters(
   public static final String EXECUTED_BEFORE =
       "A request with this " + REQUEST_ID + " was executed before";
 
+  /**
+   * The option of the SUPPORTED message that has a new timestamp of the cluster clock, in decimal.
+   * It is {@link #NO_TIMESTAMP} while the clock of the node is wrong.
+   */
+  public static final String CLOCK_OPTION = "QUORATE_TIMESTAMP";
+
   public static final long NO_TIMESTAMP = Long.MIN_VALUE;
   public static final int NO_NOW = Integer.MIN_VALUE;
 

@@ -75,6 +75,7 @@ public record ClientParts(
             node.settings(),
             node.self().nativeTransport(),
             queries,
+            data.coordinator()::nextTimestampMicros,
             data.memory(),
             tracing);
     node.ring().onMetadata(server::metadataChanged);

@@ -19,6 +19,7 @@ import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.function.BiPredicate;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 
 /**
  * The server for CQL clients, and the events about nodes and schema changes that it sends them.
@@ -41,6 +42,7 @@ public final class Clients {
       NodeSettings settings,
       Endpoint ownAddress,
       Queries queries,
+      LongSupplier timestamps,
       MemoryBudget requestMemory,
       Tracing tracing) {
     this.config = settings.current();
@@ -51,6 +53,7 @@ public final class Clients {
         new CqlServer(
             environment,
             queries::newAdmission,
+            timestamps,
             requestMemory,
             config.requestLimits(),
             new RequestTracer(tracing),

@@ -41,6 +41,7 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -131,7 +132,7 @@ final class CqlConnection implements Handler {
   private final SlowQueryLog slowQueries;
   private final Admission admission;
   private final MemoryBudget.Account memory;
-  private final Response.Supported supported;
+  private final Supplier<Response.Supported> supported;
   private final Listener listener;
   private final FrameDecoder decoder;
   private final FrameDecoder.Handler messages = new Messages();
@@ -236,7 +237,7 @@ final class CqlConnection implements Handler {
       Admission admission,
       MemoryBudget.Account memory,
       RequestLimits limits,
-      Response.Supported supported,
+      Supplier<Response.Supported> supported,
       Listener listener) {
     this.connection = connection;
     this.clock = clock;
@@ -394,7 +395,7 @@ final class CqlConnection implements Handler {
   private void handle(Envelope envelope, Request request) {
     if (request instanceof Request.Options) {
       hasAskedForOptions = true;
-      respond(envelope, supported);
+      respond(envelope, supported.get());
     } else if (request instanceof Request.Startup startup) {
       start(envelope, startup);
     } else if (!started) {

@@ -14,6 +14,7 @@ import io.quorate.environment.TlsMode;
 import io.quorate.node.config.RequestLimits;
 import io.quorate.protocol.Compression;
 import io.quorate.protocol.ConditionalMark;
+import io.quorate.protocol.QueryParameters;
 import io.quorate.protocol.Request;
 import io.quorate.protocol.Response;
 import io.quorate.protocol.ServerShard;
@@ -28,6 +29,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -53,6 +55,7 @@ public final class CqlServer {
 
   private final Environment environment;
   private final Processor processor;
+  private final LongSupplier timestamps;
   private final MemoryBudget memory;
   private final List<ShardStats> stats;
   private final LoadGate gate;
@@ -101,17 +104,20 @@ public final class CqlServer {
   }
 
   /**
+   * @param timestamps gives new timestamps of the cluster clock
    * @param memory budget for the requests of all clients
    */
   CqlServer(
       Environment environment,
       Processor processor,
+      LongSupplier timestamps,
       MemoryBudget memory,
       RequestLimits limits,
       RequestTracer tracer,
       SlowQueryLog slowQueries) {
     this.environment = environment;
     this.processor = processor;
+    this.timestamps = timestamps;
     this.memory = memory;
     this.limits = limits;
     this.tracer = tracer;
@@ -180,7 +186,7 @@ public final class CqlServer {
             processor.newAdmission(connection, account),
             account,
             limits,
-            supported(connection.shard()),
+            () -> supported(connection.shard()),
             new CqlConnection.Listener() {
               @Override
               public void admitted(CqlConnection admitted) {
@@ -234,6 +240,7 @@ public final class CqlServer {
     options.put("CQL_VERSION", List.of("3.4.7"));
     options.put(ConditionalMark.OPTION, List.of(ConditionalMark.DESCRIPTION));
     options.putAll(new ServerShard(shard.index(), environment.shards().count()).options());
+    options.put(QueryParameters.CLOCK_OPTION, List.of(Long.toString(timestamps.getAsLong())));
     return new Response.Supported(options);
   }
 

@@ -93,7 +93,7 @@ class CqlConnectionTest {
         admission,
         budget.open(),
         new RequestLimits(1 << 30, 1 << 20, 1_000, 2, 60_000, Guardrails.DEFAULT),
-        new Response.Supported(Map.of()),
+        () -> new Response.Supported(Map.of()),
         closed -> {});
   }
 
@@ -280,6 +280,7 @@ class CqlConnectionTest {
             world.addHost(ENDPOINT.host(), 1).boot(),
             (connection, memory) ->
                 new Admission.Anonymous((request, answer) -> unanswered.add(answer)),
+            () -> 0,
             budget,
             new RequestLimits(
                 1 << 20, 1 << 20, 1_000, maxConnections, startupMillis, Guardrails.DEFAULT),
