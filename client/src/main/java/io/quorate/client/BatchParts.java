@@ -30,6 +30,12 @@ record BatchParts(Request.Batch.Kind kind, List<Statement> statements) {
     }
   }
 
+  TextKind textKind() {
+    return statements.stream().allMatch(Statement::isUnconditionalWrite)
+        ? TextKind.WRITE
+        : TextKind.CONDITIONAL;
+  }
+
   boolean isUnbound() {
     return statements.stream().anyMatch(Statement::isUnbound);
   }

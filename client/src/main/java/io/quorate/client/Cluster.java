@@ -35,6 +35,7 @@ final class Cluster {
   private final EventLoopGroup loops;
   private final Map<InetSocketAddress, NodePool> pools = new ConcurrentHashMap<>();
   private final AtomicInteger rotation = new AtomicInteger();
+  private final AtomicInteger anyNodeRotation = new AtomicInteger();
   private final RepeatBudget repeatBudget = new RepeatBudget(rotation);
   private final AtomicBoolean refreshScheduled = new AtomicBoolean();
   private volatile Routes routes = new Routes(TokenMap.NONE, "", Map.of());
@@ -45,6 +46,10 @@ final class Cluster {
   private volatile Runnable schemaListener = () -> {};
   private volatile @Nullable Connection control;
   private volatile boolean closed;
+  private volatile boolean hasClock;
+
+  /** Null until the nodes are known. Guarded by this. */
+  private @Nullable String datacenter;
 
   private Cluster(SessionConfig config) {
     this.config = config;
@@ -74,6 +79,9 @@ final class Cluster {
           throw e;
         }
         failures.add(Connection.text(contact) + ": " + e.getMessage());
+      } catch (RuntimeException e) {
+        cluster.close();
+        throw e;
       }
     }
     cluster.close();
@@ -102,6 +110,62 @@ final class Cluster {
       throw new ConnectionError("the connection to " + Connection.text(contact) + " was closed");
     }
     BlockingCall.await(controlThrough(connection), config.requestTimeout().toMillis());
+    awaitLocalNode();
+  }
+
+  /** The contact point may be in another data centre, where the first statement cannot go. */
+  private void awaitLocalNode() {
+    CompletableFuture<Boolean> ready = new CompletableFuture<>();
+    List<NodePool> local = routes.localNodes();
+    AtomicInteger left = new AtomicInteger(local.size());
+    for (NodePool pool : local) {
+      pool.firstAttempt()
+          .thenAccept(isOpen -> {
+            if (isOpen || left.decrementAndGet() == 0) {
+              ready.complete(isOpen);
+            }
+          });
+    }
+    long limitMillis = config.connectTimeout().toMillis();
+    BlockingCall.await(
+        ready.completeOnTimeout(false, limitMillis, TimeUnit.MILLISECONDS), limitMillis);
+  }
+
+  /** Returns the local data centre, which the first reading of the nodes fixes. */
+  private synchronized String localDatacenter(List<Node> nodes) {
+    if (datacenter == null) {
+      datacenter = chooseDatacenter(nodes);
+    }
+    return datacenter;
+  }
+
+  private String chooseDatacenter(List<Node> nodes) {
+    String named = config.localDatacenter();
+    if (named != null) {
+      List<String> all = nodes.stream().map(Node::datacenter).distinct().sorted().toList();
+      if (!all.contains(named)) {
+        throw new IllegalArgumentException(
+            "no node is in the local data centre '" + named + "': choose one of " + all);
+      }
+      return named;
+    }
+    List<Node> contacts =
+        config.contactPoints().stream()
+            .flatMap(contact -> nodes.stream().filter(node -> node.address().equals(contact)))
+            .toList();
+    if (contacts.isEmpty()) {
+      throw new ConnectionError("the contact point has no row in system.local");
+    }
+    Node first = contacts.get(0);
+    if (contacts.stream().anyMatch(node -> !node.datacenter().equals(first.datacenter()))) {
+      DriverLog.nodeProblem(
+          first.address(),
+          "makes "
+              + first.datacenter()
+              + " the local data centre, but other contact points are elsewhere: set"
+              + " localDatacenter");
+    }
+    return first.datacenter();
   }
 
   private NodePool pool(InetSocketAddress address) {
@@ -115,6 +179,9 @@ final class Cluster {
   private final class PoolObserver implements NodePool.Observer {
     @Override
     public void opened(Connection connection) {
+      if (connection.hasClock()) {
+        hasClock = true;
+      }
       if (config.onlyContactPoints()) {
         register(connection, List.of(Response.Event.Type.SCHEMA_CHANGE));
         schemaListener.run(); // the connection did not report the changes before
@@ -164,6 +231,9 @@ final class Cluster {
 
   /** Marks nodes as up or down according to the reports. */
   private synchronized void updateNodeStates() {
+    if (closed) {
+      return;
+    }
     Set<InetSocketAddress> connected = new HashSet<>();
     pools.values().stream()
         .filter(NodePool::isConnected)
@@ -172,9 +242,11 @@ final class Cluster {
       boolean isDown = downReports.isDown(pool.address(), connected);
       if (isDown && !pool.isDown()) {
         pool.down();
+        DriverLog.nodeProblem(pool.address(), "is reported as down");
         listeners.forEach(listener -> listener.down(pool.address()));
       } else if (!isDown && pool.isDown()) {
         pool.up();
+        DriverLog.nodeChange(pool.address(), "is no longer reported as down");
         listeners.forEach(listener -> listener.up(pool.address()));
       }
     }
@@ -187,7 +259,7 @@ final class Cluster {
   private CompletableFuture<Boolean> controlThrough(Connection connection) {
     control = connection;
     register(connection, List.of(Response.Event.Type.values()));
-    return TopologyReader.read(connection, config.localDatacenter())
+    return TopologyReader.read(connection, this::localDatacenter)
         .thenApply(read -> {
           adopt(read);
           schemaListener.run(); // no connection may have reported the changes before
@@ -212,6 +284,7 @@ final class Cluster {
           boolean gone = !known.contains(entry.getKey());
           if (gone) {
             entry.getValue().retire();
+            DriverLog.nodeChange(entry.getKey(), "is not in the cluster any more");
           }
           return gone;
         });
@@ -239,7 +312,7 @@ final class Cluster {
     if (closed || connection == null) {
       return;
     }
-    TopologyReader.read(connection, config.localDatacenter())
+    TopologyReader.read(connection, this::localDatacenter)
         .whenComplete((read, error) -> {
           if (error == null) {
             adopt(read);
@@ -249,8 +322,11 @@ final class Cluster {
         });
   }
 
+  /** Prefers a local node, because another data centre may be cut off from the local changes. */
   private void moveControl() {
-    for (NodePool pool : pools.values()) {
+    Set<NodePool> candidates = new LinkedHashSet<>(routes.localNodes());
+    candidates.addAll(pools.values());
+    for (NodePool pool : candidates) {
       Connection connection = pool.connection();
       if (connection != null && connection != control) {
         controlThrough(connection)
@@ -280,7 +356,18 @@ final class Cluster {
 
   /** Returns the nodes to try for a statement, in order. */
   Routes.Route route(Statement statement) {
-    return routes.of(statement, rotation.getAndIncrement() & Integer.MAX_VALUE);
+    return routes.of(
+        statement, config.staysLocal(statement), rotation.getAndIncrement() & Integer.MAX_VALUE);
+  }
+
+  /** Has a rotation of its own. Otherwise the statements could skip every other node. */
+  Routes.Route routeToAnyNode() {
+    return routes.toAnyNode(anyNodeRotation.getAndIncrement() & Integer.MAX_VALUE);
+  }
+
+  /** Returns whether any node has told the time of the cluster clock. Cassandra has none. */
+  boolean hasClock() {
+    return hasClock;
   }
 
   /**
@@ -311,6 +398,10 @@ final class Cluster {
    * @param cancelled runs instead if the session is closed before
    */
   void later(long pauseNanos, Runnable task, Runnable cancelled) {
+    if (closed) {
+      cancelled.run(); // an event loop that is ending may accept a timer, and never cancel it
+      return;
+    }
     try {
       loops
           .next()

@@ -205,6 +205,9 @@ final class Connection {
   /** False for Cassandra, which ignores request ids. Set before the connection is used. */
   private boolean knowsRequestIds;
 
+  /** True if the node tells the time of the cluster clock. Set before the connection is used. */
+  private boolean hasClock;
+
   private Connection(
       EventLoop loop,
       InetSocketAddress address,
@@ -234,6 +237,10 @@ final class Connection {
   /** Does not change after the connection is ready. */
   boolean knowsRequestIds() {
     return knowsRequestIds;
+  }
+
+  boolean hasClock() {
+    return hasClock;
   }
 
   @Nullable ServerShard shard() {
@@ -531,6 +538,7 @@ final class Connection {
           if (response instanceof Response.Supported supported) {
             shard = ServerShard.of(supported.options());
             knowsRequestIds = supported.options().containsKey(ConditionalMark.OPTION);
+            hasClock = supported.options().containsKey(QueryParameters.CLOCK_OPTION);
           }
           useKeyspace();
         });

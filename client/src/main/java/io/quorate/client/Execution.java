@@ -40,9 +40,11 @@ import org.jspecify.annotations.Nullable;
  * time they are applied, so a silent node is no reason to repeat them.
  *
  * <p>A transaction has the same request id each time it is sent, so the cluster applies it once. It
- * is repeated when its outcome is unknown. If no repetition gets the outcome, the first error is
- * reported, because a later refusal does not mean that the transaction was not applied. One with
- * {@code now()} or {@code uuid()} in a key cannot have an id, so it is not repeated.
+ * is repeated when its outcome is unknown. One with {@code now()} or {@code uuid()} in a key cannot
+ * have an id, so it is not repeated.
+ *
+ * <p>If no repetition of a change gets the outcome, the first error is reported, because a later
+ * refusal does not mean that the change was not applied.
  */
 final class Execution implements Connection.Callback {
   private final Session session;
@@ -53,13 +55,13 @@ final class Execution implements Connection.Callback {
   /** The keyspace of a text. It stays the same for all attempts and pages. */
   private final @Nullable String keyspace;
 
-  /** The timestamp of the statement or of an idempotent write, or none. */
-  private final long timestampMicros;
+  /** The timestamp of the statement or of its call, or none. Set before the first attempt. */
+  private long timestampMicros;
 
   /** The id of a transaction, or of a statement that has its own; otherwise null. */
   private @Nullable UUID requestId;
 
-  /** The first error after which the outcome of a transaction was unknown. */
+  /** The first error after which the outcome of a change was unknown. */
   private @Nullable RuntimeException unknownOutcome;
 
   /** The nodes that are left to try. */
@@ -91,6 +93,17 @@ final class Execution implements Connection.Callback {
   /** True if the request was also sent to a second node, because the first one was late. */
   private volatile boolean hasCopy;
 
+  /** True if there has ever been such a copy. */
+  private volatile boolean wasCopied;
+
+  /**
+   * One call of the application.
+   *
+   * @param deadlineNanos the statement is not sent after this value of {@link System#nanoTime}
+   * @param timestamp from {@link WriteOrder}; null if the statement needs none
+   */
+  record Call(long deadlineNanos, @Nullable CompletableFuture<Long> timestamp) {}
+
   private Execution(Session session, Statement statement, long deadlineNanos) {
     this.session = session;
     this.statement = statement;
@@ -101,40 +114,37 @@ final class Execution implements Connection.Callback {
         statement.requestId() == null && statement.isTransaction()
             ? Statement.newRequestId()
             : statement.requestId();
-    // Servers ignore it for conditional updates, counters and changes of the schema.
-    this.timestampMicros =
-        statement.timestampMicros() == QueryParameters.NO_TIMESTAMP
-                && statement.isIdempotent()
-                && !statement.isRead()
-            ? session.nextTimestampMicros()
-            : statement.timestampMicros();
+    this.timestampMicros = statement.timestampMicros();
   }
 
-  /**
-   * Executes a statement whose values are encoded. The future completes with the first page.
-   *
-   * @param deadlineNanos the statement is not sent after this value of {@link System#nanoTime}
-   */
-  static CompletableFuture<ResultPage> start(
-      Session session, Statement statement, long deadlineNanos) {
-    Execution execution = new Execution(session, statement, deadlineNanos);
-    Connection first = execution.nextConnection(false);
-    if (first == null) {
-      execution.tryLater(notConnected(execution.node));
+  /** Executes a statement whose values are encoded. The future completes with the first page. */
+  static CompletableFuture<ResultPage> start(Session session, Statement statement, Call call) {
+    Execution execution = new Execution(session, statement, call.deadlineNanos());
+    CompletableFuture<Long> timestamp = call.timestamp();
+    if (timestamp == null) {
+      execution.sendFirst();
     } else {
-      execution.send(first);
+      timestamp
+          .thenAccept(micros -> {
+            execution.timestampMicros = micros;
+            execution.sendFirst();
+          })
+          .whenComplete((nothing, error) -> {
+            if (error != null) {
+              execution.future.completeExceptionally(BlockingCall.unwrapped(error));
+            }
+          });
     }
     return execution.future;
   }
 
-  /**
-   * Returns the error for a request when there is no connection to any node.
-   *
-   * @param last one of the nodes, whose problem is named; null if there is none
-   */
-  static ConnectionError notConnected(@Nullable NodePool last) {
-    return new ConnectionError(
-        "no node is connected" + (last == null ? "" : ": " + last.problem()));
+  private void sendFirst() {
+    Connection first = nextConnection(false);
+    if (first == null) {
+      tryLater(nodes.notConnected(node));
+    } else {
+      send(first);
+    }
   }
 
   /** The health of the node to which the statement was sent last. */
@@ -171,11 +181,19 @@ final class Execution implements Connection.Callback {
         error instanceof RequestError refused
             && refused.code() == ErrorCode.INVALID
             && String.valueOf(error.getMessage()).contains(QueryParameters.EXECUTED_BEFORE);
+    if (wasCopied
+        && error instanceof RequestError first
+        && (first.code() == ErrorCode.UNAVAILABLE || concernsNode(first.code()))) {
+      noteUnknownOutcome(
+          new ConnectionError(
+              "one node has refused the write, but another may apply it: " + first.getMessage(),
+              first));
+    }
     future.completeExceptionally(unknownOutcome == null || tellsOutcome ? error : unknownOutcome);
   }
 
   private void noteUnknownOutcome(RuntimeException error) {
-    if (unknownOutcome == null && statement.isTransaction()) {
+    if (unknownOutcome == null && !statement.isRead()) {
       unknownOutcome = error;
     }
   }
@@ -287,6 +305,7 @@ final class Execution implements Connection.Callback {
 
   @Override
   public void responded(Response response, List<String> warnings) {
+    session.log().serverWarnings(Objects.requireNonNull(node).address(), statement, warnings);
     if (response instanceof Response.Result result) {
       health().succeeded();
       succeeded(result, warnings, seen);
@@ -519,7 +538,7 @@ final class Execution implements Connection.Callback {
   @Override
   public void late(long waitedNanos) {
     PreparedStatement prepared = statement.prepared();
-    if (prepared != null && prepared.isRead() && prepared.usualTime().isExceededBy(waitedNanos)) {
+    if (prepared != null && statement.isRead() && prepared.usualTime().isExceededBy(waitedNanos)) {
       sendCopy();
     }
   }
@@ -541,6 +560,7 @@ final class Execution implements Connection.Callback {
     Connection other = next.connection(nodes.token());
     if (other != null && session.cluster().repeatBudget().take()) {
       hasCopy = true;
+      wasCopied = true;
       next.health().speculating();
       next.health().sending();
       ResultMetadata columns = newestColumns();
@@ -584,6 +604,7 @@ final class Execution implements Connection.Callback {
 
     @Override
     public void responded(Response response, List<String> warnings) {
+      session.log().serverWarnings(node.address(), statement, warnings);
       if (response instanceof Response.Result result) {
         node.health().succeeded();
         succeeded(result, warnings, seen);

@@ -7,7 +7,9 @@ import io.quorate.protocol.Response;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -59,6 +61,11 @@ final class NodePool {
   /** The reason why the last attempt to connect has failed, or null after a success. */
   private volatile @Nullable String connectFailure;
 
+  private final CompletableFuture<Boolean> firstAttempt = new CompletableFuture<>();
+
+  /** True if the log says that the node has no connection. */
+  private final AtomicBoolean isLoggedAsLost = new AtomicBoolean();
+
   private final NodeHealth health = new NodeHealth();
 
   private final AtomicInteger opening = new AtomicInteger();
@@ -85,6 +92,11 @@ final class NodePool {
   String problem() {
     String failure = connectFailure;
     return failure == null ? Connection.text(address) + " is not connected" : failure;
+  }
+
+  /** Completes when the first attempt to connect has ended, with true after a success. */
+  CompletableFuture<Boolean> firstAttempt() {
+    return firstAttempt;
   }
 
   boolean isConnected() {
@@ -195,6 +207,10 @@ final class NodePool {
         },
         error -> {
           connectFailure = error.getMessage();
+          firstAttempt.complete(false);
+          if (!closed && !isConnected() && !isLoggedAsLost.getAndSet(true)) {
+            DriverLog.nodeProblem(address, "has no connection: " + error.getMessage());
+          }
           if (error instanceof RequestError refusal
               && refusal.code() == ErrorCode.BAD_CREDENTIALS) {
             pauseMillis = LAST_PAUSE_MILLIS; // the node slows down a client whose logins fail
@@ -215,6 +231,10 @@ final class NodePool {
           connectFailure = null;
           add(connection);
           observer.opened(connection);
+          firstAttempt.complete(true);
+          if (isLoggedAsLost.getAndSet(false)) {
+            DriverLog.nodeChange(address, "is connected again");
+          }
           if (done != null) {
             done.accept(null);
           }

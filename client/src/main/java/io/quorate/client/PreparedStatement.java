@@ -35,8 +35,7 @@ public final class PreparedStatement {
   private final String keyspace;
   private final int[] partitionKeyIndexes;
   private final boolean isConditional;
-  private final boolean isRead;
-  private final boolean isTransaction;
+  private final TextKind kind;
   private final UsualTime usualTime = new UsualTime();
   private final long preparedNanos = System.nanoTime();
   private volatile Md5 id;
@@ -54,8 +53,7 @@ public final class PreparedStatement {
     this.partitionKeyIndexes =
         response.partitionKeyIndexes().stream().mapToInt(Integer::intValue).toArray();
     this.isConditional = response.isMarked();
-    this.isRead = Statement.isRead(query);
-    this.isTransaction = Statement.isTransaction(query);
+    this.kind = TextKind.of(query);
     this.result = response.result();
   }
 
@@ -78,12 +76,8 @@ public final class PreparedStatement {
     return isConditional;
   }
 
-  boolean isRead() {
-    return isRead;
-  }
-
-  boolean isTransaction() {
-    return isTransaction;
+  TextKind kind() {
+    return kind;
   }
 
   /** The time that responses to this statement usually take. */

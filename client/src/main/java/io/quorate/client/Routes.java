@@ -32,6 +32,7 @@ final class Routes {
 
   private static final NodePool[] NOBODY = {};
 
+  private final String datacenter;
   private final NodePool[] near;
   private final NodePool[] far;
 
@@ -53,6 +54,7 @@ final class Routes {
    * @param pools the connection pools by address; nodes without a pool are ignored
    */
   Routes(TokenMap topology, String datacenter, Map<InetSocketAddress, NodePool> pools) {
+    this.datacenter = datacenter;
     List<NodePool> local = new ArrayList<>();
     List<NodePool> others = new ArrayList<>();
     TreeMap<Long, Owner> ring = new TreeMap<>();
@@ -109,17 +111,27 @@ final class Routes {
   /**
    * Returns the nodes to try, in order.
    *
+   * @param staysLocal whether the nodes of other data centres are left out
    * @param rotation the number of the statement, which selects the first node of each group
    */
-  Route of(Statement statement, int rotation) {
+  Route of(Statement statement, boolean staysLocal, int rotation) {
     BatchParts batch = statement.batch();
     Statement first = batch == null ? statement : batch.statements().get(0);
     PreparedStatement prepared = first.prepared();
     long token = token(prepared, first.values());
     NodePool[] owners = replicas(prepared, token);
     boolean decidesFirst = prepared != null && prepared.isConditional() && owners.length > 0;
-    return new Route(
-        token, owners, statement.isLocal() ? NOBODY : far, decidesFirst ? 0 : rotation);
+    return new Route(token, owners, staysLocal ? NOBODY : far, decidesFirst ? 0 : rotation);
+  }
+
+  /** Returns all nodes, the local ones first. */
+  Route toAnyNode(int rotation) {
+    return new Route(NO_TOKEN, NOBODY, far, rotation);
+  }
+
+  /** Returns the nodes of the local data centre. */
+  List<NodePool> localNodes() {
+    return List.of(near);
   }
 
   private static long token(@Nullable PreparedStatement prepared, BoundValues values) {
@@ -194,7 +206,29 @@ final class Routes {
         }
         position = 0;
       }
-      return downPools == null ? null : downPools.poll();
+      if (downPools == null || downPools.isEmpty()) {
+        return null;
+      }
+      // While a data centre is cut off, the others report all of its nodes as down.
+      NodePool best =
+          downPools.stream()
+              .filter(pool -> !pool.isAvoided())
+              .findFirst()
+              .orElse(downPools.element());
+      downPools.remove(best);
+      return best;
+    }
+
+    /**
+     * Returns the error for a request when no node of this route has a connection.
+     *
+     * @param last one of the nodes, whose problem is named; null if there is none
+     */
+    ConnectionError notConnected(@Nullable NodePool last) {
+      return new ConnectionError(
+          "no node is connected"
+              + (remote.length < far.length ? " in the local data centre " + datacenter : "")
+              + (last == null ? "" : ": " + last.problem()));
     }
 
     private static Queue<NodePool> with(NodePool pool, @Nullable Queue<NodePool> pools) {

@@ -1,6 +1,9 @@
 package io.quorate.client;
 
+import io.quorate.client.Execution.Call;
 import io.quorate.protocol.ErrorCode;
+import io.quorate.protocol.Request;
+import io.quorate.protocol.Response;
 import io.quorate.protocol.types.InvalidValueException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -39,13 +42,15 @@ import org.jspecify.annotations.Nullable;
 public final class Session implements AutoCloseable {
   private final SessionConfig config;
   private final Cluster cluster;
-  private final TimestampGenerator timestamps = new TimestampGenerator();
+  private final WriteOrder writeOrder;
+  private final DriverLog log = new DriverLog();
   private final StatementCache statements = new StatementCache(this::prepareText);
   private volatile @Nullable String keyspace;
 
   private Session(SessionConfig config, Cluster cluster) {
     this.config = config;
     this.cluster = cluster;
+    this.writeOrder = new WriteOrder(cluster, config.clientTimestamps());
     this.keyspace = config.keyspace();
     cluster.onSchemaChange(statements::clear);
   }
@@ -86,7 +91,7 @@ public final class Session implements AutoCloseable {
 
   /** Executes a statement with options of its own, such as another consistency level. */
   public ResultPage execute(Statement statement) {
-    return await(executeAsync(statement), timeout(statement).toMillis());
+    return await(observe(statement, true), timeout(statement).toMillis());
   }
 
   /** Like {@link #execute(String, Object...)}, without waiting. */
@@ -99,12 +104,19 @@ public final class Session implements AutoCloseable {
     return executeAsync(Statement.of(cql, values));
   }
 
-  /** Like {@link #execute(Statement)}, without waiting. */
+  /**
+   * Like {@link #execute(Statement)}, without waiting. Of two unconditional writes to the same
+   * value, that of the later call wins, even if the earlier one has not ended.
+   */
   public CompletableFuture<ResultPage> executeAsync(Statement statement) {
+    return observe(statement, false);
+  }
+
+  private CompletableFuture<ResultPage> observe(Statement statement, boolean isBlocking) {
     StatementObserver observer = config.observer();
     return observer == null
-        ? start(statement)
-        : ObservedExecution.start(observer, statement, this::start);
+        ? start(statement, isBlocking)
+        : ObservedExecution.start(observer, statement, same -> start(same, isBlocking));
   }
 
   /**
@@ -142,15 +154,31 @@ public final class Session implements AutoCloseable {
     return SchemaReader.read(this, keyspace);
   }
 
-  private CompletableFuture<ResultPage> start(Statement statement) {
+  private CompletableFuture<ResultPage> start(Statement statement, boolean isBlocking) {
     if (cluster.isClosed()) {
       return CompletableFuture.failedFuture(closedError());
     }
+    long deadlineNanos;
     try {
-      long deadlineNanos = System.nanoTime() + timeout(statement).toNanos();
+      deadlineNanos = System.nanoTime() + timeout(statement).toNanos();
+    } catch (ArithmeticException e) {
+      return CompletableFuture.failedFuture(e);
+    }
+    if (!writeOrder.needsTimestamp(statement, isBlocking)) {
+      return start(statement, new Call(deadlineNanos, null));
+    }
+    // The write takes its place before it is prepared, because preparations end in any order.
+    CompletableFuture<ResultPage> result =
+        start(statement, new Call(deadlineNanos, writeOrder.begin(deadlineNanos)));
+    result.whenComplete((page, error) -> writeOrder.end());
+    return result;
+  }
+
+  private CompletableFuture<ResultPage> start(Statement statement, Call call) {
+    try {
       return statement.isUnbound()
-          ? bindAndExecute(statement, deadlineNanos)
-          : Execution.start(this, statement, deadlineNanos);
+          ? bindAndExecute(statement, call)
+          : Execution.start(this, statement, call);
     } catch (RuntimeException e) {
       return CompletableFuture.failedFuture(e); // observers and subscribers see only the future
     }
@@ -160,20 +188,20 @@ public final class Session implements AutoCloseable {
     return new ConnectionError("the session is closed");
   }
 
-  private CompletableFuture<ResultPage> bindAndExecute(Statement statement, long deadlineNanos) {
+  private CompletableFuture<ResultPage> bindAndExecute(Statement statement, Call call) {
     BatchParts batch = statement.batch();
     if (batch != null) {
-      return bindAndExecuteBatch(statement, batch, keyspace, deadlineNanos, true);
+      return bindAndExecuteBatch(statement, batch, keyspace, call, true);
     }
     StatementCache.Text text = new StatementCache.Text(statement.text(), keyspace);
     CompletableFuture<PreparedStatement> preparation = statements.get(text);
-    return executeWhenPrepared(statement, preparation, deadlineNanos)
+    return executeWhenPrepared(statement, preparation, call)
         .exceptionallyCompose(error -> {
           if (!mayHaveOldTypes(error, preparation)) {
             return CompletableFuture.failedFuture(error);
           }
           statements.remove(text, preparation);
-          return executeWhenPrepared(statement, statements.get(text), deadlineNanos);
+          return executeWhenPrepared(statement, statements.get(text), call);
         });
   }
 
@@ -182,7 +210,7 @@ public final class Session implements AutoCloseable {
       Statement statement,
       BatchParts batch,
       @Nullable String inKeyspace,
-      long deadlineNanos,
+      Call call,
       boolean mayRepeat) {
     Map<String, CompletableFuture<PreparedStatement>> byText = new HashMap<>();
     for (Statement part : batch.statements()) {
@@ -193,10 +221,10 @@ public final class Session implements AutoCloseable {
     }
     return untilDeadline(
             CompletableFuture.allOf(byText.values().toArray(CompletableFuture<?>[]::new)),
-            deadlineNanos)
+            call.deadlineNanos())
         .thenApply(all -> batch.boundTo(cql -> Objects.requireNonNull(byText.get(cql)).join()))
-        .thenCompose(bound ->
-            Execution.start(this, statement.with(bound).inKeyspace(inKeyspace), deadlineNanos))
+        .thenCompose(
+            bound -> Execution.start(this, statement.with(bound).inKeyspace(inKeyspace), call))
         .exceptionallyCompose(error -> {
           if (!mayRepeat
               || byText.values().stream().noneMatch(each -> mayHaveOldTypes(error, each))) {
@@ -204,14 +232,14 @@ public final class Session implements AutoCloseable {
           }
           byText.forEach(
               (cql, old) -> statements.remove(new StatementCache.Text(cql, inKeyspace), old));
-          return bindAndExecuteBatch(statement, batch, inKeyspace, deadlineNanos, false);
+          return bindAndExecuteBatch(statement, batch, inKeyspace, call, false);
         });
   }
 
   private CompletableFuture<ResultPage> executeWhenPrepared(
-      Statement statement, CompletableFuture<PreparedStatement> preparation, long deadlineNanos) {
-    return untilDeadline(preparation, deadlineNanos)
-        .thenCompose(prepared -> Execution.start(this, statement.boundTo(prepared), deadlineNanos));
+      Statement statement, CompletableFuture<PreparedStatement> preparation, Call call) {
+    return untilDeadline(preparation, call.deadlineNanos())
+        .thenCompose(prepared -> Execution.start(this, statement.boundTo(prepared), call));
   }
 
   /**
@@ -265,7 +293,16 @@ public final class Session implements AutoCloseable {
       return CompletableFuture.failedFuture(closedError());
     }
     long deadlineNanos = System.nanoTime() + config.requestTimeout().toNanos();
-    return Preparation.start(cluster, text.cql(), text.keyspace(), deadlineNanos);
+    return AnyNodeRequest.start(
+        cluster,
+        to -> new Request.Prepare(text.cql(), to.named(text.keyspace())),
+        response -> {
+          if (response instanceof Response.Prepared prepared) {
+            return new PreparedStatement(text.cql(), text.keyspace(), prepared);
+          }
+          throw new ConnectionError("unexpected " + response);
+        },
+        deadlineNanos);
   }
 
   private <T> T await(CompletableFuture<T> future, long limitMillis) {
@@ -290,8 +327,8 @@ public final class Session implements AutoCloseable {
     return timeout == null ? config.requestTimeout() : timeout;
   }
 
-  long nextTimestampMicros() {
-    return timestamps.nextMicros();
+  DriverLog log() {
+    return log;
   }
 
   /** The default keyspace: that of the last {@code USE}, or else of the builder, or null. */

@@ -42,6 +42,8 @@ public final class SessionBuilder {
   private int pageSize = 5_000;
   private int connectionsPerNode = 1;
   private boolean onlyContactPoints;
+  private boolean remoteFailover;
+  private boolean clientTimestamps;
   private boolean compression;
   private @Nullable PasswordLogin login;
   private @Nullable SessionTls encryption;
@@ -86,7 +88,7 @@ public final class SessionBuilder {
 
   /**
    * Uses only the contact points, and no nodes that they know. This is for tools that address a
-   * certain node.
+   * certain node. The contact points count as local, whatever their data centres are.
    */
   public SessionBuilder onlyContactPoints() {
     onlyContactPoints = true;
@@ -94,11 +96,33 @@ public final class SessionBuilder {
   }
 
   /**
-   * Sets the data centre whose nodes are preferred. The default is the data centre of the first
-   * node that answers.
+   * Sets the data centre of the {@code LOCAL_} levels. Its nodes are preferred for all statements.
+   * The default is that of the first contact point, even if this node is down. It never changes
+   * after {@link #build}.
    */
   public SessionBuilder localDatacenter(String name) {
     localDatacenter = name;
+    return this;
+  }
+
+  /**
+   * Lets statements at a {@code LOCAL_} level go to another data centre when the local nodes cannot
+   * serve them. The level then counts the replicas there. So a read at {@code LOCAL_QUORUM} can
+   * miss an acknowledged write, and a lock at {@code LOCAL_SERIAL} can have two owners.
+   */
+  public SessionBuilder remoteFailover() {
+    remoteFailover = true;
+    return this;
+  }
+
+  /**
+   * Takes the timestamps of all unconditional writes from the clock of this machine, as the drivers
+   * of Apache Cassandra do. This saves asynchronous and idempotent writes the round trip that reads
+   * the clock of the cluster. But if this clock is behind, an acknowledged write can lose against
+   * an earlier conditional update, or against an earlier write of another client.
+   */
+  public SessionBuilder clientTimestamps() {
+    clientTimestamps = true;
     return this;
   }
 
@@ -215,6 +239,8 @@ public final class SessionBuilder {
     copy.pageSize = pageSize;
     copy.connectionsPerNode = connectionsPerNode;
     copy.onlyContactPoints = onlyContactPoints;
+    copy.remoteFailover = remoteFailover;
+    copy.clientTimestamps = clientTimestamps;
     copy.compression = compression;
     copy.login = login;
     copy.encryption = encryption;
@@ -228,6 +254,7 @@ public final class SessionBuilder {
    *
    * @throws ConnectionError when no contact point answers; the message has the reason of each
    * @throws RequestError when the keyspace does not exist, or the login is refused
+   * @throws IllegalArgumentException when no node is in the {@link #localDatacenter}
    */
   public Session build() {
     return Session.connect(config());
@@ -249,6 +276,8 @@ public final class SessionBuilder {
         pageSize,
         connectionsPerNode,
         onlyContactPoints,
+        remoteFailover,
+        clientTimestamps,
         compression,
         login,
         encryption,

@@ -4,6 +4,7 @@ import io.quorate.protocol.ConsistencyLevel;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** The settings of a session. {@link SessionBuilder} describes each of them. Immutable. */
@@ -18,6 +19,8 @@ record SessionConfig(
     int pageSize,
     int connectionsPerNode,
     boolean onlyContactPoints,
+    boolean remoteFailover,
+    boolean clientTimestamps,
     boolean compression,
     @Nullable PasswordLogin login,
     @Nullable SessionTls encryption,
@@ -25,5 +28,19 @@ record SessionConfig(
 
   SessionConfig {
     contactPoints = List.copyOf(contactPoints);
+  }
+
+  /** Returns whether only nodes of the local data centre may coordinate a statement. */
+  boolean staysLocal(Statement statement) {
+    return statement.isLocal() || (!remoteFailover && hasLocalLevel(statement));
+  }
+
+  /** A node counts such a level in its own data centre, wherever the client is. */
+  private boolean hasLocalLevel(Statement statement) {
+    ConsistencyLevel level = Objects.requireNonNullElse(statement.consistency(), consistency);
+    ConsistencyLevel serial =
+        Objects.requireNonNullElse(statement.serialConsistency(), serialConsistency);
+    boolean isSerial = statement.kind() == TextKind.CONDITIONAL || statement.isTransaction();
+    return level.isDatacenterLocal() || (isSerial && serial.isDatacenterLocal());
   }
 }

@@ -8,7 +8,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.UUID;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,12 +32,6 @@ public final class Statement {
         }
       };
 
-  private static final Pattern WRITE =
-      Pattern.compile("\\s*(INSERT|UPDATE|DELETE|BEGIN)\\b", Pattern.CASE_INSENSITIVE);
-  private static final Pattern TRANSACTION =
-      Pattern.compile("\\s*BEGIN\\s+TRANSACTION\\b", Pattern.CASE_INSENSITIVE);
-  private static final Pattern IF = Pattern.compile("\\bIF\\b", Pattern.CASE_INSENSITIVE);
-
   private final String text;
   private final @Nullable PreparedStatement prepared;
   private final BoundValues values;
@@ -51,6 +44,9 @@ public final class Statement {
 
   /** Null unless this is a batch. Set on a new copy, like the options. */
   private @Nullable BatchParts batch;
+
+  /** Null until it is needed. Threads that race compute the same value. */
+  private @Nullable TextKind kind;
 
   // The options are set on a new copy, and do not change after that.
   private @Nullable ConsistencyLevel consistency;
@@ -367,13 +363,8 @@ public final class Statement {
    * Returns a copy that may be sent again when its outcome is unknown, and to a second node while
    * the first one does not answer. Reads are always treated like this.
    *
-   * <p>An idempotent write gets its timestamp from the clock of this machine. Other writes get
-   * theirs from the servers. If both kinds write the same value, or several clients do, their
-   * clocks have to agree. Otherwise an older value can win.
-   *
-   * <p>Do not use this for writes to rows that conditional updates also change. Conditional updates
-   * always have timestamps of the servers, which can be some seconds ahead of this machine. A write
-   * that follows one can then be acknowledged and have no effect.
+   * <p>An idempotent write has the same timestamp in each attempt. The session first reads it from
+   * the clock of the cluster, which takes a round trip.
    *
    * <p>Do not use this for statements that add to a counter, a list or, with {@code IF}, a value,
    * nor for those that contain {@code now()} or {@code uuid()}. A repeated {@code TRUNCATE} or
@@ -390,8 +381,8 @@ public final class Statement {
   }
 
   /**
-   * Returns a copy that is sent only to nodes of the session's local data centre. Other statements
-   * go to another data centre when no local node answers.
+   * Returns a copy that is sent only to nodes of the session's local data centre. Statements at a
+   * {@code LOCAL_} level stay there anyway, unless {@link SessionBuilder#remoteFailover} is set.
    */
   public Statement inLocalDatacenter() {
     Statement copy = copy();
@@ -418,28 +409,28 @@ public final class Statement {
     return prepared == null ? text : prepared.query();
   }
 
-  boolean isRead() {
-    return prepared == null ? isRead(text) : prepared.isRead();
+  TextKind kind() {
+    if (prepared != null) {
+      return prepared.kind();
+    }
+    TextKind known = kind;
+    if (known == null) {
+      known = batch == null ? TextKind.of(text) : batch.textKind();
+      kind = known;
+    }
+    return known;
   }
 
-  static boolean isRead(String query) {
-    return query.stripLeading().regionMatches(true, 0, "select", 0, 6);
+  boolean isRead() {
+    return kind() == TextKind.READ;
   }
 
   boolean isTransaction() {
-    return prepared == null ? isTransaction(text) : prepared.isTransaction();
+    return kind() == TextKind.TRANSACTION;
   }
 
-  static boolean isTransaction(String query) {
-    return TRANSACTION.matcher(query).lookingAt();
-  }
-
-  /**
-   * Returns whether this changes rows without a condition. A text that contains the word IF in
-   * another place is taken for a conditional one.
-   */
   boolean isUnconditionalWrite() {
-    return WRITE.matcher(query()).lookingAt() && !IF.matcher(query()).find() && !isTransaction();
+    return kind() == TextKind.WRITE;
   }
 
   /** The CQL text, without the values. */

@@ -6,17 +6,15 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 
 /**
- * Generates the timestamps of idempotent writes: microseconds since the Unix epoch, strictly
- * increasing. When the clock of this machine steps back, they continue from the last one, as in the
- * drivers of Apache Cassandra.
- *
- * <p>Only idempotent writes carry a timestamp, because only they are repeated. Other writes get
- * theirs from the clock that all servers share, which keeps acknowledged writes in order even if
- * the clocks of clients are wrong.
+ * Generates strictly increasing timestamps, in microseconds since the Unix epoch. When the clock
+ * steps back, they continue from the last one, as in the drivers of Apache Cassandra.
  *
  * <p>Safe for concurrent use.
  */
 final class TimestampGenerator {
+  /** The cluster clock goes back only when it returns from a jump that is longer than this. */
+  private static final long LEAP_MICROS = TimeUnit.SECONDS.toMicros(30);
+
   private final LongSupplier wallMicros;
   private final AtomicLong lastMicros = new AtomicLong();
 
@@ -33,8 +31,15 @@ final class TimestampGenerator {
     return TimeUnit.SECONDS.toMicros(now.getEpochSecond()) + now.getNano() / 1_000;
   }
 
+  /** Returns a timestamp by the clock of this machine. */
   long nextMicros() {
     long now = wallMicros.getAsLong();
     return lastMicros.updateAndGet(last -> Math.max(last + 1, now));
+  }
+
+  /** Returns a timestamp by a reading of the cluster clock. */
+  long nextMicros(long clusterMicros) {
+    return lastMicros.updateAndGet(last ->
+        last - clusterMicros > LEAP_MICROS ? clusterMicros : Math.max(last + 1, clusterMicros));
   }
 }

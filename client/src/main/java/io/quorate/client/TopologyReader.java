@@ -15,6 +15,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Reads the topology from the system tables of one node. */
@@ -35,9 +36,10 @@ final class TopologyReader {
   /**
    * Reads the topology.
    *
-   * @param localDatacenter null for the data centre of the node
+   * @param localDatacenter chooses the local data centre. The first node is that of the connection
    */
-  static CompletableFuture<Read> read(Connection connection, @Nullable String localDatacenter) {
+  static CompletableFuture<Read> read(
+      Connection connection, Function<List<Node>, String> localDatacenter) {
     return query(connection, LOCAL)
         .thenCompose(local ->
             peers(connection)
@@ -61,14 +63,13 @@ final class TopologyReader {
 
   private static Read combine(
       InetSocketAddress address,
-      @Nullable String localDatacenter,
+      Function<List<Node>, String> localDatacenter,
       ResultPage local,
       ResultPage peers,
       ResultPage keyspaces) {
     List<Node> nodes = new ArrayList<>();
-    String datacenter = "";
     for (Row row : local) {
-      datacenter = String.valueOf(row.getString("data_center"));
+      String datacenter = String.valueOf(row.getString("data_center"));
       nodes.add(new Node(address, datacenter, String.valueOf(row.getString("rack")), tokens(row)));
     }
     boolean hasPorts =
@@ -85,7 +86,7 @@ final class TopologyReader {
                 tokens(row)));
       }
     }
-    String counted = localDatacenter == null ? datacenter : localDatacenter;
+    String counted = localDatacenter.apply(nodes);
     Map<String, Replication> replications = new HashMap<>();
     for (Row row : keyspaces) {
       Replication replication = replication(row.value("replication"), counted);

@@ -33,7 +33,10 @@
  *       {@code NettyTransport}: the event loops and sockets of Netty.
  *   <li>{@code Execution}: the execution of a statement, with retries on other nodes. {@code
  *       RetryPauses}: the pauses between retries. {@code RepeatBudget}: limits them. {@code
- *       TimestampGenerator}: the timestamps of idempotent writes, which are the same in each retry.
+ *       TextKind}: tells reads, writes and transactions apart. {@code AnyNodeRequest}: prepares a
+ *       statement or reads the clock.
+ *   <li>{@code WriteOrder}, {@code TimestampGenerator}: the timestamps that keep writes in order.
+ *   <li>{@code DriverLog}: logs lost nodes and the warnings of servers.
  *   <li>{@code NodeHealth}: the results of the requests to one node. {@code CircuitBreaker}: avoids
  *       a node that fails most of them. {@code SilenceWatch}: notices that a node pauses. {@code
  *       UsualTime}: notices that a read is late.

@@ -87,6 +87,43 @@ class RetryTest {
     assertThat(asked()).isEqualTo(1);
   }
 
+  /** UNAVAILABLE would tell the application that nothing was written. */
+  @Test
+  void aRefusedRepetitionOfAWriteDoesNotHideThatTheOutcomeIsUnknown() {
+    for (int i = 0; i < 3; i++) {
+      cluster
+          .node(i)
+          .answers(request -> {
+            if (asked() == 1) {
+              throw new UncheckedIOException(new IOException("on purpose"));
+            }
+            return ScriptedCluster.UNAVAILABLE;
+          });
+    }
+    assertThatThrownBy(() -> session.execute(Statement.of("UPDATE t SET v = 1").idempotent()))
+        .isInstanceOf(ConnectionError.class);
+  }
+
+  @Test
+  void aRefusalDoesNotHideThatTheSecondNodeMayApplyAWrite() {
+    AtomicInteger requests = new AtomicInteger();
+    CompletableFuture<Boolean> copied = new CompletableFuture<>();
+    for (int i = 0; i < 3; i++) {
+      cluster
+          .node(i)
+          .answers(request -> {
+            if (requests.incrementAndGet() == 2) {
+              copied.complete(true);
+              return null;
+            }
+            copied.join();
+            return ScriptedCluster.UNAVAILABLE;
+          });
+    }
+    assertThatThrownBy(() -> session.execute(Statement.of("UPDATE t SET v = 1").idempotent()))
+        .hasMessageContaining("another may apply it");
+  }
+
   /** A garbage collection can pause a node. Its connections stay open. */
   @Test
   void aReadThatWaitsForASilentNodeIsAnsweredByAnother() {

@@ -77,7 +77,7 @@ class RoutesTest {
                 ResultMetadata.EMPTY,
                 isConditional));
     return IntStream.range(0, 12)
-        .mapToObj(turn -> routes.of(update.bind(7), turn).next().address())
+        .mapToObj(turn -> routes.of(update.bind(7), false, turn).next().address())
         .collect(Collectors.toSet());
   }
 
@@ -110,7 +110,7 @@ class RoutesTest {
     pools.values().forEach(NodePool::down);
     List<String> order = new ArrayList<>();
     routes
-        .of(Statement.of("SELECT v FROM t").inLocalDatacenter().withPageSize(1), 0)
+        .of(Statement.of("SELECT v FROM t"), true, 0)
         .forEachRemaining(pool -> order.add(pool.address().getHostString()));
     assertThat(order).containsExactlyInAnyOrder("n0", "n1", "n2", "n3");
   }
@@ -122,12 +122,24 @@ class RoutesTest {
         .filter(pool -> !pool.address().getHostString().equals("far"))
         .limit(4)
         .forEach(RoutesTest::silence);
-    Routes.Route route = routes.of(Statement.of("SELECT v FROM t"), 0);
+    Routes.Route route = routes.of(Statement.of("SELECT v FROM t"), false, 0);
     List<String> order = new ArrayList<>();
     while (route.hasNext()) {
       assertThat(route.nextNearby() == null).isEqualTo(order.size() == 4);
       order.add(route.next().address().getHostString());
     }
     assertThat(order).hasSize(5).endsWith("far");
+  }
+
+  /** The other data centres report all nodes of one that is cut off. */
+  @Test
+  void aSilentNodeComesLastAmongTheNodesThatAreReportedAsDown() {
+    pools.values().forEach(NodePool::down);
+    silence(routes.localNodes().get(0));
+    List<String> order = new ArrayList<>();
+    routes
+        .of(Statement.of("SELECT v FROM t"), true, 0)
+        .forEachRemaining(pool -> order.add(pool.address().getHostString()));
+    assertThat(order).containsExactly("n1", "n2", "n3", "n0");
   }
 }

@@ -4,11 +4,14 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.quorate.protocol.ColumnSpec;
 import io.quorate.protocol.ConditionalMark;
+import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.Envelope;
 import io.quorate.protocol.ErrorCode;
+import io.quorate.protocol.ErrorDetails;
 import io.quorate.protocol.FrameDecoder;
 import io.quorate.protocol.FrameEncoder;
 import io.quorate.protocol.ProtocolVersion;
+import io.quorate.protocol.QueryParameters;
 import io.quorate.protocol.Request;
 import io.quorate.protocol.RequestCodec;
 import io.quorate.protocol.Response;
@@ -39,6 +42,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.function.IntFunction;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -46,10 +50,17 @@ import org.jspecify.annotations.Nullable;
  * cluster.
  */
 final class ScriptedCluster implements AutoCloseable {
+  static final Response UNAVAILABLE =
+      new Response.Failure(
+          ErrorCode.UNAVAILABLE, "", new ErrorDetails.Unavailable(ConsistencyLevel.QUORUM, 2, 1));
+
   private final List<Node> nodes = new ArrayList<>();
 
   /** True for Cassandra. To be set before the session connects. */
   volatile boolean ignoresRequestIds;
+
+  /** The warnings of each response. */
+  volatile List<String> warnings = List.of();
 
   ScriptedCluster(int count) {
     for (int i = 0; i < count; i++) {
@@ -105,6 +116,12 @@ final class ScriptedCluster implements AutoCloseable {
     private final Map<Integer, Integer> askedByShard = new ConcurrentHashMap<>();
 
     private volatile boolean isCassandra3;
+
+    /** To be set before the session connects. */
+    volatile String datacenter = "dc1";
+
+    /** The cluster clock; null for a node that does not tell it. */
+    volatile @Nullable LongSupplier clock;
 
     /** Open while the node is not paused. */
     private volatile CountDownLatch running = new CountDownLatch(0);
@@ -273,6 +290,10 @@ final class ScriptedCluster implements AutoCloseable {
         if (!ignoresRequestIds) {
           options.put(ConditionalMark.OPTION, List.of(ConditionalMark.DESCRIPTION));
         }
+        LongSupplier time = clock;
+        if (time != null) {
+          options.put(QueryParameters.CLOCK_OPTION, List.of(Long.toString(time.getAsLong())));
+        }
         return new Response.Supported(options);
       }
       if (request instanceof Request.Query query && !isOfTest(request)) {
@@ -302,7 +323,7 @@ final class ScriptedCluster implements AutoCloseable {
                 column("data_center", Scalar.TEXT),
                 column("rack", Scalar.TEXT),
                 column("tokens", texts())),
-            List.of(List.of("dc1", "r1", tokens)));
+            List.of(List.of(datacenter, "r1", tokens)));
       }
       if (query.contains("peers")) {
         return rows(
@@ -318,7 +339,7 @@ final class ScriptedCluster implements AutoCloseable {
                     List.<Object>of(
                         node.address().getAddress(),
                         node.address().getPort(),
-                        "dc1",
+                        node.datacenter,
                         "r1",
                         List.of(Long.toString(node.token))))
                 .toList());
@@ -352,9 +373,8 @@ final class ScriptedCluster implements AutoCloseable {
         new ResultMetadata(columns), true, false, null, rows.size(), out.array(), out.length());
   }
 
-  private static void send(
-      FrameEncoder encoder, Envelope request, Response response, Socket socket) {
-    encoder.add(request.version(), request.stream(), response);
+  private void send(FrameEncoder encoder, Envelope request, Response response, Socket socket) {
+    encoder.add(request.version(), request.stream(), response, null, warnings, null);
     try {
       write(encoder, socket);
     } catch (IOException e) {

@@ -23,7 +23,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** If this breaks, a transaction is applied twice, or an applied one is reported as refused. */
 class TransactionRetryTest {
   private static final String TRANSACTION =
-      "begin  transaction UPDATE t SET n += 1 WHERE k = 1; commit transaction";
+      "-- pay\nbegin /* once */ transaction UPDATE t SET n += 1 WHERE k = 1; commit transaction";
 
   private final ScriptedCluster cluster = new ScriptedCluster(3);
   private final List<UUID> ids = new CopyOnWriteArrayList<>();

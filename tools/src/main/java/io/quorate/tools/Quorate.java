@@ -17,9 +17,12 @@ import io.quorate.tools.shell.ShellCommand;
 import io.quorate.tools.sim.LabCommand;
 import io.quorate.tools.sim.SimCommand;
 import java.io.PrintWriter;
+import java.lang.ref.Reference;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.Callable;
+import java.util.logging.Level;
+import java.util.logging.Logger;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.IVersionProvider;
@@ -65,7 +68,11 @@ public final class Quorate implements Callable<Integer> {
 
   public static void main(String[] arguments) {
     Locale.setDefault(Locale.ROOT); // scripts read the numbers, and statements contain them
+    // The commands report lost nodes and the warnings of servers themselves.
+    Logger driverLog = Logger.getLogger("io.quorate.client");
+    driverLog.setLevel(Level.OFF);
     System.exit(run(arguments));
+    Reference.reachabilityFence(driverLog); // a logger that is collected loses its level
   }
 
   /** Runs one command line and returns its exit code. */

@@ -233,6 +233,7 @@ public final class BenchCommand implements Callable<Integer> {
     SessionBuilder builder =
         credentials
             .session()
+            .clientTimestamps() // like the drivers that other benchmarks use
             .connectionsPerNode(connections)
             .requestTimeout(Duration.ofSeconds(20));
     servers.forEach(builder::contactPoint);

@@ -112,7 +112,7 @@ final class FeedBenchCommand implements Callable<Integer> {
     Usage.require(spec, (long) rate * seconds <= Integer.MAX_VALUE, "--rate is too high");
     BenchCommand.checkKeyspace(keyspace, spec);
     List<InetSocketAddress> contacts = bench.contactPoints(hosts);
-    SessionBuilder builder = bench.credentials(contacts).session();
+    SessionBuilder builder = bench.credentials(contacts).session().clientTimestamps();
     contacts.forEach(builder::contactPoint);
     try (Session session =
         builder.consistency(ConsistencyLevel.QUORUM).requestTimeout(TIMEOUT).build()) {

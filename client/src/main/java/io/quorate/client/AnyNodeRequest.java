@@ -4,38 +4,52 @@ import io.quorate.protocol.Request;
 import io.quorate.protocol.Response;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The preparation of a statement on one node. If it does not succeed there for a reason that
- * concerns the node alone, or if the node is silent, the next node is tried. When no node is left,
- * all of them are tried again after a pause, as in {@link Execution}.
+ * A request that any node can answer and that changes no data: the preparation of a statement, or a
+ * reading of the clock. If it fails for a reason that concerns one node alone, or if the node is
+ * silent, the next node is tried. When no node is left, all of them are tried again after a pause,
+ * as in {@link Execution}.
  */
-final class Preparation {
+final class AnyNodeRequest<T> {
   private final Cluster cluster;
-  private final String cql;
-  private final @Nullable String keyspace;
+  private final Function<Connection, Request> request;
+  private final Function<Response, T> result;
   private final long deadlineNanos;
-  private final CompletableFuture<PreparedStatement> future = new CompletableFuture<>();
+  private final CompletableFuture<T> future = new CompletableFuture<>();
 
   // Used by the last attempt alone.
   private Routes.Route nodes;
   private @Nullable NodePool node;
   private int pauses;
 
-  private Preparation(Cluster cluster, String cql, @Nullable String keyspace, long deadlineNanos) {
+  private AnyNodeRequest(
+      Cluster cluster,
+      Function<Connection, Request> request,
+      Function<Response, T> result,
+      long deadlineNanos) {
     this.cluster = cluster;
-    this.cql = cql;
-    this.keyspace = keyspace;
+    this.request = request;
+    this.result = result;
     this.deadlineNanos = deadlineNanos;
-    this.nodes = cluster.route(Statement.of(cql));
+    this.nodes = cluster.routeToAnyNode();
   }
 
-  static CompletableFuture<PreparedStatement> start(
-      Cluster cluster, String cql, @Nullable String keyspace, long deadlineNanos) {
-    Preparation preparation = new Preparation(cluster, cql, keyspace, deadlineNanos);
-    preparation.tryNext(null);
-    return preparation.future;
+  /**
+   * Sends the request.
+   *
+   * @param result converts a response that is no failure. If it throws, the next node is tried
+   */
+  static <T> CompletableFuture<T> start(
+      Cluster cluster,
+      Function<Connection, Request> request,
+      Function<Response, T> result,
+      long deadlineNanos) {
+    AnyNodeRequest<T> started = new AnyNodeRequest<>(cluster, request, result, deadlineNanos);
+    started.tryNext(null);
+    return started.future;
   }
 
   /**
@@ -45,7 +59,7 @@ final class Preparation {
    */
   private void tryNext(@Nullable RuntimeException last) {
     if (!future.isDone() && !sendToNext()) {
-      tryLater(last == null ? Execution.notConnected(node) : last);
+      tryLater(last == null ? nodes.notConnected(node) : last);
     }
   }
 
@@ -59,8 +73,7 @@ final class Preparation {
     if (connection == null) {
       return false;
     }
-    connection.send(
-        new Request.Prepare(cql, connection.named(keyspace)), false, deadlineNanos, new Attempt());
+    connection.send(request.apply(connection), false, deadlineNanos, new Attempt());
     return true;
   }
 
@@ -69,7 +82,7 @@ final class Preparation {
         pauses++,
         deadlineNanos,
         () -> {
-          nodes = cluster.route(Statement.of(cql));
+          nodes = cluster.routeToAnyNode();
           tryNext(last);
         },
         () -> future.completeExceptionally(last));
@@ -82,9 +95,7 @@ final class Preparation {
 
     @Override
     public void responded(Response response, List<String> warnings) {
-      if (response instanceof Response.Prepared result) {
-        future.complete(new PreparedStatement(cql, keyspace, result));
-      } else if (response instanceof Response.Failure failure) {
+      if (response instanceof Response.Failure failure) {
         RequestError error = new RequestError(failure);
         if (Execution.concernsNode(failure.code())) {
           tryNextAfter(error);
@@ -92,7 +103,11 @@ final class Preparation {
           future.completeExceptionally(error);
         }
       } else {
-        future.completeExceptionally(new ConnectionError("unexpected " + response));
+        try {
+          future.complete(result.apply(response));
+        } catch (RuntimeException e) {
+          tryNextAfter(e);
+        }
       }
     }
 

@@ -1,0 +1,146 @@
+package io.quorate.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.quorate.protocol.Md5;
+import io.quorate.protocol.QueryParameters;
+import io.quorate.protocol.Request;
+import io.quorate.protocol.Response;
+import io.quorate.protocol.ResultMetadata;
+import io.quorate.protocol.types.CqlType.Scalar;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** If this breaks, an earlier write of a session replaces a later one. */
+@Timeout(60)
+class WriteOrderTest {
+  private final ScriptedCluster cluster = new ScriptedCluster(2);
+
+  /** Decades behind the clock of this machine. */
+  private final AtomicLong clock = new AtomicLong(1_000);
+
+  private final Map<String, Long> timestamps = new ConcurrentHashMap<>();
+  private final Session session;
+
+  WriteOrderTest() {
+    for (int i = 0; i < 2; i++) {
+      cluster.node(i).clock = clock::get;
+    }
+    session = cluster.connect();
+    cluster.awaitConnections(session);
+    cluster.node(0).answers(this::answer);
+    cluster.node(1).answers(this::answer);
+  }
+
+  private @Nullable Response answer(Request request) {
+    if (request instanceof Request.Prepare) {
+      ResultMetadata markers = new ResultMetadata(List.of(ScriptedCluster.column("v", Scalar.INT)));
+      return new Response.Prepared(new Md5(1, 2), markers, List.of(), ResultMetadata.EMPTY, false);
+    } else if (request instanceof Request.Query query) {
+      timestamps.put(query.query(), query.parameters().timestampMicros());
+      return query.query().endsWith("unanswered") ? null : Response.VoidResult.INSTANCE;
+    }
+    timestamps.put("prepared", ((Request.Execute) request).parameters().timestampMicros());
+    return Response.VoidResult.INSTANCE;
+  }
+
+  @AfterEach
+  void close() {
+    session.close();
+    cluster.close();
+  }
+
+  private long writeAsync() {
+    session.executeAsync("UPDATE").join();
+    return timestamps.get("UPDATE");
+  }
+
+  @Test
+  void timestampsHaveTheOrderOfTheCalls() {
+    session.execute("UPDATE alone");
+    CompletableFuture<ResultPage> first = session.executeAsync("UPDATE ?", 1);
+    CompletableFuture<ResultPage> second = session.executeAsync("UPDATE text");
+    session.executeAsync("UPDATE unanswered");
+    session.execute("UPDATE blocking");
+    CompletableFuture.allOf(first, second).join();
+    assertThat(timestamps)
+        .containsEntry("UPDATE alone", QueryParameters.NO_TIMESTAMP)
+        .containsEntry("prepared", 1_000L)
+        .containsEntry("UPDATE text", 1_001L)
+        .containsEntry("UPDATE blocking", 1_003L);
+  }
+
+  /** Another client may have written between the reading and the call. */
+  @Test
+  void aWriteDoesNotUseAReadingFromBeforeItsCall() {
+    CompletableFuture<Boolean> read = new CompletableFuture<>();
+    CompletableFuture<Boolean> called = new CompletableFuture<>();
+    for (int i = 0; i < 2; i++) {
+      cluster.node(i).clock =
+          () -> {
+            long micros = clock.get();
+            read.complete(true);
+            called.join();
+            return micros;
+          };
+    }
+    session.executeAsync("UPDATE first");
+    read.join();
+    clock.set(5_000);
+    CompletableFuture<ResultPage> second = session.executeAsync("UPDATE second");
+    called.complete(true);
+    second.join();
+    assertThat(timestamps.get("UPDATE second")).isBetween(5_000L, 5_001L);
+  }
+
+  @Test
+  void timestampsReturnWithTheClusterClockFromAJump() {
+    clock.set(3_600_000_000L);
+    assertThat(writeAsync()).isEqualTo(3_600_000_000L);
+    clock.set(2_000);
+    assertThat(writeAsync()).isEqualTo(2_000);
+  }
+
+  @Test
+  void anotherNodeTellsTheTimeIfOneHasAWrongClockOrIsSilent() {
+    cluster.node(0).clock = () -> QueryParameters.NO_TIMESTAMP;
+    assertThat(List.of(writeAsync(), writeAsync())).containsExactly(1_000L, 1_001L);
+    cluster.node(0).pause();
+    for (int i = 0; i < 2; i++) {
+      session.execute(Statement.of("UPDATE").idempotent());
+    }
+    assertThat(timestamps).containsEntry("UPDATE", 1_003L);
+  }
+
+  @Test
+  void aWriteThatWaitsForTheClockEndsAtItsTimeoutOrWithTheSession() {
+    cluster.node(0).pause();
+    cluster.node(1).pause();
+    List<CompletableFuture<ResultPage>> patient =
+        List.of(session.executeAsync("UPDATE"), session.executeAsync("UPDATE"));
+    Statement hasty = Statement.of("UPDATE").withTimeout(Duration.ofMillis(50));
+    assertThatThrownBy(session.executeAsync(hasty)::get).hasMessageContaining("was not sent");
+    session.close();
+    patient.forEach(
+        each -> assertThatThrownBy(each::get).hasCauseInstanceOf(ConnectionError.class));
+  }
+
+  @Test
+  void theApplicationCanChooseItsOwnClock() {
+    long before = System.currentTimeMillis() * 1_000;
+    try (Session own =
+        Session.builder().contactPoint(cluster.node(0).address()).clientTimestamps().build()) {
+      own.execute("UPDATE");
+    }
+    assertThat(timestamps.get("UPDATE")).isGreaterThanOrEqualTo(before);
+  }
+}
