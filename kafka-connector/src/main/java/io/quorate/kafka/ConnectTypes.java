@@ -3,6 +3,8 @@ package io.quorate.kafka;
 import io.quorate.protocol.types.CqlType;
 import io.quorate.protocol.types.CqlType.Scalar;
 import io.quorate.protocol.types.CqlType.UserType;
+import io.quorate.protocol.types.JavaValues;
+import io.quorate.protocol.types.ValueFormat;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.net.InetAddress;
@@ -15,6 +17,7 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import org.apache.kafka.connect.data.Date;
@@ -33,10 +36,23 @@ import org.jspecify.annotations.Nullable;
  * <p>All fields are optional. The key of a static row lacks its clustering values, and the schema
  * of a key must not change when a table gets its first static column.
  */
-final class ConnectTypes {
-  private ConnectTypes() {}
+enum ConnectTypes {
+  /**
+   * The schemas of version 0.2.0, for its topics. Another schema would change the bytes of keys,
+   * and a schema registry would refuse it.
+   */
+  ORIGINAL,
+  /** Collections, tuples and user types are Connect's arrays, maps and structs. */
+  NESTED,
+  /** These values are JSON, for sinks that have only scalar columns. */
+  FLAT,
+  /** The same as plain text: a column of JSON cannot be in a primary key. */
+  FLAT_KEY;
 
-  static SchemaBuilder structSchema(String name, List<String> fields, List<CqlType> types) {
+  /** Without a precision, a sink guesses one and rounds. This is the most that PostgreSQL takes. */
+  private static final String VARINT_DIGITS = "1000";
+
+  SchemaBuilder structSchema(String name, List<String> fields, List<CqlType> types) {
     SchemaBuilder struct = SchemaBuilder.struct().name(name);
     for (int i = 0; i < fields.size(); i++) {
       struct.field(fields.get(i), schema(types.get(i), name + "_" + fields.get(i)));
@@ -45,9 +61,13 @@ final class ConnectTypes {
   }
 
   /**
-   * @param name for a tuple. Avro demands a name of each struct
+   * @param name for a tuple or map. Avro demands another name for each kind of struct, and has a
+   *     struct for the entries of a map whose keys are no texts
    */
-  private static Schema schema(CqlType type, String name) {
+  private Schema schema(CqlType type, String name) {
+    if (isJson(type)) {
+      return SchemaBuilder.string().name(this == FLAT ? "io.debezium.data.Json" : null).optional().build();
+    }
     List<CqlType> parts = type.parts();
     SchemaBuilder schema =
         switch (type.kind()) {
@@ -58,7 +78,8 @@ final class ConnectTypes {
                   parts.get(0) instanceof Scalar key && key.isText()
                       ? Schema.STRING_SCHEMA
                       : schema(parts.get(0), name + "_key"),
-                  schema(parts.get(1), name + "_value"));
+                  schema(parts.get(1), name + "_value"))
+                  .name(this == ORIGINAL ? null : name);
           case TUPLE ->
               structSchema(
                   name, IntStream.range(0, parts.size()).mapToObj(i -> "f" + i).toList(), parts);
@@ -70,14 +91,18 @@ final class ConnectTypes {
     return schema.optional().build();
   }
 
-  private static SchemaBuilder scalarSchema(Scalar type) {
+  private boolean isJson(CqlType type) {
+    return (this == FLAT || this == FLAT_KEY) && !(type instanceof Scalar);
+  }
+
+  private SchemaBuilder scalarSchema(Scalar type) {
     return switch (type) {
       case ASCII, TEXT, UUID, TIMEUUID, INET, DECIMAL, DURATION -> SchemaBuilder.string();
       case TINYINT -> SchemaBuilder.int8();
       case SMALLINT -> SchemaBuilder.int16();
       case INT -> SchemaBuilder.int32();
       case BIGINT, COUNTER, TIME -> SchemaBuilder.int64();
-      case VARINT -> Decimal.builder(0);
+      case VARINT -> this == ORIGINAL ? Decimal.builder(0) : Decimal.builder(0).parameter("connect.decimal.precision", VARINT_DIGITS);
       case FLOAT -> SchemaBuilder.float32();
       case DOUBLE -> SchemaBuilder.float64();
       case BOOLEAN -> SchemaBuilder.bool();
@@ -87,10 +112,17 @@ final class ConnectTypes {
     };
   }
 
+  /** Returns the object of Connect for an encoded value. */
+  @Nullable Object decode(CqlType type, Schema schema, byte @Nullable [] value) {
+    return value != null && isJson(type)
+        ? ValueFormat.toJson(type, value)
+        : value(type, schema, JavaValues.decode(type, value));
+  }
+
   /**
    * @param values returns the driver's object for each field
    */
-  static Struct struct(Schema schema, List<CqlType> types, IntFunction<@Nullable Object> values) {
+  private static Struct struct(Schema schema, List<CqlType> types, IntFunction<@Nullable Object> values) {
     Struct struct = new Struct(schema);
     for (Field field : schema.fields()) {
       int index = field.index();

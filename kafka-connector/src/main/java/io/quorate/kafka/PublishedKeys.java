@@ -1,7 +1,6 @@
 package io.quorate.kafka;
 
 import io.quorate.client.Change;
-import io.quorate.client.PrimaryKey;
 import io.quorate.client.ResultPage;
 import io.quorate.client.Row;
 import io.quorate.client.Session;
@@ -19,6 +18,8 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -31,6 +32,8 @@ import org.slf4j.LoggerFactory;
  * CREATE TABLE … (topic text, partition_key blob, row_key blob, key_values frozen&lt;list&lt;blob&gt;&gt;,
  *     PRIMARY KEY ((topic, partition_key), row_key))
  * </pre>
+ *
+ * <p>The column {@code topic} names the owner: the topic, and the id of its {@link PartOffset}.
  *
  * <p>A key is written before its row is published, and removed after Kafka has its tombstone. So
  * the table may have too many keys after a crash, but never too few. A removal has the timestamp of
@@ -53,8 +56,8 @@ final class PublishedKeys {
 
   private final Session session;
   private final @Nullable String table;
-  private final String topic;
-  private final Queue<Removal> acknowledged = new ConcurrentLinkedQueue<>();
+  private final String owner;
+  private final Queue<Statement> acknowledged = new ConcurrentLinkedQueue<>();
 
   /**
    * A key that needs a tombstone.
@@ -62,7 +65,7 @@ final class PublishedKeys {
    * @param key the encoded values of its columns
    * @param statement removes it from the table
    */
-  record Removal(List<byte[]> key, Statement statement) {}
+  record Removal(ByteBuffer rowKey, List<byte[]> key, Statement statement) {}
 
   /**
    * A change, and the keys that it removes from the topic.
@@ -70,41 +73,54 @@ final class PublishedKeys {
    * @param removals reads further keys when they are needed
    * @param needsOnlyTombstones true if the change needs no other record than their tombstones
    */
-  record Step(Change change, Iterator<Removal> removals, boolean needsOnlyTombstones) {}
+  record Step(TopicChange change, Iterator<Removal> removals, boolean needsOnlyTombstones) {}
 
   /**
    * @param table as CQL; null if no keys are noted
    */
-  PublishedKeys(Session session, @Nullable String table, String topic) {
+  PublishedKeys(Session session, @Nullable String table, String owner) {
     this.session = session;
     this.table = table;
-    this.topic = topic;
+    this.owner = owner;
+  }
+
+  /** Throws unless the table has the right columns, and the role may read and change it. */
+  void check() {
+    ByteBuffer any = ByteBuffer.allocate(1);
+    executeAll(List.of(write(new TopicChange.Key(any, any, List.of(any.array())))));
+    executeAll(
+        read(any, any, TopicChange.successor(any), 1).stream().map(Removal::statement).toList());
   }
 
   /** Writes the keys of a page's rows, and looks up the keys of its deletions. */
-  List<Step> note(List<Change> changes) {
+  List<Step> note(List<TopicChange> changes, PublishedColumns columns) {
+    Predicate<TopicChange> isWanted =
+        change ->
+            table != null
+                && (change.kind() == Change.Kind.CLEAR || columns.hasClustering(change.key().values()));
+    Predicate<TopicChange> isNoted = isWanted.and(PublishedKeys::fits);
     Iterator<ResultPage> results =
-        executeAll(changes.stream().filter(this::isNoted).map(this::statement).toList()).iterator();
+        executeAll(changes.stream().filter(isNoted).map(this::statement).toList()).iterator();
     // The rows that remain in a cleared slice follow it in the same page.
     Set<List<ByteBuffer>> remaining = new HashSet<>();
     changes.stream()
-        .filter(change -> isNoted(change) && !isDeletion(change))
-        .forEach(row -> remaining.add(List.of(row.key().partitionBytes(), row.key().rowBytes())));
+        .filter(change -> isNoted.test(change) && !change.isDeletion())
+        .forEach(row -> remaining.add(List.of(row.key().partition(), row.key().row())));
     List<Step> steps = new ArrayList<>(changes.size());
-    for (Change change : changes) {
-      if (isWanted(change) && !fits(change)) {
-        LOG.warn("a key of topic {} is too long to be noted; no clear will remove it", topic);
+    for (TopicChange change : changes) {
+      if (isWanted.test(change) && !fits(change)) {
+        LOG.warn("a key of topic {} is too long to be noted; no clear will remove it", owner);
       }
-      ResultPage found = isNoted(change) ? results.next() : null;
-      if (found == null || !isDeletion(change)) {
+      ResultPage found = isNoted.test(change) ? results.next() : null;
+      if (found == null || !change.isDeletion()) {
         steps.add(new Step(change, Collections.emptyIterator(), false));
         continue;
       }
-      ByteBuffer partition = change.key().partitionBytes();
+      ByteBuffer partition = change.key().partition();
       Iterator<Removal> removals =
           found.stream()
-              .filter(row -> !remaining.contains(List.of(partition, rowKey(row))))
               .map(row -> removal(partition, row))
+              .filter(removal -> !remaining.contains(List.of(partition, removal.rowKey())))
               .iterator();
       steps.add(
           new Step(change, removals, change.kind() == Change.Kind.CLEAR || removals.hasNext()));
@@ -112,81 +128,84 @@ final class PublishedKeys {
     return steps;
   }
 
-  private boolean isNoted(Change change) {
-    return isWanted(change) && fits(change);
+  private static boolean fits(TopicChange change) {
+    return change.key().partition().remaining() <= MAX_KEY_BYTES
+        && change.key().row().remaining() <= MAX_KEY_BYTES
+        && change.end().remaining() <= MAX_KEY_BYTES;
   }
 
-  private boolean isWanted(Change change) {
-    return table != null && (change.kind() == Change.Kind.CLEAR || change.key().hasClustering());
+  private Statement statement(TopicChange change) {
+    TopicChange.Key key = change.key();
+    return change.isDeletion() ? select(key.partition(), key.row(), change.end()) : write(key);
   }
 
-  private static boolean fits(Change change) {
-    return change.key().partitionBytes().remaining() <= MAX_KEY_BYTES
-        && change.key().rowBytes().remaining() <= MAX_KEY_BYTES
-        && change.end().rowBytes().remaining() <= MAX_KEY_BYTES;
+  private Statement select(ByteBuffer partition, ByteBuffer from, ByteBuffer end) {
+    String select = "SELECT row_key, key_values, writetime(key_values) AS written FROM ";
+    String slice = " AND row_key >= ? AND row_key < ?";
+    return Statement.of(select + table + PARTITION + slice, owner, partition, from, end)
+        .withPageSize(KEYS_PER_READ);
   }
 
-  private static boolean isDeletion(Change change) {
-    return change.kind() == Change.Kind.CLEAR || change.kind() == Change.Kind.DELETE;
+  /** Returns the first keys of a slice. */
+  List<Removal> read(ByteBuffer partition, ByteBuffer from, ByteBuffer end, int limit) {
+    return executeAll(List.of(select(partition, from, end).withPageSize(limit))).get(0).stream()
+        .limit(limit)
+        .map(row -> removal(partition, row))
+        .toList();
   }
 
-  private Statement statement(Change change) {
-    PrimaryKey key = change.key();
-    if (isDeletion(change)) {
-      String select = "SELECT row_key, key_values, writetime(key_values) AS written FROM ";
-      return Statement.of(
-              select + table + PARTITION + " AND row_key >= ? AND row_key < ?",
-              topic,
-              key.partitionBytes(),
-              key.rowBytes(),
-              change.end().rowBytes())
-          .withPageSize(KEYS_PER_READ);
-    }
+  Statement write(TopicChange.Key key) {
     return Statement.of(
         "UPDATE " + table + " SET key_values = ?" + PARTITION + " AND row_key = ?",
         key.values(),
-        topic,
-        key.partitionBytes(),
-        key.rowBytes());
-  }
-
-  private static ByteBuffer rowKey(Row row) {
-    return Objects.requireNonNull(row.getByteBuffer("row_key"));
+        owner,
+        key.partition(),
+        key.row());
   }
 
   private Removal removal(ByteBuffer partition, Row row) {
+    ByteBuffer rowKey = Objects.requireNonNull(row.getByteBuffer("row_key")).slice();
     return new Removal(
+        rowKey,
         row.getList("key_values", ByteBuffer.class).stream().map(ConnectTypes::bytes).toList(),
         Statement.of(
             "DELETE FROM " + table + " USING TIMESTAMP ?" + PARTITION + " AND row_key = ?",
             row.getLong("written"),
-            topic,
+            owner,
             partition,
-            rowKey(row)));
+            rowKey));
   }
 
-  /** Takes a removal whose tombstone Kafka has acknowledged. Safe for concurrent use. */
-  void removeLater(Removal removal) {
-    acknowledged.add(removal);
+  /** Takes removals whose records Kafka has acknowledged. Safe for concurrent use. */
+  void removeLater(List<Statement> removals) {
+    acknowledged.addAll(removals);
   }
 
   /** After an error, the removals stay in the queue. */
   void removeAcknowledged() {
-    List<Removal> removals = List.copyOf(acknowledged);
-    executeAll(removals.stream().map(Removal::statement).toList());
+    List<Statement> removals = List.copyOf(acknowledged);
+    executeAll(removals);
     removals.forEach(done -> acknowledged.remove());
   }
 
-  private List<ResultPage> executeAll(List<Statement> statements) {
-    List<CompletableFuture<ResultPage>> started = new ArrayList<>(statements.size());
+  List<ResultPage> executeAll(List<Statement> statements) {
+    return awaitAll(statements, this::start);
+  }
+
+  CompletableFuture<ResultPage> start(Statement statement) {
+    return session.executeAsync(
+        statement.withConsistency(ConsistencyLevel.LOCAL_QUORUM).inLocalDatacenter());
+  }
+
+  /** Sends a request for each input, some at a time. */
+  static <T, R> List<R> awaitAll(List<T> inputs, Function<T, CompletableFuture<R>> request) {
+    List<CompletableFuture<R>> started = new ArrayList<>(inputs.size());
     try {
-      for (Statement statement : statements) {
+      for (T input : inputs) {
         if (started.size() >= MAX_OPEN_REQUESTS) {
           started.get(started.size() - MAX_OPEN_REQUESTS).join();
         }
-        started.add(
-            session.executeAsync(
-                statement.withConsistency(ConsistencyLevel.LOCAL_QUORUM).inLocalDatacenter()));
+        started.add(request.apply(input));
       }
       return started.stream().map(CompletableFuture::join).toList();
     } catch (CompletionException e) {

@@ -5,11 +5,13 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import org.apache.kafka.common.config.Config;
 import org.apache.kafka.common.config.ConfigDef;
+import org.apache.kafka.common.config.ConfigValue;
 import org.apache.kafka.connect.connector.Task;
 import org.apache.kafka.connect.source.SourceConnector;
 
-/** The connector. It only numbers its tasks: each finds its parts of the tables from its number. */
+/** The connector. It checks the settings, and numbers its tasks. Each finds its parts from its number. */
 public final class QuorateSourceConnector extends SourceConnector {
   static final String VERSION =
       Objects.requireNonNullElse(
@@ -25,6 +27,19 @@ public final class QuorateSourceConnector extends SourceConnector {
   @Override
   public ConfigDef config() {
     return ConnectorSettings.definition();
+  }
+
+  @Override
+  public Config validate(Map<String, String> properties) {
+    Map<String, ConfigValue> values = new HashMap<>(config().validateAll(properties));
+    if (values.values().stream().allMatch(value -> value.errorMessages().isEmpty())) {
+      ConnectorSettings settings = new ConnectorSettings(properties);
+      Map<String, String> errors = settings.errors();
+      (errors.isEmpty() ? settings.refusals() : errors)
+          .forEach((name, error) ->
+              values.computeIfAbsent(name, ConfigValue::new).addErrorMessage(name + ": " + error));
+    }
+    return new Config(List.copyOf(values.values()));
   }
 
   @Override

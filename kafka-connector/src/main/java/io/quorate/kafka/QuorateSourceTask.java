@@ -4,11 +4,15 @@ import io.quorate.client.ChangeFeed;
 import io.quorate.client.Session;
 import java.util.ArrayDeque;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Queue;
 import org.apache.kafka.clients.producer.RecordMetadata;
+import org.apache.kafka.common.metrics.Measurable;
+import org.apache.kafka.common.metrics.PluginMetrics;
+import org.apache.kafka.connect.errors.ConnectException;
 import org.apache.kafka.connect.source.SourceRecord;
 import org.apache.kafka.connect.source.SourceTask;
 import org.apache.kafka.connect.storage.OffsetStorageReader;
@@ -18,7 +22,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * A task of the connector. It asks its parts for records in turn. It waits while the cluster cannot
- * answer, also at its start, and fails after any other error.
+ * answer, also at its start, and fails when all its parts have stopped.
  */
 public final class QuorateSourceTask extends SourceTask {
   private static final Logger LOG = LoggerFactory.getLogger(QuorateSourceTask.class);
@@ -37,6 +41,10 @@ public final class QuorateSourceTask extends SourceTask {
   @Override
   public void start(Map<String, String> properties) {
     settings = new ConnectorSettings(properties);
+    // A stored configuration is not validated again, and 0.2.0 accepted any name.
+    if (!settings.errors().isEmpty()) {
+      throw new ConnectException("Correct these settings: " + settings.errors());
+    }
   }
 
   @Override
@@ -53,6 +61,7 @@ public final class QuorateSourceTask extends SourceTask {
           return records;
         }
       }
+      failIfAllHaveStopped();
       Thread.sleep(IDLE_MILLIS);
     } catch (RuntimeException e) {
       if (!ChangeFeed.isTransient(e)) {
@@ -64,41 +73,76 @@ public final class QuorateSourceTask extends SourceTask {
     return null;
   }
 
+  private void failIfAllHaveStopped() {
+    if (publishers.stream().allMatch(publisher -> publisher.stopped() != null)) {
+      ConnectException failure = new ConnectException("All tables of this task have stopped");
+      publishers.forEach(publisher -> failure.addSuppressed(publisher.stopped()));
+      throw failure;
+    }
+  }
+
   private void open(ConnectorSettings settings) {
     Session opened = settings.connect();
     session = opened;
     OffsetStorageReader offsets = context.offsetStorageReader();
     for (TablePart share : settings.parts()) {
-      Map<TablePart, String> stored = storedCursors(share.table(), offsets);
+      // The first copy of a table has the names of 0.2.0. Each later one has names of its own.
+      String copy = settings.copy(share.table());
+      String suffix = "";
+      Map<TablePart, PartOffset> stored = storedOffsets(settings, share.table(), suffix);
+      if (stored.values().stream().anyMatch(offset -> !offset.copy().equals(copy))) {
+        suffix = " " + copy;
+        stored = storedOffsets(settings, share.table(), suffix);
+      }
       for (TablePart part : share.divided(stored.keySet()).toList()) {
-        String cursor = part.cursor(stored);
-        LOG.info("{} {}", part, cursor == null ? "has no offset yet" : "continues at its offset");
-        publishers.add(new PartPublisher(settings, opened, offsets, part, cursor));
+        PartOffset offset = part.offset(stored);
+        LOG.info("{} {}", part, offset == null ? "has no offset yet" : "continues at its offset");
+        PartPublisher publisher =
+            new PartPublisher(settings, opened, offsets, part, part.sourcePartition(suffix), offset);
+        publishers.add(publisher);
+        addMetrics(part, publisher);
       }
     }
   }
 
-  private static Map<TablePart, String> storedCursors(String table, OffsetStorageReader reader) {
+  private Map<TablePart, PartOffset> storedOffsets(ConnectorSettings settings, String table, String suffix) {
     List<TablePart> all = TablePart.all(table);
-    Map<Map<String, String>, Map<String, Object>> offsets =
-        reader.offsets(all.stream().map(TablePart::sourcePartition).toList());
-    Map<TablePart, String> cursors = new HashMap<>();
+    Map<Map<String, String>, Map<String, Object>> stored =
+        context.offsetStorageReader().offsets(all.stream().map(it -> it.sourcePartition(suffix)).toList());
+    Map<TablePart, PartOffset> offsets = new HashMap<>();
     for (TablePart part : all) {
-      Map<String, Object> offset = offsets.get(part.sourcePartition());
-      if (offset != null && offset.get(PartPublisher.CURSOR) instanceof String cursor) {
-        cursors.put(part, cursor);
+      PartOffset offset = PartOffset.of(stored.get(part.sourcePartition(suffix)), settings.topic(table));
+      if (offset != null) {
+        offsets.put(part, offset);
       }
     }
-    return cursors;
+    return offsets;
+  }
+
+  private void addMetrics(TablePart part, PartPublisher publisher) {
+    LinkedHashMap<String, String> tags = new LinkedHashMap<>();
+    tags.put("table", part.table());
+    tags.put("part", part.index() + "-of-" + part.count());
+    try {
+      PluginMetrics metrics = context.pluginMetrics();
+      metrics.addMetric(
+          metrics.metricName("lag-seconds", "The time since the part had all changes.", tags),
+          (Measurable) (config, now) -> publisher.lagSeconds());
+      metrics.addMetric(
+          metrics.metricName("stopped", "1 while an error stops the part.", tags),
+          (Measurable) (config, now) -> publisher.stopped() == null ? 0 : 1);
+    } catch (NoSuchMethodError | NoClassDefFoundError e) {
+      LOG.info("{} has no metrics: they need Kafka 4.1 or later", part);
+    }
   }
 
   /**
-   * @param metadata null if the record was dropped
+   * @param metadata null if a transformation has dropped the record, as it would again
    */
   @Override
   public void commitRecord(SourceRecord record, @Nullable RecordMetadata metadata) {
-    if (metadata != null && record instanceof PartPublisher.Tombstone tombstone) {
-      tombstone.acknowledged();
+    if (record instanceof PartPublisher.TrackedRecord tracked) {
+      tracked.onAcknowledged.run();
     }
   }
 

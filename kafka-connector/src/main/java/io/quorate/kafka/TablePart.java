@@ -59,17 +59,26 @@ record TablePart(String table, int index, int count) {
     return other.count > count && other.index / (other.count / count) == index;
   }
 
-  /** Returns the cursor of this part, or else that of the smallest part that contains it. */
-  @Nullable String cursor(Map<TablePart, String> stored) {
-    String own = stored.get(this);
+  /** Returns the offset of this part, or else that of the smallest part that contains it. */
+  <T> @Nullable T offset(Map<TablePart, T> stored) {
+    T own = stored.get(this);
     return own != null || count == 1
         ? own
-        : new TablePart(table, index / 2, count / 2).cursor(stored);
+        : new TablePart(table, index / 2, count / 2).offset(stored);
   }
 
-  /** Connect compares the bytes of this map, so it must not have several entries in any order. */
-  Map<String, String> sourcePartition() {
-    return Map.of("part", toString());
+  boolean hasToken(long token) {
+    int bits = Integer.numberOfTrailingZeros(count);
+    return count == 1 || (token - Long.MIN_VALUE) >>> (Long.SIZE - bits) == index;
+  }
+
+  /**
+   * Connect compares the bytes of this map, so it must not have several entries in any order.
+   *
+   * @param suffix empty for the first copy of the table
+   */
+  Map<String, String> sourcePartition(String suffix) {
+    return Map.of("part", this + suffix);
   }
 
   @Override

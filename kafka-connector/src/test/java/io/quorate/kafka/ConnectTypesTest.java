@@ -20,8 +20,11 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.apache.kafka.connect.data.Decimal;
+import org.apache.kafka.connect.data.Field;
 import org.apache.kafka.connect.data.Schema;
 import org.apache.kafka.connect.data.SchemaAndValue;
+import org.apache.kafka.connect.data.SchemaBuilder;
 import org.apache.kafka.connect.data.Struct;
 import org.apache.kafka.connect.json.JsonConverter;
 import org.junit.jupiter.api.Test;
@@ -53,8 +56,8 @@ class ConnectTypesTest {
 
   /** Returns the JSON of a value, after a sink has read it. */
   private static String json(CqlType type, byte[] value) {
-    Schema schema = ConnectTypes.structSchema("k.t.Value", List.of("v"), List.of(type)).build();
-    Struct row = ConnectTypes.struct(schema, List.of(type), i -> JavaValues.decode(type, value));
+    Schema schema = ConnectTypes.NESTED.structSchema("k.t.Value", List.of("v"), List.of(type)).build();
+    Struct row = new Struct(schema).put("v", ConnectTypes.NESTED.decode(type, schema.field("v").schema(), value));
     try (JsonConverter converter = new JsonConverter()) {
       converter.configure(Map.of(), false);
       byte[] sent = converter.fromConnectData("topic", schema, row);
@@ -94,9 +97,30 @@ class ConnectTypesTest {
     assertThat(json(new VectorType(Scalar.FLOAT, 2), List.of(0.5f, 1f))).isEqualTo("[0.5,1.0]");
   }
 
+  private static List<Schema> schemas(ConnectTypes style) {
+    List<CqlType> types =
+        List.of(Scalar.VARINT, new MapType(Scalar.INT, Scalar.INT, true), new MapType(Scalar.UUID, Scalar.INT, true));
+    return style.structSchema("k.t.Key", List.of("a", "b", "c"), types).fields().stream().map(Field::schema).toList();
+  }
+
+  @Test
+  void aVarintHasAPrecisionAndEachMapAnotherName() {
+    List<Schema> schemas = schemas(ConnectTypes.NESTED);
+    assertThat(schemas.get(0).parameters()).containsKey("connect.decimal.precision");
+    assertThat(schemas).map(Schema::name).doesNotContainNull().doesNotHaveDuplicates();
+  }
+
+  @Test
+  void theTopicsOfVersion020KeepTheirSchemas() {
+    assertThat(schemas(ConnectTypes.ORIGINAL))
+        .startsWith(
+            Decimal.builder(0).optional().build(),
+            SchemaBuilder.map(Schema.OPTIONAL_INT32_SCHEMA, Schema.OPTIONAL_INT32_SCHEMA).optional().build());
+  }
+
   @Test
   void theGuideHasEachTypeAndEachSetting() throws IOException {
-    String page = Files.readString(Path.of("../docs/guide/change-feed.md"));
+    String page = Files.readString(Path.of("../docs/guide/kafka.md"));
     for (Scalar type : Scalar.values()) {
       assertThat(page).containsPattern("(?m)^\\| [^|]*`" + type + "`");
     }

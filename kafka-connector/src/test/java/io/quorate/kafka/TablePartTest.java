@@ -7,6 +7,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -23,9 +24,12 @@ class TablePartTest {
       List<TablePart> parts = parts("k.b", tasks, stored.keySet());
       int[] owners = new int[TablePart.MAX_COUNT];
       for (TablePart part : parts) {
-        assertThat(part.cursor(stored)).isEqualTo(newest);
+        assertThat(part.offset(stored)).isEqualTo(newest);
         int width = TablePart.MAX_COUNT / part.count();
         for (int i = 0; i < width; i++) {
+          assertThat(parts)
+              .filteredOn(hasToken(Long.MIN_VALUE + ((long) (part.index() * width + i) << 58)))
+              .containsExactly(part);
           owners[part.index() * width + i]++;
         }
       }
@@ -42,8 +46,12 @@ class TablePartTest {
   void aPartWithoutAnOffsetTakesThatOfALargerOne() {
     Map<TablePart, String> stored =
         Map.of(new TablePart("k.b", 0, 1), "whole", new TablePart("k.b", 2, 4), "quarter");
-    assertThat(parts("k.b", 1, stored.keySet()).stream().map(it -> it + " " + it.cursor(stored)))
+    assertThat(parts("k.b", 1, stored.keySet()).stream().map(it -> it + " " + it.offset(stored)))
         .containsExactly("k.b 0/2 whole", "k.b 2/4 quarter", "k.b 3/4 whole");
+  }
+
+  private static Predicate<TablePart> hasToken(long token) {
+    return part -> part.hasToken(token);
   }
 
   private static List<TablePart> parts(String table, int tasks, Set<TablePart> stored) {

@@ -58,7 +58,7 @@ class KafkaConnectorTest {
       recordsFollowTheSchema();
       otherNumbersOfTasksLoseNothing();
       anIdleTableGetsNewOffsets();
-      anInvalidCursorStopsTheTasks();
+      aTaskFailsIfAllItsCursorsAreInvalid();
     }
   }
 
@@ -156,31 +156,23 @@ class KafkaConnectorTest {
   /** A task that lost its cursor would begin now, and miss the changes of the pause. */
   private void otherNumbersOfTasksLoseNothing() throws IOException {
     for (String tasks : List.of("3", "1")) {
-      stop();
+      kafka.stop(NAME);
       change(100);
       if (tasks.equals("3")) {
         writeHugeRow(); // a running task would publish its first megabytes, which Kafka refuses
       }
       config.putAll(Map.of("tasks.max", tasks, "quorate.start", "now"));
       kafka.configure(NAME, config);
-      kafka.call("PUT", NAME + "/resume", "");
+      kafka.resume(NAME);
       awaitEqual();
       kafka.await().until(() -> kafka.cursors(NAME).size() == 2 * (1 + 4));
     }
-    kafka.await().until(() -> notices().contains("too large ('huge')"));
+    kafka.await().until(() -> kafka.notices().contains("too large ('huge')"));
   }
 
   private void writeHugeRow() {
     String update = "UPDATE store.\"Items\" SET m[?] = ? WHERE name = 'huge'";
     IntStream.range(0, 34).forEach(i -> session.execute(update, i, ByteBuffer.allocate(1 << 20)));
-  }
-
-  private List<String> notices() throws IOException {
-    return kafka.records().stream()
-        .filter(record -> record.isOf("quorate.Notice"))
-        .map(record -> record.value().at("payload"))
-        .map(notice -> notice.text("change") + " " + notice.text("key"))
-        .toList();
   }
 
   private void anIdleTableGetsNewOffsets() throws IOException {
@@ -189,8 +181,9 @@ class KafkaConnectorTest {
     kafka.await().until(() -> !kafka.cursors(NAME).get(part).equals(before));
   }
 
-  private void anInvalidCursorStopsTheTasks() throws IOException {
+  private void aTaskFailsIfAllItsCursorsAreInvalid() throws IOException {
     session.execute("TRUNCATE store.carts");
+    session.execute("TRUNCATE store.\"Items\"");
     List<JsonValue> tasks =
         kafka
             .await()
@@ -200,14 +193,9 @@ class KafkaConnectorTest {
     assertThat(tasks.getFirst().text("trace"))
         .contains("Topic quorate.store.carts may lack changes", "store.carts was truncated");
 
-    stop();
+    kafka.stop(NAME);
     kafka.call("DELETE", NAME + "/offsets", "");
-    kafka.call("PUT", NAME + "/resume", "");
+    kafka.resume(NAME);
     kafka.await().until(() -> kafka.cursors(NAME).containsKey("store.carts 0/1"));
-  }
-
-  private void stop() throws IOException {
-    kafka.call("PUT", NAME + "/stop", "");
-    kafka.await().until(() -> kafka.tasks(NAME).isEmpty());
   }
 }

@@ -110,16 +110,10 @@ class KafkaFaultsTest {
     awaitWrites(step);
     kafka
         .await()
-        .failFast(this::assertNoTaskFailed)
+        .failFast(() -> kafka.assertNoTaskFailed("checked"))
         .until(
             () -> kafka.cursors("checked"),
             now -> now.size() == 2 && now.values().stream().noneMatch(before::containsValue));
-  }
-
-  private void assertNoTaskFailed() throws IOException {
-    for (JsonValue task : kafka.tasks("checked")) {
-      assertThat(task.text("state")).as(task.text("trace")).isNotEqualTo("FAILED");
-    }
   }
 
   private void causeFaults(TestCluster cluster) throws IOException {
@@ -149,7 +143,7 @@ class KafkaFaultsTest {
         "the topic equals the %d rows; compaction has left %d of %d records%n",
         table.size(), records.size(), published);
     assertThat(records).as("records after compaction").hasSizeLessThan((int) published);
-    assertNoTaskFailed();
+    kafka.assertNoTaskFailed("checked");
 
     // Negative control: without the published keys, the rows of deleted slices stay.
     awaitTopic("control", topic -> topic.entrySet().containsAll(table.entrySet()));

@@ -20,9 +20,15 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
 import java.util.spi.ToolProvider;
+import javax.management.MBeanServerConnection;
+import javax.management.ObjectName;
+import javax.management.remote.JMXConnector;
+import javax.management.remote.JMXConnectorFactory;
+import javax.management.remote.JMXServiceURL;
 import org.awaitility.core.ConditionFactory;
 
 /**
@@ -30,11 +36,11 @@ import org.awaitility.core.ConditionFactory;
  * console consumer. Each is a process, whose output stays in {@code target/server-logs}. Owned by
  * the thread of its test.
  *
- * <p>{@code -Dquorate.kafka.plugins=DIRECTORY} takes the connector from an unpacked release.
+ * <p>{@code -Dquorate.kafka.plugins=DIRECTORY} takes the connector from an unpacked release. {@code -Dquorate.kafka.sinks=DIRECTORY} adds further plugins.
  */
 final class KafkaRig implements AutoCloseable {
   private static final Path CONNECTOR = Path.of("../../kafka-connector");
-  private static final Path GUIDE = Path.of("../../docs/guide/change-feed.md");
+  private static final Path GUIDE = Path.of("../../docs/guide/kafka.md");
 
   private final String address = Subnet.reserve().address(1);
   private final Path directory;
@@ -51,7 +57,7 @@ final class KafkaRig implements AutoCloseable {
   }
 
   /** Begins to start the broker and the worker. */
-  KafkaRig(Path directory) throws IOException {
+  KafkaRig(Path directory, String... workerSettings) throws IOException {
     this.directory = Files.createDirectories(directory);
     this.logs = Files.createDirectories(Path.of("target", "server-logs", "kafka-" + address));
     Runtime.getRuntime().addShutdownHook(new Thread(this::close));
@@ -78,6 +84,9 @@ final class KafkaRig implements AutoCloseable {
         log.dirs=DIRECTORY/topics
         offsets.topic.replication.factor=1
         offsets.topic.num.partitions=1
+        transaction.state.log.replication.factor=1
+        transaction.state.log.min.isr=1
+        transaction.state.log.num.partitions=1
         group.initial.rebalance.delay.ms=0
         log.cleaner.backoff.ms=500
         log.cleaner.dedupe.buffer.size=8388608
@@ -103,8 +112,9 @@ final class KafkaRig implements AutoCloseable {
         scheduled.rebalance.max.delay.ms=0
         plugin.discovery=service_load
         plugin.path=%s
+        %s
         """
-            .formatted(System.getProperty("quorate.kafka.plugins", plugins().toString())));
+            .formatted(pluginPath(), String.join("\n", workerSettings)));
     String config = "--config=" + directory.resolve("broker.properties");
     Process format =
         start("format", "kafka.tools.StorageTool", "format", config, "-t", "q".repeat(21) + "A");
@@ -117,6 +127,11 @@ final class KafkaRig implements AutoCloseable {
   private void write(String file, String text) throws IOException {
     String located = text.replace("HOST", address).replace("DIRECTORY", directory.toString());
     Files.writeString(directory.resolve(file), located);
+  }
+
+  private String pluginPath() throws IOException {
+    String sinks = System.getProperty("quorate.kafka.sinks");
+    return System.getProperty("quorate.kafka.plugins", plugins().toString()) + (sinks == null ? "" : "," + sinks);
   }
 
   /** Copies the connector, the driver and their libraries from this class path. */
@@ -169,7 +184,13 @@ final class KafkaRig implements AutoCloseable {
 
   void startWorker() throws IOException {
     String config = directory.resolve("worker.properties").toString();
-    start("worker", "org.apache.kafka.connect.cli.ConnectDistributed", config);
+    start("worker",
+        "-Djava.rmi.server.hostname=" + address,
+        "-Dcom.sun.management.jmxremote.host=" + address,
+        "-Dcom.sun.management.jmxremote.port=9999",
+        "-Dcom.sun.management.jmxremote.authenticate=false",
+        "-Dcom.sun.management.jmxremote.ssl=false",
+        "org.apache.kafka.connect.cli.ConnectDistributed", config);
   }
 
   /** Begins to read some topics from their beginning, for {@link #records}. */
@@ -266,8 +287,45 @@ final class KafkaRig implements AutoCloseable {
     return JsonValue.parse(response.body().isEmpty() ? "null" : response.body());
   }
 
+  void stop(String name) throws IOException {
+    call("PUT", name + "/stop", "");
+    await().until(() -> call("GET", name + "/status", "").at("connector").text("state"), "STOPPED"::equals);
+    await().until(() -> tasks(name).isEmpty());
+  }
+
+  void resume(String name) throws IOException {
+    call("PUT", name + "/resume", "");
+  }
+
+  /** Returns the change and the key, or else the error, of each notice. */
+  List<String> notices() throws IOException {
+    return records().stream()
+        .filter(record -> record.isOf("quorate.Notice"))
+        .map(record -> record.value().at("payload"))
+        .map(it -> it.text("change") + " " + it.text(it.at("key").value() == null ? "error" : "key"))
+        .toList();
+  }
+
+  /** Reads a metric of a table with one part from the worker, by JMX. */
+  double metric(String table, String name) throws Exception {
+    JMXServiceURL url = new JMXServiceURL("service:jmx:rmi:///jndi/rmi://" + address + ":9999/jmxrmi");
+    try (JMXConnector jmx = JMXConnectorFactory.connect(url)) {
+      MBeanServerConnection beans = jmx.getMBeanServerConnection();
+      Set<ObjectName> found =
+          beans.queryNames(new ObjectName("kafka.connect:type=plugins,*,table=" + table), null);
+      assertThat(found).hasSize(1);
+      return (Double) beans.getAttribute(found.iterator().next(), name);
+    }
+  }
+
   List<JsonValue> tasks(String name) throws IOException {
     return call("GET", name + "/status", "").at("tasks").elements();
+  }
+
+  void assertNoTaskFailed(String name) throws IOException {
+    for (JsonValue task : tasks(name)) {
+      assertThat(task.text("state")).as(task.text("trace")).isNotEqualTo("FAILED");
+    }
   }
 
   /** Returns the stored cursor of each part. */
