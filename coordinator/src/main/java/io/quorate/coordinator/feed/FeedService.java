@@ -30,6 +30,7 @@ import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.Response;
 import io.quorate.sstable.row.RangePosition;
 import io.quorate.sstable.row.TokenRange;
+import java.util.List;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -218,6 +219,11 @@ public final class FeedService {
         last == null ? refusalOfFirst(metadata, read) : refusal(metadata, read, last);
     if (refusal != null) {
       answer.failed(refusal);
+      return;
+    }
+    if (last != null && !read.table().equals(metadata.table(read.table().id()))) {
+      // The statement was planned with other columns or masks. The next one gets a new plan.
+      answer.succeeded(new ChangePage(List.of(), last.narrowed(read.tokens()).encode(), false));
       return;
     }
     FeedCursor cursor = last == null ? emptyCursor(metadata, read) : last.narrowed(read.tokens());

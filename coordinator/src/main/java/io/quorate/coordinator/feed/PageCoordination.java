@@ -169,8 +169,16 @@ final class PageCoordination implements NamedRows.Listener {
   }
 
   private void refused(NodeInfo node, ReplicaRefusal why) {
-    if (awaited.remove(node.hostId())) {
-      refusal = why;
+    if (!awaited.remove(node.hostId())) {
+      return;
+    }
+    refusal = why;
+    if (why.isStale()) {
+      // The page is planned again. A first page that went on would count this node as lost.
+      replicas.internode().refusedAsStale(why.neededEpoch());
+      endWaiting();
+      failed(tooFewTails());
+    } else {
       awaitOthers();
     }
   }

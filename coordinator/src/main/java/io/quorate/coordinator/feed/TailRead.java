@@ -156,9 +156,12 @@ final class TailRead {
   private void takeHead() {
     head = feed.log.nextStamp();
     // Checked after the head: a write up to the head must not have found the feed switched off.
-    String interruption = request.origin().interruption(replicas.ring().metadata());
-    if (interruption != null || replicas.isStale(epoch)) {
-      answer.failed(Replicas.STALE);
+    // Nor may it have a column that the coordinator does not know.
+    ClusterMetadata metadata = replicas.ring().metadata();
+    String interruption = request.origin().interruption(metadata);
+    if (interruption != null || replicas.isStale(epoch) || metadata.schemaEpoch() > epoch) {
+      String why = "the schema or the owners have changed since the page was planned";
+      answer.failed(new ReplicaRefusal(ReplicaRefusal.Kind.STALE, why, metadata.epoch()));
       return;
     }
     if (request.isFirst()) {
