@@ -25,6 +25,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -70,6 +71,7 @@ public final class FileFetch {
   private final RangeFetch.Services node;
   private final NodeInfo source;
   private final Wanted wanted;
+  private final BooleanSupplier refusesFiles;
   private final Listener listener;
   private @Nullable IncomingFiles incoming;
   private @Nullable Offer offer;
@@ -100,17 +102,20 @@ public final class FileFetch {
 
   /**
    * @param ranges in order
+   * @param refusesFiles returns true if the part has to be fetched as rows after all
    */
   public FileFetch(
       RangeFetch.Services node,
       NodeInfo source,
       UUID table,
       List<TokenRange> ranges,
+      BooleanSupplier refusesFiles,
       Listener listener) {
     this.node = node;
     this.source = source;
     this.wanted =
         new Wanted(table, ranges.subList(0, Math.min(ranges.size(), FileCodec.MAX_RANGES)));
+    this.refusesFiles = refusesFiles;
     this.listener = listener;
   }
 
@@ -147,9 +152,13 @@ public final class FileFetch {
     } else if (part.hasFiles()) {
       fillWindow();
     } else {
-      stop();
-      listener.needsRows(part.lastToken());
+      turnToRows();
     }
+  }
+
+  private void turnToRows() {
+    stop();
+    listener.needsRows(Objects.requireNonNull(offer).lastToken());
   }
 
   /** Requests chunks, as far as the window, the rate limits and the disk allow. */
@@ -199,6 +208,9 @@ public final class FileFetch {
   private void arrived(long number, long sentNanos, Arrived arrived) {
     requested.remove(number);
     if (isStopped) {
+      return;
+    } else if (refusesFiles.getAsBoolean()) {
+      turnToRows();
       return;
     }
     window.answered(
@@ -259,7 +271,9 @@ public final class FileFetch {
   }
 
   private void end(Offer part) {
-    if (!isStopped) {
+    if (!isStopped && refusesFiles.getAsBoolean()) {
+      turnToRows();
+    } else if (!isStopped) {
       stop();
       listener.installed(part.lastToken());
     }

@@ -85,9 +85,13 @@ public final class Streaming {
 
   private static final long MAX_LONGER_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(9);
 
-  /** The registers come first. The pieces of a fetch are in the order of their tokens. */
+  /**
+   * The registers come first. The missing rows come last, because the files make them few. The
+   * pieces of a fetch are in the order of their tokens.
+   */
   private static final Comparator<Piece> ORDER =
       Comparator.comparing((Piece piece) -> !piece.ofRegisters())
+          .thenComparing(Piece::onlyMissing)
           .thenComparingLong(Piece::firstToken);
 
   /**
@@ -111,6 +115,10 @@ public final class Streaming {
 
     Piece with(List<UUID> others) {
       return new Piece(source, keyspace, others, ofRegisters, firstToken, lastToken, onlyMissing);
+    }
+
+    Piece missingRows() {
+      return new Piece(source, keyspace, tables, ofRegisters, firstToken, lastToken, true);
     }
 
     TokenRange tokens() {
@@ -372,7 +380,9 @@ public final class Streaming {
   }
 
   private boolean hasRoomFor(Fetching next) {
-    if (running.size() < CONCURRENCY) {
+    if (next.left.getFirst().onlyMissing() && countRunning(Fetching::takesFiles) > 0) {
+      return false;
+    } else if (running.size() < CONCURRENCY) {
       return true;
     }
     return running.size() < window.size()

@@ -9,6 +9,7 @@ import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.metadata.Transition;
 import io.quorate.metadata.schema.KeyspaceMetadata;
+import io.quorate.metadata.schema.Replication;
 import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.node.core.NodeCore;
 import io.quorate.sstable.commitlog.SyncMode;
@@ -60,6 +61,19 @@ record StreamingFactory(NodeCore node, RangeFetch.Services fetches, Executor not
         () -> node.shard().execute(then));
   }
 
+  /**
+   * Returns whether a piece may have changes that the change feed of this data centre has never
+   * seen. Only rows that are applied as writes get entries; files do not.
+   */
+  private boolean needsEntries(Streaming.Piece piece) {
+    KeyspaceMetadata keyspace = node.metadata().keyspace(piece.keyspace());
+    return !piece.ofRegisters()
+        && node.metadata().feeds().has(piece.table())
+        && keyspace != null
+        && keyspace.replication() instanceof Replication.NetworkTopology
+        && !piece.source().datacenter().equals(node.self().datacenter());
+  }
+
   private final class FromNodes implements Streaming.Fetches {
     @Override
     public Runnable rows(Streaming.Piece piece, RangePosition from, RangeFetch.Listener listener) {
@@ -81,7 +95,10 @@ record StreamingFactory(NodeCore node, RangeFetch.Services fetches, Executor not
     public Runnable files(List<Streaming.Piece> pieces, int failures, FileFetch.Listener listener) {
       Streaming.Piece first = pieces.getFirst();
       List<TokenRange> ranges = pieces.stream().map(Streaming.Piece::tokens).toList();
-      FileFetch fetch = new FileFetch(fetches, first.source(), first.table(), ranges, listener);
+      // The table may get its feed during the fetch.
+      FileFetch fetch =
+          new FileFetch(
+              fetches, first.source(), first.table(), ranges, () -> needsEntries(first), listener);
       fetch.start(failures);
       return fetch::stop;
     }
@@ -143,7 +160,7 @@ record StreamingFactory(NodeCore node, RangeFetch.Services fetches, Executor not
         node.clock(),
         node.shard(),
         node.environment().random(),
-        pieces,
+        pieces.stream().map(piece -> needsEntries(piece) ? piece.missingRows() : piece).toList(),
         new NodeTables(),
         new FromNodes(),
         doneLog,
