@@ -16,6 +16,7 @@ import io.quorate.environment.Answer;
 import io.quorate.environment.Shard;
 import io.quorate.metadata.schema.ColumnMetadata;
 import io.quorate.protocol.ConsistencyLevel;
+import io.quorate.protocol.ErrorCode;
 import io.quorate.protocol.Md5;
 import io.quorate.protocol.Response;
 import io.quorate.protocol.types.ByteSink;
@@ -23,6 +24,7 @@ import io.quorate.protocol.types.InvalidValueException;
 import io.quorate.protocol.types.RowKey;
 import io.quorate.sstable.row.FragmentReader;
 import io.quorate.sstable.row.ReadLimits;
+import io.quorate.sstable.row.RowReader;
 import io.quorate.sstable.row.Slice;
 import io.quorate.sstable.row.TokenRange;
 import java.nio.charset.StandardCharsets;
@@ -70,6 +72,9 @@ final class FeedExecution {
   /** The changes of the current partition that are not written yet. */
   private final ArrayDeque<Runnable> changes = new ArrayDeque<>();
 
+  /** True if the time of the page may be far too early. */
+  private final boolean isTimeUnknown;
+
   private int nextPart;
 
   private FeedExecution(
@@ -82,6 +87,7 @@ final class FeedExecution {
     this.plan = plan;
     this.context = context;
     this.knownMetadata = knownMetadata;
+    this.isTimeUnknown = context.nowSeconds() == 0 || context.coordinator().isTimeDisputed();
     this.rows = new SelectedRows(plan, context, false);
     this.answer =
         response -> {
@@ -104,7 +110,8 @@ final class FeedExecution {
     FeedExecution execution;
     ChangeRead read;
     try {
-      execution = new FeedExecution(shard, plan, context, knownMetadata, answer);
+      // A consumer keeps a deletion for good, so no single clock may let a value expire.
+      execution = new FeedExecution(shard, plan, context.atConfirmedTime(), knownMetadata, answer);
       read = execution.request(Objects.requireNonNull(plan.changes()));
     } catch (RuntimeException e) {
       Errors.answer(answer, e);
@@ -201,6 +208,7 @@ final class FeedExecution {
     if (entry == FragmentReader.Entry.ROW) {
       byte[] key = stored.rowKey();
       if (!stored.isTooLarge() && source.showRow(stored)) {
+        checkTime(stored);
         add(ROW);
         absent.remove(key);
       } else if (stored.knownBelow() != null) {
@@ -208,6 +216,24 @@ final class FeedExecution {
         absent.remove(key);
       }
     }
+  }
+
+  /** Refuses a row that may have expired, and whose remaining TTL is unknown. */
+  private void checkTime(FragmentReader stored) {
+    if (isTimeUnknown && expires(stored.row(new RowReader()))) {
+      throw new RequestException(
+          ErrorCode.OVERLOADED,
+          "The changes of %s have a TTL, and no other node confirms the clock of this one. Repeat the statement, and check the clocks"
+              .formatted(plan.table()));
+    }
+  }
+
+  private static boolean expires(RowReader row) {
+    boolean expires = row.livenessExpires();
+    while (!expires && row.nextCell()) {
+      expires = row.isExpiring();
+    }
+    return expires;
   }
 
   private void addKey(byte[] change, byte[] rowKey) {

@@ -162,6 +162,11 @@ public final class ExecutionContext implements ScalarFunction.Context {
         receiver);
   }
 
+  /** Returns a context in which values expire by the confirmed time, which may be 0. */
+  public ExecutionContext atConfirmedTime() {
+    return at(timestampMicros, node.clock().confirmedSeconds(), elementIds, changeSize, work);
+  }
+
   /** Returns a context for the evaluation of a conditional update at a given time. */
   public ExecutionContext at(
       long micros, long seconds, ElementIds ids, ChangeSize size, Work itsWork) {
