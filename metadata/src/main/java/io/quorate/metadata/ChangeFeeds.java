@@ -120,6 +120,15 @@ public record ChangeFeeds(
         : null;
   }
 
+  /** Returns the epoch since which a table has had its feed, and was not truncated. */
+  public static long historyEpoch(ClusterMetadata metadata, UUID tableId) {
+    TableMetadata table = metadata.table(tableId);
+    Feed feed = metadata.feeds().byTable.get(tableId);
+    return table == null || feed == null
+        ? Long.MAX_VALUE
+        : Math.max(feed.since, metadata.truncatedAt(table));
+  }
+
   /** Returns the feeds after a change of the metadata. */
   static ChangeFeeds follow(ClusterMetadata before, ClusterMetadata next) {
     PersistentMap<UUID, Feed> feeds = PersistentMap.copyOf(before.feeds().byTable);

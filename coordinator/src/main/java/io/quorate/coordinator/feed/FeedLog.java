@@ -7,6 +7,7 @@ import io.quorate.environment.Environment;
 import io.quorate.environment.Invariant;
 import io.quorate.environment.Shards;
 import io.quorate.metadata.ChangeFeeds;
+import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.schema.InternalTable;
 import io.quorate.protocol.Murmur3;
 import io.quorate.protocol.types.RowKey;
@@ -36,7 +37,8 @@ import org.jspecify.annotations.Nullable;
  * <pre>
  * partition key := lane i32
  * row key       := 41 u8 | table id | stamp i64
- * cell          := the value of a {@link FeedEntry}, with the stamp in microseconds as timestamp
+ * cell 0        := the value of a {@link FeedEntry}, with the stamp in microseconds as timestamp
+ * cell 1        := epoch i64 of the node's metadata. Release 0.2.0 neither writes nor reads it
  * </pre>
  *
  * <p>Safe for concurrent use.
@@ -125,12 +127,13 @@ public final class FeedLog implements ChangeRecorder {
 
   @Override
   public @Nullable Mutation entriesOf(Mutation mutation, int roomBytes) {
-    ChangeFeeds feeds = ring.metadata().feeds();
+    ClusterMetadata metadata = ring.metadata();
+    ChangeFeeds feeds = metadata.feeds();
     if (feeds.isEmpty() || !feeds.has(mutation.tableId())) {
       return null;
     }
     Lane lane = lanes.get(shards.owner(mutation.token()).index());
-    return lane.entriesOf(mutation, Math.min(roomBytes, MAX_BYTES));
+    return lane.entriesOf(mutation, metadata.epoch(), Math.min(roomBytes, MAX_BYTES));
   }
 
   /** Writes the entries of one shard, and is owned by it. */
@@ -139,13 +142,15 @@ public final class FeedLog implements ChangeRecorder {
     private final long token;
     private final FragmentWriter entries = new FragmentWriter();
     private final ByteWriter value = new ByteWriter(128);
+    private final byte[] epochCell = new byte[Long.BYTES];
 
     Lane(int number) {
       this.key = keyOf(number);
       this.token = Murmur3.token(key);
     }
 
-    @Nullable Mutation entriesOf(Mutation mutation, int maxBytes) {
+    @Nullable Mutation entriesOf(Mutation mutation, long epoch, int maxBytes) {
+      ByteWriter.setLong(epochCell, 0, epoch);
       byte[] bytes = mutation.bytes();
       value.clear();
       FeedEntry.writeHead(
@@ -189,6 +194,7 @@ public final class FeedLog implements ChangeRecorder {
         entries
             .beginRow(rowKey(mutation.tableId(), stamp))
             .cell(0, null, stamp / 1_000, 0, 0, value.bytes(), 0, value.length())
+            .cell(1, null, stamp / 1_000, 0, 0, epochCell, 0, Long.BYTES)
             .endRow();
         value.setLength(headBytes);
       }

@@ -244,7 +244,10 @@ public final class FeedService {
       ClusterMetadata metadata, ChangeRead read, FeedCursor cursor) {
     FeedCursor.Origin origin = cursor.origin();
     String interruption = origin.interruption(metadata);
-    if (cursor.epoch() > metadata.epoch()) {
+    boolean namesOwnNode =
+        cursor.positions().keySet().stream()
+            .anyMatch(node -> metadata.member(node) != null || metadata.isRemoved(node));
+    if (cursor.epoch() > metadata.epoch() || !namesOwnNode) {
       return invalidCursor("it belongs to another cluster");
     } else if (interruption != null) {
       return invalidCursor(interruption);

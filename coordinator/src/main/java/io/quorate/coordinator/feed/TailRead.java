@@ -6,12 +6,14 @@ import io.quorate.coordinator.replica.AwaitedRange;
 import io.quorate.environment.Answer;
 import io.quorate.environment.Shard;
 import io.quorate.environment.Timer;
+import io.quorate.metadata.ChangeFeeds;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.schema.InternalTable;
 import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.protocol.Murmur3;
 import io.quorate.sstable.ReadCommand;
 import io.quorate.sstable.StorageEngine;
+import io.quorate.sstable.row.ByteReader;
 import io.quorate.sstable.row.FragmentReader;
 import io.quorate.sstable.row.ReadLimits;
 import io.quorate.sstable.row.ReadResult;
@@ -62,6 +64,9 @@ final class TailRead {
   private boolean hasGivenUp;
   private boolean lacksUpdates;
   private long head;
+
+  /** Entries of earlier epochs are hidden from each cursor, also from a forged one. */
+  private long historyEpoch;
 
   /** The stamp after which the lanes are read. */
   private long start;
@@ -171,6 +176,7 @@ final class TailRead {
           new Tail(List.of(), state.first(), start, false, false, state.floor() > start));
       return;
     }
+    historyEpoch = ChangeFeeds.historyEpoch(metadata, table);
     // Other replicas stand in for a lost node until a page covers, so it needs no older entries.
     long position = isForgotten() ? TailRequest.UNKNOWN : request.position();
     start = isLost() ? Math.max(position, head - feed.marginNanos()) : position;
@@ -236,7 +242,9 @@ final class TailRead {
       byte[] value = Arrays.copyOfRange(cell.bytes(), offset, offset + cell.valueLength());
       Found entry = new Found(stamp, FeedEntry.tokenOf(value), value);
       examinedBytes += EXAMINED_BYTES_PER_ENTRY + value.length;
-      if (request.origin().tokens().contains(entry.token())) {
+      boolean isHidden =
+          cell.nextCell() && ByteReader.longAt(cell.bytes(), cell.valueOffset()) < historyEpoch;
+      if (!isHidden && request.origin().tokens().contains(entry.token())) {
         found.add(entry);
         foundBytes += value.length;
       }
