@@ -20,6 +20,7 @@ import io.quorate.sstable.row.Slice;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.OptionalInt;
 import java.util.UUID;
 import java.util.function.Consumer;
@@ -49,6 +50,7 @@ final class NamedRows {
   private static final int MAX_OPEN_READS = 256;
   private static final byte[] STATIC_ROW = RowKeys.staticRow();
 
+  private final FeedService feed;
   private final Replicas replicas;
   private final ChangeRead page;
   private final RequestContext context;
@@ -89,13 +91,14 @@ final class NamedRows {
    * @param held accounts for the rows until the page ends
    */
   NamedRows(
-      Replicas replicas,
+      FeedService feed,
       ChangeRead page,
       List<PageEntries.Named> partitions,
       RequestContext context,
       MemoryHold held,
       Listener listener) {
-    this.replicas = replicas;
+    this.feed = feed;
+    this.replicas = feed.replicas;
     this.page = page;
     this.context = context;
     this.held = held;
@@ -121,7 +124,7 @@ final class NamedRows {
     isStarting = false;
     if (!isDone && open == 0) {
       isDone = true;
-      deliver();
+      completeRows();
     }
   }
 
@@ -137,7 +140,72 @@ final class NamedRows {
     return rowCount >= page.limits().liveRows() || sizeBytes >= PAGE_BYTES;
   }
 
-  private void deliver() {
+  private void completeRows() {
+    List<Read> answered = reads.stream().filter(read -> read.result != null).toList();
+    new PartialRows(
+            feed,
+            page,
+            context.deadlineNanos(),
+            held,
+            answered.stream().map(Read::rows).toList(),
+            (index, part, answer) ->
+                readPart(replicas, part, answered.get(index).partition.namers, context, answer),
+            Answer.of(this::deliver, listener::failed))
+        .advance();
+  }
+
+  /** Reads a part of a large row. The page fails if a namer has fallen silent by now. */
+  static void readPart(
+      Replicas replicas,
+      PartitionRead part,
+      List<UUID> namers,
+      RequestContext context,
+      Answer<ReadResult, RequestFailure> answer) {
+    Consumer<Found> checked =
+        found -> {
+          if (found.silent.isEmpty()) {
+            answer.succeeded(found.rows);
+          } else {
+            int received = namers.size() - found.silent.size();
+            answer.failed(
+                RequestFailure.readTimeout(context.level(), received, namers.size(), true));
+          }
+        };
+    readFrom(replicas, part, namers, true, context, Answer.of(checked, answer::failed));
+  }
+
+  private static void readFrom(
+      Replicas replicas,
+      PartitionRead read,
+      List<UUID> allNamers,
+      boolean awaitsNamers,
+      RequestContext own,
+      Answer<Found, RequestFailure> answer) {
+    Replanning.start(
+        replicas,
+        own.deadlineNanos(),
+        answer,
+        (metadata, planned) -> {
+          RequestQuorum any =
+              RequestQuorum.ofRead(
+                  metadata,
+                  read.table().keyspace(),
+                  read.token(),
+                  own.level(),
+                  replicas.localDatacenter());
+          List<UUID> namers = new ArrayList<>(allNamers);
+          namers.removeIf(namer -> !any.mayAsk(namer));
+          RequestQuorum quorum = any.including(awaitsNamers ? namers : List.of()).awaitingSync();
+          Consumer<ReadResult> found =
+              rows -> {
+                namers.removeAll(quorum.holders());
+                planned.succeeded(new Found(rows, namers));
+              };
+          ReadCoordination.start(replicas, read, quorum, own, Answer.of(found, planned::failed));
+        });
+  }
+
+  private void deliver(PartialRows.Completed completed) {
     List<ChangePage.Part> parts = new ArrayList<>(started);
     int rowCount = 0;
     long sizeBytes = 0;
@@ -145,8 +213,9 @@ final class NamedRows {
     boolean haveAllFitted = true;
     for (Read read : reads) {
       ReadResult result = isFull(rowCount, sizeBytes) ? null : read.result;
-      if (result != null) {
-        parts.add(read.deliver(result));
+      int index = parts.size();
+      if (result != null && index < completed.partitions().size()) {
+        parts.add(read.deliver(result, completed.partitions().get(index), completed.below(index)));
         rowCount += read.rowCount(result);
         sizeBytes += read.sizeBytes(result);
       }
@@ -216,28 +285,8 @@ final class NamedRows {
       PartitionRead read = new PartitionRead(page.table(), partition.token, partition.key, limits);
       RequestContext own =
           new RequestContext(context.level(), deadlineNanos, context.trace(), null);
-      Replanning.<Found>start(
-          replicas,
-          deadlineNanos,
-          Answer.of(this::succeeded, failed),
-          (metadata, planned) -> {
-            RequestQuorum any =
-                RequestQuorum.ofRead(
-                    metadata,
-                    page.table().keyspace(),
-                    partition.token,
-                    context.level(),
-                    replicas.localDatacenter());
-            List<UUID> namers = new ArrayList<>(partition.namers);
-            namers.removeIf(namer -> !any.mayAsk(namer));
-            RequestQuorum quorum = any.including(awaitsNamers ? namers : List.of()).awaitingSync();
-            Consumer<ReadResult> found =
-                rows -> {
-                  namers.removeAll(quorum.holders());
-                  planned.succeeded(new Found(rows, namers));
-                };
-            ReadCoordination.start(replicas, read, quorum, own, Answer.of(found, planned::failed));
-          });
+      readFrom(
+          replicas, read, partition.namers, awaitsNamers, own, Answer.of(this::succeeded, failed));
     }
 
     private void succeeded(Found found) {
@@ -279,7 +328,13 @@ final class NamedRows {
       return Math.max(partition.names.size(), found.liveRows());
     }
 
-    ChangePage.Part deliver(ReadResult found) {
+    PartitionRows rows() {
+      byte[] fragment = Objects.requireNonNull(result).fragment();
+      return new PartitionRows(partition.token, partition.key, fragment);
+    }
+
+    ChangePage.Part deliver(ReadResult found, PartitionRows completed, byte[] completedBelow) {
+      end = RowKeys.lesser(end, completedBelow);
       byte[] reached = found.reached();
       byte[] below = reached == null ? end : RowKeys.lesser(RowKeys.after(reached), end);
       partition.deliveredBelow = below;
@@ -298,9 +353,7 @@ final class NamedRows {
       }
       named.sort(Arrays::compareUnsigned);
       return new ChangePage.Part(
-          new PartitionRows(partition.token, partition.key, found.fragment()),
-          cleared.size() < 2 ? cleared : Slice.union(cleared),
-          named);
+          completed, completedBelow, cleared.size() < 2 ? cleared : Slice.union(cleared), named);
     }
   }
 }

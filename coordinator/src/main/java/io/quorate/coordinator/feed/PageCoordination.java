@@ -298,7 +298,7 @@ final class PageCoordination implements NamedRows.Listener {
     ChangeRead ofEntries =
         new ChangeRead(
             read.table(), read.tokens(), null, false, read.limits().withLiveRows(rowsOfEntries()));
-    new NamedRows(replicas, ofEntries, entries.partitions(), context, held, this).advance();
+    new NamedRows(feed, ofEntries, entries.partitions(), context, held, this).advance();
   }
 
   @Override
@@ -330,15 +330,34 @@ final class PageCoordination implements NamedRows.Listener {
             scan(from, fitting, parts, pace);
             return;
           }
-          List<ChangePage.Part> all = new ArrayList<>(parts);
-          found.partitions().forEach(it -> all.add(new ChangePage.Part(it, List.of(), List.of())));
-          finish(all, pace, found.next());
+          completeScanned(found, parts, pace);
         };
     RangeCoordination.startDurable(
         replicas,
         new RangeRead(read.table(), from, read.tokens().last(), whole, wanted),
         context,
         Answer.of(scanned, this::failed));
+  }
+
+  private void completeScanned(RangeRows found, List<ChangePage.Part> parts, int pace) {
+    Consumer<PartialRows.Completed> completed =
+        rows -> {
+          List<ChangePage.Part> all = new ArrayList<>(parts);
+          for (int i = 0; i < rows.partitions().size(); i++) {
+            all.add(
+                new ChangePage.Part(rows.partitions().get(i), rows.below(i), List.of(), List.of()));
+          }
+          finish(all, pace, rows.end() == null ? found.next() : rows.end());
+        };
+    new PartialRows(
+            feed,
+            read,
+            context.deadlineNanos(),
+            held,
+            found.partitions(),
+            (_, part, answer) -> NamedRows.readPart(replicas, part, List.of(), context, answer),
+            Answer.of(completed, this::failed))
+        .advance();
   }
 
   // ---- the next cursor ----

@@ -21,6 +21,7 @@
  *   <li>{@code PageCoordination}: collects the tails, and computes the next cursor.
  *   <li>{@code PageEntries}: chooses the entries that fit into the page.
  *   <li>{@code NamedRows}: reads the rows that they name.
+ *   <li>{@code PartialRows}: reads more of a large row, if its first cells are not enough.
  *   <li>{@code Coverage}: decides whether the nodes that have answered are enough.
  * </ul>
  *

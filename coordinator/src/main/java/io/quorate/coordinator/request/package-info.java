@@ -1,5 +1,5 @@
 /**
- * The interface between the query language and the coordinator. It has no logic of its own.
+ * The interface between the query language and the coordinator. It does no I/O.
  *
  * <ul>
  *   <li>{@code Coordinator}: reads and writes rows. {@code ClusterView}: the metadata, the live
@@ -8,6 +8,7 @@
  *       {@code CausalSession}: the causal context of its client.
  *   <li>{@code PartitionRead}, {@code RangeRead}, {@code SerialStatement}: the rows that a request
  *       reads, and a conditional update.
+ *   <li>{@code RowCompletion}: the parts in which a large row is read again.
  *   <li>{@code ScanReducer}: the part of a scan that runs on a replica.
  *   <li>{@code RequestFailure}: the reason why a request failed, and whether it may have had an
  *       effect.

@@ -24,6 +24,7 @@ import io.quorate.protocol.types.InvalidValueException;
 import io.quorate.protocol.types.RowKey;
 import io.quorate.sstable.row.FragmentReader;
 import io.quorate.sstable.row.ReadLimits;
+import io.quorate.sstable.row.RowKeys;
 import io.quorate.sstable.row.RowReader;
 import io.quorate.sstable.row.Slice;
 import io.quorate.sstable.row.TokenRange;
@@ -195,24 +196,25 @@ final class FeedExecution {
       }
     }
     FragmentReader stored = new FragmentReader().reset(fragment);
-    changes.add(() -> addNextRow(stored, absent));
+    changes.add(() -> addNextRow(stored, part.below(), absent));
   }
 
-  private void addNextRow(FragmentReader stored, SortedSet<byte[]> absent) {
+  private void addNextRow(FragmentReader stored, byte[] below, SortedSet<byte[]> absent) {
     FragmentReader.Entry entry = stored.next();
     if (entry == FragmentReader.Entry.END) {
       absent.forEach(key -> changes.add(() -> addKey(DELETE, key)));
       return;
     }
-    changes.add(() -> addNextRow(stored, absent));
-    if (entry == FragmentReader.Entry.ROW) {
+    changes.add(() -> addNextRow(stored, below, absent));
+    if (entry == FragmentReader.Entry.ROW
+        && RowKeys.compare(below, stored.bytes(), stored.keyOffset(), stored.keyLength()) > 0) {
       byte[] key = stored.rowKey();
       if (!stored.isTooLarge() && source.showRow(stored)) {
         checkTime(stored);
         add(ROW);
         absent.remove(key);
       } else if (stored.knownBelow() != null) {
-        addKey(TOO_LARGE, key); // or its first cells are deleted, and it is unknown if it exists
+        addKey(TOO_LARGE, key);
         absent.remove(key);
       }
     }

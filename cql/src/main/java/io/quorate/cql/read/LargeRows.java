@@ -1,24 +1,17 @@
 package io.quorate.cql.read;
 
-import io.quorate.coordinator.request.PartitionRead;
 import io.quorate.coordinator.request.RequestFailure;
+import io.quorate.coordinator.request.RowCompletion;
 import io.quorate.cql.expression.RowSource;
 import io.quorate.cql.request.ExecutionContext;
 import io.quorate.environment.Answer;
 import io.quorate.metadata.schema.TableMetadata;
-import io.quorate.sstable.row.CellSelection;
-import io.quorate.sstable.row.FragmentReader;
 import io.quorate.sstable.row.PartitionRows;
-import io.quorate.sstable.row.ReadLimits;
 import io.quorate.sstable.row.ReadResult;
 import io.quorate.sstable.row.RowKeys;
-import io.quorate.sstable.row.RowParts;
-import io.quorate.sstable.row.RowReader;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Completes the partial rows of an answer that do not tell a SELECT enough. That is rare:
@@ -66,13 +59,15 @@ final class LargeRows {
 
   private void nextRow() {
     for (; current < partitions.size(); current++) {
-      byte[] row = undecidedRow(partitions.get(current).fragment());
+      byte[] fragment = partitions.get(current).fragment();
+      byte[] row =
+          RowCompletion.undecidedRow(table, fragment, lastRow, context.nowSeconds(), !isSerial());
       if (row != null && isSerial()) {
         throw RowSource.undecided(table, partitions.get(current).key(), row);
       }
       if (row != null) {
         lastRow = row;
-        new Row(row).read(RowKeys.LOWEST);
+        read(completion(row));
         return;
       }
       lastRow = RowKeys.LOWEST;
@@ -80,104 +75,41 @@ final class LargeRows {
     then.accept(partitions);
   }
 
-  private byte @Nullable [] undecidedRow(byte[] fragment) {
-    if (!FragmentReader.hasPartialRows(fragment)) {
-      return null;
-    }
-    FragmentReader rows = new FragmentReader().reset(fragment);
-    while (rows.next() != FragmentReader.Entry.END) {
-      if (rows.knownBelow() != null
-          && RowKeys.compare(lastRow, fragment, rows.keyOffset(), rows.keyLength()) < 0
-          && (rows.isTooLarge() ? !isSerial() : !isVisible(rows.row(new RowReader())))) {
-        return rows.rowKey();
-      }
-    }
-    return null;
-  }
-
   /** Parts are read at different times, so they would not give a linearizable answer. */
   private boolean isSerial() {
     return context.parameters().consistency().isSerial();
   }
 
-  private boolean isVisible(RowReader row) {
-    boolean isVisible = row.hasLiveness() && !row.livenessExpired(context.nowSeconds());
-    while (!isVisible && row.nextCell()) {
-      isVisible = row.isLiveCell(context.nowSeconds()) && !isDropped(row);
-    }
-    return isVisible;
+  private RowCompletion completion(byte[] row) {
+    return new RowCompletion(
+            table,
+            partitions.get(current),
+            row,
+            cursor.cells(false),
+            context.nowSeconds(),
+            context.coordinator().mostRowBytes())
+        .searching(cursor.filter.scans(), cursor.cells);
   }
 
-  private boolean isDropped(RowReader cell) {
-    return cell.timestampMicros() <= table.hiddenUpToMicros(cell.columnId());
+  private void read(RowCompletion row) {
+    Answer<ReadResult, RequestFailure> answer =
+        Answer.of(part -> add(row, part), execution::failed);
+    execution.pause(
+        row.sizeBytes(),
+        () -> context.coordinator().read(row.nextPart(), execution.request(), answer));
   }
 
-  /** The read of one row in parts. */
-  private final class Row implements Answer<ReadResult, RequestFailure> {
-    private final PartitionRows partition = partitions.get(current);
-    private final byte[] key;
-    private final RowParts parts;
-    private final CellSelection wanted = cursor.cells(false);
-
-    /** The conditions of the filter for which a matching element is still searched. */
-    private final List<Predicate<RowReader>> scans = cursor.filter.scans();
-
-    private boolean exists;
-    private boolean hasDroppedCell;
-
-    Row(byte[] key) {
-      this.key = key;
-      this.parts = new RowParts(key);
-    }
-
-    void read(byte[] fromCell) {
-      ReadLimits part = ReadLimits.part(key, fromCell, context.nowSeconds());
-      execution.pause(
-          parts.sizeBytes(),
-          () ->
-              context
-                  .coordinator()
-                  .read(
-                      new PartitionRead(table, partition.token(), partition.key(), part),
-                      execution.request(),
-                      this));
-    }
-
-    @Override
-    public void succeeded(ReadResult result) {
-      try {
-        byte[] next = parts.add(result.fragment(), context.nowSeconds(), this::keeps);
-        if (next != null && exists) {
-          next = (scans.isEmpty() ? wanted : cursor.cells).firstFrom(next);
-        }
-        boolean fits = parts.sizeBytes() <= context.coordinator().mostRowBytes();
-        if (next != null && fits) {
-          read(next);
-          return;
-        }
-        byte[] fragment = parts.replaceIn(partition.fragment(), fits);
-        partitions.set(current, new PartitionRows(partition.token(), partition.key(), fragment));
+  private void add(RowCompletion row, ReadResult part) {
+    try {
+      row.add(part);
+      if (row.isDone()) {
+        partitions.set(current, row.result());
         nextRow();
-      } catch (RuntimeException e) {
-        execution.failed(e);
+      } else {
+        read(row);
       }
-    }
-
-    /** Keeps the wanted cells, and one that shows why replicas count the row as live. */
-    private boolean keeps(RowReader cell) {
-      if (isDropped(cell)) {
-        boolean isFirst = !hasDroppedCell;
-        hasDroppedCell = true;
-        return isFirst;
-      }
-      boolean isFirst = !exists;
-      exists = true;
-      return scans.removeIf(scan -> scan.test(cell)) || isFirst || wanted.wants(cell);
-    }
-
-    @Override
-    public void failed(RequestFailure failure) {
-      execution.failed(failure);
+    } catch (RuntimeException e) {
+      execution.failed(e);
     }
   }
 }
