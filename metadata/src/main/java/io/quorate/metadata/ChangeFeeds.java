@@ -22,8 +22,12 @@ import org.jspecify.annotations.Nullable;
  * @param removed the number of nodes that have left with their entries, by data centre
  */
 public record ChangeFeeds(
-    SortedMap<UUID, Feed> byTable, long fence, SortedMap<String, Integer> removed) {
-  public static final ChangeFeeds NONE = new ChangeFeeds(new TreeMap<>(), 0, new TreeMap<>());
+    SortedMap<UUID, Feed> byTable,
+    long fence,
+    SortedMap<String, Integer> removed,
+    PastRings rings) {
+  public static final ChangeFeeds NONE =
+      new ChangeFeeds(new TreeMap<>(), 0, new TreeMap<>(), PastRings.NONE);
 
   /** Stands for all data centres, if a keyspace does not tell them apart. */
   public static final String EVERYWHERE = "";
@@ -158,6 +162,7 @@ public record ChangeFeeds(
         removed.merge(node.datacenter(), 1, Integer::sum);
       }
     }
-    return new ChangeFeeds(feeds, fence, removed);
+    PastRings rings = before.feeds().rings.follow(before, next, feeds.keySet());
+    return new ChangeFeeds(feeds, fence, removed, rings);
   }
 }

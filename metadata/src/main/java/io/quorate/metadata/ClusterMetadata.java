@@ -67,6 +67,9 @@ public final class ClusterMetadata {
   /** Computed at the first use, so that a replay of many changes does not compute it for each. */
   private volatile @Nullable Map<UUID, TableMetadata> tablesById;
 
+  /** The ownership before each change of {@link PastRings}. Computed at the first use. */
+  private volatile @Nullable List<Ownership> pastOwners;
+
   private final List<NodeInfo> owners;
   private final SortedMap<UUID, NodeInfo> members;
 
@@ -536,6 +539,26 @@ public final class ClusterMetadata {
   }
 
   /**
+   * Returns whether all {@link #replicas} that some tokens have had since an ownership epoch meet a
+   * condition; false if they are not known. The keyspace must have had a change feed since then.
+   */
+  public boolean allReplicasSince(
+      long since, String keyspace, TokenRange tokens, Predicate<List<NodeInfo>> condition) {
+    PastRings rings = feeds.rings();
+    if (since < rings.since() || !reading.allReplicas(keyspace, tokens, condition)) {
+      return false;
+    }
+    List<Ownership> past = pastOwners;
+    if (past == null) {
+      past = rings.ownerships(this);
+      pastOwners = past;
+    }
+    return past.stream()
+        .limit(rings.changes().stream().filter(change -> change.epoch() > since).count())
+        .allMatch(owners -> owners.allReplicas(keyspace, tokens, condition));
+  }
+
+  /**
    * Lets the change feeds follow a change of the schema, the features, the nodes or the restore.
    */
   @SuppressWarnings("ReferenceEquality") // an unchanged part keeps its identity
@@ -544,6 +567,9 @@ public final class ClusterMetadata {
     if (next.schemaEpoch == schemaEpoch
         && next.features.size() == features.size()
         && next.removed().size() == removed().size()
+        && (next.ownershipEpoch() == ownershipEpoch()
+            || feeds.isEmpty()
+            || !features.contains(Feature.PAST_RINGS))
         && next.restore == restore) {
       return applied;
     }

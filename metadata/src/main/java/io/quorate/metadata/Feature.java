@@ -38,6 +38,9 @@ public final class Feature {
   /** The change feeds in the metadata, their entries, and the messages that read these. */
   public static final String CHANGE_FEED = "change-feed";
 
+  /** The metadata have the {@link PastRings} of the change feeds. */
+  public static final String PAST_RINGS = "past-rings";
+
   /** Nodes keep the files of truncated and dropped tables, and a restore can read them. */
   public static final String AUTO_SNAPSHOTS = "auto-snapshots";
 
@@ -85,6 +88,7 @@ public final class Feature {
                   RESTORES,
                   SUPERSEDED_LOGS,
                   CHANGE_FEED,
+                  PAST_RINGS,
                   STRONG_COMPRESSION)));
 
   private Feature() {}

@@ -2,11 +2,13 @@ package io.quorate.metadata;
 
 import io.quorate.metadata.schema.KeyspaceMetadata;
 import io.quorate.metadata.schema.Replication;
+import io.quorate.sstable.row.TokenRange;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -140,6 +142,16 @@ final class Ownership {
     for (int range = 0; range < ring.rangeCount(); range++) {
       long token = ring.token(range);
       if (!isSame(replicas(keyspace, token), other.replicas(keyspace, token))) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  /** Returns whether the replicas of each range of some tokens meet a condition. */
+  boolean allReplicas(String keyspace, TokenRange tokens, Predicate<List<NodeInfo>> condition) {
+    for (TokenRange range : tokens.split(ring()::lastTokenOfRange)) {
+      if (!condition.test(replicas(keyspace, range.first()))) {
         return false;
       }
     }

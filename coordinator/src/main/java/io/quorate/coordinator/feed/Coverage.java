@@ -106,9 +106,21 @@ final class Coverage {
     if (covered.epoch == now.epoch) {
       return unavailable(isPresent).isEmpty();
     }
-    // The former owners are not known. Any quorum may have consisted of absent nodes.
+    // The first condition also holds if the former owners are not known.
     long missing = nodes.keySet().stream().filter(isPresent.negate()).count();
     int removed = now.removed - covered.removed;
-    return missing + removed < Math.min(covered.quorum, now.quorum);
+    return missing + removed < Math.min(covered.quorum, now.quorum)
+        || metadata.allReplicasSince(
+            covered.epoch, keyspace, tokens, replicas -> isInEachQuorum(replicas, isPresent));
+  }
+
+  /** Returns whether each quorum of some replicas has a present node. */
+  private boolean isInEachQuorum(List<NodeInfo> replicas, Predicate<UUID> isPresent) {
+    int absent = 0;
+    for (NodeInfo replica : replicas) {
+      UUID id = replica.hostId();
+      absent += counts(replica) && !(nodes.containsKey(id) && isPresent.test(id)) ? 1 : 0;
+    }
+    return absent == 0 || absent < quorumOf(replicas);
   }
 }

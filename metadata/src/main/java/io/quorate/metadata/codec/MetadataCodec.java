@@ -10,6 +10,7 @@ import io.quorate.metadata.MetadataChange;
 import io.quorate.metadata.MissedRanges;
 import io.quorate.metadata.Newcomer;
 import io.quorate.metadata.NodeInfo;
+import io.quorate.metadata.PastRings;
 import io.quorate.metadata.RepairRounds;
 import io.quorate.metadata.Restore;
 import io.quorate.metadata.Topology;
@@ -87,6 +88,7 @@ public final class MetadataCodec {
   private static final int TRANSACTIONS = 14;
   private static final int RESTORE = 15;
   private static final int FEEDS = 16;
+  private static final int PAST_RINGS = 17;
 
   private static final int NAME = 1;
   private static final int REPLACED = 1;
@@ -416,7 +418,26 @@ public final class MetadataCodec {
       out.writeMap(metadata.feeds().byTable(), MetadataOutput::writeUuid, MetadataCodec::writeFeed);
       out.writeMap(metadata.feeds().removed(), MetadataOutput::writeUTF, MetadataOutput::writeInt);
     }
+    PastRings rings = metadata.feeds().rings();
+    if (!rings.equals(PastRings.NONE)) {
+      out.beginSection(PAST_RINGS);
+      out.writeLong(rings.since());
+      out.writeList(rings.changes(), MetadataCodec::writeRingChange);
+    }
     out.endRecord();
+  }
+
+  private static void writeRingChange(MetadataOutput out, PastRings.Change change)
+      throws IOException {
+    out.writeLong(change.epoch());
+    out.writeList(change.former(), MetadataCodec::writeNode);
+    out.writeUuids(change.added());
+    out.endRecord();
+  }
+
+  private static PastRings.Change readRingChange(MetadataInput in) throws IOException {
+    return in.endRecord(
+        new PastRings.Change(in.readLong(), in.readList(MetadataCodec::readNode), in.readUuids()));
   }
 
   private static void writeFeed(MetadataOutput out, ChangeFeeds.Feed feed) throws IOException {
@@ -430,7 +451,10 @@ public final class MetadataCodec {
     return new ChangeFeeds(
         in.readMap(MetadataInput::readUuid, MetadataCodec::readFeed),
         fence,
-        in.readMap(MetadataInput::readText, MetadataInput::readInt));
+        in.readMap(MetadataInput::readText, MetadataInput::readInt),
+        in.beginSection(PAST_RINGS)
+            ? new PastRings(in.readLong(), in.readList(MetadataCodec::readRingChange))
+            : PastRings.NONE);
   }
 
   private static ChangeFeeds.Feed readFeed(MetadataInput in) throws IOException {
