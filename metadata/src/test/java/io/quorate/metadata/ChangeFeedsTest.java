@@ -15,6 +15,8 @@ import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.metadata.schema.TableOptions;
 import io.quorate.protocol.types.CqlType.Scalar;
 import io.quorate.sstable.commitlog.SyncMode;
+import io.quorate.sstable.row.TokenRange;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedSet;
@@ -114,6 +116,41 @@ class ChangeFeedsTest {
     assertThat(metadata.feeds().removedIn("east")).isZero();
     assertThat(metadata.feeds().removedIn("west")).isOne();
     assertThat(metadata.feeds().removedIn(ChangeFeeds.EVERYWHERE)).isOne();
+  }
+
+  @Test
+  void onlyTheLastRingsAreKept() {
+    begin();
+    List<Long> epochs = new ArrayList<>();
+    for (long token = 100; token < 120; token++) {
+      epochs.add(metadata.ownershipEpoch());
+      NodeInfo moved = metadata.node(EAST).movedTo("r", List.of(token));
+      apply(MetadataChange.BeginTransition.of(Transition.Kind.MOVE, moved, false));
+      completeTransitions();
+    }
+    assertThat(hasNotHad(epochs.get(11), 109)).isTrue();
+    assertThat(hasNotHad(epochs.get(10), 109)).isFalse();
+    assertThat(hasNotHad(epochs.get(4), 7)).isTrue();
+    assertThat(hasNotHad(epochs.get(3), 7)).as("a forgotten ring").isFalse();
+    apply(new MetadataChange.AlterKeyspace("ks", factors(1, 0), true, SyncMode.DEFAULT));
+    assertThat(metadata.feeds().rings()).isEqualTo(PastRings.NONE);
+  }
+
+  private boolean hasNotHad(long since, long token) {
+    return metadata.allReplicasSince(
+        since,
+        "ks",
+        TokenRange.ALL,
+        replicas -> replicas.stream().noneMatch(node -> node.tokens().contains(token)));
+  }
+
+  @Test
+  void ringsAreKeptOnlyAfterTheUpgrade() {
+    apply(new MetadataChange.EnableFeatures(new TreeSet<>(List.of(Feature.CHANGE_FEED))));
+    apply(new MetadataChange.CreateTable(table(true), false));
+    assertThat(metadata.feeds().rings()).isEqualTo(PastRings.NONE);
+    apply(new MetadataChange.EnableFeatures(Feature.KNOWN));
+    assertThat(metadata.feeds().rings().since()).isEqualTo(metadata.ownershipEpoch());
   }
 
   private void completeTransitions() {

@@ -56,6 +56,7 @@ final class Combinations {
                       Fault.CUTS,
                       Fault.MISSED_WRITES,
                       Fault.BARE_QUORUMS,
+                      Fault.LOST_DISTANT_WRITES,
                       Fault.LOSSY_LINKS,
                       Fault.UNRELIABLE_LINKS,
                       Fault.PAXOS_MESSAGES,
@@ -98,10 +99,10 @@ final class Combinations {
                       each != Workload.BANK && each != Workload.RESTORES && each != Workload.LISTS)
                   .toList()),
           new Rule(
-              "only the checker of lifetimes allows for a clock that is hours ahead",
+              "only the checkers of rows with a long TTL allow for a clock that is hours ahead",
               List.of(Fault.CLOCK_HOURS_AHEAD),
               Stream.<Ingredient>of(Workload.values())
-                  .filter(each -> each != Workload.LIFETIMES)
+                  .filter(each -> each != Workload.LIFETIMES && each != Workload.FOLLOWED_ROWS)
                   .toList()),
           new Rule(
               "the last check needs all replicas",
@@ -112,6 +113,7 @@ final class Combinations {
                   Workload.LIFETIMES,
                   Workload.DELETES,
                   Workload.CHANGES,
+                  Workload.FOLLOWED_ROWS,
                   Workload.BACKUPS,
                   Workload.RESTORES)),
           new Rule(
@@ -147,6 +149,7 @@ final class Combinations {
       case Setting.THREE_RACKS, Setting.TWO_DATACENTERS -> List.of(Setting.NETWORK_TOPOLOGY);
       case Setting.EQUAL_DATACENTERS, Setting.THREE_DATACENTERS, Fault.CONGESTION ->
           List.of(Setting.TWO_DATACENTERS);
+      case Fault.LOST_DISTANT_WRITES -> List.of(Setting.TWO_DATACENTERS);
       case Fault.DISTANCE -> List.of(Setting.TWO_DATACENTERS, Setting.LONG_TIME_LIMITS);
       case Fault.SLOW_SYNCS, Fault.SICK_NODE, Fault.SLOW_PROCESSORS ->
           List.of(Setting.LONG_TIME_LIMITS);

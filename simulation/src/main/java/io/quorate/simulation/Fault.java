@@ -32,6 +32,8 @@ public enum Fault implements Ingredient {
    * third replica would hide many mistakes.
    */
   BARE_QUORUMS(700, false),
+  /** Writes and hints do not reach other data centres, unless their messages are compressed. */
+  LOST_DISTANT_WRITES,
 
   /** Messages to proposers and acceptors are lost, late or doubled. */
   PAXOS_MESSAGES,
@@ -64,7 +66,10 @@ public enum Fault implements Ingredient {
   CLOCK_JUMPS(9_600),
   /** One clock or all clocks are wrong by up to 55 s, and right again after some seconds. */
   CLOCK_EXCURSIONS(4_000),
-  /** The clock of one node, always the same, is hours ahead for up to 10 s. It may restart. */
+  /**
+   * The clock of one node, always the same, is hours ahead for up to 10 s. It may restart, and then
+   * hear no other clock for up to 4 s.
+   */
   CLOCK_HOURS_AHEAD(3_000, false),
 
   /** All disks are slow, so that requests meet flushes and builds of indexes. */

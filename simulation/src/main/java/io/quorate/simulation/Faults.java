@@ -100,6 +100,7 @@ final class Faults {
       case BROKEN_LINKS -> network.breakLink(victim, 12_000, random);
       case MISSED_WRITES -> network.loseWrites(victim, random);
       case BARE_QUORUMS -> network.leaveBareQuorums(victim, random);
+      case LOST_DISTANT_WRITES -> network.loseDistantWrites();
       case PAXOS_MESSAGES -> network.disturbPaxos(random);
       case PAXOS_GAPS -> network.openGap(victim, shortMillis(random), random);
       case POWER_LOSSES -> nodes.losePower(victim, random);

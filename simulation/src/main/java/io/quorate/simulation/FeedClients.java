@@ -49,7 +49,7 @@ final class FeedClients implements Actor {
   private static final String HOME = "datacenter1";
 
   /** A first page is refused for up to four minutes after damage. */
-  private static final int CATCH_UP_SECONDS = 400;
+  static final int CATCH_UP_SECONDS = 400;
 
   /** These concern only nodes that the checker can name. So the other nodes must be enough. */
   private static final List<Fault> MILD_FAULTS =

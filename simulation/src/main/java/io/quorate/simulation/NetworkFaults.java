@@ -131,6 +131,23 @@ final class NetworkFaults {
                 && random.nextInt(4) > 0;
   }
 
+  /** Keeps the readings of other clocks from a node for some time. */
+  void loseClockReadings(SimulatedHost victim, int millis) {
+    Rule rule =
+        sent -> MessageTap.isClockReading(sent.bytes) && sent.to.host().equals(victim.name());
+    rules.add(rule);
+    run.faults.endAfter(millis, () -> rules.remove(rule));
+  }
+
+  void loseDistantWrites() {
+    run.story.tell("writes stay in their data centre");
+    rules.add(sent ->
+        MessageTap.isWriteOrHint(sent.bytes)
+            && cluster.hosts().stream()
+                .filter(host -> host.name().equals(sent.to.host()))
+                .anyMatch(to -> !cluster.datacenter(to).equals(cluster.datacenter(sent.from))));
+  }
+
   void leaveBareQuorums(SimulatedHost victim, Randomness random) {
     String late = RandomQuery.any(cluster.dataHosts(), random).name();
     String silent = RandomQuery.any(cluster.dataHosts(), random).name();

@@ -202,6 +202,7 @@ final class NodeFaults {
     story.tell("the clock of " + victim.name() + " jumps by " + seconds + " s");
     if (random.nextInt(2) == 0) {
       interruptPower(victim, 100);
+      run.faults.network.loseClockReadings(victim, random.nextInt(4_000));
     }
     victim.jumpClock(TimeUnit.SECONDS.toMicros(seconds));
     run.faults.endAfter(

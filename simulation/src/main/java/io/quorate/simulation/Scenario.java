@@ -179,6 +179,10 @@ public enum Scenario {
 
   private static Recipe changes(Draw draw) {
     int digit = Math.floorMod(draw.seed, 10);
+    if (Math.floorMod(draw.seed, 30) == 21) {
+      draw.add(Workload.FOLLOWED_ROWS, Fault.CLOCK_HOURS_AHEAD);
+      return draw.percent(50, Fault.PAUSES, Fault.SLOW_LINKS, Fault.CUTS).recipe(15, 0, 1);
+    }
     draw.add(Workload.CHANGES, Setting.IMPATIENT_CHANGES)
         .percent(50, Setting.NETWORK_TOPOLOGY, Setting.NO_READ_REPAIR, Setting.NO_HINTS)
         .percent(30, Setting.CHANGING_SHARDS, Setting.YOUNG_MEMTABLES);
@@ -197,10 +201,13 @@ public enum Scenario {
       case 4 -> draw.some(1, Fault.MOVES, Fault.MEMBERS, Fault.REPLICATION_CHANGES);
       case 5 -> draw.add(Setting.INTERRUPTED_FEEDS).percent(15, Workload.RESTORES);
       case 6 -> draw.add(Fault.DAMAGED_FEEDS, Fault.FLUSHES).percent(30, Fault.DAMAGED_ROWS);
-      case 7 -> draw.add(Setting.TWO_DATACENTERS).percent(70, Setting.EQUAL_DATACENTERS);
+      case 7 ->
+          draw.add(Setting.TWO_DATACENTERS, Workload.FOLLOWED_ROWS)
+              .percent(70, Setting.EQUAL_DATACENTERS)
+              .percent(50, Fault.LOST_DISTANT_WRITES);
       default -> draw.add(SHORT_FAULTS);
     }
-    return draw.percent(50, Fault.BARE_QUORUMS)
+    return draw.percent(50, Fault.BARE_QUORUMS, Workload.FOLLOWED_ROWS)
         .percent(20, COMMON_FAULTS)
         .percent(15, Fault.SLOW_LINKS, Fault.LATE_COPIES, Setting.ROUNDS)
         .percent(6, Setting.ONE_REPLICA, Setting.TWO_REPLICAS, Setting.FIVE_REPLICAS)

@@ -1,6 +1,7 @@
 package io.quorate.simulation;
 
 import io.quorate.protocol.ConsistencyLevel;
+import io.quorate.simulation.cluster.FollowedRows;
 import io.quorate.simulation.cluster.LivingValues;
 import io.quorate.simulation.cluster.Story;
 import java.util.Collections;
@@ -53,7 +54,9 @@ public enum Workload implements Ingredient {
   /** Consumers of change feeds keep copies of three tables. */
   CHANGES(Map.of("complete_pages", 20, "delivered_rows", 100, "followed_writes", 30)),
   /** Values whose TTL outlasts the run. */
-  LIFETIMES(Map.of("living_values", 10));
+  LIFETIMES(Map.of("living_values", 10)),
+  /** Consumers of a change feed follow rows with a TTL, while columns are added. */
+  FOLLOWED_ROWS(Map.of("followed_rows", 10));
 
   private final SortedMap<String, Integer> leastCounts;
 
@@ -92,7 +95,31 @@ public enum Workload implements Ingredient {
       case FUTURE_TIMESTAMPS -> new FutureTimestamps(run.clients, run.world.random());
       case CHANGES -> new FeedClients(run);
       case LIFETIMES -> new LifetimeClients(new LivingValues(run.cluster));
+      case FOLLOWED_ROWS -> new Followers(new FollowedRows(run.cluster));
     };
+  }
+
+  private record Followers(FollowedRows rows) implements Actor {
+    @Override
+    public void create(Simulation run) {
+      run.schema.create(FollowedRows.KEYSPACE, List.of(FollowedRows.CREATE));
+    }
+
+    @Override
+    public void begin(Simulation run) {
+      rows.follow();
+      run.repeat(400, rows::write);
+      run.repeat(1_500, rows::addColumn);
+      run.repeat(5_000, rows::rebuild);
+    }
+
+    @Override
+    public void check(Simulation run) {
+      run.await(
+          FeedClients.CATCH_UP_SECONDS,
+          () -> rows.behind().isEmpty(),
+          () -> "G5: no complete page in " + rows.behind());
+    }
   }
 
   private record LifetimeClients(LivingValues values) implements Actor {

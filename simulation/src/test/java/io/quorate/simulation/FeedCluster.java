@@ -49,6 +49,12 @@ final class FeedCluster {
   byte @Nullable [] cursor;
   @Nullable String role;
 
+  /** The selectors and the table of the consumer. The copy has the first and the last selector. */
+  String source = "k, v FROM ks.t";
+
+  /** The kind and the selected values of each change so far. */
+  final List<String> changes = new ArrayList<>();
+
   private final CqlClient client = new CqlClient(cluster);
   private final List<Gate> gates = new ArrayList<>();
   private String where = "";
@@ -176,16 +182,24 @@ final class FeedCluster {
   /** Applies one page to the copy. Returns {@link #COMPLETE}, {@link #INCOMPLETE} or the error. */
   String page(SimulatedHost via) {
     BoundValues values = BoundValues.of(Collections.singletonList(cursor));
-    String cql = "SELECT k, v FROM ks.t" + where + " CHANGES AFTER ?";
+    String cql = "SELECT " + source + where + " CHANGES AFTER ?";
     Response response = send(via, cql, QueryParameters.of(ConsistencyLevel.ONE, values)).get();
     if (response instanceof Response.Failure failure) {
       return failure.message();
     }
     List<List<Object>> rows = CqlClient.values((Response.Rows) response);
     List<Object> end = rows.removeLast();
-    rows.forEach(row -> copy.compute((Integer) row.get(1), (k, before) -> (Integer) row.get(2)));
-    cursor = ((ByteBuffer) end.get(3)).array();
-    return (Boolean) end.get(4) ? COMPLETE : INCOMPLETE;
+    int added = 0;
+    while (!(end.get(added) instanceof ByteBuffer)) {
+      added++;
+    }
+    for (List<Object> row : rows) {
+      List<Object> change = row.subList(0, added);
+      changes.add(change.toString());
+      copy.compute((Integer) row.get(1), (k, before) -> (Integer) change.getLast());
+    }
+    cursor = ((ByteBuffer) end.get(added)).array();
+    return (Boolean) end.get(added + 1) ? COMPLETE : INCOMPLETE;
   }
 
   /** Requests a few pages. Returns the last outcome: only it can be other than incomplete. */

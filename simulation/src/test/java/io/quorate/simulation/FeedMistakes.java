@@ -3,6 +3,7 @@ package io.quorate.simulation;
 import io.quorate.simulation.Mutant.Edit;
 import io.quorate.simulation.PlantedMistake.Trial;
 import java.util.List;
+import java.util.function.LongFunction;
 import org.junit.jupiter.api.function.Executable;
 
 /**
@@ -21,6 +22,10 @@ final class FeedMistakes {
   private static final String SCAN = "coordinator.read.RangeCoordination";
   private static final FeedRacesTest RACES = new FeedRacesTest();
   private static final FeedGapsTest GAPS = new FeedGapsTest();
+  private static final FeedCopiesTest COPIES = new FeedCopiesTest();
+  private static final String SERVICE = "coordinator.feed.FeedService";
+  private static final String EXECUTION = "cql.read.FeedExecution";
+  private static final String STREAMS = "node.ownership.StreamingFactory";
 
   static final List<PlantedMistake> ALL =
       List.of(
@@ -125,7 +130,7 @@ final class FeedMistakes {
               "CLEAR_WITHOUT_ROWS",
               "G[12]",
               new Edit(
-                  "cql.read.FeedExecution",
+                  EXECUTION,
                   "FragmentReader stored = new FragmentReader().reset(fragment);",
                   "$ if (ON && !part.cleared().isEmpty()) { return; }")),
           bySeeds(
@@ -208,6 +213,56 @@ final class FeedMistakes {
               "FIRST_PAGE_IMPATIENT",
               GAPS::theFirstPageWaitsForASlowNode,
               new Edit(PAGE, "!isFirst()", "true")),
+          // F9
+          byFollowers(
+              "OLD_SCHEMA_GETS_TAILS",
+              "G[12]",
+              new Edit(TAIL, "metadata.schemaEpoch()", "0"),
+              Fault.SLOW_LINKS,
+              Fault.PAUSES,
+              Fault.BROKEN_LINKS),
+          byFollowers(
+              "OLD_PLAN_GETS_ROWS",
+              "G[12]",
+              new Edit(SERVICE, "!read.table().equals(metadata.table(read.table().id()))", "false"),
+              Fault.SLOW_LINKS,
+              Fault.PAUSES,
+              Fault.BROKEN_LINKS),
+          // Streams, clocks, large rows and other histories
+          byFollowers(
+              "DISTANT_FILES_UNNOTED",
+              "G1: the copy in remote",
+              new Edit(STREAMS, "node.metadata().feeds().has(piece.table())", "false"),
+              Fault.LOST_DISTANT_WRITES),
+          byStory(
+              "FILES_AFTER_THE_FEED_BEGAN",
+              COPIES::aFeedThatBeginsDuringARebuildGetsItsRows,
+              new Edit(STREAMS, "needsEntries(first)", "false")),
+          byFollowers(
+              "EXPIRY_BY_ONE_CLOCK",
+              "G2.*delete",
+              new Edit(EXECUTION, "context.atConfirmedTime()", "context"),
+              Fault.CLOCK_HOURS_AHEAD),
+          byStory(
+              "TTL_BY_AN_UNKNOWN_TIME",
+              COPIES::aSlowClockProlongsNoTtl,
+              new Edit(EXECUTION, "checkTime(stored);", "")),
+          byStory(
+              "TOMBSTONES_ARE_TOO_LARGE",
+              COPIES::onlyLiveCellsMakeARowTooLarge,
+              new Edit("coordinator.feed.PartialRows", "key != null", "false")),
+          byStory(
+              "NODES_COUNT_AS_REPLICAS",
+              COPIES::aCursorSurvivesTheReplacementOfTwoNodesOfOneRack,
+              new Edit(COVERAGE, "isInEachQuorum(replicas, isPresent)", "false")),
+          byStory(
+              "PAST_RINGS_FORGOTTEN",
+              COPIES::theReplacementOfTwoReplicasEndsASleepingCursor,
+              new Edit("metadata.PastRings", "change.nodeCount() == 0", "true")),
+          byStory(
+              "TRUNCATED_KEYS_SHOWN",
+              COPIES::noCursorSeesTruncatedKeys,
+              new Edit(TAIL, "!isHidden", "true")),
           // Gaps and masks
           bySeeds(
               "TRUNCATE_IGNORED",
@@ -232,7 +287,8 @@ final class FeedMistakes {
           byStory(
               "ONLY_THE_COORDINATOR_CHECKS",
               GAPS::eachNodeChecksThatItsFeedIsOn,
-              new Edit(TAIL, "interruption != null", "false")),
+              new Edit(TAIL, "interruption != null", "false"),
+              new Edit(TAIL, "metadata.schemaEpoch()", "0")),
           byStory(
               "SWITCHED_ON_WITHOUT_A_FENCE",
               RACES::aWriteFromBeforeTheFeedIsNotAcknowledgedLater,
@@ -253,6 +309,14 @@ final class FeedMistakes {
 
   private static PlantedMistake byStory(String name, Executable test, Edit... edits) {
     return new PlantedMistake("feed." + name, Trial.ofTest(test), edits);
+  }
+
+  private static PlantedMistake byFollowers(
+      String name, String symptom, Edit edit, Fault... faults) {
+    List<Ingredient> rows = List.of(Workload.FOLLOWED_ROWS);
+    LongFunction<Recipe> recipes =
+        seed -> new Recipe(seed, 15, 0, 1, rows, FaultSelection.ALL).with(faults);
+    return new PlantedMistake("feed." + name, Trial.of(1, 1, 40, recipes, symptom), edit);
   }
 
   /** These need no fault. */

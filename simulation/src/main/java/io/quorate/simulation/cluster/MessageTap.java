@@ -20,6 +20,7 @@ public class MessageTap implements Messaging {
   private static final int INCREMENT = 11;
   private static final int READ_REGISTERS = 14;
   private static final int TRANSACTION_STEP = 31;
+  private static final int CLOCK = 21;
   private static final int READ_FEED = 41;
 
   private final Messaging real;
@@ -33,6 +34,16 @@ public class MessageTap implements Messaging {
   /** Returns whether a message is a write to a replica. */
   public static boolean isMutation(ByteBuf message) {
     return message.getByte(0) == REQUEST && message.getByte(1) == MUTATION;
+  }
+
+  /** Includes the messages that are relayed. */
+  public static boolean isWriteOrHint(ByteBuf message) {
+    int verb = message.getByte(1);
+    return message.getByte(0) != RESPONSE && (verb == MUTATION || verb == HINT);
+  }
+
+  public static boolean isClockReading(ByteBuf message) {
+    return message.getByte(0) != RESPONSE && message.getByte(1) == CLOCK;
   }
 
   public static boolean isIncrement(ByteBuf message) {

@@ -4,7 +4,7 @@
  * <ul>
  *   <li>{@link SimulatedCluster}: the nodes. Its {@link Story} tells what has happened to them.
  *   <li>{@link CqlClient}: sends statements. {@link Registers}, {@link SmallRows} and {@link
- *       Accounts} read and write the tables of workloads.
+ *       Accounts} read and write the tables of workloads. {@link FollowedRows} follows a feed.
  *   <li>{@link Operator}: adds, removes and replaces nodes. {@link SimulatedBackups} and {@link
  *       SimulatedRestore} take and restore backups.
  *   <li>{@link MessageTap}: sees and loses single messages. {@link StalledFetches} uses it.
