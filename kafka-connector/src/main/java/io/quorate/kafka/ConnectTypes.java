@@ -66,7 +66,10 @@ enum ConnectTypes {
    */
   private Schema schema(CqlType type, String name) {
     if (isJson(type)) {
-      return SchemaBuilder.string().name(this == FLAT ? "io.debezium.data.Json" : null).optional().build();
+      return SchemaBuilder.string()
+          .name(this == FLAT ? "io.debezium.data.Json" : null)
+          .optional()
+          .build();
     }
     List<CqlType> parts = type.parts();
     SchemaBuilder schema =
@@ -75,10 +78,10 @@ enum ConnectTypes {
           case LIST, SET, VECTOR -> SchemaBuilder.array(schema(parts.get(0), name));
           case MAP ->
               SchemaBuilder.map(
-                  parts.get(0) instanceof Scalar key && key.isText()
-                      ? Schema.STRING_SCHEMA
-                      : schema(parts.get(0), name + "_key"),
-                  schema(parts.get(1), name + "_value"))
+                      parts.get(0) instanceof Scalar key && key.isText()
+                          ? Schema.STRING_SCHEMA
+                          : schema(parts.get(0), name + "_key"),
+                      schema(parts.get(1), name + "_value"))
                   .name(this == ORIGINAL ? null : name);
           case TUPLE ->
               structSchema(
@@ -102,7 +105,10 @@ enum ConnectTypes {
       case SMALLINT -> SchemaBuilder.int16();
       case INT -> SchemaBuilder.int32();
       case BIGINT, COUNTER, TIME -> SchemaBuilder.int64();
-      case VARINT -> this == ORIGINAL ? Decimal.builder(0) : Decimal.builder(0).parameter("connect.decimal.precision", VARINT_DIGITS);
+      case VARINT ->
+          this == ORIGINAL
+              ? Decimal.builder(0)
+              : Decimal.builder(0).parameter("connect.decimal.precision", VARINT_DIGITS);
       case FLOAT -> SchemaBuilder.float32();
       case DOUBLE -> SchemaBuilder.float64();
       case BOOLEAN -> SchemaBuilder.bool();
@@ -122,7 +128,8 @@ enum ConnectTypes {
   /**
    * @param values returns the driver's object for each field
    */
-  private static Struct struct(Schema schema, List<CqlType> types, IntFunction<@Nullable Object> values) {
+  private static Struct struct(
+      Schema schema, List<CqlType> types, IntFunction<@Nullable Object> values) {
     Struct struct = new Struct(schema);
     for (Field field : schema.fields()) {
       int index = field.index();

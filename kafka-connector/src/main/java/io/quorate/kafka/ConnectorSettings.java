@@ -106,14 +106,34 @@ final class ConnectorSettings {
             ValidString.in("all", "now"),
             MEDIUM,
             "With 'now', a table without an offset begins without its existing rows.")
-        .define(FORMAT, STRING, NESTED, ValidString.in(NESTED, "flat"), MEDIUM,
+        .define(
+            FORMAT,
+            STRING,
+            NESTED,
+            ValidString.in(NESTED, "flat"),
+            MEDIUM,
             "With 'flat', nested values are JSON, and static columns have a topic of their own.")
-        .define(ENVELOPE, STRING, NONE, ValidString.in(NONE, "debezium"), MEDIUM,
+        .define(
+            ENVELOPE,
+            STRING,
+            NONE,
+            ValidString.in(NONE, "debezium"),
+            MEDIUM,
             "With 'debezium', values have the fields before, after, source, op and ts_ms.")
         .define(EXPIRY, BOOLEAN, null, MEDIUM, "Publish a row again when a value of it expires.")
-        .define(EXPIRY_CHECK, LONG, 86_400_000, Range.atLeast(1_000), LOW,
+        .define(
+            EXPIRY_CHECK,
+            LONG,
+            86_400_000,
+            Range.atLeast(1_000),
+            LOW,
             "The time between two checks whether a row without values has expired.")
-        .define(MAX_PAUSE, INT, 2_000, Range.atLeast(100), LOW,
+        .define(
+            MAX_PAUSE,
+            INT,
+            2_000,
+            Range.atLeast(100),
+            LOW,
             "The longest pause between two requests for a table without changes.")
         .define(PAGE_SIZE, INT, 1_000, Range.atLeast(1), LOW, "The changes of one request.")
         .define(
@@ -150,7 +170,8 @@ final class ConnectorSettings {
     }
     for (String name : properties.keySet()) {
       // The second form is quorate.columns.KEYSPACE.TABLE with a mistake in its first word.
-      if (!known.contains(name) && name.matches("(?i)\\s*quorate.*|(?!transforms|predicates)(\\w*\\.)?columns\\..*")) {
+      if (!known.contains(name)
+          && name.matches("(?i)\\s*quorate.*|(?!transforms|predicates)(\\w*\\.)?columns\\..*")) {
         errors.put(name, "there is no such setting. That of a table ends with one of " + tables);
       }
     }
@@ -172,18 +193,29 @@ final class ConnectorSettings {
   /** Returns the error of each setting that the cluster refuses. */
   Map<String, String> refusals() {
     Map<String, String> errors = new TreeMap<>();
-    attempt(CONTACT_POINTS, errors, () -> {
-      try (Session session = connect()) {
-        for (String table : config.getList(TABLES)) {
-          String name = properties.containsKey(COLUMNS + table) ? COLUMNS + table : TABLES;
-          ChangeFeed feed = feed(session, new TablePart(table, 0, 1));
-          attempt(name, errors, feed.fromNow().onRetry(error -> { throw error; })::poll);
-        }
-        if (keysTable() != null) {
-          attempt(KEYS_TABLE, errors, new PublishedKeys(session, keysTable(), "a check")::check);
-        }
-      }
-    });
+    attempt(
+        CONTACT_POINTS,
+        errors,
+        () -> {
+          try (Session session = connect()) {
+            for (String table : config.getList(TABLES)) {
+              String name = properties.containsKey(COLUMNS + table) ? COLUMNS + table : TABLES;
+              ChangeFeed feed = feed(session, new TablePart(table, 0, 1));
+              attempt(
+                  name,
+                  errors,
+                  feed.fromNow()
+                          .onRetry(error -> {
+                            throw error;
+                          })
+                      ::poll);
+            }
+            if (keysTable() != null) {
+              attempt(
+                  KEYS_TABLE, errors, new PublishedKeys(session, keysTable(), "a check")::check);
+            }
+          }
+        });
     return errors;
   }
 
@@ -242,7 +274,9 @@ final class ConnectorSettings {
     return properties.getOrDefault(COLUMNS + table, "*").strip();
   }
 
-  /** Names the copy of a table. Each copy begins with the existing rows, and has its own offsets. */
+  /**
+   * Names the copy of a table. Each copy begins with the existing rows, and has its own offsets.
+   */
   String copy(String table) {
     return (topic(table) + " " + properties.getOrDefault(GENERATION + table, "")).strip();
   }
@@ -263,7 +297,8 @@ final class ConnectorSettings {
    * @param isOriginal true for a topic of 0.2.0, whose sink may be an archive of expired rows
    */
   boolean publishesExpiry(boolean isOriginal) {
-    return keysTable() != null && Objects.requireNonNullElse(config.getBoolean(EXPIRY), !isOriginal);
+    return keysTable() != null
+        && Objects.requireNonNullElse(config.getBoolean(EXPIRY), !isOriginal);
   }
 
   long expiryCheckSeconds() {

@@ -111,8 +111,10 @@ final class ExpiryQueue {
       found
           .get(i)
           .filter(present -> present.change().kind() == Change.Kind.ROW)
-          .filter(present -> Arrays.deepEquals(present.change().values().toArray(), row.values().toArray()))
-          .ifPresentOrElse(present -> schedule(present, writes), () -> writes.add(entry(row.key(), 1)));
+          .filter(present ->
+              Arrays.deepEquals(present.change().values().toArray(), row.values().toArray()))
+          .ifPresentOrElse(
+              present -> schedule(present, writes), () -> writes.add(entry(row.key(), 1)));
     }
     entries.executeAll(writes);
   }
@@ -123,7 +125,8 @@ final class ExpiryQueue {
     if (due.isEmpty()) {
       return new Due(List.of(), List.of());
     }
-    List<Optional<Present>> found = read(due.stream().map(ExpiryQueue::key).toList(), columns.get());
+    List<Optional<Present>> found =
+        read(due.stream().map(ExpiryQueue::key).toList(), columns.get());
     List<Statement> writes = new ArrayList<>();
     // A row with several entries was read several times. It gets one change, and its next entry.
     Map<List<ByteBuffer>, TopicChange> changes = new LinkedHashMap<>();
@@ -140,16 +143,14 @@ final class ExpiryQueue {
       }
     }
     entries.executeAll(writes);
-    return new Due(
-        List.copyOf(changes.values()), due.stream().map(Removal::statement).toList());
+    return new Due(List.copyOf(changes.values()), due.stream().map(Removal::statement).toList());
   }
 
   private List<Removal> dueEntries() {
     long now = nowSeconds();
     long bucket = positionSeconds() / BUCKET_SECONDS;
     long endSeconds = (bucket + 1) * BUCKET_SECONDS;
-    List<Removal> next =
-        entries.read(bytes(bucket), position, bytes(endSeconds), ENTRIES_PER_READ);
+    List<Removal> next = entries.read(bytes(bucket), position, bytes(endSeconds), ENTRIES_PER_READ);
     List<Removal> due = new ArrayList<>();
     for (Removal entry : next) {
       dueSeconds = entry.rowKey().getLong(0);
@@ -174,25 +175,30 @@ final class ExpiryQueue {
   private static Key key(Removal entry) {
     List<byte[]> parts = entry.key();
     return new Key(
-        ByteBuffer.wrap(parts.get(0)), ByteBuffer.wrap(parts.get(1)), parts.subList(2, parts.size()));
+        ByteBuffer.wrap(parts.get(0)),
+        ByteBuffer.wrap(parts.get(1)),
+        parts.subList(2, parts.size()));
   }
 
   /** Returns nothing for a row that is too large. */
   private List<Optional<Present>> read(List<Key> keys, PublishedColumns columns) {
     Map<Boolean, PreparedStatement> selects = new HashMap<>();
     List<Optional<ResultPage>> results =
-        PublishedKeys.awaitAll(keys, key -> {
-          PreparedStatement select =
-              selects.computeIfAbsent(
-                  columns.isStatic(key.values()), it -> session.prepare(columns.selectRow(it)));
-          return entries
-              .start(select.bindEncoded(new ArrayList<>(key.values())))
-              .thenApply(Optional::of)
-              .exceptionallyCompose(error ->
-                  error.getCause() instanceof RequestError refused && WholeRows.isTooLarge(refused)
-                      ? CompletableFuture.completedFuture(Optional.empty())
-                      : CompletableFuture.failedFuture(error));
-        });
+        PublishedKeys.awaitAll(
+            keys,
+            key -> {
+              PreparedStatement select =
+                  selects.computeIfAbsent(
+                      columns.isStatic(key.values()), it -> session.prepare(columns.selectRow(it)));
+              return entries
+                  .start(select.bindEncoded(new ArrayList<>(key.values())))
+                  .thenApply(Optional::of)
+                  .exceptionallyCompose(error ->
+                      error.getCause() instanceof RequestError refused
+                              && WholeRows.isTooLarge(refused)
+                          ? CompletableFuture.completedFuture(Optional.empty())
+                          : CompletableFuture.failedFuture(error));
+            });
     return IntStream.range(0, keys.size())
         .mapToObj(i -> results.get(i).map(result -> columns.present(keys.get(i), result)))
         .toList();
@@ -215,7 +221,10 @@ final class ExpiryQueue {
     UUID hash = UUID.nameUUIDFromBytes(both.put(parts.get(0)).put(parts.get(1)).array());
     long now = nowSeconds();
     long seconds =
-        now + (delaySeconds > 0 ? delaySeconds : 1 + Math.floorMod(hash.hashCode() - now, periodSeconds));
+        now
+            + (delaySeconds > 0
+                ? delaySeconds
+                : 1 + Math.floorMod(hash.hashCode() - now, periodSeconds));
     dueSeconds = Math.min(dueSeconds, seconds);
     ByteBuffer rowKey =
         ByteBuffer.allocate(ENTRY_BYTES)

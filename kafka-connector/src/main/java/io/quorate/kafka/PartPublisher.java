@@ -87,7 +87,8 @@ final class PartPublisher {
    * @param next the offset after it
    * @param removals for the table of keys, when Kafka has the page
    */
-  private record Page(Queue<Step> steps, PartOffset next, List<Statement> removals, boolean isComplete) {}
+  private record Page(
+      Queue<Step> steps, PartOffset next, List<Statement> removals, boolean isComplete) {}
 
   private interface PageSource {
     @Nullable Page poll();
@@ -99,7 +100,10 @@ final class PartPublisher {
     final Runnable onAcknowledged;
 
     private TrackedRecord(
-        Map<String, String> partition, Map<String, ?> offset, Content content, Runnable onAcknowledged) {
+        Map<String, String> partition,
+        Map<String, ?> offset,
+        Content content,
+        Runnable onAcknowledged) {
       super(
           partition,
           offset,
@@ -363,7 +367,8 @@ final class PartPublisher {
    *
    * @param removals run when Kafka has all these records
    */
-  private List<SourceRecord> track(List<Content> contents, PartOffset next, List<Statement> removals) {
+  private List<SourceRecord> track(
+      List<Content> contents, PartOffset next, List<Statement> removals) {
     AtomicInteger open = new AtomicInteger(contents.size() + 1);
     Runnable countDown =
         () -> {
@@ -377,7 +382,8 @@ final class PartPublisher {
     List<SourceRecord> records = new ArrayList<>();
     for (Content content : contents) {
       boolean isLast = records.size() == contents.size() - 1;
-      records.add(new TrackedRecord(sourcePartition, isLast ? next.toMap() : before, content, countDown));
+      records.add(
+          new TrackedRecord(sourcePartition, isLast ? next.toMap() : before, content, countDown));
     }
     return records;
   }

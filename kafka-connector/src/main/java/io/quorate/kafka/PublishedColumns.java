@@ -172,7 +172,8 @@ final class PublishedColumns {
       for (int i = 0; i < columns.size(); i++) {
         // Of equal keys, such as 2.5 and 2.50, the topic has the form of the feed.
         int inKey = keyNames.indexOf(columns.get(i).name());
-        values.add(!belongs(i, isStatic) ? null : inKey < 0 ? row.bytes(i) : key.values().get(inKey));
+        values.add(
+            !belongs(i, isStatic) ? null : inKey < 0 ? row.bytes(i) : key.values().get(inKey));
       }
       for (int i = columns.size(); i < row.columns().size(); i += 2) {
         hasValues |= !row.isNull(i);
@@ -184,8 +185,11 @@ final class PublishedColumns {
         }
       }
     }
-    Change.Kind kind = row == null || (isStatic && !hasValues) ? Change.Kind.DELETE : Change.Kind.ROW;
+    Change.Kind kind =
+        row == null || (isStatic && !hasValues) ? Change.Kind.DELETE : Change.Kind.ROW;
     return new Present(
-        new TopicChange(kind, key, TopicChange.successor(key.row()), columns, values, null), hasValues, ttlSeconds);
+        new TopicChange(kind, key, TopicChange.successor(key.row()), columns, values, null),
+        hasValues,
+        ttlSeconds);
   }
 }

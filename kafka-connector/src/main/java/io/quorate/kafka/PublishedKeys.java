@@ -97,7 +97,8 @@ final class PublishedKeys {
     Predicate<TopicChange> isWanted =
         change ->
             table != null
-                && (change.kind() == Change.Kind.CLEAR || columns.hasClustering(change.key().values()));
+                && (change.kind() == Change.Kind.CLEAR
+                    || columns.hasClustering(change.key().values()));
     Predicate<TopicChange> isNoted = isWanted.and(PublishedKeys::fits);
     Iterator<ResultPage> results =
         executeAll(changes.stream().filter(isNoted).map(this::statement).toList()).iterator();

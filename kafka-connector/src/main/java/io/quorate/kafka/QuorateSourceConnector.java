@@ -11,7 +11,10 @@ import org.apache.kafka.common.config.ConfigValue;
 import org.apache.kafka.connect.connector.Task;
 import org.apache.kafka.connect.source.SourceConnector;
 
-/** The connector. It checks the settings, and numbers its tasks. Each finds its parts from its number. */
+/**
+ * The connector. It checks the settings, and numbers its tasks. Each finds its parts from its
+ * number.
+ */
 public final class QuorateSourceConnector extends SourceConnector {
   static final String VERSION =
       Objects.requireNonNullElse(

@@ -98,20 +98,25 @@ public final class QuorateSourceTask extends SourceTask {
         PartOffset offset = part.offset(stored);
         LOG.info("{} {}", part, offset == null ? "has no offset yet" : "continues at its offset");
         PartPublisher publisher =
-            new PartPublisher(settings, opened, offsets, part, part.sourcePartition(suffix), offset);
+            new PartPublisher(
+                settings, opened, offsets, part, part.sourcePartition(suffix), offset);
         publishers.add(publisher);
         addMetrics(part, publisher);
       }
     }
   }
 
-  private Map<TablePart, PartOffset> storedOffsets(ConnectorSettings settings, String table, String suffix) {
+  private Map<TablePart, PartOffset> storedOffsets(
+      ConnectorSettings settings, String table, String suffix) {
     List<TablePart> all = TablePart.all(table);
     Map<Map<String, String>, Map<String, Object>> stored =
-        context.offsetStorageReader().offsets(all.stream().map(it -> it.sourcePartition(suffix)).toList());
+        context
+            .offsetStorageReader()
+            .offsets(all.stream().map(it -> it.sourcePartition(suffix)).toList());
     Map<TablePart, PartOffset> offsets = new HashMap<>();
     for (TablePart part : all) {
-      PartOffset offset = PartOffset.of(stored.get(part.sourcePartition(suffix)), settings.topic(table));
+      PartOffset offset =
+          PartOffset.of(stored.get(part.sourcePartition(suffix)), settings.topic(table));
       if (offset != null) {
         offsets.put(part, offset);
       }

@@ -56,8 +56,11 @@ class ConnectTypesTest {
 
   /** Returns the JSON of a value, after a sink has read it. */
   private static String json(CqlType type, byte[] value) {
-    Schema schema = ConnectTypes.NESTED.structSchema("k.t.Value", List.of("v"), List.of(type)).build();
-    Struct row = new Struct(schema).put("v", ConnectTypes.NESTED.decode(type, schema.field("v").schema(), value));
+    Schema schema =
+        ConnectTypes.NESTED.structSchema("k.t.Value", List.of("v"), List.of(type)).build();
+    Struct row =
+        new Struct(schema)
+            .put("v", ConnectTypes.NESTED.decode(type, schema.field("v").schema(), value));
     try (JsonConverter converter = new JsonConverter()) {
       converter.configure(Map.of(), false);
       byte[] sent = converter.fromConnectData("topic", schema, row);
@@ -99,8 +102,13 @@ class ConnectTypesTest {
 
   private static List<Schema> schemas(ConnectTypes style) {
     List<CqlType> types =
-        List.of(Scalar.VARINT, new MapType(Scalar.INT, Scalar.INT, true), new MapType(Scalar.UUID, Scalar.INT, true));
-    return style.structSchema("k.t.Key", List.of("a", "b", "c"), types).fields().stream().map(Field::schema).toList();
+        List.of(
+            Scalar.VARINT,
+            new MapType(Scalar.INT, Scalar.INT, true),
+            new MapType(Scalar.UUID, Scalar.INT, true));
+    return style.structSchema("k.t.Key", List.of("a", "b", "c"), types).fields().stream()
+        .map(Field::schema)
+        .toList();
   }
 
   @Test
@@ -115,7 +123,9 @@ class ConnectTypesTest {
     assertThat(schemas(ConnectTypes.ORIGINAL))
         .startsWith(
             Decimal.builder(0).optional().build(),
-            SchemaBuilder.map(Schema.OPTIONAL_INT32_SCHEMA, Schema.OPTIONAL_INT32_SCHEMA).optional().build());
+            SchemaBuilder.map(Schema.OPTIONAL_INT32_SCHEMA, Schema.OPTIONAL_INT32_SCHEMA)
+                .optional()
+                .build());
   }
 
   @Test

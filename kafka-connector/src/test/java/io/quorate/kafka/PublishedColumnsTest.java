@@ -21,6 +21,12 @@ class PublishedColumnsTest {
     String selection = "A, ttl(a) AS b, /* b, */ a['b'','], \"Q,\"\"\", (a, b), a.b -- ttl, ";
     assertThat(PublishedColumns.parse(selection, new TableSchema("t", columns, Map.of())))
         .map(it -> it.cql() + " " + it.used().stream().map(ColumnSchema::name).toList())
-        .containsExactly("A [a]", "ttl(a) AS b [a]", "a['b'','] [a]", "\"Q,\"\"\" [Q,\"]", "(a, b) [a, b]", "a.b [a]");
+        .containsExactly(
+            "A [a]",
+            "ttl(a) AS b [a]",
+            "a['b'','] [a]",
+            "\"Q,\"\"\" [Q,\"]",
+            "(a, b) [a, b]",
+            "a.b [a]");
   }
 }

@@ -38,9 +38,10 @@ final class MetadataLimits {
       return rules.get();
     }
     // The result of this small change could fill the heap, so it is measured in advance.
-    if (change instanceof MetadataChange.AlterType alter
-        && before.keyspace(alter.keyspaceName()) instanceof KeyspaceMetadata keyspace) {
-      long growthBytes = SchemaSize.growth(keyspace, alter.before(), alter.after());
+    if (change instanceof MetadataChange.AlterType alter) {
+      KeyspaceMetadata keyspace = before.keyspace(alter.keyspaceName());
+      long growthBytes =
+          keyspace == null ? 0 : SchemaSize.growth(keyspace, alter.before(), alter.after());
       if (growthBytes > 0 && schemaBytes(before) + growthBytes > MAX_SCHEMA_BYTES) {
         return FULL_SCHEMA;
       }

@@ -24,8 +24,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * If this breaks, a copy is wrong although its page was complete, or a consumer sees keys of another
- * history. {@link FeedMistakes} has the negative controls.
+ * If this breaks, a copy is wrong although its page was complete, or a consumer sees keys of
+ * another history. {@link FeedMistakes} has the negative controls.
  */
 @Tag("soak")
 class FeedCopiesTest {

@@ -55,7 +55,11 @@ public final class FollowedRows {
     this.cluster = cluster;
     this.client = new CqlClient(cluster);
     this.followers =
-        cluster.dataHosts().stream().map(cluster::datacenter).distinct().map(Follower::new).toList();
+        cluster.dataHosts().stream()
+            .map(cluster::datacenter)
+            .distinct()
+            .map(Follower::new)
+            .toList();
   }
 
   /** Starts the consumers. */

@@ -18,8 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 class DriverHistoryTest {
   /** A change of the driver's source, which undoes a fix. */
   private enum Mistake {
-    MOVING_DATACENTER(
-        "Cluster", "    return datacenter;", "return nodes.get(0).datacenter();"),
+    MOVING_DATACENTER("Cluster", "    return datacenter;", "return nodes.get(0).datacenter();"),
     LOCAL_LEVELS_ABROAD("SessionConfig", "!remoteFailover && hasLocalLevel(statement)", "false"),
     UNORDERED_WRITES("WriteOrder", "!isBlocking || ", ""),
     OWN_CLOCK("WriteOrder", "this.usesOwnClock = usesOwnClock;", "this.usesOwnClock = true;");

@@ -18,8 +18,8 @@ import io.quorate.client.Statement;
 import io.quorate.node.Patience;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.ErrorCode;
-import io.quorate.simulation.model.AppendHistory.ListKey;
 import io.quorate.simulation.model.AppendHistory;
+import io.quorate.simulation.model.AppendHistory.ListKey;
 import io.quorate.simulation.model.History;
 import io.quorate.simulation.model.History.Kind;
 import io.quorate.simulation.model.History.Operation;
@@ -49,8 +49,8 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * Clients of Quorate's driver, whose histories go to the checkers of the simulation. Each client has
- * a thread, and takes any of the sessions for each step.
+ * Clients of Quorate's driver, whose histories go to the checkers of the simulation. Each client
+ * has a thread, and takes any of the sessions for each step.
  */
 final class HistoryClients implements AutoCloseable {
   private static final Set<ErrorCode> REFUSALS =
@@ -142,7 +142,8 @@ final class HistoryClients implements AutoCloseable {
       loop.get();
     }
     return clients.stream()
-        .flatMap(client -> client.anomalies().stream().limit(1).map((client.promise + ": ")::concat))
+        .flatMap(
+            client -> client.anomalies().stream().limit(1).map((client.promise + ": ")::concat))
         .toList();
   }
 
@@ -233,7 +234,8 @@ final class HistoryClients implements AutoCloseable {
     private void read() {
       long beginNanos = System.nanoTime();
       attempt(() -> {
-        Row row = session().execute(statement("SELECT v FROM h.registers WHERE k = ?", key)).first();
+        Row row =
+            session().execute(statement("SELECT v FROM h.registers WHERE k = ?", key)).first();
         add(Kind.READ, row == null ? 0 : row.getLong("v"), beginNanos, Outcome.OK);
       });
     }

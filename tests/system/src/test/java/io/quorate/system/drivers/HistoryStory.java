@@ -9,8 +9,8 @@ import io.quorate.node.config.ConfigFile;
 import io.quorate.node.config.Machine;
 import io.quorate.system.InProcessNode;
 import io.quorate.system.TestCluster;
-import io.quorate.tools.cluster.FaultProxy.Link;
 import io.quorate.tools.cluster.FaultProxy;
+import io.quorate.tools.cluster.FaultProxy.Link;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -141,15 +141,15 @@ public final class HistoryStory implements Callable<List<String>> {
 
   private String settings(int node) {
     return """
-        listen_address: %s
-        datacenter: %s
-        seeds: %s
-        broadcast_port: 7000
-        internode_port: 7001
-        shards: 1
-        write_request_timeout_ms: 2000
-        read_request_timeout_ms: 2000
-        """
+    listen_address: %s
+    datacenter: %s
+    seeds: %s
+    broadcast_port: 7000
+    internode_port: 7001
+    shards: 1
+    write_request_timeout_ms: 2000
+    read_request_timeout_ms: 2000
+    """
         .formatted(
             cluster.address(node),
             WEST.contains(node) ? "west" : "east",

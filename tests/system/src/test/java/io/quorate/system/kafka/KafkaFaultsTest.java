@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.client.ChangeFeed;
 import io.quorate.client.Session;
 import io.quorate.system.Clients;
-import io.quorate.system.JsonValue;
 import io.quorate.system.TestCluster;
 import io.quorate.system.kafka.KafkaRig.Published;
 import java.io.IOException;

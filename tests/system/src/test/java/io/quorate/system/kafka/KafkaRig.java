@@ -36,7 +36,8 @@ import org.awaitility.core.ConditionFactory;
  * console consumer. Each is a process, whose output stays in {@code target/server-logs}. Owned by
  * the thread of its test.
  *
- * <p>{@code -Dquorate.kafka.plugins=DIRECTORY} takes the connector from an unpacked release. {@code -Dquorate.kafka.sinks=DIRECTORY} adds further plugins.
+ * <p>{@code -Dquorate.kafka.plugins=DIRECTORY} takes the connector from an unpacked release. {@code
+ * -Dquorate.kafka.sinks=DIRECTORY} adds further plugins.
  */
 final class KafkaRig implements AutoCloseable {
   private static final Path CONNECTOR = Path.of("../../kafka-connector");
@@ -131,7 +132,8 @@ final class KafkaRig implements AutoCloseable {
 
   private String pluginPath() throws IOException {
     String sinks = System.getProperty("quorate.kafka.sinks");
-    return System.getProperty("quorate.kafka.plugins", plugins().toString()) + (sinks == null ? "" : "," + sinks);
+    return System.getProperty("quorate.kafka.plugins", plugins().toString())
+        + (sinks == null ? "" : "," + sinks);
   }
 
   /** Copies the connector, the driver and their libraries from this class path. */
@@ -184,13 +186,15 @@ final class KafkaRig implements AutoCloseable {
 
   void startWorker() throws IOException {
     String config = directory.resolve("worker.properties").toString();
-    start("worker",
+    start(
+        "worker",
         "-Djava.rmi.server.hostname=" + address,
         "-Dcom.sun.management.jmxremote.host=" + address,
         "-Dcom.sun.management.jmxremote.port=9999",
         "-Dcom.sun.management.jmxremote.authenticate=false",
         "-Dcom.sun.management.jmxremote.ssl=false",
-        "org.apache.kafka.connect.cli.ConnectDistributed", config);
+        "org.apache.kafka.connect.cli.ConnectDistributed",
+        config);
   }
 
   /** Begins to read some topics from their beginning, for {@link #records}. */
@@ -289,7 +293,10 @@ final class KafkaRig implements AutoCloseable {
 
   void stop(String name) throws IOException {
     call("PUT", name + "/stop", "");
-    await().until(() -> call("GET", name + "/status", "").at("connector").text("state"), "STOPPED"::equals);
+    await()
+        .until(
+            () -> call("GET", name + "/status", "").at("connector").text("state"),
+            "STOPPED"::equals);
     await().until(() -> tasks(name).isEmpty());
   }
 
@@ -302,13 +309,15 @@ final class KafkaRig implements AutoCloseable {
     return records().stream()
         .filter(record -> record.isOf("quorate.Notice"))
         .map(record -> record.value().at("payload"))
-        .map(it -> it.text("change") + " " + it.text(it.at("key").value() == null ? "error" : "key"))
+        .map(
+            it -> it.text("change") + " " + it.text(it.at("key").value() == null ? "error" : "key"))
         .toList();
   }
 
   /** Reads a metric of a table with one part from the worker, by JMX. */
   double metric(String table, String name) throws Exception {
-    JMXServiceURL url = new JMXServiceURL("service:jmx:rmi:///jndi/rmi://" + address + ":9999/jmxrmi");
+    JMXServiceURL url =
+        new JMXServiceURL("service:jmx:rmi:///jndi/rmi://" + address + ":9999/jmxrmi");
     try (JMXConnector jmx = JMXConnectorFactory.connect(url)) {
       MBeanServerConnection beans = jmx.getMBeanServerConnection();
       Set<ObjectName> found =

@@ -157,7 +157,8 @@ class PostgresPipelineTest {
   private void change() {
     IntStream.range(0, 20).forEach(k -> insert(k, random.nextInt(20), 0));
     IntStream.range(0, 200).forEach(_ -> session.execute(CartsTable.randomChange(random, 20)));
-    session.execute("UPDATE store.visits SET n = n + 1 WHERE at IN ((1, 'a'), (2, 'b')) AND day = 7");
+    session.execute(
+        "UPDATE store.visits SET n = n + 1 WHERE at IN ((1, 'a'), (2, 'b')) AND day = 7");
   }
 
   private void startPipeline(String envelope, String node) throws IOException {
@@ -212,7 +213,8 @@ class PostgresPipelineTest {
         expected.add(json.value());
       }
     }
-    List<Object> copy = JSON.std.listFrom(psql("SELECT coalesce(json_agg(r), '[]') FROM (SELECT " + sql + ") r"));
+    List<Object> copy =
+        JSON.std.listFrom(psql("SELECT coalesce(json_agg(r), '[]') FROM (SELECT " + sql + ") r"));
     assertThat(copy).isNotEmpty().containsExactlyInAnyOrderElementsOf(expected);
   }
 
