@@ -42,7 +42,7 @@ class SwarmTest {
     assertThat(Ingredient.all())
         .filteredOn(each -> !(each instanceof NegativeControl))
         .filteredOn(each -> recipes.stream().noneMatch(recipe -> recipe.has(each)))
-        .isSubsetOf(Fault.CLOCK_EXCURSIONS, Fault.CLOCK_HOURS_AHEAD, Setting.CONTENTION);
+        .containsExactly(Fault.CLOCK_HOURS_AHEAD, Setting.CONTENTION);
     List<Ingredient> together =
         List.of(Workload.LISTS, Workload.BACKUPS, Workload.VIEWS, Fault.LOST_DISKS);
     Stream<Recipe> more = LongStream.range(0, 20_000).mapToObj(Scenario.SWARM::recipe);

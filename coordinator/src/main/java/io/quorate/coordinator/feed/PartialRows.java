@@ -41,6 +41,10 @@ final class PartialRows {
   private int current;
   private byte[] lastRow = RowKeys.LOWEST;
   private long bytes;
+  private long answeredNanos;
+
+  /** The longest wait for a part. It does not count as work, because it may have been a pause. */
+  private long longestWaitNanos;
 
   /** Reads a part of a row from the replicas that its partition needs. */
   interface Reader {
@@ -79,6 +83,7 @@ final class PartialRows {
     long leftNanos = deadlineNanos - replicas.nowNanos();
     this.lastRowNanos = replicas.nowNanos() + leftNanos / 10;
     this.lastPartNanos = deadlineNanos - leftNanos / 3;
+    this.answeredNanos = replicas.nowNanos();
   }
 
   /** Begins the next partial row, or answers. */
@@ -138,7 +143,10 @@ final class PartialRows {
     int beforeBytes = row.sizeBytes();
     row.add(part);
     bytes += row.sizeBytes() - beforeBytes;
-    boolean isLate = partNumber >= MIN_PARTS && replicas.nowNanos() - lastPartNanos > 0;
+    long now = replicas.nowNanos();
+    longestWaitNanos = Math.max(longestWaitNanos, now - answeredNanos);
+    answeredNanos = now;
+    boolean isLate = partNumber >= MIN_PARTS && now - longestWaitNanos - lastPartNanos > 0;
     if (!held.take(row.sizeBytes() - beforeBytes)) {
       answer.failed(RequestFailure.noMemory());
     } else if (row.isDone() || isLate) {

@@ -10,8 +10,8 @@ import io.quorate.protocol.Md5;
  * <p>Owned by the connection's shard.
  */
 public final class KnownColumns {
-  /** About 50 KiB. A client with more statements prepares them again now and then. */
-  private static final int MAX_STATEMENTS = 2_000;
+  /** About 100 KiB. Each further statement replaces one, which the client then prepares again. */
+  private static final int MAX_STATEMENTS = 4_000;
 
   /** The id of the columns, by one half of the statement's id. */
   private final LongObjectHashMap<Md5> byStatement = new LongObjectHashMap<>();
@@ -20,7 +20,7 @@ public final class KnownColumns {
 
   public void add(Md5 statement, Md5 columns) {
     if (byStatement.size() == MAX_STATEMENTS && !byStatement.containsKey(statement.high())) {
-      byStatement.clear();
+      byStatement.remove(byStatement.keySet().iterator().next());
     }
     byStatement.put(statement.high(), columns);
   }

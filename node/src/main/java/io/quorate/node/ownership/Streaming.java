@@ -380,7 +380,10 @@ public final class Streaming {
   }
 
   private boolean hasRoomFor(Fetching next) {
-    if (next.left.getFirst().onlyMissing() && countRunning(Fetching::takesFiles) > 0) {
+    Piece piece = next.left.getFirst();
+    Predicate<Fetching> bringsItsFiles =
+        other -> other.takesFiles() && other.left.stream().anyMatch(its -> its.table().equals(piece.table()));
+    if (piece.onlyMissing() && countRunning(bringsItsFiles) > 0) {
       return false;
     } else if (running.size() < CONCURRENCY) {
       return true;
