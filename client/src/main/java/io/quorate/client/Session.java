@@ -170,8 +170,17 @@ public final class Session implements AutoCloseable {
     // The write takes its place before it is prepared, because preparations end in any order.
     CompletableFuture<ResultPage> result =
         start(statement, new Call(deadlineNanos, writeOrder.begin(deadlineNanos)));
-    result.whenComplete((page, error) -> writeOrder.end());
-    return result;
+    // The write keeps its place even if the caller cancels its future, or lets it time out.
+    CompletableFuture<ResultPage> given = new CompletableFuture<>();
+    result.whenComplete((page, error) -> {
+      writeOrder.end();
+      if (error == null) {
+        given.complete(page);
+      } else {
+        given.completeExceptionally(error);
+      }
+    });
+    return given;
   }
 
   private CompletableFuture<ResultPage> start(Statement statement, Call call) {

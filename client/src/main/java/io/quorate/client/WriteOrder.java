@@ -41,6 +41,9 @@ final class WriteOrder {
   /** Guarded by this. */
   private boolean isSweepScheduled;
 
+  /** True if the last timestamp is from this machine. A coordinator's might be lower than that. */
+  private volatile boolean hasUsedOwnClock;
+
   private record Waiting(CompletableFuture<Long> timestamp, long deadlineNanos) {}
 
   WriteOrder(Cluster cluster, boolean usesOwnClock) {
@@ -51,13 +54,14 @@ final class WriteOrder {
   boolean needsTimestamp(Statement statement, boolean isBlocking) {
     return statement.isUnconditionalWrite()
         && statement.timestampMicros() == QueryParameters.NO_TIMESTAMP
-        && (!isBlocking || statement.isIdempotent() || usesOwnClock || running.get() > 0);
+        && (!isBlocking || statement.isIdempotent() || usesOwnClock || hasUsedOwnClock || running.get() > 0);
   }
 
   /** Returns the timestamp of the next write. Call {@link #end} when the write has ended. */
   CompletableFuture<Long> begin(long deadlineNanos) {
     running.incrementAndGet();
     if (usesOwnClock || !cluster.hasClock()) {
+      hasUsedOwnClock = true;
       return CompletableFuture.completedFuture(timestamps.nextMicros());
     }
     Waiting write = new Waiting(new CompletableFuture<>(), deadlineNanos);
@@ -115,6 +119,7 @@ final class WriteOrder {
       throw new ConnectionError("unexpected " + response);
     }
     List<String> told = supported.options().get(QueryParameters.CLOCK_OPTION);
+    hasUsedOwnClock = told == null;
     if (told == null) {
       return timestamps.nextMicros(); // a node of version 0.2.0, during an upgrade
     }

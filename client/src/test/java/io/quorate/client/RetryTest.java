@@ -208,7 +208,8 @@ class RetryTest {
     session.execute("UPDATE t SET v = v + 1");
     long first = timestamps.get(0);
     long second = timestamps.get(2);
-    assertThat(timestamps).containsExactly(first, first, second, QueryParameters.NO_TIMESTAMP);
+    assertThat(timestamps).startsWith(first, first, second).hasSize(4);
+    assertThat(timestamps.get(3)).as("these nodes do not tell their time").isGreaterThan(second);
     assertThat(second).isGreaterThan(first);
   }
 

@@ -79,6 +79,13 @@ class WriteOrderTest {
         .containsEntry("UPDATE blocking", 1_003L);
   }
 
+  @Test
+  void aWriteKeepsItsPlaceWhenItsCallerStopsWaiting() {
+    session.executeAsync("UPDATE unanswered").cancel(false);
+    session.execute("UPDATE blocking");
+    assertThat(timestamps).containsEntry("UPDATE blocking", 1_001L);
+  }
+
   /** Another client may have written between the reading and the call. */
   @Test
   void aWriteDoesNotUseAReadingFromBeforeItsCall() {
