@@ -281,8 +281,9 @@ final class ConnectorSettings {
     return (topic(table) + " " + properties.getOrDefault(GENERATION + table, "")).strip();
   }
 
-  boolean startsNow() {
-    return config.getString(START).equals("now");
+  /** A table that begins again has an empty sink, which needs the existing rows. */
+  boolean startsNow(String table) {
+    return config.getString(START).equals("now") && !properties.containsKey(GENERATION + table);
   }
 
   String format() {

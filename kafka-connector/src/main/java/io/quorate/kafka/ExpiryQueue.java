@@ -9,7 +9,6 @@ import io.quorate.client.Statement;
 import io.quorate.client.WholeRows;
 import io.quorate.kafka.PublishedColumns.Present;
 import io.quorate.kafka.PublishedKeys.Removal;
-import io.quorate.kafka.TopicChange.Key;
 import io.quorate.protocol.Murmur3;
 import java.nio.ByteBuffer;
 import java.time.Instant;
@@ -116,6 +115,11 @@ final class ExpiryQueue {
           .ifPresentOrElse(
               present -> schedule(present, writes), () -> writes.add(entry(row.key(), 1)));
     }
+    for (TopicChange change : changes) {
+      if (change.kind() == Change.Kind.TOO_LARGE) {
+        writes.add(entry(change.key(), 0)); // the sink has an older version, which must end with it
+      }
+    }
     entries.executeAll(writes);
   }
 
@@ -132,7 +136,7 @@ final class ExpiryQueue {
     Map<List<ByteBuffer>, TopicChange> changes = new LinkedHashMap<>();
     for (int i = 0; i < due.size(); i++) {
       Present present = found.get(i).orElse(null);
-      Key key = key(due.get(i));
+      TopicChange.Key key = key(due.get(i));
       if (present == null) {
         writes.add(entry(key, periodSeconds)); // too large now, but perhaps not later
         continue;
@@ -172,16 +176,16 @@ final class ExpiryQueue {
     return due;
   }
 
-  private static Key key(Removal entry) {
+  private static TopicChange.Key key(Removal entry) {
     List<byte[]> parts = entry.key();
-    return new Key(
+    return new TopicChange.Key(
         ByteBuffer.wrap(parts.get(0)),
         ByteBuffer.wrap(parts.get(1)),
         parts.subList(2, parts.size()));
   }
 
   /** Returns nothing for a row that is too large. */
-  private List<Optional<Present>> read(List<Key> keys, PublishedColumns columns) {
+  private List<Optional<Present>> read(List<TopicChange.Key> keys, PublishedColumns columns) {
     Map<Boolean, PreparedStatement> selects = new HashMap<>();
     List<Optional<ResultPage>> results =
         PublishedKeys.awaitAll(
@@ -214,7 +218,7 @@ final class ExpiryQueue {
    * @param delaySeconds 0 for a periodic entry. A row has a fixed time in each period, so that its
    *     entries replace each other
    */
-  private Statement entry(Key key, long delaySeconds) {
+  private Statement entry(TopicChange.Key key, long delaySeconds) {
     List<byte[]> parts = new ArrayList<>(key.values());
     parts.addAll(0, List.of(ConnectTypes.bytes(key.partition()), ConnectTypes.bytes(key.row())));
     ByteBuffer both = ByteBuffer.allocate(parts.get(0).length + parts.get(1).length);
@@ -233,6 +237,6 @@ final class ExpiryQueue {
             .putLong(Murmur3.token(parts.get(0)))
             .putLong(hash.getMostSignificantBits())
             .putLong(hash.getLeastSignificantBits());
-    return entries.write(new Key(bytes(seconds / BUCKET_SECONDS), rowKey.flip(), parts));
+    return entries.write(new TopicChange.Key(bytes(seconds / BUCKET_SECONDS), rowKey.flip(), parts));
   }
 }

@@ -34,7 +34,7 @@ record PartOffset(
         settings.format(),
         UUID.randomUUID().toString(),
         null,
-        settings.startsNow() && settings.keysTable() != null ? "" : null,
+        settings.startsNow(table) && settings.keysTable() != null ? "" : null,
         Instant.now().getEpochSecond());
   }
 

@@ -150,7 +150,7 @@ final class PartPublisher {
     Consumer<RuntimeException> warn = e -> LOG.warn("{} is trying again: {}", part, e.getMessage());
     this.scan = settings.feed(session, part).onRetry(warn);
     this.feed = settings.feed(session, part).onRetry(warn);
-    if (settings.startsNow()) {
+    if (settings.startsNow(part.table())) {
       feed.fromNow();
     }
     rewind();
