@@ -54,7 +54,11 @@ final class WriteOrder {
   boolean needsTimestamp(Statement statement, boolean isBlocking) {
     return statement.isUnconditionalWrite()
         && statement.timestampMicros() == QueryParameters.NO_TIMESTAMP
-        && (!isBlocking || statement.isIdempotent() || usesOwnClock || hasUsedOwnClock || running.get() > 0);
+        && (!isBlocking
+            || statement.isIdempotent()
+            || usesOwnClock
+            || hasUsedOwnClock
+            || running.get() > 0);
   }
 
   /** Returns the timestamp of the next write. Call {@link #end} when the write has ended. */

@@ -9,7 +9,6 @@ import io.quorate.protocol.ColumnSpec;
 import io.quorate.protocol.ErrorCode;
 import io.quorate.protocol.ErrorDetails;
 import io.quorate.protocol.Md5;
-import io.quorate.protocol.QueryParameters;
 import io.quorate.protocol.Request;
 import io.quorate.protocol.Response;
 import io.quorate.protocol.ResultMetadata;

@@ -237,6 +237,7 @@ final class ExpiryQueue {
             .putLong(Murmur3.token(parts.get(0)))
             .putLong(hash.getMostSignificantBits())
             .putLong(hash.getLeastSignificantBits());
-    return entries.write(new TopicChange.Key(bytes(seconds / BUCKET_SECONDS), rowKey.flip(), parts));
+    return entries.write(
+        new TopicChange.Key(bytes(seconds / BUCKET_SECONDS), rowKey.flip(), parts));
   }
 }

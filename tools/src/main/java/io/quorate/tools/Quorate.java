@@ -17,7 +17,6 @@ import io.quorate.tools.shell.ShellCommand;
 import io.quorate.tools.sim.LabCommand;
 import io.quorate.tools.sim.SimCommand;
 import java.io.PrintWriter;
-import java.lang.ref.Reference;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.Callable;
@@ -64,15 +63,16 @@ public final class Quorate implements Callable<Integer> {
           LabCommand.class,
           SimCommand.class);
 
+  /** A logger that is collected loses its level. */
+  private static final Logger DRIVER_LOG = Logger.getLogger("io.quorate.client");
+
   @Spec private CommandSpec spec = CommandSpec.create();
 
   public static void main(String[] arguments) {
     Locale.setDefault(Locale.ROOT); // scripts read the numbers, and statements contain them
     // The commands report lost nodes and the warnings of servers themselves.
-    Logger driverLog = Logger.getLogger("io.quorate.client");
-    driverLog.setLevel(Level.OFF);
+    DRIVER_LOG.setLevel(Level.OFF);
     System.exit(run(arguments));
-    Reference.reachabilityFence(driverLog); // a logger that is collected loses its level
   }
 
   /** Runs one command line and returns its exit code. */

@@ -382,7 +382,9 @@ public final class Streaming {
   private boolean hasRoomFor(Fetching next) {
     Piece piece = next.left.getFirst();
     Predicate<Fetching> bringsItsFiles =
-        other -> other.takesFiles() && other.left.stream().anyMatch(its -> its.table().equals(piece.table()));
+        other ->
+            other.takesFiles()
+                && other.left.stream().anyMatch(its -> its.table().equals(piece.table()));
     if (piece.onlyMissing() && countRunning(bringsItsFiles) > 0) {
       return false;
     } else if (running.size() < CONCURRENCY) {
