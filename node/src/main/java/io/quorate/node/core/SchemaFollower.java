@@ -129,10 +129,15 @@ final class SchemaFollower implements RaftMetadataRing.Preparation {
         : Procedure.steps().await(done -> engine.autoSnapshots().create(request, done));
   }
 
+  /** A drop comes late. It must not hit a table that the metadata have again, with the same id. */
   private void drop(TableRemoval removal) {
-    removal
-        .tableIds()
-        .forEach(id -> engine.dropTable(id, logging("dropping", id, () -> dropping.remove(id))));
+    for (UUID id : removal.tableIds()) {
+      if (known.table(id) == null) {
+        engine.dropTable(id, logging("dropping", id, () -> dropping.remove(id)));
+      } else {
+        dropping.remove(id);
+      }
+    }
   }
 
   @Override
