@@ -13,6 +13,7 @@ import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -21,6 +22,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -47,6 +49,9 @@ final class Cluster {
   private volatile @Nullable Connection control;
   private volatile boolean closed;
   private volatile boolean hasClock;
+
+  /** Null until the first node has told it. */
+  private final AtomicReference<@Nullable String> name = new AtomicReference<>();
 
   /** Null until the nodes are known. Guarded by this. */
   private @Nullable String datacenter;
@@ -177,6 +182,11 @@ final class Cluster {
    * uses only its contact points has no such node, so it registers for schema events on each.
    */
   private final class PoolObserver implements NodePool.Observer {
+    @Override
+    public String expectedCluster(String told) {
+      return Objects.requireNonNullElse(name.compareAndExchange(null, told), told);
+    }
+
     @Override
     public void opened(Connection connection) {
       if (connection.hasClock()) {

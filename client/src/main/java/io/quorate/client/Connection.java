@@ -135,6 +135,9 @@ final class Connection {
 
   /** Is told about events of the whole connection. Called on the event loop. */
   interface Listener {
+    /** Returns the name of the session's cluster, which is the first name that a node has told. */
+    String expectedCluster(String told);
+
     void closed(Connection connection);
 
     /** The node does not answer at the moment. The watch tells how long this lasts. */
@@ -539,9 +542,39 @@ final class Connection {
             shard = ServerShard.of(supported.options());
             knowsRequestIds = supported.options().containsKey(ConditionalMark.OPTION);
             hasClock = supported.options().containsKey(QueryParameters.CLOCK_OPTION);
+            List<String> names =
+                supported.options().getOrDefault(QueryParameters.CLUSTER_OPTION, List.of());
+            if (!names.isEmpty()) {
+              checkCluster(names.get(0));
+              return;
+            }
           }
-          useKeyspace();
+          queryCluster();
         });
+  }
+
+  /** Cassandra and Quorate 0.2.0 tell the name only by a query, which a busy node may refuse. */
+  private void queryCluster() {
+    TopologyReader.clusterName(this)
+        .whenComplete((name, error) -> {
+          if (error == null) {
+            checkCluster(name);
+          } else {
+            fail(
+                "did not tell the name of its cluster: "
+                    + BlockingCall.unwrapped(error).getMessage());
+          }
+        });
+  }
+
+  /** The address of a node may have gone to a node of another cluster. */
+  private void checkCluster(String name) {
+    String expected = listener.expectedCluster(name);
+    if (name.equals(expected)) {
+      useKeyspace();
+    } else {
+      fail("belongs to the cluster '" + name + "', not to '" + expected + "'");
+    }
   }
 
   /** Returns whether each request names its keyspace. Otherwise the connection has one. */

@@ -32,6 +32,9 @@ final class NodePool {
 
   /** Is told about the connections of all pools. Called on their event loops. */
   interface Observer {
+    /** See {@link Connection.Listener#expectedCluster}. */
+    String expectedCluster(String told);
+
     void opened(Connection connection);
 
     void closed(Connection connection);
@@ -187,6 +190,11 @@ final class NodePool {
         config,
         health.latencies(loop),
         new Connection.Listener() {
+          @Override
+          public String expectedCluster(String told) {
+            return observer.expectedCluster(told);
+          }
+
           @Override
           public void closed(Connection connection) {
             if (remove(connection)) {

@@ -50,6 +50,11 @@ final class TopologyReader {
                                 connection.address(), localDatacenter, local, peers, keyspaces))));
   }
 
+  static CompletableFuture<String> clusterName(Connection connection) {
+    return query(connection, "SELECT cluster_name FROM system.local")
+        .thenApply(local -> String.valueOf(local.rows().get(0).getString("cluster_name")));
+  }
+
   private static CompletableFuture<ResultPage> peers(Connection connection) {
     return query(connection, PEERS)
         .exceptionallyCompose(failure ->

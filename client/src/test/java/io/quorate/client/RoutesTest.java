@@ -48,6 +48,11 @@ class RoutesTest {
 
   private static final class NoObserver implements NodePool.Observer {
     @Override
+    public String expectedCluster(String told) {
+      return told;
+    }
+
+    @Override
     public void opened(Connection connection) {}
 
     @Override

@@ -120,6 +120,8 @@ final class ScriptedCluster implements AutoCloseable {
     /** To be set before the session connects. */
     volatile String datacenter = "dc1";
 
+    volatile String clusterName = "ours";
+
     /** The cluster clock; null for a node that does not tell it. */
     volatile @Nullable LongSupplier clock;
 
@@ -165,6 +167,12 @@ final class ScriptedCluster implements AutoCloseable {
       for (Socket socket : sockets) {
         encoder.add(ProtocolVersion.V5, -1, event);
         write(encoder, socket);
+      }
+    }
+
+    void closeConnections() throws IOException {
+      for (Socket socket : sockets) {
+        socket.close();
       }
     }
 
@@ -222,9 +230,7 @@ final class ScriptedCluster implements AutoCloseable {
       resume();
       try {
         server.close();
-        for (Socket socket : sockets) {
-          socket.close();
-        }
+        closeConnections();
       } catch (IOException e) {
         throw new UncheckedIOException(e);
       }
@@ -288,6 +294,7 @@ final class ScriptedCluster implements AutoCloseable {
         Map<String, List<String>> options =
             new HashMap<>(shard == null ? Map.of() : shard.options());
         if (!ignoresRequestIds) {
+          options.put(QueryParameters.CLUSTER_OPTION, List.of(clusterName));
           options.put(ConditionalMark.OPTION, List.of(ConditionalMark.DESCRIPTION));
         }
         LongSupplier time = clock;
@@ -316,6 +323,9 @@ final class ScriptedCluster implements AutoCloseable {
       List<String> tokens = List.of(isCassandra3 ? "9".repeat(38) : Long.toString(token));
       if (isCassandra3 && query.contains("peers_v2")) {
         return new Response.Failure(ErrorCode.INVALID, "unconfigured table peers_v2");
+      }
+      if (query.contains("cluster_name")) {
+        return rows(List.of(column("cluster_name", Scalar.TEXT)), List.of(List.of(clusterName)));
       }
       if (query.contains("system.local")) {
         return rows(

@@ -53,6 +53,9 @@ public record QueryParameters(
    */
   public static final String CLOCK_OPTION = "QUORATE_TIMESTAMP";
 
+  /** The option of the SUPPORTED message that has the name of the cluster. */
+  public static final String CLUSTER_OPTION = "QUORATE_CLUSTER";
+
   public static final long NO_TIMESTAMP = Long.MIN_VALUE;
   public static final int NO_NOW = Integer.MIN_VALUE;
 

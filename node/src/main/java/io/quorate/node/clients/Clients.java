@@ -52,6 +52,7 @@ public final class Clients {
     this.cql =
         new CqlServer(
             environment,
+            config.clusterName(),
             queries::newAdmission,
             timestamps,
             requestMemory,

@@ -55,6 +55,7 @@ public final class CqlServer {
 
   private final Environment environment;
   private final Processor processor;
+  private final String clusterName;
   private final LongSupplier timestamps;
   private final MemoryBudget memory;
   private final List<ShardStats> stats;
@@ -109,6 +110,7 @@ public final class CqlServer {
    */
   CqlServer(
       Environment environment,
+      String clusterName,
       Processor processor,
       LongSupplier timestamps,
       MemoryBudget memory,
@@ -117,6 +119,7 @@ public final class CqlServer {
       SlowQueryLog slowQueries) {
     this.environment = environment;
     this.processor = processor;
+    this.clusterName = clusterName;
     this.timestamps = timestamps;
     this.memory = memory;
     this.limits = limits;
@@ -241,6 +244,7 @@ public final class CqlServer {
     options.put(ConditionalMark.OPTION, List.of(ConditionalMark.DESCRIPTION));
     options.putAll(new ServerShard(shard.index(), environment.shards().count()).options());
     options.put(QueryParameters.CLOCK_OPTION, List.of(Long.toString(timestamps.getAsLong())));
+    options.put(QueryParameters.CLUSTER_OPTION, List.of(clusterName));
     return new Response.Supported(options);
   }
 

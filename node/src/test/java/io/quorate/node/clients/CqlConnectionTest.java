@@ -278,6 +278,7 @@ class CqlConnectionTest {
     CqlServer server =
         new CqlServer(
             world.addHost(ENDPOINT.host(), 1).boot(),
+            "test",
             (connection, memory) ->
                 new Admission.Anonymous((request, answer) -> unanswered.add(answer)),
             () -> 0,
