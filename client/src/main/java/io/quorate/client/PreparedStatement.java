@@ -36,6 +36,7 @@ public final class PreparedStatement {
   private final int[] partitionKeyIndexes;
   private final boolean isConditional;
   private final TextKind kind;
+  private final boolean hasTimestamp;
   private final UsualTime usualTime = new UsualTime();
   private final long preparedNanos = System.nanoTime();
   private volatile Md5 id;
@@ -54,6 +55,7 @@ public final class PreparedStatement {
         response.partitionKeyIndexes().stream().mapToInt(Integer::intValue).toArray();
     this.isConditional = response.isMarked();
     this.kind = TextKind.of(query);
+    this.hasTimestamp = TextKind.hasTimestamp(query);
     this.result = response.result();
   }
 
@@ -78,6 +80,21 @@ public final class PreparedStatement {
 
   TextKind kind() {
     return kind;
+  }
+
+  /** Returns whether {@code USING TIMESTAMP} is certain to have a value. */
+  boolean hasTimestamp(BoundValues values) {
+    if (!hasTimestamp) {
+      return false;
+    }
+    List<ColumnSpec> columns = markers.columns();
+    for (int i = 0; i < Math.min(columns.size(), values.count()); i++) {
+      if (columns.get(i).name().equals("[timestamp]")) {
+        return values.length(i) >= 0;
+      }
+    }
+    // The timestamp is a literal, or its marker has a name of the application.
+    return IntStream.range(0, values.count()).allMatch(i -> values.length(i) >= 0);
   }
 
   /** The time that responses to this statement usually take. */

@@ -11,6 +11,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Flow;
@@ -152,6 +153,22 @@ public final class Session implements AutoCloseable {
   /** Like {@link #schema}, without waiting. */
   public CompletableFuture<Optional<KeyspaceSchema>> schemaAsync(String keyspace) {
     return SchemaReader.read(this, keyspace);
+  }
+
+  /**
+   * Reads the cluster clock, for an application that gives timestamps to its writes.
+   *
+   * @return microseconds since 1970; empty with Cassandra and Quorate 0.2.0
+   */
+  public CompletableFuture<OptionalLong> clockMicrosAsync() {
+    long deadlineNanos = System.nanoTime() + config.requestTimeout().toNanos();
+    return AnyNodeRequest.start(
+        cluster, to -> new Request.Options(), WriteOrder::toldMicros, deadlineNanos);
+  }
+
+  /** Like {@link #clockMicrosAsync}, and waits for the result. */
+  public OptionalLong clockMicros() {
+    return await(clockMicrosAsync(), config.requestTimeout().toMillis());
   }
 
   private CompletableFuture<ResultPage> start(Statement statement, boolean isBlocking) {

@@ -5,6 +5,7 @@ import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.QueryParameters;
 import io.quorate.protocol.Request;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.UUID;
@@ -431,6 +432,22 @@ public final class Statement {
 
   boolean isUnconditionalWrite() {
     return kind() == TextKind.WRITE;
+  }
+
+  /** Returns whether a write is certain to have its own timestamp. A marker may be left unset. */
+  boolean hasTimestamp() {
+    if (rare.timestampMicros != QueryParameters.NO_TIMESTAMP) {
+      return true;
+    }
+    if (batch != null) {
+      return batch.statements().stream().allMatch(Statement::hasTimestamp);
+    }
+    if (prepared != null) {
+      return prepared.hasTimestamp(values);
+    }
+    return TextKind.hasTimestamp(text)
+        && (arguments == null
+            || (arguments instanceof Object[] given && !Arrays.asList(given).contains(UNSET)));
   }
 
   /** The CQL text, without the values. */

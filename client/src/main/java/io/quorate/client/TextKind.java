@@ -1,6 +1,7 @@
 package io.quorate.client;
 
 import java.util.Locale;
+import java.util.Set;
 
 /**
  * The kind of a CQL text, which decides its retries, its timestamp and its nodes. Comments, strings
@@ -13,6 +14,10 @@ enum TextKind {
   CONDITIONAL,
   TRANSACTION,
   OTHER;
+
+  /** The words that can follow the USING clause of a write, and the end of the text. */
+  private static final Set<String> AFTER_USING =
+      Set.of("SET", "WHERE", "INSERT", "UPDATE", "DELETE", "");
 
   static TextKind of(String cql) {
     Words words = new Words(cql);
@@ -32,6 +37,24 @@ enum TextKind {
       }
     }
     return WRITE;
+  }
+
+  /**
+   * Returns whether a write has {@code USING TIMESTAMP}. In a batch, it must apply to all parts.
+   */
+  static boolean hasTimestamp(String cql) {
+    Words words = new Words(cql);
+    String previous = words.next();
+    while (true) {
+      String word = words.next().toUpperCase(Locale.ROOT);
+      if (AFTER_USING.contains(word)) {
+        return false;
+      }
+      if (word.equals("TIMESTAMP") && (previous.equals("USING") || previous.equals("AND"))) {
+        return true;
+      }
+      previous = word;
+    }
   }
 
   /** The keywords and unquoted names of a text. */

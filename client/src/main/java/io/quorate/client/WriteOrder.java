@@ -6,6 +6,7 @@ import io.quorate.protocol.Request;
 import io.quorate.protocol.Response;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -53,12 +54,12 @@ final class WriteOrder {
 
   boolean needsTimestamp(Statement statement, boolean isBlocking) {
     return statement.isUnconditionalWrite()
-        && statement.timestampMicros() == QueryParameters.NO_TIMESTAMP
         && (!isBlocking
             || statement.isIdempotent()
             || usesOwnClock
             || hasUsedOwnClock
-            || running.get() > 0);
+            || running.get() > 0)
+        && !statement.hasTimestamp();
   }
 
   /** Returns the timestamp of the next write. Call {@link #end} when the write has ended. */
@@ -119,13 +120,19 @@ final class WriteOrder {
   }
 
   private long clockMicros(Response response) {
+    OptionalLong told = toldMicros(response);
+    hasUsedOwnClock = told.isEmpty(); // a node of version 0.2.0, during an upgrade
+    return told.orElseGet(timestamps::nextMicros);
+  }
+
+  /** Returns the time of the cluster clock in an answer to OPTIONS, if the node tells it. */
+  static OptionalLong toldMicros(Response response) {
     if (!(response instanceof Response.Supported supported)) {
       throw new ConnectionError("unexpected " + response);
     }
     List<String> told = supported.options().get(QueryParameters.CLOCK_OPTION);
-    hasUsedOwnClock = told == null;
     if (told == null) {
-      return timestamps.nextMicros(); // a node of version 0.2.0, during an upgrade
+      return OptionalLong.empty();
     }
     long micros = Long.parseLong(told.get(0));
     if (micros == QueryParameters.NO_TIMESTAMP) {
@@ -134,7 +141,7 @@ final class WriteOrder {
               ErrorCode.IS_BOOTSTRAPPING,
               "the node gives no timestamps, because its clock is wrong: see nodetool status"));
     }
-    return micros;
+    return OptionalLong.of(micros);
   }
 
   /** Checks the deadlines of all writes together, which is cheaper than a timer for each. */

@@ -10,11 +10,14 @@ import io.quorate.protocol.Response;
 import io.quorate.protocol.ResultMetadata;
 import io.quorate.protocol.types.CqlType.Scalar;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -149,5 +152,62 @@ class WriteOrderTest {
       own.execute("UPDATE");
     }
     assertThat(timestamps.get("UPDATE")).isGreaterThanOrEqualTo(before);
+  }
+
+  @Test
+  void onlyWritesWithoutTheirOwnTimestampGetOne() {
+    for (String own :
+        List.of(
+            "INSERT INTO t JSON '' using ttl 1 and timestamp 5",
+            "BEGIN BATCH USING TIMESTAMP 5 DELETE")) {
+      session.executeAsync(own).join();
+      assertThat(timestamps).containsEntry(own, QueryParameters.NO_TIMESTAMP);
+    }
+    for (String none :
+        List.of(
+            "DELETE FROM t USING TIMEOUT 1s WHERE k = 1 AND timestamp = 5",
+            "UPDATE t USING TTL :timestamp",
+            "INSERT INTO t (timestamp) VALUES ('USING TIMESTAMP 5')",
+            "BEGIN BATCH DELETE FROM t USING TIMESTAMP 5 WHERE k = 1; DELETE")) {
+      session.executeAsync(none).join();
+      assertThat(timestamps.get(none)).as(none).isPositive();
+    }
+    String cql = "UPDATE t USING TIMESTAMP ?";
+    for (Object value : List.of(5, Statement.UNSET)) {
+      for (Statement write : List.of(Statement.of(cql, value), session.prepare(cql).bind(value))) {
+        session.executeAsync(write).join();
+        assertThat(timestamps.get("prepared") > 0).isEqualTo(Statement.UNSET.equals(value));
+      }
+    }
+  }
+
+  /** The guide of the driver has these figures. Heartbeats count too. */
+  @Test
+  void concurrentWritesShareTheirReadings() {
+    assertThat(framesPerWrite("UPDATE", 1)).isBetween(2.0, 2.1);
+    assertThat(framesPerWrite("UPDATE", 256)).isLessThan(1.9);
+    assertThat(framesPerWrite("UPDATE t USING TIMESTAMP 5", 1)).isLessThan(1.1);
+    assertThat(framesPerWrite("UPDATE t USING TIMESTAMP 5", 256)).isLessThan(1.1);
+  }
+
+  private double framesPerWrite(String cql, int inFlight) {
+    int writes = 100 + 10 * inFlight;
+    int before = frames();
+    Semaphore free = new Semaphore(inFlight);
+    List<CompletableFuture<ResultPage>> results = new ArrayList<>();
+    for (int i = 0; i < writes; i++) {
+      free.acquireUninterruptibly();
+      results.add(session.executeAsync(cql).whenComplete((page, error) -> free.release()));
+    }
+    results.forEach(CompletableFuture::join);
+    double perWrite = (frames() - before) / (double) writes;
+    System.out.printf("%s, %d in flight: %.3f frames per write%n", cql, inFlight, perWrite);
+    return perWrite;
+  }
+
+  private int frames() {
+    return Stream.of(cluster.node(0), cluster.node(1))
+        .mapToInt(node -> node.asked() + node.ownRequests().size())
+        .sum();
   }
 }
