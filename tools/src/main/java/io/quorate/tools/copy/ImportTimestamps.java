@@ -1,5 +1,7 @@
 package io.quorate.tools.copy;
 
+import io.quorate.client.ConnectionError;
+import io.quorate.client.RequestError;
 import io.quorate.client.Row;
 import io.quorate.client.Session;
 import io.quorate.client.Statement;
@@ -14,31 +16,45 @@ import java.util.concurrent.TimeUnit;
  * greater than the one before, so the last row of a file with the same key stays. A row that is
  * sent again has the same timestamp, so it does not replace what applications have written since.
  *
- * <p>The first one is the time of the node, because the clock of this machine can be wrong. Used by
- * one thread.
+ * <p>They count up from a reading of the cluster clock, which is renewed each second. Any other
+ * clock can be behind an earlier write, or run ahead of a later one. Used by one thread.
  */
 final class ImportTimestamps {
+  private static final long RENEWAL_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-  private final long beginMicros;
-  private final long beginNanos = System.nanoTime();
+  private final Session session;
+  private long readNanos;
   private long lastMicros;
 
-  private ImportTimestamps(long beginMicros) {
-    this.beginMicros = beginMicros;
+  ImportTimestamps(Session session) {
+    this.session = session;
+    this.lastMicros = readMicros(session);
+    this.readNanos = System.nanoTime();
   }
 
-  static ImportTimestamps begin(Session session) {
+  private static long readMicros(Session session) {
+    return session.clockMicros().orElseGet(() -> wallMicros(session));
+  }
+
+  /** Cassandra and Quorate 0.2.0 tell only the wall clock of a node. */
+  private static long wallMicros(Session session) {
     Statement now =
         Statement.of("SELECT now() AS now FROM system.local").withConsistency(ConsistencyLevel.ONE);
     Row local = Objects.requireNonNull(session.execute(now).first());
     UUID time = (UUID) Objects.requireNonNull(local.value("now"));
-    return new ImportTimestamps(
-        (time.timestamp() - TimeUuid.EPOCH_STEPS) / TimeUuid.STEPS_PER_MICRO);
+    return (time.timestamp() - TimeUuid.EPOCH_STEPS) / TimeUuid.STEPS_PER_MICRO;
   }
 
   long nextMicros() {
-    long elapsedMicros = TimeUnit.NANOSECONDS.toMicros(System.nanoTime() - beginNanos);
-    lastMicros = Math.max(lastMicros + 1, beginMicros + elapsedMicros);
-    return lastMicros;
+    if (System.nanoTime() - readNanos > RENEWAL_NANOS) {
+      try {
+        lastMicros = Math.max(lastMicros, readMicros(session));
+      } catch (ConnectionError | RequestError e) {
+        // The last reading is still above the writes from before the import. If the node stays
+        // away, the rows report that after their own retries.
+      }
+      readNanos = System.nanoTime();
+    }
+    return ++lastMicros;
   }
 }

@@ -99,7 +99,7 @@ final class RowImporter {
     this.progress = progress;
     this.isCounter = columns.stream().anyMatch(CopyColumn::isCounter);
     this.withConstraints = CopyColumn.withConstraints(command.table(), session);
-    this.timestamps = isCounter ? null : ImportTimestamps.begin(session);
+    this.timestamps = isCounter ? null : new ImportTimestamps(session);
     this.texts = new CsvValues(command, progress::note);
     Predicate<CopyColumn> isStaticCounter = column -> isCounter && column.kind() == Kind.STATIC;
     this.staticCounters =
