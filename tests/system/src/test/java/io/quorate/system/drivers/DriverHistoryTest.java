@@ -20,8 +20,11 @@ class DriverHistoryTest {
   private enum Mistake {
     MOVING_DATACENTER("Cluster", "    return datacenter;", "return nodes.get(0).datacenter();"),
     LOCAL_LEVELS_ABROAD("SessionConfig", "!remoteFailover && hasLocalLevel(statement)", "false"),
-    UNORDERED_WRITES("WriteOrder", "!isBlocking || ", ""),
-    OWN_CLOCK("WriteOrder", "this.usesOwnClock = usesOwnClock;", "this.usesOwnClock = true;");
+    UNORDERED_WRITES("WriteOrder", "(!isBlocking", "(false"),
+    OWN_CLOCK("WriteOrder", "this.usesOwnClock = usesOwnClock;", "this.usesOwnClock = true;"),
+    UNSTAMPED_COPIES("Execution", "execution.timestampMicros = micros;", ""),
+    HALF_A_BATCH("BatchParts", ".map(BatchParts::part)", ".limit(1).map(BatchParts::part)"),
+    LOST_POSITION("Statement", "copy.pagingState = state;", "");
 
     private final String file;
     private final String right;
@@ -53,7 +56,7 @@ class DriverHistoryTest {
 
   @Test
   void findsWritesThatSwap() throws Exception {
-    assertThat(brokenPromises(Mistake.UNORDERED_WRITES)).containsExactly("K2f");
+    assertThat(brokenPromises(Mistake.UNORDERED_WRITES)).contains("K2f");
   }
 
   @Test
@@ -61,21 +64,34 @@ class DriverHistoryTest {
     assertThat(brokenPromises(Mistake.OWN_CLOCK)).containsExactly("K2b");
   }
 
-  private List<String> brokenPromises(Mistake mistake) throws Exception {
+  @Test
+  void findsLateCopiesBrokenBatchesAndWrongPages() throws Exception {
+    assertThat(
+            brokenPromises(Mistake.UNSTAMPED_COPIES, Mistake.HALF_A_BATCH, Mistake.LOST_POSITION))
+        .contains("K2c", "K2d", "K2e", "K6b", "K6v", "K6w");
+  }
+
+  private static void compile(Mistake mistake, Path classes) throws IOException {
     String source =
         Files.readString(Path.of("../../client/src/main/java/io/quorate/client", mistake.file));
     assertThat(source).containsOnlyOnce(mistake.right);
-    Path classes = Files.createDirectory(directory.resolve("classes"));
     Path file = classes.resolve(mistake.file);
     Files.writeString(file, source.replace(mistake.right, mistake.wrong));
     String classPath = System.getProperty("java.class.path");
     String[] arguments = {"-proc:none", "-cp", classPath, "-d", "" + classes, "" + file};
     assertThat(ToolProvider.getSystemJavaCompiler().run(null, null, null, arguments)).isZero();
+  }
+
+  private List<String> brokenPromises(Mistake... mistakes) throws Exception {
+    Path classes = Files.createDirectory(directory.resolve("classes"));
+    for (Mistake mistake : mistakes) {
+      compile(mistake, classes);
+    }
     Class<?> type = new ChangedDriver(classes).loadClass(HistoryStory.class.getName());
     Callable<?> story = (Callable<?>) type.getConstructor(Path.class).newInstance(directory);
     List<String> promises =
         ((List<?>) story.call()).stream().map(each -> each.toString().split(":", 2)[0]).toList();
-    System.out.println(mistake + " is detected by " + promises);
+    System.out.println(List.of(mistakes) + " is detected by " + promises);
     return promises;
   }
 

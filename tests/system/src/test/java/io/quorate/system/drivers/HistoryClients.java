@@ -1,5 +1,6 @@
 package io.quorate.system.drivers;
 
+import static io.quorate.protocol.ConsistencyLevel.ALL;
 import static io.quorate.protocol.ConsistencyLevel.LOCAL_QUORUM;
 import static io.quorate.protocol.ConsistencyLevel.LOCAL_SERIAL;
 import static io.quorate.protocol.ConsistencyLevel.ONE;
@@ -29,6 +30,7 @@ import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -69,7 +71,15 @@ final class HistoryClients implements AutoCloseable {
           new OrderedRegister(),
           new Appends("K5", LOCAL_SERIAL, LOCAL_QUORUM, 10),
           new Appends("K5c", SERIAL, QUORUM, 11, 12),
-          new Counter());
+          new Counter(),
+          new Inserts("K2", ONE, 1),
+          new Inserts("K2c", QUORUM, 2),
+          new Removals("K2d", "DELETE FROM h.k2d WHERE k = ?"),
+          new Removals("K2e", "INSERT INTO h.k2e (k) VALUES (?) USING TTL 1"),
+          new Search("K6b", "SELECT k FROM h.k6b WHERE g = ?", false),
+          new Search("K6v", "SELECT k FROM h.by_g WHERE g = ?", true),
+          new Search(
+              "K6w", "SELECT k FROM h.k6w WHERE g = ? ORDER BY e ANN OF [0, 1] LIMIT 9", true));
   private volatile boolean isStopped;
 
   /** Opens one more session, as the guide does. */
@@ -85,6 +95,16 @@ final class HistoryClients implements AutoCloseable {
     session.execute("CREATE TABLE h.registers (k int PRIMARY KEY, v bigint)");
     session.execute("CREATE TABLE h.lists (k int PRIMARY KEY, l list<int>, absent int)");
     session.execute("CREATE TABLE h.counters (k int PRIMARY KEY, n counter)");
+    for (String table : List.of("k2", "k2c", "k2d", "k2e", "k6b", "k6v", "k6w")) {
+      session.execute(
+          "CREATE TABLE h." + table + " (k int PRIMARY KEY, g int, e vector<float, 2>)");
+    }
+    session.execute("CREATE INDEX ON h.k6b (g) USING 'sai'");
+    session.execute("CREATE INDEX ON h.k6w (g) USING 'sai'");
+    session.execute("CREATE INDEX ON h.k6w (e) USING 'sai'");
+    session.execute(
+        "CREATE MATERIALIZED VIEW h.by_g AS SELECT g, k FROM h.k6v"
+            + " WHERE g IS NOT NULL AND k IS NOT NULL PRIMARY KEY (g, k)");
     for (Client client : clients) {
       loops.add(
           threads.submit(() -> {
@@ -105,6 +125,11 @@ final class HistoryClients implements AutoCloseable {
   /** Waits until each client, or each one at a LOCAL_ level, has had ten more successes. */
   void awaitProgress(boolean isOnlyLocal) {
     await(client -> isOnlyLocal && !client.level.isDatacenterLocal(), client -> client.successes);
+  }
+
+  /** Waits until the client of one promise has had ten more successes. */
+  void awaitProgress(String promise) {
+    await(client -> !client.promise.equals(promise), client -> client.successes);
   }
 
   /** Waits until each client at a LOCAL_ level has had ten more results of any kind. */
@@ -197,6 +222,10 @@ final class HistoryClients implements AutoCloseable {
   private class Register extends Client {
     private final History history = new History();
     private final Set<Long> refused = new HashSet<>();
+
+    /** The values that a node may apply after later ones, as the guide of the driver says. */
+    private final Set<Long> unordered = new HashSet<>();
+
     final int key;
     long value;
 
@@ -215,7 +244,18 @@ final class HistoryClients implements AutoCloseable {
 
     void write() {
       Statement write = value % 2 == 0 ? nextWrite("") : nextWrite("").idempotent();
-      recordWrite(value, System.nanoTime(), () -> session().execute(write));
+      recordWrite(value, System.nanoTime(), () -> execute(session(), write));
+    }
+
+    void execute(Session session, Statement write) {
+      try {
+        session.execute(write);
+      } catch (ConnectionError e) {
+        if (!write.isIdempotent()) {
+          unordered.add(value);
+        }
+        throw e;
+      }
     }
 
     void recordWrite(long written, long beginNanos, Runnable request) {
@@ -236,7 +276,10 @@ final class HistoryClients implements AutoCloseable {
       attempt(() -> {
         Row row =
             session().execute(statement("SELECT v FROM h.registers WHERE k = ?", key)).first();
-        add(Kind.READ, row == null ? 0 : row.getLong("v"), beginNanos, Outcome.OK);
+        long seen = row == null ? 0 : row.getLong("v");
+        if (!unordered.contains(seen)) {
+          add(Kind.READ, seen, beginNanos, Outcome.OK);
+        }
       });
     }
 
@@ -315,7 +358,7 @@ final class HistoryClients implements AutoCloseable {
       }
       if (ThreadLocalRandom.current().nextBoolean()) {
         Statement write = nextWrite("");
-        recordWrite(value, beginNanos, () -> session.execute(write));
+        recordWrite(value, beginNanos, () -> execute(session, write));
       }
       writes.forEach((written, result) -> recordWrite(written, beginNanos, result::join));
     }
@@ -394,6 +437,168 @@ final class HistoryClients implements AutoCloseable {
       return least <= count && count <= most
           ? List.of()
           : List.of("the counter is %d, not %d to %d".formatted(count, least, most));
+    }
+  }
+
+  private Set<Integer> storedKeys(String table) {
+    Set<Integer> keys = new HashSet<>();
+    Statement scan = Statement.of("SELECT k FROM h." + table).withPageSize(100_000);
+    session().execute(scan.withConsistency(ALL)).forEach(row -> keys.add(row.getInt("k")));
+    return keys;
+  }
+
+  private static Statement insert(String table, int key) {
+    return Statement.of("INSERT INTO h." + table + " (k) VALUES (?)", key);
+  }
+
+  /** Inserts new rows, alone or in logged batches. Every other request may be repeated. */
+  private final class Inserts extends Client {
+    private final List<Outcome> outcomes = new ArrayList<>();
+    private final int rowCount;
+
+    Inserts(String promise, ConsistencyLevel level, int rowCount) {
+      super(promise, level);
+      this.rowCount = rowCount;
+    }
+
+    private IntStream keys(int request) {
+      return IntStream.range(request * rowCount, (request + 1) * rowCount);
+    }
+
+    @Override
+    void step() {
+      List<Statement> parts = keys(outcomes.size()).mapToObj(key -> insert(promise, key)).toList();
+      Statement plain = rowCount == 1 ? parts.getFirst() : Statement.batch(parts);
+      Statement write = outcomes.size() % 2 == 0 ? plain : plain.idempotent();
+      outcomes.add(attempt(() -> session().execute(write.withConsistency(level))));
+    }
+
+    @Override
+    List<String> anomalies() {
+      List<String> found = wrongRequests(Set.of(Outcome.OK, Outcome.REFUSED));
+      if (found.isEmpty()) {
+        Patience.await()
+            .alias("the replay of the batch log")
+            .until(() -> wrongRequests(Set.of(Outcome.UNKNOWN)).isEmpty());
+      }
+      return found;
+    }
+
+    private List<String> wrongRequests(Set<Outcome> checked) {
+      Set<Integer> stored = storedKeys(promise);
+      List<String> found = new ArrayList<>();
+      for (int request = 0; request < outcomes.size(); request++) {
+        Outcome outcome = outcomes.get(request);
+        long count = keys(request).filter(stored::contains).count();
+        boolean isRight =
+            count == 0 ? outcome != Outcome.OK : count == rowCount && outcome != Outcome.REFUSED;
+        if (checked.contains(outcome) && !isRight) {
+          found.add("request %d was %s, and has %d rows".formatted(request, outcome, count));
+        }
+      }
+      return found;
+    }
+  }
+
+  /** Inserts rows, and removes those of the step before. A late copy must not bring one back. */
+  private final class Removals extends Client {
+    private static final int ROWS = 4;
+
+    private final String removal;
+    private final Set<Integer> removed = new HashSet<>();
+    private int next;
+
+    Removals(String promise, String removal) {
+      super(promise, QUORUM);
+      this.removal = removal;
+    }
+
+    private CompletableFuture<ResultPage> send(Statement write) {
+      return session().executeAsync(write.withConsistency(level).idempotent());
+    }
+
+    @Override
+    void step() {
+      List<Integer> old = new ArrayList<>();
+      List<CompletableFuture<ResultPage>> writes = new ArrayList<>();
+      for (int i = 0; i < ROWS; i++, next++) {
+        old.add(next - ROWS);
+        writes.add(send(insert(promise, next)));
+        writes.add(send(Statement.of(removal, next - ROWS)));
+      }
+      if (attempt(CompletableFuture.allOf(writes.toArray(CompletableFuture<?>[]::new))::join)
+          == Outcome.OK) {
+        removed.addAll(old);
+      }
+    }
+
+    @Override
+    List<String> anomalies() {
+      // When this row has gone, all earlier ones have expired too.
+      send(Statement.of(removal, next)).join();
+      Patience.await().until(() -> !storedKeys(promise).contains(next));
+      return storedKeys(promise).stream()
+          .filter(removed::contains)
+          .map(key -> "row " + key + " is back")
+          .toList();
+    }
+  }
+
+  /** Moves rows between two groups, and reads a group in small pages, which any node may serve. */
+  private final class Search extends Client {
+    private static final int ROWS = 5;
+
+    private final String select;
+    private final boolean isSorted;
+    private final Map<Integer, Integer> groups = new TreeMap<>();
+    private final List<String> found = new ArrayList<>();
+    private int moves;
+
+    Search(String promise, String select, boolean isSorted) {
+      super(promise, QUORUM);
+      this.select = select;
+      this.isSorted = isSorted;
+    }
+
+    /** A move that fails is repeated before the next read, so the right result is known. */
+    @Override
+    void step() {
+      int key = moves % ROWS;
+      int group = moves % 2;
+      Statement move =
+          Statement.of(
+              "UPDATE h." + promise + " SET g = ?, e = ? WHERE k = ?",
+              group,
+              new float[] {key, 1},
+              key);
+      attempt(() -> {
+        session().execute(move.withConsistency(level).idempotent());
+        groups.put(key, group);
+        moves++;
+        check(group);
+      });
+    }
+
+    private void check(int group) {
+      ResultPage first =
+          session().execute(Statement.of(select, group).withConsistency(level).withPageSize(2));
+      List<Integer> keys = new ArrayList<>();
+      for (Iterator<Row> rows = first.iterator(); keys.size() <= ROWS && rows.hasNext(); ) {
+        keys.add(rows.next().getInt("k"));
+      }
+      if (!isSorted) {
+        Collections.sort(keys);
+      }
+      List<Integer> expected =
+          groups.keySet().stream().filter(key -> groups.get(key) == group).toList();
+      if (!keys.equals(expected)) {
+        found.add("found the rows " + keys + ", not " + expected);
+      }
+    }
+
+    @Override
+    List<String> anomalies() {
+      return found;
     }
   }
 }

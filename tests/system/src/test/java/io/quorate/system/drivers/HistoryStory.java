@@ -9,12 +9,16 @@ import io.quorate.node.config.ConfigFile;
 import io.quorate.node.config.Machine;
 import io.quorate.system.InProcessNode;
 import io.quorate.system.TestCluster;
+import io.quorate.system.drivers.ClientProxy.Passage;
 import io.quorate.tools.cluster.FaultProxy;
 import io.quorate.tools.cluster.FaultProxy.Link;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -22,7 +26,7 @@ import java.util.stream.Stream;
 
 /**
  * The faults under which {@link HistoryClients} work. Nodes 1 and 2 are in the east. Nodes 3 to 5
- * are in the west, with the clients. A cut separates nodes from each other, but not from clients.
+ * are in the west, with the clients. Cuts separate nodes from each other, or from the clients.
  */
 public final class HistoryStory implements Callable<List<String>> {
   private static final List<Integer> ALL = List.of(1, 2, 3, 4, 5);
@@ -30,6 +34,7 @@ public final class HistoryStory implements Callable<List<String>> {
 
   private final TestCluster cluster;
   private final HistoryClients clients = new HistoryClients();
+  private final Map<Integer, ClientProxy> entrances = new HashMap<>();
   private volatile List<Integer> cutOff = List.of();
 
   /** The clock of a node, which is ten seconds ahead of the clients. */
@@ -57,17 +62,22 @@ public final class HistoryStory implements Callable<List<String>> {
     List<FaultProxy> proxies = ALL.stream().map(this::proxy).toList();
     try (cluster;
         clients) {
+      for (int node : ALL) {
+        entrances.put(node, new ClientProxy(cluster.contact(node)));
+      }
       start(ALL);
       connect();
       clients.start("{'class': 'NetworkTopologyStrategy', 'east': 2, 'west': 3}");
       clients.awaitProgress(false);
       disturbSingleNodes();
+      disturbTheClients();
       disturbTheDatacenter();
       assertThat(clients.sum(NodeMetrics::retries)).as("retries").isPositive();
       assertThat(clients.sum(NodeMetrics::speculativeRequests)).as("speculation").isPositive();
       return clients.finish();
     } finally {
       proxies.forEach(FaultProxy::close);
+      entrances.values().forEach(ClientProxy::close);
     }
   }
 
@@ -94,10 +104,34 @@ public final class HistoryStory implements Callable<List<String>> {
     heal();
   }
 
+  private void disturbTheClients() {
+    for (int node : WEST) {
+      // Too short for the heartbeat: the node gets requests that others have answered meanwhile.
+      set(List.of(node), Passage.CUT);
+      clients.awaitProgress("K2d");
+      set(ALL, Passage.OPEN);
+      clients.awaitProgress(false);
+    }
+    set(WEST, Passage.CUT);
+    clients.awaitAttempts();
+    clients.awaitProgress("K1"); // through the east
+    set(ALL, Passage.LOSSY);
+    for (int round = 0; round < 3; round++) {
+      clients.awaitProgress(false);
+    }
+    set(ALL, Passage.OPEN);
+    clients.awaitProgress(false);
+  }
+
+  private void set(List<Integer> nodes, Passage passage) {
+    nodes.forEach(node -> entrances.get(node).set(passage));
+  }
+
   private void disturbTheDatacenter() throws IOException {
     cut(WEST);
     cluster.stop(3).stop(4);
     clients.awaitAttempts(); // the west has no quorum
+    clients.awaitProgress("K2");
     cluster.stop(5);
     clients.awaitAttempts();
     cutOff = List.of();
@@ -128,7 +162,10 @@ public final class HistoryStory implements Callable<List<String>> {
   }
 
   private void connect() {
-    clients.connect(List.of(cluster.contact(3), cluster.contact(4)));
+    clients.connect(
+        Stream.of(3, 4)
+            .map(node -> new InetSocketAddress(cluster.address(node), ClientProxy.PORT))
+            .toList());
   }
 
   private void start(List<Integer> nodes) throws IOException {
@@ -144,6 +181,7 @@ public final class HistoryStory implements Callable<List<String>> {
     listen_address: %s
     datacenter: %s
     seeds: %s
+    broadcast_rpc_port: %d
     broadcast_port: 7000
     internode_port: 7001
     shards: 1
@@ -153,7 +191,8 @@ public final class HistoryStory implements Callable<List<String>> {
         .formatted(
             cluster.address(node),
             WEST.contains(node) ? "west" : "east",
-            ALL.stream().map(seed -> '"' + cluster.address(seed) + ":7000" + '"').toList());
+            ALL.stream().map(seed -> '"' + cluster.address(seed) + ":7000" + '"').toList(),
+            ClientProxy.PORT);
   }
 
   private FaultProxy proxy(int node) {
