@@ -15,6 +15,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -41,6 +42,16 @@ import java.util.stream.IntStream;
  * key_values      the bytes of the partition, the bytes of the row, the values of the key
  * </pre>
  *
+ * <p>Updates of a row do not add entries. A <i>pointer</i> has the second of the row's next entry,
+ * and only the earlier of two entries stays. That is enough, because a due entry publishes the row
+ * and writes the next entry. A pointer expires by itself. A wrong or missing one loses no expiry.
+ *
+ * <pre>
+ * partition_key   the token (8), the hash of the key (16)
+ * row_key         0 (8)
+ * key_values      the second (8)
+ * </pre>
+ *
  * <p>Owned by the thread of its task.
  */
 final class ExpiryQueue {
@@ -49,6 +60,7 @@ final class ExpiryQueue {
   private static final int PERIODIC_AT = 8;
   private static final int TOKEN_AT = 9;
   private static final int ENTRY_BYTES = 33;
+  private static final int MAX_POINTER_SECONDS = 365 * 86_400;
 
   private final Session session;
   private final PublishedKeys entries;
@@ -63,6 +75,9 @@ final class ExpiryQueue {
 
   /** The changes of some due entries, and the statements that remove these entries. */
   record Due(List<TopicChange> changes, List<Statement> removals) {}
+
+  /** A wanted read of a row. A delay of 0 stands for a periodic entry. */
+  private record Check(TopicChange.Key key, long delaySeconds) {}
 
   ExpiryQueue(Session session, PublishedKeys entries, TablePart part, long periodSeconds) {
     this.session = session;
@@ -103,7 +118,7 @@ final class ExpiryQueue {
     }
     List<TopicChange> rows = changes.stream().filter(it -> it.kind() == Change.Kind.ROW).toList();
     List<Optional<Present>> found = read(rows.stream().map(TopicChange::key).toList(), columns);
-    List<Statement> writes = new ArrayList<>();
+    List<Check> checks = new ArrayList<>();
     for (int i = 0; i < rows.size(); i++) {
       TopicChange row = rows.get(i);
       // If the row differs by now, a value may have expired since the page.
@@ -113,14 +128,15 @@ final class ExpiryQueue {
           .filter(present ->
               Arrays.deepEquals(present.change().values().toArray(), row.values().toArray()))
           .ifPresentOrElse(
-              present -> schedule(present, writes), () -> writes.add(entry(row.key(), 1)));
+              present -> schedule(present, checks), () -> checks.add(new Check(row.key(), 1)));
     }
     for (TopicChange change : changes) {
       if (change.kind() == Change.Kind.TOO_LARGE) {
-        writes.add(entry(change.key(), 0)); // the sink has an older version, which must end with it
+        // The sink has an older version, which must end with the row.
+        checks.add(new Check(change.key(), 0));
       }
     }
-    entries.executeAll(writes);
+    write(checks);
   }
 
   /** Reads the rows of the next due entries, and writes their next entries. */
@@ -131,22 +147,22 @@ final class ExpiryQueue {
     }
     List<Optional<Present>> found =
         read(due.stream().map(ExpiryQueue::key).toList(), columns.get());
-    List<Statement> writes = new ArrayList<>();
+    List<Check> checks = new ArrayList<>();
     // A row with several entries was read several times. It gets one change, and its next entry.
     Map<List<ByteBuffer>, TopicChange> changes = new LinkedHashMap<>();
     for (int i = 0; i < due.size(); i++) {
       Present present = found.get(i).orElse(null);
       TopicChange.Key key = key(due.get(i));
       if (present == null) {
-        writes.add(entry(key, periodSeconds)); // too large now, but perhaps not later
+        checks.add(new Check(key, periodSeconds)); // too large now, but perhaps not later
         continue;
       }
-      schedule(present, writes);
+      schedule(present, checks);
       if (present.change().isDeletion() || due.get(i).rowKey().get(PERIODIC_AT) == 0) {
         changes.put(List.of(key.partition(), key.row()), present.change());
       }
     }
-    entries.executeAll(writes);
+    write(checks);
     return new Due(List.copyOf(changes.values()), due.stream().map(Removal::statement).toList());
   }
 
@@ -208,36 +224,87 @@ final class ExpiryQueue {
         .toList();
   }
 
-  private void schedule(Present row, List<Statement> writes) {
+  private void schedule(Present row, List<Check> checks) {
     if (!row.change().isDeletion() && (row.ttlSeconds() > 0 || !row.hasValues())) {
-      writes.add(entry(row.change().key(), row.ttlSeconds()));
+      checks.add(new Check(row.change().key(), row.ttlSeconds()));
     }
   }
 
-  /**
-   * @param delaySeconds 0 for a periodic entry. A row has a fixed time in each period, so that its
-   *     entries replace each other
-   */
-  private Statement entry(TopicChange.Key key, long delaySeconds) {
+  private void write(List<Check> checks) {
+    long now = nowSeconds();
+    List<Statement> writes = new ArrayList<>();
+    Map<ByteBuffer, Check> later = new LinkedHashMap<>();
+    for (Check check : checks) {
+      if (check.delaySeconds() == 0) {
+        // A row has a fixed time in each period, so that its entries replace each other.
+        long seconds = now + 1 + Math.floorMod(hash(check.key()).hashCode() - now, periodSeconds);
+        writes.add(add(check.key(), seconds, true));
+      } else if (check.delaySeconds() == 1) {
+        writes.add(add(check.key(), now + 1, false)); // too brief for a pointer
+      } else {
+        later.merge(id(check.key()), check, (a, b) -> a.delaySeconds() < b.delaySeconds() ? a : b);
+      }
+    }
+    List<Statement> reads =
+        later.keySet().stream().map(id -> entries.select(id, bytes(0), bytes(1))).toList();
+    Iterator<ResultPage> pointers = entries.executeAll(reads).iterator();
+    List<Statement> replaced = new ArrayList<>();
+    for (Check check : later.values()) {
+      long noted = pointedSeconds(pointers.next());
+      long wanted = now + check.delaySeconds();
+      if (noted > now && noted <= wanted) {
+        // After an error, or if the clock went back, the pointer may lack its entry.
+        writes.add(add(check.key(), noted, false));
+        continue;
+      }
+      writes.add(add(check.key(), wanted, false));
+      TopicChange.Key pointer =
+          new TopicChange.Key(id(check.key()), bytes(0), List.of(bytes(wanted).array()));
+      writes.add(entries.write(pointer, (int) Math.min(check.delaySeconds(), MAX_POINTER_SECONDS)));
+      if (noted > wanted) {
+        replaced.add(entries.delete(entry(check.key(), noted, false)));
+      }
+    }
+    entries.executeAll(writes);
+    entries.executeAll(replaced);
+  }
+
+  /** Returns 0 if there is no pointer. */
+  private static long pointedSeconds(ResultPage pointer) {
+    return pointer.stream()
+        .mapToLong(row -> row.getList("key_values", ByteBuffer.class).get(0).slice().getLong())
+        .findFirst()
+        .orElse(0);
+  }
+
+  private Statement add(TopicChange.Key key, long seconds, boolean isPeriodic) {
+    dueSeconds = Math.min(dueSeconds, seconds);
+    return entries.write(entry(key, seconds, isPeriodic));
+  }
+
+  private static TopicChange.Key entry(TopicChange.Key key, long seconds, boolean isPeriodic) {
     List<byte[]> parts = new ArrayList<>(key.values());
     parts.addAll(0, List.of(ConnectTypes.bytes(key.partition()), ConnectTypes.bytes(key.row())));
-    ByteBuffer both = ByteBuffer.allocate(parts.get(0).length + parts.get(1).length);
-    UUID hash = UUID.nameUUIDFromBytes(both.put(parts.get(0)).put(parts.get(1)).array());
-    long now = nowSeconds();
-    long seconds =
-        now
-            + (delaySeconds > 0
-                ? delaySeconds
-                : 1 + Math.floorMod(hash.hashCode() - now, periodSeconds));
-    dueSeconds = Math.min(dueSeconds, seconds);
     ByteBuffer rowKey =
         ByteBuffer.allocate(ENTRY_BYTES)
             .putLong(seconds)
-            .put((byte) (delaySeconds > 0 ? 0 : 1))
-            .putLong(Murmur3.token(parts.get(0)))
-            .putLong(hash.getMostSignificantBits())
-            .putLong(hash.getLeastSignificantBits());
-    return entries.write(
-        new TopicChange.Key(bytes(seconds / BUCKET_SECONDS), rowKey.flip(), parts));
+            .put((byte) (isPeriodic ? 1 : 0))
+            .put(id(key));
+    return new TopicChange.Key(bytes(seconds / BUCKET_SECONDS), rowKey.flip(), parts);
+  }
+
+  private static ByteBuffer id(TopicChange.Key key) {
+    UUID hash = hash(key);
+    return ByteBuffer.allocate(ENTRY_BYTES - TOKEN_AT)
+        .putLong(Murmur3.token(ConnectTypes.bytes(key.partition())))
+        .putLong(hash.getMostSignificantBits())
+        .putLong(hash.getLeastSignificantBits())
+        .flip();
+  }
+
+  private static UUID hash(TopicChange.Key key) {
+    ByteBuffer both = ByteBuffer.allocate(key.partition().remaining() + key.row().remaining());
+    return UUID.nameUUIDFromBytes(
+        both.put(key.partition().duplicate()).put(key.row().duplicate()).array());
   }
 }

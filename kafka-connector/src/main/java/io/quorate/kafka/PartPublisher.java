@@ -10,7 +10,6 @@ import io.quorate.kafka.PublishedKeys.Removal;
 import io.quorate.kafka.PublishedKeys.Step;
 import io.quorate.kafka.RecordSchemas.Content;
 import io.quorate.protocol.ColumnSpec;
-import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -347,7 +346,8 @@ final class PartPublisher {
     if (!records.isEmpty()) {
       heartbeatDueNanos = System.nanoTime() + settings.heartbeatNanos();
     }
-    long expirySeconds = expiry == null ? Instant.now().getEpochSecond() : expiry.positionSeconds();
+    // While expiry is off, its position stays: the entries after it are still to be taken.
+    long expirySeconds = expiry == null ? offset.expirySeconds() : expiry.positionSeconds();
     return track(records, ended.next().withExpiry(expirySeconds), removals);
   }
 

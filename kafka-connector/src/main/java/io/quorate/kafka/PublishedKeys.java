@@ -140,7 +140,7 @@ final class PublishedKeys {
     return change.isDeletion() ? select(key.partition(), key.row(), change.end()) : write(key);
   }
 
-  private Statement select(ByteBuffer partition, ByteBuffer from, ByteBuffer end) {
+  Statement select(ByteBuffer partition, ByteBuffer from, ByteBuffer end) {
     String select = "SELECT row_key, key_values, writetime(key_values) AS written FROM ";
     String slice = " AND row_key >= ? AND row_key < ?";
     return Statement.of(select + table + PARTITION + slice, owner, partition, from, end)
@@ -162,6 +162,21 @@ final class PublishedKeys {
         owner,
         key.partition(),
         key.row());
+  }
+
+  Statement write(TopicChange.Key key, int ttlSeconds) {
+    return Statement.of(
+        "UPDATE " + table + " USING TTL ? SET key_values = ?" + PARTITION + " AND row_key = ?",
+        ttlSeconds,
+        key.values(),
+        owner,
+        key.partition(),
+        key.row());
+  }
+
+  Statement delete(TopicChange.Key key) {
+    return Statement.of(
+        "DELETE FROM " + table + PARTITION + " AND row_key = ?", owner, key.partition(), key.row());
   }
 
   private Removal removal(ByteBuffer partition, Row row) {
