@@ -133,6 +133,41 @@ class FeedCopiesTest {
     assertThat(nodes.copy).hasSize(KEYS);
   }
 
+  @Test
+  void filesThatWereInstalledBeforeACrashReachANewFeed() {
+    FeedCluster nodes = twoDatacenters(3, false);
+    SimulatedHost other = nodes.cluster.hosts().get(3);
+    SimulatedHost remote = nodes.cluster.hosts().getLast();
+    forEachKey(nodes, "UPDATE ks.t SET v = 1");
+    Gate files = nodes.hold((from, to, message) -> LostMessages.asks(message, Verb.READ_FILES));
+    Rebuild first = nodes.cluster.node(remote).parts().ownership().rebuild();
+    nodes
+        .cluster
+        .shard(remote, 0)
+        .execute(() -> first.start("datacenter1", "ks", _ -> {}, _ -> {}, () -> {}));
+    nodes.run(1_000);
+    remote.hangDisk(TimeUnit.SECONDS.toNanos(30));
+    files.open();
+    nodes.run(500);
+    nodes.execute(other, "ALTER TABLE ks.t WITH cdc = true");
+    nodes.catchUp(other);
+    assertThat(nodes.copy).isEmpty();
+    List<String> released = new ArrayList<>();
+    Gate installed =
+        nodes.hold((from, to, message) ->
+            from.equals(remote.name())
+                && LostMessages.asks(message, Verb.RELEASE_FILES)
+                && released.add(to));
+    nodes.await(() -> !released.isEmpty());
+    remote.crash();
+    installed.lose();
+    nodes.start(remote);
+    rebuild(nodes, remote, () -> {});
+    nodes.catchUp(remote);
+    nodes.catchUp(remote);
+    assertThat(nodes.copy).hasSize(KEYS);
+  }
+
   private static void replace(FeedCluster nodes, SimulatedHost dead) {
     nodes.run(15_000);
     SimulatedHost added = nodes.cluster.addReplacement(dead);
@@ -281,6 +316,28 @@ class FeedCopiesTest {
     nodes.execute(nodes.a, "DELETE FROM ks.w WHERE k = 0 AND c = 2");
     missed.lose();
     assertThat(changesOfLargeRows(nodes, 1)).containsExactly("[delete, 0, null, 2]");
+  }
+
+  @Test
+  void aPauseMakesNoRowTooLarge() {
+    FeedCluster nodes =
+        new FeedCluster(true, cluster -> cluster.setRowSizes(new RowSizes(256, 128, 1_000, 2_000)));
+    nodes.execute(
+        nodes.a, "CREATE TABLE ks.w (k int PRIMARY KEY, s set<int>, v int) WITH cdc = true");
+    nodes.run(200);
+    nodes.source = "k, s, v FROM ks.w";
+    nodes.catchUp(nodes.c);
+    byte[] before = nodes.cursor;
+    nodes.execute(nodes.a, "UPDATE ks.w SET v = 1, s = s - " + elements(2_000) + " WHERE k = 0");
+    nodes.world.links().latency(5_000_000, 5_100_000);
+    for (int millis = 500; millis < 10_000; millis += 500) {
+      long pauseNanos = TimeUnit.MILLISECONDS.toNanos(millis);
+      nodes.cursor = before;
+      nodes.world.after(TimeUnit.MILLISECONDS.toNanos(80), () -> nodes.c.pause(pauseNanos));
+      nodes.page(nodes.c); // a long pause makes it fail
+      nodes.run(5_000);
+    }
+    assertThat(nodes.changes).containsOnly("[row, 0, null, 1]");
   }
 
   // ---- other histories ----

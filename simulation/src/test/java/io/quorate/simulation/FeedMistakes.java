@@ -238,6 +238,14 @@ final class FeedMistakes {
               "FILES_AFTER_THE_FEED_BEGAN",
               COPIES::aFeedThatBeginsDuringARebuildGetsItsRows,
               new Edit(STREAMS, "needsEntries(first)", "false")),
+          byStory(
+              "INSTALLED_FILES_FORGOTTEN",
+              COPIES::filesThatWereInstalledBeforeACrashReachANewFeed,
+              new Edit(STREAMS, "!mayHaveFiles.test(piece)", "true")),
+          byStory(
+              "PAUSE_COUNTS_AS_WORK",
+              COPIES::aPauseMakesNoRowTooLarge,
+              new Edit("coordinator.feed.PartialRows", "now - longestWaitNanos", "now")),
           byFollowers(
               "EXPIRY_BY_ONE_CLOCK",
               "G2.*delete",

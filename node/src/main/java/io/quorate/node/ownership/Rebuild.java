@@ -1,5 +1,7 @@
 package io.quorate.node.ownership;
 
+import io.quorate.environment.Answer;
+import io.quorate.environment.Done;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.metadata.schema.KeyspaceMetadata;
@@ -7,7 +9,9 @@ import io.quorate.metadata.schema.Replication;
 import io.quorate.node.core.NodeCore;
 import io.quorate.sstable.row.TokenRange;
 import io.quorate.sstable.table.StorageTask;
+import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
@@ -28,6 +32,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Rebuild {
   private static final String FILE = "rebuild";
+
+  /** With the name of a keyspace, an empty log that exists until a rebuild of it has finished. */
+  private static final String MARKER = "rebuilding-";
 
   private final NodeCore node;
   private final StreamingFactory streamingFactory;
@@ -113,21 +120,52 @@ public final class Rebuild {
     }
     List<Streaming.Piece> pieces = pieces(metadata, datacenter, keyspace);
     runningFor = metadata.ownershipEpoch();
+    List<String> keyspaces = pieces.stream().map(Streaming.Piece::keyspace).distinct().toList();
+    List<String> interrupted = keyspaces.stream().filter(name -> marker(name).exists()).toList();
     Streaming begun =
         streamingFactory.of(
             pieces,
+            piece -> interrupted.contains(piece.keyspace()),
             streamingFactory.openLog(FILE, runningFor),
-            () -> finish(finished),
+            () -> finish(keyspaces, finished),
             "rebuild from " + datacenter);
 
     running = begun;
-    begun.start();
+    markAndStart(keyspaces.iterator(), begun);
     return begun.task();
   }
 
+  private StreamingLog marker(String keyspace) {
+    return streamingFactory.openLog(MARKER + keyspace, 0);
+  }
+
+  private void markAndStart(Iterator<String> keyspaces, Streaming begun) {
+    if (running != begun) {
+      return;
+    } else if (!keyspaces.hasNext()) {
+      begun.start();
+      return;
+    }
+    Answer<Done, IOException> marked =
+        Answer.of(
+            done -> markAndStart(keyspaces, begun),
+            failure -> {
+              if (running == begun) {
+                running = null;
+                begun
+                    .task()
+                    .end(
+                        StorageTask.State.FAILED,
+                        "cannot record the rebuild: " + failure.getMessage());
+              }
+            });
+    marker(keyspaces.next()).create(marked.on(node.shard()));
+  }
+
   /** Deletes the log, since the next rebuild has to fetch all rows again. */
-  private void finish(Runnable finished) {
+  private void finish(List<String> keyspaces, Runnable finished) {
     Streaming ended = running;
+    keyspaces.forEach(name -> streamingFactory.deleteLog(MARKER + name, () -> {}));
     streamingFactory.deleteLog(
         FILE,
         () -> {

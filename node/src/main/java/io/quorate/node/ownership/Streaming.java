@@ -117,8 +117,8 @@ public final class Streaming {
       return new Piece(source, keyspace, others, ofRegisters, firstToken, lastToken, onlyMissing);
     }
 
-    Piece missingRows() {
-      return new Piece(source, keyspace, tables, ofRegisters, firstToken, lastToken, true);
+    Piece withOnlyMissing(boolean only) {
+      return new Piece(source, keyspace, tables, ofRegisters, firstToken, lastToken, only);
     }
 
     TokenRange tokens() {

@@ -20,6 +20,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.Executor;
+import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -150,17 +151,27 @@ record StreamingFactory(NodeCore node, RangeFetch.Services fetches, Executor not
   }
 
   /**
+   * @param mayHaveFiles true for a piece of which an earlier attempt may have installed files just
+   *     when its table got a feed. Their rows have no entries, although they are not missing
    * @param finished called once, on the shard
    * @param what name of the task, for administrators
    */
-  Streaming of(List<Streaming.Piece> pieces, StreamingLog doneLog, Runnable finished, String what) {
+  Streaming of(
+      List<Streaming.Piece> pieces,
+      Predicate<Streaming.Piece> mayHaveFiles,
+      StreamingLog doneLog,
+      Runnable finished,
+      String what) {
     StorageTask task = new StorageTask(StorageTask.Kind.STREAM, what);
     node.tasks().add(task);
     return new Streaming(
         node.clock(),
         node.shard(),
         node.environment().random(),
-        pieces.stream().map(piece -> needsEntries(piece) ? piece.missingRows() : piece).toList(),
+        pieces.stream()
+            .map(piece ->
+                needsEntries(piece) ? piece.withOnlyMissing(!mayHaveFiles.test(piece)) : piece)
+            .toList(),
         new NodeTables(),
         new FromNodes(),
         doneLog,

@@ -5,6 +5,7 @@ import static io.quorate.node.core.Procedure.NOTHING;
 import io.netty.buffer.ByteBuf;
 import io.quorate.coordinator.internode.Internode;
 import io.quorate.coordinator.internode.Verb;
+import io.quorate.metadata.ChangeFeeds;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.MetadataChange;
 import io.quorate.metadata.Transition;
@@ -23,6 +24,7 @@ import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -241,7 +243,12 @@ public final class Transitions implements NodeService {
       // A node that was left out has decided no conditional update since.
       pieces.removeIf(piece -> piece.ofRegisters() && transition.isOf(piece.source().hostId()));
     }
-    return streamings.of(pieces, doneLog, finished, transition.describe());
+    Predicate<Streaming.Piece> hasNewerFeed =
+        piece -> {
+          ChangeFeeds.Feed feed = node.metadata().feeds().byTable().get(piece.table());
+          return feed != null && feed.since() > transition.number();
+        };
+    return streamings.of(pieces, hasNewerFeed, doneLog, finished, transition.describe());
   }
 
   private void proposeFetched(long number, int absentCount) {
