@@ -43,6 +43,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * If this breaks, a consumer is not told that changes are lost, loses its cursor without need, or
@@ -243,11 +245,9 @@ class FeedGapsTest {
     assertThat(nodes.copy).hasSize(20);
   }
 
-  /** An import is one task of the simulator, so this test takes its steps by hand. */
-  @Test
-  void anImportFailsIfItsTableGetsAFeedMeanwhile() throws IOException {
-    FeedCluster nodes =
-        new FeedCluster(false, cluster -> cluster.setBackups(SimulatedBackups.config(0)));
+  /** An import is one task of the simulator, so the tests take its steps by hand. */
+  private static Map<LocalImports, SnapshotImport.Request> prepareImports(FeedCluster nodes)
+      throws IOException {
     writeRows(nodes, 0);
     assertThat(new SimulatedBackups(nodes.cluster).backUp(nodes.a, "full")).isEmpty();
     Map<LocalImports, SnapshotImport.Request> begun = new LinkedHashMap<>();
@@ -256,10 +256,46 @@ class FeedGapsTest {
       LocalImports imports = parts.restore().imports();
       RestoreScope scope = new RestoreScope("ks", "t", null, null);
       RestoreSource source = RestoreSource.of(imports.folder(""), "full", null, scope);
-      ImportTargets targets = new ImportTargets(parts.core(), source, true, Set.of());
+      ImportTargets targets = imports.targets(source, true, Set.of());
       begun.put(imports, targets.request(false, false));
       targets.of(source.folder().named(source.backup()).getFirst().origin(), "ks.t");
     }
+    return begun;
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aCrashEndsTheCursorOnlyWhileFilesAreAdded(boolean hasEnded) throws IOException {
+    FeedCluster nodes =
+        new FeedCluster(false, cluster -> cluster.setBackups(SimulatedBackups.config(0)));
+    for (var each : prepareImports(nodes).entrySet()) {
+      if (hasEnded) {
+        each.getKey().begin(each.getValue(), Answer.ended(() -> {}));
+      } else {
+        each.getValue().targets().confirm();
+      }
+    }
+    nodes.run(200);
+    nodes.execute(nodes.a, "ALTER TABLE ks.t WITH cdc = true");
+    nodes.run(200);
+    nodes.catchUp(nodes.c);
+    for (SimulatedHost host : nodes.cluster.hosts()) {
+      host.crash();
+      nodes.start(host);
+    }
+    nodes.run(5_000);
+    if (hasEnded) {
+      nodes.catchUp(nodes.c);
+    } else {
+      assertThat(nodes.page(nodes.c)).startsWith(INVALID_CURSOR);
+    }
+  }
+
+  @Test
+  void anImportFailsIfItsTableGetsAFeedMeanwhile() throws IOException {
+    FeedCluster nodes =
+        new FeedCluster(false, cluster -> cluster.setBackups(SimulatedBackups.config(0)));
+    Map<LocalImports, SnapshotImport.Request> begun = prepareImports(nodes);
     nodes.execute(nodes.a, "ALTER TABLE ks.t WITH cdc = true");
     nodes.run(200);
     nodes.catchUp(nodes.c);

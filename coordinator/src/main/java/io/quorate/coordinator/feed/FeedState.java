@@ -46,6 +46,7 @@ public record FeedState(
   private static final long RESERVE = 5_000_000_000L;
 
   private static final String FILE_NAME = "FEED";
+  private static final String IMPORT_MARKER = "IMPORTING";
   private static final CheckedFile FORMAT =
       new CheckedFile("the state of the change feed", 0x5146_4544, 1);
   private static final Logger log = LoggerFactory.getLogger(FeedState.class);
@@ -64,7 +65,8 @@ public record FeedState(
       Environment environment, Path directory, boolean hasTable, long marginNanos)
       throws IOException {
     FeedState stored = load(environment.files(), directory.resolve(FILE_NAME));
-    boolean hasLostEntries = stored == null && hasTable;
+    boolean wasImporting = environment.files().exists(directory.resolve(IMPORT_MARKER));
+    boolean hasLostEntries = (stored == null && hasTable) || wasImporting;
     if (stored == null) {
       long now = TimeUnit.MICROSECONDS.toNanos(environment.clock().wallMicros());
       stored = new FeedState(now, 0, 0, now, new TreeSet<>());
@@ -76,7 +78,22 @@ public record FeedState(
             .withFloor(hasLostEntries ? stored.ceiling + marginNanos : 0)
             .extended(stored.ceiling, false);
     next.store(environment.files(), directory);
+    markImport(environment.files(), directory, false);
     return next;
+  }
+
+  /**
+   * Records whether files are being added to tables. If so, the next start counts as lost. Blocks.
+   */
+  public static void markImport(FileSystem files, Path directory, boolean isImporting)
+      throws IOException {
+    Path marker = directory.resolve(IMPORT_MARKER);
+    if (isImporting) {
+      files.replace(marker, new byte[0]);
+    } else if (files.exists(marker)) {
+      files.delete(marker);
+      files.syncDirectory(directory);
+    }
   }
 
   /**

@@ -18,7 +18,6 @@ import io.quorate.node.core.NodeCore;
 import io.quorate.node.core.Procedure;
 import io.quorate.node.core.SnapshotContents;
 import io.quorate.node.repair.ImportAdmission;
-import io.quorate.node.restore.ImportTargets;
 import io.quorate.node.restore.LocalImports;
 import io.quorate.node.restore.LocalImports.Reading;
 import io.quorate.node.restore.RestoreSource;
@@ -267,7 +266,8 @@ final class SnapshotApi {
       throw new IOException(String.join("; ", source.problems()));
     }
     SnapshotImport.Request wanted =
-        new ImportTargets(node, source, request.isTrue("merge"), Set.of())
+        imports
+            .targets(source, request.isTrue("merge"), Set.of())
             .request(request.isTrue("only_verify"), skipsDamaged);
     LongWork<SnapshotImport.Imported> work = answer -> imports.begin(wanted, answer);
     return ImportAdmission.admit(node, wanted)

@@ -17,6 +17,7 @@ import io.quorate.sstable.StorageEngine;
 import io.quorate.sstable.commitlog.SyncMode;
 import io.quorate.sstable.compaction.CompactionSettings;
 import io.quorate.sstable.table.TableSettings;
+import java.io.IOException;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
@@ -65,6 +66,9 @@ public final class FeedUpkeep implements NodeService {
   /** The entries below this stamp were removed since the start. */
   private long removedBelow;
 
+  /** The imports that need the marker on disk. Guarded by this object, which no shard locks. */
+  private int imports;
+
   FeedUpkeep(NodeCore node, FeedLog entries) {
     this.node = node;
     this.entries = entries;
@@ -90,11 +94,40 @@ public final class FeedUpkeep implements NodeService {
   }
 
   /**
-   * Lets this node count as lost, because it has got rows without entries. Called on any thread.
+   * Announces that an import adds files, whose rows get no entries. Blocks; called on any thread.
    */
-  public void noteUnseenRows() {
-    log.warn("an import has ended after its table got a change feed; consumers may begin again");
-    node.shard().execute(this::countAsLost);
+  public synchronized void beginImport() throws IOException {
+    FeedState.markImport(node.environment().files(), node.config().dataDirectory(), true);
+    imports++;
+  }
+
+  /**
+   * Follows each {@link #beginImport}. Called on any thread.
+   *
+   * @param hasUnseenRows true if a table has got a feed meanwhile. This node then counts as lost
+   */
+  public void endImport(boolean hasUnseenRows) {
+    node.shard()
+        .execute(() -> {
+          if (hasUnseenRows) {
+            log.warn(
+                "an import has ended after its table got a change feed; consumers may begin again");
+            countAsLost();
+            look();
+          }
+          node.worker()
+              .start(
+                  steps()
+                      .until(() -> entries.state().floor() >= floorOfDamage, LOOK_EVERY_NANOS)
+                      .on(thread, this::forgetImport)
+                      .ifFailed(why -> log.warn("cannot record the end of an import: {}", why)));
+        });
+  }
+
+  private synchronized void forgetImport() throws IOException {
+    if (--imports == 0) {
+      FeedState.markImport(node.environment().files(), node.config().dataDirectory(), false);
+    }
   }
 
   private void countAsLost() {

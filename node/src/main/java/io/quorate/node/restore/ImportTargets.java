@@ -6,6 +6,7 @@ import io.quorate.metadata.restore.RestoredTable;
 import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.node.core.NodeCore;
 import io.quorate.node.core.SavedSchema;
+import io.quorate.node.data.FeedUpkeep;
 import io.quorate.sstable.row.TokenRange;
 import io.quorate.sstable.snapshot.SnapshotImport;
 import io.quorate.sstable.snapshot.SnapshotImport.PurgedTombstones;
@@ -23,6 +24,7 @@ import java.util.concurrent.ConcurrentSkipListSet;
 /** Finds the tables that receive the rows of one import. Used by the thread of the import. */
 public final class ImportTargets implements SnapshotImport.Targets {
   private final NodeCore node;
+  private final FeedUpkeep feed;
   private final RestoreSource source;
   private final boolean merges;
   private final Set<UUID> emptied;
@@ -40,7 +42,9 @@ public final class ImportTargets implements SnapshotImport.Targets {
    * @param emptied the tables that the running restore has created or truncated. They count as
    *     empty even if they have the rows of an import that was interrupted
    */
-  public ImportTargets(NodeCore node, RestoreSource source, boolean merges, Set<UUID> emptied) {
+  ImportTargets(
+      NodeCore node, FeedUpkeep feed, RestoreSource source, boolean merges, Set<UUID> emptied) {
+    this.feed = feed;
     this.node = node;
     this.emptied = emptied;
     this.source = source;
@@ -130,14 +134,17 @@ public final class ImportTargets implements SnapshotImport.Targets {
     for (TableMetadata table : targets.values()) {
       refuseFeed(table);
     }
-    isConfirmed = true;
+    if (!targets.isEmpty()) {
+      feed.beginImport();
+      isConfirmed = true;
+    }
   }
 
-  /**
-   * Returns whether a table has got a change feed just while it got its rows. Called on any thread.
-   */
-  boolean haveUnseenRows() {
-    return isConfirmed && targets.keySet().stream().anyMatch(node.metadata().feeds()::has);
+  /** Ends the import. A table may have got a change feed just while it got its rows. */
+  void end() {
+    if (isConfirmed) {
+      feed.endImport(targets.keySet().stream().anyMatch(node.metadata().feeds()::has));
+    }
   }
 
   private SavedSchema schema(Origin origin) throws IOException {

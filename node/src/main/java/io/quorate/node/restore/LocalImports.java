@@ -20,7 +20,9 @@ import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.UUID;
 import java.util.concurrent.Executor;
 
 /**
@@ -120,6 +122,11 @@ public final class LocalImports {
                     now -> TokenRange.allContain(keyspace.getValue(), now.first(), now.last())));
   }
 
+  /** Returns the tables of a new import. {@link ImportTargets} explains the parameters. */
+  public ImportTargets targets(RestoreSource source, boolean merges, Set<UUID> emptied) {
+    return new ImportTargets(node, feed, source, merges, emptied);
+  }
+
   /** Begins an import, after its {@link ImportAdmission}. */
   public StorageTask begin(
       SnapshotImport.Request request, Answer<SnapshotImport.Imported, IOException> answer) {
@@ -140,8 +147,8 @@ public final class LocalImports {
 
   private void ended(SnapshotImport.Request request) {
     rowsImported();
-    if (request.targets() instanceof ImportTargets targets && targets.haveUnseenRows()) {
-      feed.noteUnseenRows();
+    if (request.targets() instanceof ImportTargets targets) {
+      targets.end();
     }
   }
 

@@ -427,7 +427,8 @@ final class RestoreTurn {
       Function<SnapshotImport.Imported, Procedure> next) {
     return read(
         _ ->
-            new ImportTargets(node, source, merges, restore.emptied())
+            imports
+                .targets(source, merges, restore.emptied())
                 .replacing(order.presentRows() == PresentRows.REPLACE)
                 .request(onlyVerify, order.isPartial()),
         request ->
