@@ -312,6 +312,16 @@ public final class EngineStatus {
     return files.cachedBytes();
   }
 
+  /** The number of blocks that reads have found in the block cache. */
+  public long cacheHits() {
+    return files.blockCache().hits();
+  }
+
+  /** The number of blocks that reads have not found there. */
+  public long cacheMisses() {
+    return files.blockCache().misses();
+  }
+
   /** The memory in bytes of vector searches, and of reads that wait for the disk. */
   public long backgroundReadBytes() {
     return shards.waitingReadBytes();

@@ -189,6 +189,14 @@ public final class Metrics {
         "quorate.block.cache.bytes",
         "Size of the block cache",
         n -> n.engine().status().cachedBytes());
+    counter(
+        "quorate.block.cache.hits",
+        "Blocks found in the block cache",
+        n -> n.engine().status().cacheHits());
+    counter(
+        "quorate.block.cache.misses",
+        "Blocks not found in the block cache",
+        n -> n.engine().status().cacheMisses());
     gauge(
         "quorate.index.bytes",
         "Memory of the indexes and filters of SSTables, without their pages in the block cache",

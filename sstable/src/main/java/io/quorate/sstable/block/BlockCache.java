@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -78,6 +79,8 @@ public final class BlockCache {
   private final AtomicInteger users = new AtomicInteger(1);
 
   private final AtomicLong nextAddress = new AtomicLong(1);
+  private final LongAdder hits = new LongAdder();
+  private final LongAdder misses = new LongAdder();
 
   /** Replaced when it is full. */
   private volatile PlaceTable places = new PlaceTable();
@@ -165,6 +168,16 @@ public final class BlockCache {
     return (long) allocatedRegions * regionBytes;
   }
 
+  /** The number of searches that have found their block. */
+  public long hits() {
+    return hits.sum();
+  }
+
+  /** The number of searches that have not found their block. */
+  public long misses() {
+    return misses.sum();
+  }
+
   /** The cached blocks of one SSTable. A block is known by its position in the file. */
   public final class OfTable {
     private final long firstAddress;
@@ -176,6 +189,12 @@ public final class BlockCache {
 
     /** Copies a block to a buffer. Returns false if it is not in the cache. */
     public boolean find(long position, ByteWriter target) {
+      boolean isFound = copy(position, target);
+      (isFound ? hits : misses).increment();
+      return isFound;
+    }
+
+    private boolean copy(long position, ByteWriter target) {
       long place = places.read(firstAddress + position);
       if (place == PlaceTable.ABSENT || isClosed) {
         return false;

@@ -411,6 +411,10 @@ public final class TableFiles {
     }
   }
 
+  public BlockCache blockCache() {
+    return cache;
+  }
+
   /** The memory in bytes that the block cache takes, with the dictionaries. */
   public long cachedBytes() {
     return cache.memoryBytes() + cache.dictionaries().memoryBytes();
