@@ -89,7 +89,7 @@ final class PartitionReader {
       answer.failed(memtables.table.refusal(damaged));
       return;
     }
-    List<SSTable> candidates = version.tables();
+    List<SSTable> candidates = version.around(token);
     try {
       BlockBuffers buffers = owner.blockBuffers().reuse();
       candidates = PartitionSources.candidates(candidates, token, limits, buffers, false);

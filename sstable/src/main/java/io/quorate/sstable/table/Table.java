@@ -123,7 +123,7 @@ public final class Table {
   public TableUse use() {
     return new TableUse(
         id,
-        version.tables().stream().mapToLong(SSTable::fileBytes).sum(),
+        version.fileBytes(),
         sum(TableCounters::writes),
         sum(TableCounters::reads),
         sum(TableCounters::scans),

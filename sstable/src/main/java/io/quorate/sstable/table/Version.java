@@ -11,18 +11,50 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The SSTables of a table at one moment. Immutable; each change creates a new version.
- *
- * @param tables open SSTables, newest last
- * @param quarantined damaged SSTables; a read that may need one of them is refused
- */
-public record Version(List<SSTable> tables, List<TableManifest.Listed> quarantined) {
+/** The SSTables of a table at one moment. Immutable; each change creates a new version. */
+public final class Version {
   public static final Version EMPTY = new Version(List.of(), List.of());
 
-  public Version {
-    tables = List.copyOf(tables);
-    quarantined = List.copyOf(quarantined);
+  /** The filters of so few SSTables are tested faster than the index is searched. */
+  private static final int FEW = 32;
+
+  private final List<SSTable> tables;
+  private final List<TableManifest.Listed> quarantined;
+  private final IntervalTree<SSTable> byToken;
+  private final long fileBytes;
+
+  public Version(List<SSTable> tables, List<TableManifest.Listed> quarantined) {
+    this.tables = List.copyOf(tables);
+    this.quarantined = List.copyOf(quarantined);
+    this.byToken =
+        new IntervalTree<>(
+            tables, table -> table.statistics().minToken(), table -> table.statistics().maxToken());
+    this.fileBytes = tables.stream().mapToLong(SSTable::fileBytes).sum();
+  }
+
+  /** Returns the open SSTables, newest last. */
+  public List<SSTable> tables() {
+    return tables;
+  }
+
+  /** Returns the damaged SSTables. A read that may need one of them is refused. */
+  public List<TableManifest.Listed> quarantined() {
+    return quarantined;
+  }
+
+  /** Returns the size of the open SSTables. */
+  public long fileBytes() {
+    return fileBytes;
+  }
+
+  /** Returns the SSTables whose tokens meet a range, in the order of their first tokens. */
+  public List<SSTable> between(long firstToken, long lastToken) {
+    return byToken.between(firstToken, lastToken);
+  }
+
+  /** Returns the SSTables whose tokens include one, and possibly a few others. */
+  public List<SSTable> around(long token) {
+    return tables.size() <= FEW ? tables : between(token, token);
   }
 
   Version with(List<SSTable> removed, List<SSTable> added) {

@@ -6,7 +6,8 @@
  *       their SSTables, which get their numbers from {@code SSTableNumbers}.
  *   <li>{@link io.quorate.sstable.table.Table}: one table. Its {@code Version} is an immutable list
  *       of SSTables, which the {@code TableManifest} stores in the {@code TableDirectory}, together
- *       with the {@link io.quorate.sstable.table.TableSettings}.
+ *       with the {@link io.quorate.sstable.table.TableSettings}. An {@code IntervalTree} finds them
+ *       by token.
  *   <li>{@code PartitionCopy}: merges memtables or SSTables into an {@code SSTableSeries}. {@link
  *       io.quorate.sstable.table.PurgeRule} and {@code PurgeLimit} decide which tombstones it may
  *       leave out.
