@@ -18,9 +18,12 @@ final class OpenConnections {
   /** The connections of each shard; empty if the node does not tell its shards. */
   private final List<List<Connection>> byShard = new ArrayList<>();
 
+  /** The shard of the newest connection, which tells how the node divides its tokens. */
+  private final @Nullable ServerShard last;
+
   private OpenConnections(List<Connection> all) {
     this.all = all;
-    ServerShard last = all.isEmpty() ? null : all.get(all.size() - 1).shard();
+    this.last = all.isEmpty() ? null : all.get(all.size() - 1).shard();
     if (last == null) {
       return;
     }
@@ -74,8 +77,8 @@ final class OpenConnections {
    * @param token {@link Routes#NO_TOKEN} if any shard will do
    */
   @Nullable Connection choose(long token) {
-    if (token != Routes.NO_TOKEN && !byShard.isEmpty()) {
-      Connection owner = leastBusy(byShard.get(ServerShard.ownerOf(token, byShard.size())));
+    if (token != Routes.NO_TOKEN && last != null) {
+      Connection owner = leastBusy(byShard.get(last.ownerOf(token)));
       if (owner != null) {
         return owner;
       }

@@ -47,7 +47,7 @@ class ShardsTest {
       node.askedByShard().clear();
       Statement statement = insert.bind(k);
       session.execute(statement);
-      int owner = ServerShard.ownerOf(insert.token(statement.values()), SHARDS);
+      int owner = new ServerShard(0, SHARDS, 12).ownerOf(insert.token(statement.values()));
       if (!node.askedByShard().equals(Map.of(owner, 1))) {
         return false;
       }
@@ -59,7 +59,7 @@ class ShardsTest {
   void aRequestIsSentToTheShardThatOwnsItsRow() throws Exception {
     try (ScriptedCluster cluster = new ScriptedCluster(1)) {
       ScriptedCluster.Node node = cluster.node(0);
-      node.assigns(i -> new ServerShard(ASSIGNED[i % ASSIGNED.length], SHARDS));
+      node.assigns(i -> new ServerShard(ASSIGNED[i % ASSIGNED.length], SHARDS, 12));
       node.answers(
           request -> request instanceof Request.Prepare ? PREPARED : Response.VoidResult.INSTANCE);
       try (Session session = cluster.connect()) {
@@ -76,7 +76,7 @@ class ShardsTest {
   void aShardThatCannotBeReachedIsNotAwaited() throws Exception {
     try (ScriptedCluster cluster = new ScriptedCluster(1)) {
       ScriptedCluster.Node node = cluster.node(0);
-      node.assigns(i -> new ServerShard(1, SHARDS));
+      node.assigns(i -> new ServerShard(1, SHARDS, 12));
       node.answers(
           request -> request instanceof Request.Prepare ? PREPARED : Response.VoidResult.INSTANCE);
       try (Session session = cluster.connect()) {

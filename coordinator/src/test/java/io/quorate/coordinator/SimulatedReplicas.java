@@ -174,6 +174,11 @@ public final class SimulatedReplicas {
     }
 
     @Override
+    public List<Shard> unclearShards(long firstToken, long lastToken) {
+      return readsWait ? barrier.unclearShards(firstToken, lastToken) : List.of();
+    }
+
+    @Override
     public void await(AwaitedRange range, Answer<?, ReplicaRefusal> answer, Runnable read) {
       if (readsWait) {
         barrier.await(range, answer, read);

@@ -3,7 +3,7 @@ package io.quorate.environment;
 import java.util.concurrent.Executor;
 
 /**
- * One event loop: a thread, its slice of the token range, and its timers. Tasks run one at a time.
+ * One event loop: a thread, its slices of the token range, and its timers. Tasks run one at a time.
  * Tasks from the same thread run in submission order. A task must never block.
  */
 public interface Shard extends Executor {

@@ -51,7 +51,7 @@ final class SimulatedNode {
   }
 
   private final SimulatedWorld world = new SimulatedWorld(1);
-  private final SimulatedHost host = world.addHost("10.0.0.1", 2);
+  private final SimulatedHost host;
   private final String settings;
   private @Nullable Environment environment;
   private @Nullable Node node;
@@ -63,6 +63,11 @@ final class SimulatedNode {
 
   /** Creates a node with further lines in its configuration. */
   SimulatedNode(String settings) {
+    this(settings, 2);
+  }
+
+  SimulatedNode(String settings, int shards) {
+    this.host = world.addHost("10.0.0.1", shards);
     this.settings = settings;
   }
 
@@ -82,12 +87,15 @@ final class SimulatedNode {
         listen_address: 10.0.0.1
         data_directory: /data
         seeds: [10.0.0.1]
-        shards: 2
+        shards: %d
         allow_anonymous: true
         """;
     NodeConfig config =
         ConfigFile.parse(
-            "a.yaml", yaml + settings, Path.of("/"), new Machine(256L << 20, 4L << 30, 2));
+            "a.yaml",
+            yaml.formatted(host.shardCount()) + settings,
+            Path.of("/"),
+            new Machine(256L << 20, 4L << 30, 2));
     session = null;
     environment = booted;
     Node started =
@@ -148,6 +156,11 @@ final class SimulatedNode {
     return answers.getFirst();
   }
 
+  /** Returns the number of blocks that were read so far, from the cache or from the disk. */
+  long blocksRead() {
+    return running().engine().status().cacheHits() + running().engine().status().cacheMisses();
+  }
+
   void disturb(Between between) {
     switch (between) {
       case NOTHING -> {}
@@ -178,7 +191,7 @@ final class SimulatedNode {
             view.stored().id(),
             view.keys().signature(),
             new KeyRange(new byte[0], new byte[0], List.of(Slice.ALL), false),
-            List.of(new TokenRange(engine.firstToken(0), engine.lastToken(0))),
+            List.of(TokenRange.ALL),
             1,
             booted.clock().nanos() - 1);
     List<@Nullable ReadFailure> ends = new ArrayList<>();

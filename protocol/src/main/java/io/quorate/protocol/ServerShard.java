@@ -15,8 +15,9 @@ import org.jspecify.annotations.Nullable;
  *
  * @param index the number of the shard, from 0
  * @param count the number of shards of the node
+ * @param ignoredBits the number of high bits of a token that have no influence on its shard
  */
-public record ServerShard(int index, int count) {
+public record ServerShard(int index, int count, int ignoredBits) {
   private static final String INDEX = "SCYLLA_SHARD";
   private static final String COUNT = "SCYLLA_NR_SHARDS";
   private static final String PARTITIONER = "SCYLLA_PARTITIONER";
@@ -33,7 +34,7 @@ public record ServerShard(int index, int count) {
     options.put(COUNT, List.of(Integer.toString(count)));
     options.put(PARTITIONER, List.of("org.apache.cassandra.dht.Murmur3Partitioner"));
     options.put(ALGORITHM, List.of(EQUAL_PARTS));
-    options.put(IGNORED_BITS, List.of("0"));
+    options.put(IGNORED_BITS, List.of(Integer.toString(ignoredBits)));
     return options;
   }
 
@@ -44,10 +45,13 @@ public record ServerShard(int index, int count) {
   public static @Nullable ServerShard of(Map<String, List<String>> options) {
     int index = number(options, INDEX);
     int count = number(options, COUNT);
+    int ignoredBits = number(options, IGNORED_BITS);
     boolean isKnown =
-        List.of(EQUAL_PARTS).equals(options.get(ALGORITHM)) && number(options, IGNORED_BITS) == 0;
+        List.of(EQUAL_PARTS).equals(options.get(ALGORITHM))
+            && ignoredBits >= 0
+            && ignoredBits < Long.SIZE;
     return isKnown && index >= 0 && index < count && count <= MAX_COUNT
-        ? new ServerShard(index, count)
+        ? new ServerShard(index, count, ignoredBits)
         : null;
   }
 
@@ -58,9 +62,9 @@ public record ServerShard(int index, int count) {
         : -1;
   }
 
-  /** Returns the index of the shard that owns a token, if a node has {@code count} shards. */
-  public static int ownerOf(long token, int count) {
-    long unsigned = token ^ Long.MIN_VALUE;
+  /** Returns the index of the shard of the same node that owns a token. */
+  public int ownerOf(long token) {
+    long unsigned = (token ^ Long.MIN_VALUE) << ignoredBits;
     // The upper half of the unsigned product.
     return (int) (Math.multiplyHigh(unsigned, count) + (unsigned >> 63 & count));
   }

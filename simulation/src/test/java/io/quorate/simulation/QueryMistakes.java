@@ -124,7 +124,7 @@ final class QueryMistakes {
               "SKIPS_MEMTABLES_THAT_ARE_FLUSHED",
               6,
               "sstable.OrderedReader",
-              "search.search(postings, effort);",
+              "ofShard.search(postings, effort);",
               "{}"),
           mistake(
               Scenario.VIEWS,
@@ -180,7 +180,7 @@ final class QueryMistakes {
               "SKIPS_MEMTABLES_THAT_ARE_FLUSHED",
               76,
               "sstable.VectorReader",
-              "frozen.addTo(search);",
+              "vectors = vectors.andThen(frozen.vectors(signature));",
               "{}"));
 
   private QueryMistakes() {}

@@ -14,8 +14,6 @@ import io.quorate.sstable.commitlog.LoggedMutation;
 import io.quorate.sstable.commitlog.SyncMode;
 import io.quorate.sstable.commitlog.SyncStart;
 import io.quorate.sstable.file.SSTable;
-import io.quorate.sstable.index.Candidates;
-import io.quorate.sstable.index.OrderedSearch;
 import io.quorate.sstable.memtable.Memtable;
 import io.quorate.sstable.row.ApplyCallback;
 import io.quorate.sstable.row.ApplyOutcome;
@@ -24,7 +22,6 @@ import io.quorate.sstable.row.Mutation;
 import io.quorate.sstable.row.PartitionMerger;
 import io.quorate.sstable.row.ReadResult;
 import io.quorate.sstable.row.RowSizes;
-import io.quorate.sstable.row.TokenRange;
 import io.quorate.sstable.table.ReadFailure;
 import io.quorate.sstable.table.RequestSamples;
 import io.quorate.sstable.table.SetAsideWork;
@@ -113,6 +110,7 @@ final class EngineShard {
   private final AtomicLong waitingReadBytes = new AtomicLong();
 
   private final RowScans rowScans = new RowScans(this);
+  private final MultishardReader.Turns multishardTurns = new MultishardReader.Turns();
 
   /** The size of the results that the pool has sent to this shard. Also changed by the pool. */
   private final AtomicLong undeliveredBytes = new AtomicLong();
@@ -750,33 +748,12 @@ final class EngineShard {
     new PartitionReader(this, table, command, weight, answer).start();
   }
 
-  void readRange(RangeCommand command, Answer<RangePage, ReadFailure> answer) {
-    Invariant.check(shard.isCurrent(), "a read runs on the shard that owns its tokens");
-    TableShard table =
-        readable(command.tableId(), command.from().token(), command.endToken(), answer);
-    if (table == null) {
-      return;
-    }
-    new RangeReader(this, table, command, answer).start();
+  RowScans rowScans() {
+    return rowScans;
   }
 
-  void search(IndexCommand command, Answer<Candidates, ReadFailure> answer) {
-    Invariant.check(shard.isCurrent(), "a search runs on the shard that owns its tokens");
-    TableShard table =
-        readable(command.tableId(), command.from().token(), command.lastToken(), answer);
-    if (table == null) {
-      return;
-    }
-    new IndexReader(this, table, command, answer).start();
-  }
-
-  void search(OrderedCommand command, Answer<OrderedSearch.Found, ReadFailure> answer) {
-    Invariant.check(shard.isCurrent(), "a search runs on the shard that owns its tokens");
-    TokenRange span = command.span();
-    TableShard table = readable(command.tableId(), span.first(), span.last(), answer);
-    if (table != null) {
-      new OrderedReader(this, table, command, answer).start(rowScans);
-    }
+  MultishardReader.Turns multishardTurns() {
+    return multishardTurns;
   }
 
   /** Begins a memtable that has the present secondary indexes of a table. */

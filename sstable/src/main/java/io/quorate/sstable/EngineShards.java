@@ -1,7 +1,6 @@
 package io.quorate.sstable;
 
 import io.quorate.environment.Shards;
-import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -39,20 +38,8 @@ final class EngineShards {
     return shards.get(Shards.ownerIndex(token, shards.size()));
   }
 
-  /** The greatest token that a shard owns. */
-  long lastToken(int shardIndex) {
-    int count = shards.size();
-    if (shardIndex == count - 1) {
-      return Long.MAX_VALUE;
-    }
-    // ceil((index + 1) * 2^64 / count) is the next shard's first token.
-    BigInteger whole = BigInteger.ONE.shiftLeft(64);
-    BigInteger[] next =
-        whole
-            .multiply(BigInteger.valueOf(shardIndex + 1L))
-            .divideAndRemainder(BigInteger.valueOf(count));
-    long first = next[0].longValue() + (next[1].signum() == 0 ? 0 : 1);
-    return (first - 1) ^ Long.MIN_VALUE;
+  Shards threads() {
+    return threads;
   }
 
   /** Runs an action on each shard, one after the other, and then a task on the last shard. */

@@ -14,43 +14,62 @@ import io.quorate.sstable.table.Table;
 import io.quorate.sstable.table.TableManifest;
 import io.quorate.sstable.table.Version;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Answers one search in a secondary index. The shard searches its memtables. It also searches the
- * SSTables if one term is wanted and their blocks are in memory. Otherwise a pool thread does that.
+ * Answers one search in a secondary index. Each shard searches its memtables. The calling shard
+ * searches the SSTables if one term is wanted and their blocks are in memory. Otherwise a pool
+ * thread does that.
  */
-final class IndexReader {
+final class IndexReader extends MultishardReader<CandidateSearch, Candidates> {
   /** The most postings or rows of one memtable that a shard reads, in about a millisecond. */
   private static final int SHARD_EFFORT = 8_192;
 
   /** The most segments of SSTables that a shard searches. */
   private static final int SHARD_SEGMENTS = 32;
 
-  private final EngineShard owner;
-  private final TableShard memtables;
   private final IndexCommand command;
-  private final Answer<Candidates, ReadFailure> answer;
 
-  IndexReader(
-      EngineShard owner,
-      TableShard memtables,
-      IndexCommand command,
-      Answer<Candidates, ReadFailure> answer) {
-    this.owner = owner;
-    this.memtables = memtables;
+  IndexReader(EngineShards shards, IndexCommand command, Answer<Candidates, ReadFailure> answer) {
+    super(shards, command.tableId(), command.from().token(), command.lastToken(), answer);
     this.command = command;
-    this.answer = answer;
   }
 
-  void start() {
-    Table table = memtables.table;
-    SecondaryIndex index = table.index(command.signature());
+  private CandidateSearch newSearch(SecondaryIndex index, double share) {
+    int limit = ofShare(command.limit(), share);
+    return new CandidateSearch(
+        index, command.terms(), command.from(), command.lastToken(), limit, share);
+  }
+
+  @Override
+  @Nullable CandidateSearch copy(TableShard memtables, double share) throws IOException {
+    SecondaryIndex index = memtables.table.index(command.signature());
     if (index == null) {
-      answer.failed(new ReadFailure(ReadFailure.Reason.UNKNOWN_INDEX, "the index was dropped"));
-      return;
+      return null;
     }
+    CandidateSearch search = newSearch(index, share);
+    int effort = Math.min(SHARD_EFFORT, home.readEffort().rows());
+    memtables.active.search(search, effort);
+    for (Memtable frozen : memtables.frozen) {
+      frozen.search(search, effort);
+    }
+    return search;
+  }
+
+  @Override
+  int tooShort(List<CandidateSearch> parts) {
+    CandidateSearch shortest =
+        parts.stream().reduce((one, other) -> other.endsBefore(one) ? other : one).orElseThrow();
+    return shortest.isFull()
+            && parts.stream().mapToInt(part -> part.countWithin(shortest)).sum() < command.limit()
+        ? parts.indexOf(shortest)
+        : NONE;
+  }
+
+  @Override
+  void merge(TableShard ofHome, List<CandidateSearch> parts) {
+    Table table = ofHome.table;
     Version version = table.version();
     TableManifest.Listed damaged =
         version.damagedBetween(command.from().token(), command.lastToken());
@@ -58,40 +77,23 @@ final class IndexReader {
       answer.failed(table.refusal(damaged));
       return;
     }
-    CandidateSearch search =
-        new CandidateSearch(
-            index, command.terms(), command.from(), command.lastToken(), command.limit());
-    List<SSTable> tables = withWantedTokens(version.tables());
+    CandidateSearch search = newSearch(parts.getFirst().index(), 1);
+    parts.forEach(search::addAll);
+    List<SSTable> tables = version.between(command.from().token(), command.lastToken());
     try {
-      int effort = Math.min(SHARD_EFFORT, owner.readEffort().rows());
-      memtables.active.search(search, effort);
-      for (Memtable frozen : memtables.frozen) {
-        frozen.search(search, effort);
-      }
       if (searchResident(search, tables)) {
         answer.succeeded(search.result());
       } else {
-        searchOnPool(search, tables);
+        searchOnPool(table, search, tables);
       }
     } catch (IOException e) {
-      owner.readFailed(table, e, answer);
+      home.readFailed(table, e, answer);
     }
-  }
-
-  private List<SSTable> withWantedTokens(List<SSTable> all) {
-    List<SSTable> tables = new ArrayList<>();
-    for (SSTable table : all) {
-      if (table.statistics().maxToken() >= command.from().token()
-          && table.statistics().minToken() <= command.lastToken()) {
-        tables.add(table);
-      }
-    }
-    return tables;
   }
 
   /** Searches the SSTables on the shard. Returns false if that would take too long. */
   private boolean searchResident(CandidateSearch search, List<SSTable> tables) throws IOException {
-    BlockBuffers buffers = owner.blockBuffers().reuse();
+    BlockBuffers buffers = home.blockBuffers().reuse();
     try {
       long seeks = 0;
       for (SSTable table : tables) {
@@ -101,7 +103,7 @@ final class IndexReader {
         }
       }
       for (SSTable table : tables) {
-        table.search(search, owner.readEffort().rows(), buffers, false);
+        table.search(search, home.readEffort().rows(), buffers, false);
       }
       return true;
     } catch (BlockNotResident e) {
@@ -109,9 +111,9 @@ final class IndexReader {
     }
   }
 
-  private void searchOnPool(CandidateSearch search, List<SSTable> tables) {
-    Shard shard = owner.shard();
-    owner.readOnPool(
+  private void searchOnPool(Table searched, CandidateSearch search, List<SSTable> tables) {
+    Shard shard = home.shard();
+    home.readOnPool(
         tables,
         0,
         answer,
@@ -119,12 +121,12 @@ final class IndexReader {
           try {
             BlockBuffers buffers = new BlockBuffers();
             for (SSTable table : tables) {
-              table.search(search, owner.readEffort().rows(), buffers.reuse(), true);
+              table.search(search, home.readEffort().rows(), buffers.reuse(), true);
             }
             Candidates found = search.result();
             shard.execute(() -> answer.succeeded(found));
           } catch (IOException e) {
-            shard.execute(() -> owner.readFailed(memtables.table, e, answer));
+            shard.execute(() -> home.readFailed(searched, e, answer));
           }
         });
   }

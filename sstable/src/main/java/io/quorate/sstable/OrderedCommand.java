@@ -9,7 +9,7 @@ import java.util.UUID;
  * A search for the first postings of a range, in an index whose terms are keys.
  *
  * @param signature names the index; see {@link io.quorate.sstable.index.SecondaryIndex#signature}
- * @param tokens the tokens of the wanted rows, in order. They belong to one shard
+ * @param tokens the tokens of the wanted rows, in order
  * @param limit the greatest number of terms
  * @param deadlineNanos after this time the search does not begin a scan of rows
  */

@@ -1,6 +1,8 @@
 package io.quorate.sstable;
 
 import io.quorate.environment.Answer;
+import io.quorate.environment.Shard;
+import io.quorate.environment.Shards;
 import io.quorate.sstable.block.BlockBuffers;
 import io.quorate.sstable.block.BlockNotResident;
 import io.quorate.sstable.file.SSTable;
@@ -19,45 +21,79 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Answers one {@link OrderedCommand}. The shard searches its memtables. It also searches the
- * SSTables if they have few segments, and their blocks are in memory. Otherwise a pool thread does
- * that. For sources that lack the index, the shard uses the postings of {@link RowScans}.
+ * Answers one {@link OrderedCommand}. Each shard searches its memtables. The calling shard searches
+ * the SSTables if they have few segments, and their blocks are in memory. Otherwise a pool thread
+ * does that. For sources that lack the index, the shard uses the postings of {@link RowScans}.
  */
-final class OrderedReader {
+final class OrderedReader extends MultishardReader<OrderedReader.Part, OrderedSearch.Found> {
   /** The most postings of one source that are read, in less than a millisecond. */
   private static final int EFFORT = 4_096;
 
   /** The most segments of SSTables that a shard searches. */
   private static final int SHARD_SEGMENTS = 32;
 
-  private final EngineShard owner;
-  private final TableShard memtables;
   private final OrderedCommand command;
-  private final Answer<OrderedSearch.Found, ReadFailure> answer;
   private final OrderedSearch search;
   private final int effort;
 
+  /**
+   * The postings of one shard.
+   *
+   * @param lacking its frozen memtables that lack the index
+   */
+  record Part(OrderedSearch search, List<Memtable> lacking) {}
+
   OrderedReader(
-      EngineShard owner,
-      TableShard memtables,
+      EngineShards shards,
       OrderedCommand command,
       Answer<OrderedSearch.Found, ReadFailure> answer) {
-    this.owner = owner;
-    this.memtables = memtables;
+    super(shards, command.tableId(), command.span().first(), command.span().last(), answer);
     this.command = command;
-    this.answer = answer;
     this.search =
         new OrderedSearch(command.range(), new TokenSet(command.tokens()), command.limit());
-    this.effort = Math.min(EFFORT, owner.readEffort().rows());
+    this.effort = Math.min(EFFORT, home.readEffort().rows());
   }
 
-  void start(RowScans scans) {
-    Table table = memtables.table;
-    SecondaryIndex index = table.index(command.signature());
+  @Override
+  @Nullable Part copy(TableShard memtables, double share) throws IOException {
     EntryCursor active = memtables.active.postings(command.signature());
-    if (index == null || active == null) {
+    if (active == null) {
+      return null;
+    }
+    OrderedSearch ofShard =
+        new OrderedSearch(command.range(), search.tokens(), ofShare(command.limit(), share), share);
+    ofShard.search(active, effort);
+    List<Memtable> lacking = new ArrayList<>();
+    for (Memtable frozen : memtables.frozen) {
+      EntryCursor postings = frozen.postings(command.signature());
+      if (postings == null) {
+        lacking.add(frozen);
+      } else {
+        ofShard.search(postings, effort);
+      }
+    }
+    return new Part(ofShard, lacking);
+  }
+
+  @Override
+  int tooShort(List<Part> parts) {
+    List<OrderedSearch> all = parts.stream().map(Part::search).toList();
+    OrderedSearch shortest =
+        all.stream().reduce((one, other) -> other.endsBefore(one) ? other : one).orElseThrow();
+    return shortest.isFull()
+            && all.stream().mapToInt(part -> part.countWithin(shortest)).sum() < command.limit()
+        ? all.indexOf(shortest)
+        : NONE;
+  }
+
+  @Override
+  void merge(TableShard ofHome, List<Part> parts) {
+    Table table = ofHome.table;
+    SecondaryIndex index = table.index(command.signature());
+    if (index == null) {
       answer.failed(new ReadFailure(ReadFailure.Reason.UNKNOWN_INDEX, "the view has no postings"));
       return;
     }
@@ -78,40 +114,55 @@ final class OrderedReader {
     }
     boolean hasEnded;
     try {
-      search.search(active, effort);
-      for (Memtable frozen : memtables.frozen) {
-        EntryCursor postings = frozen.postings(command.signature());
-        if (postings == null) {
-          lacking.memtables().add(frozen);
-        } else {
-          search.search(postings, effort);
-        }
+      for (Part part : parts) {
+        search.addAll(part.search());
+        lacking.memtables().addAll(part.lacking());
       }
       if (!lacking.isEmpty()) {
-        ScannedPostings scanned = scans.find(command, lacking);
+        ScannedPostings scanned = home.rowScans().find(command, lacking);
         if (scanned == null) {
-          scans.scan(table, index, command, lacking, answer);
+          scan(table, index, lacking);
           return;
         }
         search.search(scanned, effort);
       }
       hasEnded = searchResident(indexed);
     } catch (IOException e) {
-      owner.readFailed(table, e, answer);
+      home.readFailed(table, e, answer);
       return;
     } catch (RuntimeException bug) {
-      met(bug);
+      met(table, bug);
       return;
     }
     if (hasEnded) {
       answer.succeeded(search.result());
     } else {
-      searchOnPool(indexed);
+      searchOnPool(table, indexed);
     }
   }
 
-  private void met(RuntimeException bug) {
-    owner.readFailed(memtables.table, null, command.tokens().getFirst().first(), bug, answer);
+  /** One shard scans for each index. Otherwise each shard would scan the whole table. */
+  private void scan(Table table, SecondaryIndex index, RowScans.Sources lacking) {
+    Shards threads = shards.threads();
+    Shard scanner = threads.get(Math.floorMod(index.signature().hashCode(), threads.count()));
+    Runnable again = repeat(shards, command, answer.on(home.shard()));
+    if (scanner.isCurrent()) {
+      home.rowScans().scan(table, index, command, lacking, again, answer);
+    } else {
+      scanner.execute(again);
+    }
+  }
+
+  /** Static, so that a waiting read does not keep the postings that it has found. */
+  private static Runnable repeat(
+      EngineShards shards,
+      OrderedCommand command,
+      Answer<OrderedSearch.Found, ReadFailure> answer) {
+    return () -> new OrderedReader(shards, command, answer).start();
+  }
+
+  private void met(Table table, RuntimeException bug) {
+    home.readFailed(table, null, command.tokens().getFirst().first(), bug, answer);
   }
 
   /** Searches the SSTables on the shard. Returns false if that would take too long. */
@@ -119,7 +170,7 @@ final class OrderedReader {
     try {
       int left = SHARD_SEGMENTS;
       for (int i = 0; i < tables.size() && left >= 0; i++) {
-        BlockBuffers buffers = owner.blockBuffers().reuse();
+        BlockBuffers buffers = home.blockBuffers().reuse();
         left -= tables.get(i).search(command.signature(), search, effort, left, buffers, false);
       }
       return left >= 0;
@@ -128,17 +179,20 @@ final class OrderedReader {
     }
   }
 
-  private void searchOnPool(List<SSTable> tables) {
+  private void searchOnPool(Table table, List<SSTable> tables) {
     Iterator<SSTable> left = tables.iterator();
     BlockBuffers buffers = new BlockBuffers();
-    Answer<OrderedSearch.Found, ReadFailure> back = answer.on(owner.shard());
-    owner.readInSteps(tables, 0, answer, () -> searchNext(left, buffers, back));
+    Answer<OrderedSearch.Found, ReadFailure> back = answer.on(home.shard());
+    home.readInSteps(tables, 0, answer, () -> searchNext(table, left, buffers, back));
   }
 
   /** Searches one SSTable, on a pool thread. Returns true when the search has ended. */
   private boolean searchNext(
-      Iterator<SSTable> left, BlockBuffers buffers, Answer<OrderedSearch.Found, ReadFailure> back) {
-    if (owner.clock().nanos() - command.deadlineNanos() > 0) {
+      Table table,
+      Iterator<SSTable> left,
+      BlockBuffers buffers,
+      Answer<OrderedSearch.Found, ReadFailure> back) {
+    if (home.clock().nanos() - command.deadlineNanos() > 0) {
       back.failed(
           new ReadFailure(ReadFailure.Reason.OVERLOADED, "the read of a view has timed out"));
       return true;
@@ -147,10 +201,10 @@ final class OrderedReader {
       left.next()
           .search(command.signature(), search, effort, Integer.MAX_VALUE, buffers.reuse(), true);
     } catch (IOException e) {
-      owner.shard().execute(() -> owner.readFailed(memtables.table, e, answer));
+      home.shard().execute(() -> home.readFailed(table, e, answer));
       return true;
     } catch (RuntimeException bug) {
-      met(bug);
+      met(table, bug);
       return true;
     }
     if (left.hasNext()) {

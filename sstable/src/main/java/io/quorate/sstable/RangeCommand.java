@@ -7,7 +7,7 @@ import io.quorate.sstable.row.ReadLimits;
 import java.util.UUID;
 
 /**
- * A read of a range of tokens on one shard.
+ * A read of a range of tokens.
  *
  * @param from start of the page
  * @param endToken the last token, inclusive

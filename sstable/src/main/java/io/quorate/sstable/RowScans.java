@@ -77,6 +77,7 @@ final class RowScans {
       SecondaryIndex index,
       OrderedCommand command,
       Sources lacking,
+      Runnable again,
       Answer<OrderedSearch.Found, ReadFailure> answer) {
     if (owner.clock().nanos() - command.deadlineNanos() > 0) {
       answer.failed(
@@ -84,7 +85,7 @@ final class RowScans {
               ReadFailure.Reason.OVERLOADED, "the read has timed out while a view is being built"));
       return;
     }
-    Runnable again = () -> owner.search(command, answer);
+
     if (isScanning && waiting.size() == MAX_WAITING) {
       answer.failed(
           new ReadFailure(

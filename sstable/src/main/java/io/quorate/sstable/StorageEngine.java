@@ -45,7 +45,6 @@ import io.quorate.sstable.transfer.FileTransfers;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.ArrayDeque;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -277,11 +276,11 @@ public final class StorageEngine {
   }
 
   /**
-   * Calls back when all writes that this shard has applied so far are synced, and so survive a
-   * power loss. Must be called on the shard that owns the token.
+   * Calls back when all writes that the calling shard has applied so far are synced, and so survive
+   * a power loss.
    */
-  public void whenSynced(long token, SyncStart start, ApplyCallback callback) {
-    EngineShard owner = shards.owner(token);
+  public void whenSynced(SyncStart start, ApplyCallback callback) {
+    EngineShard owner = shards.current();
     owner.log().whenDurable(SyncMode.GROUP, start, owner.shard(), callback);
   }
 
@@ -295,62 +294,32 @@ public final class StorageEngine {
   }
 
   /**
-   * Reads a page of partitions. Must be called on the shard that owns the first token of the range.
-   * The page ends with the tokens of that shard.
+   * Reads a page of partitions. Called on any shard.
    *
    * @param answer called on that shard, possibly before this method returns
    */
   public void readRange(RangeCommand command, Answer<RangePage, ReadFailure> answer) {
-    EngineShard owner = shards.owner(command.from().token());
-    long last = lastToken(owner.shard().index());
-    RangeCommand owned =
-        command.endToken() <= last
-            ? command
-            : command.within(command.from(), last, command.limits());
-    owner.readRange(owned, answer);
+    new RangeReader(shards, command, answer).start();
   }
 
-  /**
-   * Searches a secondary index. Must be called on the shard that owns the first token. The search
-   * ends with the tokens of that shard.
-   *
-   * @param answer called on that shard, possibly before this method returns
-   */
+  /** Searches a secondary index. The threads are those of {@link #readRange}. */
   public void search(IndexCommand command, Answer<Candidates, ReadFailure> answer) {
-    EngineShard owner = shards.owner(command.from().token());
-    long last = Math.min(command.lastToken(), lastToken(owner.shard().index()));
-    owner.search(command.within(command.from(), last, command.limit()), answer);
+    new IndexReader(shards, command, answer).start();
   }
 
   /**
-   * Searches a vector index, in the tokens of all shards. Called on any shard.
+   * Searches a vector index. Called on any shard.
    *
    * @param answer called on any thread, possibly before this method returns
    */
   public void search(
       VectorCommand command, long deadlineNanos, Answer<CodeSearch.Result, ReadFailure> answer) {
-    List<TokenRange> ranges = command.wanted().ranges();
-    ArrayDeque<VectorReader.Visit> visits = new ArrayDeque<>();
-    TokenRange span = new TokenRange(ranges.getFirst().first(), ranges.getLast().last());
-    for (TokenRange part : span.split(token -> lastToken(shards.owner(token).shard().index()))) {
-      EngineShard owner = shards.owner(part.first());
-      VectorReader.Visit visit = new VectorReader.Visit(owner, part.first(), part.last());
-      if (owner.shard().isCurrent()) {
-        visits.addFirst(visit);
-      } else {
-        visits.addLast(visit);
-      }
-    }
-    new VectorReader(command, deadlineNanos, visits, answer).visitNext();
+    new VectorReader(shards, command, deadlineNanos, answer).start();
   }
 
-  /**
-   * Searches an index in the order of its terms. Must be called on the shard that owns the tokens.
-   *
-   * @param answer called on that shard, possibly before this method returns
-   */
+  /** Searches an index in the order of its terms. The threads are those of {@link #readRange}. */
   public void search(OrderedCommand command, Answer<OrderedSearch.Found, ReadFailure> answer) {
-    shards.owner(command.span().first()).search(command, answer);
+    new OrderedReader(shards, command, answer).start();
   }
 
   /** Size in bytes of the largest mutation that this node accepts. */
@@ -360,16 +329,6 @@ public final class StorageEngine {
 
   public RowSizes rowSizes() {
     return rowSizes;
-  }
-
-  /** The least token that a shard owns. */
-  public long firstToken(int shardIndex) {
-    return shardIndex == 0 ? Long.MIN_VALUE : lastToken(shardIndex - 1) + 1;
-  }
-
-  /** The greatest token that a shard owns. */
-  public long lastToken(int shardIndex) {
-    return shards.lastToken(shardIndex);
   }
 
   // ---- tables ----

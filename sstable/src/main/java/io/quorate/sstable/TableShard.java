@@ -75,6 +75,13 @@ final class TableShard {
     return bytes;
   }
 
+  /** Returns the active memtable and the frozen ones. */
+  List<Memtable> all() {
+    List<Memtable> all = new ArrayList<>(frozen);
+    all.add(active);
+    return all;
+  }
+
   /** Returns whether the memtables have an entry in some ranges. */
   boolean hasEntriesIn(List<TokenRange> ranges) {
     return active.hasEntriesIn(ranges)

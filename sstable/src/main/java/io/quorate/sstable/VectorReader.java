@@ -1,7 +1,6 @@
 package io.quorate.sstable;
 
 import io.quorate.environment.Answer;
-import io.quorate.environment.Shard;
 import io.quorate.sstable.block.BlockBuffers;
 import io.quorate.sstable.file.SSTable;
 import io.quorate.sstable.index.CodeSearch;
@@ -12,71 +11,52 @@ import io.quorate.sstable.table.Table;
 import io.quorate.sstable.table.TableManifest;
 import io.quorate.sstable.table.Version;
 import java.io.IOException;
-import java.util.ArrayDeque;
 import java.util.List;
+import java.util.function.Consumer;
 
 /**
- * Answers one search in a vector index, for all shards together. It visits the shards one after the
- * other, and takes the codes of their memtables. Then pool threads scan these and the SSTables, in
- * short steps. So no shard scans a code.
- *
- * <p>The SSTables are listed after the last visit. A flush adds its SSTable before it removes its
- * memtable, so no row is missed.
+ * Answers one search in a vector index. The shards hand over the codes of their memtables. Then
+ * pool threads scan these and the SSTables, in short steps. So no shard scans a code.
  */
-final class VectorReader {
-  /** A shard, and the first and last wanted token that it may own. */
-  record Visit(EngineShard shard, long first, long last) {}
-
+final class VectorReader extends MultishardReader<Consumer<CodeSearch>, CodeSearch.Result> {
   private final VectorCommand command;
   private final long deadlineNanos;
-  private final ArrayDeque<Visit> visits;
-  private final Answer<CodeSearch.Result, ReadFailure> answer;
   private final CodeSearch search;
 
   /**
-   * @param visits at least one
    * @param answer called on any thread
    */
   VectorReader(
+      EngineShards shards,
       VectorCommand command,
       long deadlineNanos,
-      ArrayDeque<Visit> visits,
       Answer<CodeSearch.Result, ReadFailure> answer) {
+    super(
+        shards,
+        command.tableId(),
+        command.wanted().ranges().getFirst().first(),
+        command.wanted().ranges().getLast().last(),
+        answer);
     this.command = command;
     this.deadlineNanos = deadlineNanos;
-    this.visits = visits;
-    this.answer = answer;
     this.search =
         new CodeSearch(command.space(), command.vector(), command.wanted(), command.count());
   }
 
-  void visitNext() {
-    Visit next = visits.remove();
-    Shard shard = next.shard.shard();
-    if (shard.isCurrent()) {
-      visit(next);
-    } else {
-      shard.execute(() -> visit(next));
-    }
-  }
-
-  private void visit(Visit visit) {
-    TableShard memtables = visit.shard.readable(command.tableId(), visit.first, visit.last, answer);
-    if (memtables == null) {
-      return;
-    }
-    memtables.active.addTo(search);
+  @Override
+  Consumer<CodeSearch> copy(TableShard memtables, double share) {
+    String signature = command.space().signature();
+    Consumer<CodeSearch> vectors = memtables.active.vectors(signature);
     for (Memtable frozen : memtables.frozen) {
-      frozen.addTo(search);
+      vectors = vectors.andThen(frozen.vectors(signature));
     }
-    if (visits.isEmpty()) {
-      searchOnPool(visit.shard, memtables.table);
-    } else {
-      visitNext();
-    }
+    return vectors;
   }
 
-  private void searchOnPool(EngineShard owner, Table table) {
+  @Override
+  void merge(TableShard ofHome, List<Consumer<CodeSearch>> parts) {
+    parts.forEach(vectors -> vectors.accept(search));
+    Table table = ofHome.table;
     if (table.index(command.space().signature()) == null) {
       answer.failed(new ReadFailure(ReadFailure.Reason.UNKNOWN_INDEX, "the index was dropped"));
       return;
@@ -94,13 +74,13 @@ final class VectorReader {
     BlockBuffers lists = new BlockBuffers();
     tables.forEach(each -> each.addTo(search, lists));
     long rows = tables.stream().mapToLong(each -> each.statistics().entryCount()).sum();
-    owner.readInSteps(tables, search.mostBytes(rows), answer, () -> step(owner, table));
+    home.readInSteps(tables, search.mostBytes(rows), answer, () -> step(table));
   }
 
   /** Runs on a pool thread. Returns true when the search has ended. */
-  private boolean step(EngineShard owner, Table table) {
+  private boolean step(Table table) {
     try {
-      if (owner.clock().nanos() - deadlineNanos > 0) {
+      if (home.clock().nanos() - deadlineNanos > 0) {
         answer.failed(new ReadFailure(ReadFailure.Reason.OVERLOADED, "the search has timed out"));
       } else if (search.step()) {
         answer.succeeded(search.result());
@@ -108,9 +88,9 @@ final class VectorReader {
         return false;
       }
     } catch (IOException e) {
-      owner.shard().execute(() -> owner.readFailed(table, e, answer));
+      home.shard().execute(() -> home.readFailed(table, e, answer));
     } catch (RuntimeException bug) {
-      owner.readFailed(table, null, command.wanted().ranges().getFirst().first(), bug, answer);
+      home.readFailed(table, null, command.wanted().ranges().getFirst().first(), bug, answer);
     }
     return true;
   }

@@ -28,13 +28,15 @@
  *       tokens. {@code PartitionSources} leaves out the SSTables that cannot change the answer.
  *       {@link io.quorate.sstable.ReadObserver} receives the work of a read that is traced. {@link
  *       io.quorate.sstable.PartitionMapper} reduces the partitions of a range.
+ *   <li>{@code MultishardReader}: the steps of all scans and searches. For a scan, each shard
+ *       copies {@code MemtableRows}, and a {@code PageAssembler} merges them with the SSTables.
  *   <li>{@code IndexReader}: a search in a secondary index.
  *   <li>{@code OrderedReader}: a search for an {@code OrderedCommand}, in the order of the terms.
  *       {@code RowScans} computes the postings that SSTables lack.
  *   <li>{@code MemtableFlush}: writes frozen memtables to SSTables, with {@code MemtableCopy}.
  *   <li>{@code GuardedFlush} and {@code GuardedIndex}: keep a bug on one partition from failing a
  *       flush or a write.
- *   <li>{@code VectorReader}: answers a {@code VectorCommand}, for all shards together.
+ *   <li>{@code VectorReader}: answers a {@code VectorCommand}.
  * </ul>
  *
  * <p>State for others:

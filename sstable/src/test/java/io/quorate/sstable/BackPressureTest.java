@@ -313,7 +313,7 @@ class BackPressureTest {
     assertThat(applied).isBetween(1_000, 5_000);
     assertThat(failures)
         .hasSize(10_000 - applied)
-        .allMatch(failure -> failure.message().contains("too many reads wait for the disk"));
+        .allMatch(failure -> failure.message().contains("too many reads wait for the"));
 
     int before = applied;
     shard.execute(read);

@@ -91,7 +91,7 @@ final class CrashingEngine {
     this.disk = disk;
     this.prepare = prepare;
     this.world = new SimulatedWorld(seed);
-    this.host = world.addHost("node", 1 + random.nextInt(3));
+    this.host = world.addHost("node", List.of(1, 2, 7).get(random.nextInt(3)));
     this.isNearlyFull = seed % 4 == 3;
     if (isNearlyFull) {
       long bytes = (256L << 10) << random.nextInt(4);

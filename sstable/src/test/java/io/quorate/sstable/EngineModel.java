@@ -542,10 +542,7 @@ final class EngineModel {
     }
   }
 
-  /**
-   * Reads the table or a part of it, page by page and shard by shard, and compares it with the
-   * model.
-   */
+  /** Reads the table or a part of it, page by page, and compares it with the model. */
   private void checkRange() {
     int pageRows = random.nextBoolean() ? Integer.MAX_VALUE : 1 + random.nextInt(5);
     int partitionRows = random.nextBoolean() ? Integer.MAX_VALUE : 1 + random.nextInt(3);
@@ -559,30 +556,29 @@ final class EngineModel {
     RangeSums sums = new RangeSums(TokenRange.ALL, Purge.NONE);
     RangeSums expectedSums = new RangeSums(TokenRange.ALL, Purge.NONE);
     Map<RangePosition, List<byte[]>> found = new TreeMap<>();
-    for (int shard = 0; shard < tested.environment.shards().count(); shard++) {
-      RangePosition from = RangePosition.startOf(Math.max(first, tested.engine.firstToken(shard)));
-      while (from != null && from.token() <= Math.min(last, tested.engine.lastToken(shard))) {
-        RangeCommand command =
-            new RangeCommand(tableId, from, last, limits, partitionRows, pageBytes);
-        List<byte[]> mappedKeys = new ArrayList<>();
-        PartitionMapper recording =
-            (token, key, rows) -> {
-              mappedKeys.add(key);
-              return rows.fragment();
-            };
-        RangePage page = tested.readPage(shard, command.mappedBy(recording));
-        if (page == null) {
-          return;
-        }
-        assertThat(mappedKeys)
-            .as(name + ": a read that moves to the pool must not count a partition twice")
-            .hasSameSizeAs(page.partitions());
-        collect(page, from, found, sums);
-        continuedRows += from.isInsideRow() ? 1 : 0;
-        RangePosition resume = page.resume();
-        assertThat(resume == null || resume.compareTo(from) > 0).as(name).isTrue();
-        from = resume;
+    int shard = random.nextInt(tested.environment.shards().count());
+    RangePosition from = RangePosition.startOf(first);
+    while (from != null && from.token() <= last) {
+      RangeCommand command =
+          new RangeCommand(tableId, from, last, limits, partitionRows, pageBytes);
+      List<byte[]> mappedKeys = new ArrayList<>();
+      PartitionMapper recording =
+          (token, key, rows) -> {
+            mappedKeys.add(key);
+            return rows.fragment();
+          };
+      RangePage page = tested.readPage(shard, command.mappedBy(recording));
+      if (page == null) {
+        return;
       }
+      assertThat(mappedKeys)
+          .as(name + ": a read that moves to the pool must not count a partition twice")
+          .hasSameSizeAs(page.partitions());
+      collect(page, from, found, sums);
+      continuedRows += from.isInsideRow() ? 1 : 0;
+      RangePosition resume = page.resume();
+      assertThat(resume == null || resume.compareTo(from) > 0).as(name).isTrue();
+      from = resume;
     }
     ReadLimits each =
         new ReadLimits(List.of(Slice.ALL), true, false, partitionRows, limits.nowSeconds());

@@ -6,7 +6,6 @@ import static io.quorate.sstable.EngineFixture.bytes;
 import static io.quorate.sstable.EngineFixture.token;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.environment.Shards;
 import io.quorate.environment.simulated.RecordedAnswer;
 import io.quorate.environment.simulated.Seeds;
 import io.quorate.sstable.commitlog.SyncMode;
@@ -403,13 +402,9 @@ class SecondaryIndexTest {
       Candidates page = ask(index, terms, from, limit).value();
       assertThat(page.positions()).hasSizeLessThanOrEqualTo(limit).allMatch(page::covers);
       found.addAll(page.positions());
-      int shard = Shards.ownerIndex(from.token(), fixture.environment.shards().count());
-      long last = fixture.engine.lastToken(shard);
       if (page.reached() != null) {
         assertThat(page.reached()).isGreaterThan(from);
         from = page.reached();
-      } else if (last < Long.MAX_VALUE) {
-        from = RangePosition.startOf(last + 1);
       } else {
         return found;
       }

@@ -24,12 +24,9 @@ import io.quorate.sstable.row.RowReader;
 import io.quorate.sstable.row.RowSizes;
 import io.quorate.sstable.table.PurgeRule;
 import io.quorate.sstable.table.ReadFailure;
-import io.quorate.sstable.table.StorageEvents;
 import io.quorate.sstable.table.TableSettings;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
@@ -217,6 +214,7 @@ class StorageEngineThreadsTest {
       await(flushed -> engine.flush(TABLE, flushed));
 
       LongAdder readBytes = new LongAdder();
+      CompletableFuture<Done> stalled = new CompletableFuture<>();
       RangeCommand all =
           new RangeCommand(
                   TABLE,
@@ -226,6 +224,7 @@ class StorageEngineThreadsTest {
                   Integer.MAX_VALUE,
                   1 << 20)
               .mappedBy((token, key, rows) -> {
+                stalled.join();
                 readBytes.add(rows.sizeBytes());
                 return rows.fragment();
               });
@@ -236,8 +235,13 @@ class StorageEngineThreadsTest {
           engine.readRange(
               all, Answer.of(page -> answered.countDown(), failure -> wrong.add("" + failure)));
         }
-        while (environment.background().load().stream()
-            .anyMatch(load -> load.name().equals("disk") && load.running() + load.waiting() > 0)) {
+      });
+      while (readsOnPool(environment) < reads && wrong.isEmpty()) {
+        LockSupport.parkNanos(1_000_000);
+      }
+      shard.execute(() -> {
+        stalled.complete(Done.DONE);
+        while (readsOnPool(environment) > 0) {
           LockSupport.parkNanos(1_000_000);
         }
         bytesDuringStall.complete(readBytes.sum());
@@ -280,55 +284,33 @@ class StorageEngineThreadsTest {
 
   private int countPartitions(Environment environment, StorageEngine engine) throws Exception {
     int partitions = 0;
-    for (int shard = 0; shard < environment.shards().count(); shard++) {
-      RangePosition from = RangePosition.startOf(engine.firstToken(shard));
-      while (from != null) {
-        CompletableFuture<RangePage> answer = new CompletableFuture<>();
-        RangeCommand command =
-            new RangeCommand(
-                TABLE, from, Long.MAX_VALUE, ReadLimits.all(1), Integer.MAX_VALUE, 4 << 10);
-        environment
-            .shards()
-            .get(shard)
-            .execute(() ->
-                engine.readRange(
-                    command,
-                    Answer.of(
-                        answer::complete,
-                        failure ->
-                            answer.completeExceptionally(new AssertionError(failure.message())))));
-        RangePage page = answer.get(30, TimeUnit.SECONDS);
-        partitions += page.liveRows();
-        from = page.resume();
-      }
+    RangePosition from = RangePosition.startOf(Long.MIN_VALUE);
+    while (from != null) {
+      CompletableFuture<RangePage> answer = new CompletableFuture<>();
+      RangeCommand command =
+          new RangeCommand(
+              TABLE, from, Long.MAX_VALUE, ReadLimits.all(1), Integer.MAX_VALUE, 4 << 10);
+      environment
+          .shards()
+          .get(0)
+          .execute(() ->
+              engine.readRange(
+                  command,
+                  Answer.of(
+                      answer::complete,
+                      failure ->
+                          answer.completeExceptionally(new AssertionError(failure.message())))));
+      RangePage page = answer.get(30, TimeUnit.SECONDS);
+      partitions += page.liveRows();
+      from = page.resume();
     }
     return partitions;
   }
 
-  @Test
-  void shardsTogetherOwnTheWholeRange(@TempDir Path directory) throws Exception {
-    List<Long> bounds = new ArrayList<>();
-    try (RealEnvironment real =
-        new RealEnvironment(3, failure -> wrong.add(String.valueOf(failure)))) {
-      StorageEngine engine =
-          StorageEngine.open(
-              real.environment(),
-              directory,
-              EngineFixture.PARTITIONER,
-              OPTIONS,
-              PurgeRule.AFTER_GRACE,
-              new StorageEvents() {});
-      for (int shard = 0; shard < 3; shard++) {
-        bounds.add(engine.firstToken(shard));
-        bounds.add(engine.lastToken(shard));
-        for (long token : List.of(engine.firstToken(shard), engine.lastToken(shard))) {
-          assertThat(io.quorate.environment.Shards.ownerIndex(token, 3)).isEqualTo(shard);
-        }
-      }
-    }
-    assertThat(bounds.getFirst()).isEqualTo(Long.MIN_VALUE);
-    assertThat(bounds.getLast()).isEqualTo(Long.MAX_VALUE);
-    assertThat(bounds.get(1) + 1).isEqualTo(bounds.get(2));
-    assertThat(bounds.get(3) + 1).isEqualTo(bounds.get(4));
+  private static long readsOnPool(Environment environment) {
+    return environment.background().load().stream()
+        .filter(load -> load.name().equals("disk"))
+        .mapToLong(load -> load.running() + load.waiting())
+        .sum();
   }
 }

@@ -12,7 +12,6 @@ import io.quorate.metadata.schema.InternalTable;
 import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.protocol.Murmur3;
 import io.quorate.sstable.ReadCommand;
-import io.quorate.sstable.StorageEngine;
 import io.quorate.sstable.row.ByteReader;
 import io.quorate.sstable.row.FragmentReader;
 import io.quorate.sstable.row.ReadLimits;
@@ -60,7 +59,6 @@ final class TailRead {
   private final List<Found> found = new ArrayList<>();
   private long foundBytes;
   private long examinedBytes;
-  private int awaitedShards;
   private boolean hasGivenUp;
   private boolean lacksUpdates;
   private long head;
@@ -110,21 +108,19 @@ final class TailRead {
               lacksUpdates = true;
               takeHead();
             });
-    Consumer<Boolean> passed =
-        isApplied ->
-            shard.execute(() -> {
-              lacksUpdates |= !isApplied;
-              if (--awaitedShards == 0 && !hasGivenUp) {
+    TokenRange tokens = request.origin().tokens();
+    feed.shards.<Boolean, ReplicaRefusal>askEach(
+        feed.barrier.unclearShards(tokens.first(), tokens.last()),
+        (_, passed) -> awaitOnShard(tokens, passed::succeeded),
+        Answer.of(
+            areApplied -> {
+              if (!hasGivenUp) {
+                lacksUpdates = areApplied.contains(false);
                 patience.cancel();
                 takeHead();
               }
-            });
-    StorageEngine engine = replicas.local().engine();
-    TokenRange tokens = request.origin().tokens();
-    for (TokenRange part : tokens.split(at -> engine.lastToken(feed.shards.owner(at).index()))) {
-      awaitedShards++;
-      feed.shards.owner(part.first()).execute(() -> awaitOnShard(part, passed));
-    }
+            },
+            answer::failed));
   }
 
   /**
@@ -137,7 +133,7 @@ final class TailRead {
     ClusterMetadata metadata = replicas.ring().metadata();
     TableMetadata schema = metadata.table(table);
     List<TokenRange> owned =
-        schema == null || feed.barrier.isClear(part.first())
+        schema == null
             ? List.of()
             : TokenRange.intersection(
                 metadata.ownedTokens(request.node(), schema.keyspace()), List.of(part));

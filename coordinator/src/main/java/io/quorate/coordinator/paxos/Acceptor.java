@@ -562,7 +562,7 @@ public final class Acceptor {
           register -> {
             if (register.follows(ballot)) {
               // Nobody may see rows that a power loss would take back.
-              engine.whenSynced(partition.token(), SyncStart.AT_ONCE, synced(answer, reply));
+              engine.whenSynced(SyncStart.AT_ONCE, synced(answer, reply));
             } else {
               answer.succeeded(new PaxosReply.Higher(register.promised()));
             }
@@ -577,8 +577,7 @@ public final class Acceptor {
       ProposalNumber number = accept.proposal().number();
       if (number.equals(register.acceptedNumber())) {
         note(partition, register); // the register may have been restored from another replica
-        engine.whenSynced(
-            partition.token(), SyncStart.AT_ONCE, synced(answer, new PaxosReply.Accepted()));
+        engine.whenSynced(SyncStart.AT_ONCE, synced(answer, new PaxosReply.Accepted()));
       } else if (isReady(
           register, partition, number.ballot(), accept.proposal().predecessor(), answer)) {
         compare(
@@ -613,8 +612,7 @@ public final class Acceptor {
         Answer<PaxosReply, ReplicaRefusal> answer) {
       if (apply(register, commit.partition(), commit.proposal(), answer)) {
         SyncStart start = commit.isAwaited() ? SyncStart.AT_ONCE : SyncStart.SHARED;
-        engine.whenSynced(
-            commit.partition().token(), start, synced(answer, new PaxosReply.Accepted()));
+        engine.whenSynced(start, synced(answer, new PaxosReply.Accepted()));
       }
     }
 
@@ -658,7 +656,7 @@ public final class Acceptor {
             if (stored.isSettled() && number.equals(register.committedNumber())) {
               boolean vouches = proposing.restsAfter(partition, ballot, number);
               PaxosReply quiet = new PaxosReply.Quiet(ballot, number, vouches);
-              engine.whenSynced(partition.token(), SyncStart.AT_ONCE, synced(answer, quiet));
+              engine.whenSynced(SyncStart.AT_ONCE, synced(answer, quiet));
             } else {
               answer.succeeded(new PaxosReply.Differs());
             }
@@ -690,8 +688,7 @@ public final class Acceptor {
             "an owner keeps a register with an open proposal, an intent or a commit record");
         delete(partition, register, now -> now.endsWith(forget.last()), answer);
       } else {
-        engine.whenSynced(
-            partition.token(), SyncStart.AT_ONCE, synced(answer, new PaxosReply.Accepted()));
+        engine.whenSynced(SyncStart.AT_ONCE, synced(answer, new PaxosReply.Accepted()));
       }
     }
 
@@ -880,7 +877,7 @@ public final class Acceptor {
       if (write(List.of(change(partition, before, after, List.of())), Long.MAX_VALUE, answer)) {
         registers.replace(partition, after);
         note(partition, after);
-        engine.whenSynced(partition.token(), SyncStart.AT_ONCE, synced(answer, reply));
+        engine.whenSynced(SyncStart.AT_ONCE, synced(answer, reply));
       }
     }
 

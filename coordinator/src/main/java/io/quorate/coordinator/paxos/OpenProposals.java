@@ -98,6 +98,9 @@ final class OpenProposals {
 
   private record EarlyRead(Answer<?, ReplicaRefusal> answer, Runnable await) {}
 
+  /** Set before a proposal is acknowledged. The next read that finds none clears it. */
+  private volatile boolean mayHoldReads = true;
+
   private boolean isPlanned;
   private long changeBytes;
   private long keyBytes;
@@ -198,6 +201,11 @@ final class OpenProposals {
     return open.isEmpty() && early == null && skipped.isEmpty();
   }
 
+  /** Returns false only if {@link #isEmpty}. May be called on any shard. */
+  boolean mayHoldReads() {
+    return mayHoldReads;
+  }
+
   /** Returns whether a read waits for a partition. */
   boolean isAwaited(Partition partition) {
     Open its = open.get(partition);
@@ -219,6 +227,7 @@ final class OpenProposals {
 
   /** Notes that a proposal is skipped. To be called before its register is noted. */
   void skipped(Partition partition) {
+    mayHoldReads = true;
     skipped.add(partition);
   }
 
@@ -256,6 +265,7 @@ final class OpenProposals {
     Open its = open.remove(partition);
     if (hasProposal || !writers.isEmpty()) {
       if (its == null) {
+        mayHoldReads = true;
         its = new Open(partition, settler);
         keyBytes += partition.key().length;
         byToken.computeIfAbsent(partition.token(), token -> new ArrayList<>(1)).add(its);
@@ -355,6 +365,7 @@ final class OpenProposals {
       whenNoted(answer, () -> await(range, answer, read));
       return;
     }
+    mayHoldReads = !isEmpty();
     if (open.isEmpty() || range.isEmpty()) {
       run(range, answer, read);
       return;

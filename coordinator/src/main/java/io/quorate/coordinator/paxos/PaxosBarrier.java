@@ -33,12 +33,19 @@ public final class PaxosBarrier implements ReadBarrier {
   }
 
   @Override
+  public List<Shard> unclearShards(long firstToken, long lastToken) {
+    return shards.owners(firstToken, lastToken).stream()
+        .filter(shard -> of(shard).mayHoldReads())
+        .toList();
+  }
+
+  @Override
   public long endBeforeBlocked(AwaitedRange range) {
-    return of(shards.owner(range.firstToken())).endBeforeBlocked(range);
+    return of(shards.currentOrFirst()).endBeforeBlocked(range);
   }
 
   @Override
   public void await(AwaitedRange range, Answer<?, ReplicaRefusal> answer, Runnable read) {
-    of(shards.owner(range.firstToken())).await(range, answer, read);
+    of(shards.currentOrFirst()).await(range, answer, read);
   }
 }

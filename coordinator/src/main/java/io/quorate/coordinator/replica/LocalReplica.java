@@ -35,7 +35,6 @@ import java.util.List;
 import java.util.UUID;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Access to the data of this node from any shard. A request is forwarded to the shard that owns its
@@ -89,7 +88,7 @@ public final class LocalReplica {
     this.recorder = recorder;
     this.shards = shards;
     this.engine = engine;
-    this.synced = new SyncedReads(engine);
+    this.synced = new SyncedReads(shards, engine);
     this.memory = memory;
     this.turns = shards.all().stream().map(ReadTurns::new).toList();
   }
@@ -265,6 +264,7 @@ public final class LocalReplica {
     Answer<ReadResult, ReadFailure> held =
         synced.afterSync(
             found.token(),
+            found.token(),
             ReadResult::sizeBytes,
             Answer.of(found.answer()::succeeded, found::failed));
     return Answer.of(
@@ -388,8 +388,8 @@ public final class LocalReplica {
   }
 
   /**
-   * Reads partitions of any part of the ring, shard by shard, once they have the conditional
-   * updates that this node has accepted.
+   * Reads partitions of any part of the ring, once they have the conditional updates that this node
+   * has accepted.
    */
   public void readRange(
       RangeCommand command, AwaitedUpdates updates, Answer<RangeRows, ReplicaRefusal> answer) {
@@ -422,84 +422,65 @@ public final class LocalReplica {
   }
 
   /**
-   * Searches a secondary index in any part of the ring, shard by shard, once the rows have the
-   * conditional updates that this node has accepted.
+   * Searches a secondary index in any part of the ring, once the rows have the conditional updates
+   * that this node has accepted.
    */
   public void search(
       ClusterMetadata metadata, IndexRequest request, Answer<Candidates, ReplicaRefusal> answer) {
     Answer<Candidates, ReplicaRefusal> back =
         new Back<>(shards.currentOrFirst(), answer, found -> 0);
-    new IndexWalk(metadata.table(request.command().tableId()), request, back).search();
+    IndexCommand command = request.command();
+    TableMetadata table = metadata.table(command.tableId());
+    awaitUpdates(
+        new AwaitedRange(
+            request.updates(),
+            command.tableId(),
+            command.from().token(),
+            command.lastToken(),
+            change -> table == null || mayAddCandidate(table, command, change)),
+        back,
+        () ->
+            engine.search(
+                command,
+                Answer.of(
+                    back::succeeded,
+                    failure -> back.failed(new ReplicaRefusal(failure.message())))));
   }
 
   /** Searches a vector index in any part of the ring. */
   public void search(
       VectorRequest request, long deadlineNanos, Answer<Neighbours, ReplicaRefusal> answer) {
-    new ReplicaSearch(this, clock, shards, request, deadlineNanos, answer).start(barrier);
+    new ReplicaSearch(this, clock, shards.currentOrFirst(), request, deadlineNanos, answer).start();
   }
 
-  private final class IndexWalk implements Answer<Candidates, ReadFailure> {
-    private final @Nullable TableMetadata table;
-    private final AwaitedUpdates updates;
-    private final Answer<Candidates, ReplicaRefusal> answer;
-    private final List<RangePosition> found = new ArrayList<>();
-    private IndexCommand rest;
+  private static boolean mayAddCandidate(
+      TableMetadata table, IndexCommand search, Mutation change) {
+    Predicate<byte[]> isWanted = term -> search.terms().contains(term, 0, term.length);
+    return ColumnIndex.of(table).stream()
+        .filter(index -> index.signature().equals(search.signature()))
+        .findFirst()
+        .map(index -> ChangeFilters.ofTerms(index, isWanted).test(change))
+        .orElse(true);
+  }
 
-    IndexWalk(
-        @Nullable TableMetadata table,
-        IndexRequest request,
-        Answer<Candidates, ReplicaRefusal> answer) {
-      this.table = table;
-      this.updates = request.updates();
-      this.answer = answer;
-      this.rest = request.command();
-    }
+  /**
+   * Runs a read in a task of the calling shard, once all shards have applied the conditional
+   * updates that they have accepted in a range.
+   *
+   * @param answer gets a refusal on the calling shard if that takes too long
+   */
+  void awaitUpdates(AwaitedRange range, Answer<?, ReplicaRefusal> answer, Runnable read) {
+    Shard caller = shards.currentOrFirst();
+    shards.<Done, ReplicaRefusal>askEach(
+        unclearShards(range),
+        (_, passed) -> barrier.await(range, passed, () -> passed.succeeded(Done.DONE)),
+        Answer.of(_ -> caller.execute(read), answer::failed));
+  }
 
-    void search() {
-      Runnable search = () -> engine.search(rest, this);
-      long first = rest.from().token();
-      AwaitedRange awaited =
-          new AwaitedRange(
-              updates, rest.tableId(), first, lastTokenOfShard(), this::mayAddCandidate);
-      shards
-          .owner(first)
-          .execute(updates.isNone() ? search : () -> barrier.await(awaited, answer, search));
-    }
-
-    private boolean mayAddCandidate(Mutation change) {
-      Predicate<byte[]> isWanted = term -> rest.terms().contains(term, 0, term.length);
-      return table == null
-          || ColumnIndex.of(table).stream()
-              .filter(index -> index.signature().equals(rest.signature()))
-              .findFirst()
-              .map(index -> ChangeFilters.ofTerms(index, isWanted).test(change))
-              .orElse(true);
-    }
-
-    private long lastTokenOfShard() {
-      Shard owner = shards.owner(rest.from().token());
-      return Math.min(rest.lastToken(), engine.lastToken(owner.index()));
-    }
-
-    @Override
-    public void succeeded(Candidates ofShard) {
-      found.addAll(ofShard.positions());
-      long last = lastTokenOfShard();
-      int left = rest.limit() - ofShard.positions().size();
-      if (ofShard.reached() != null || last == rest.lastToken()) {
-        answer.succeeded(new Candidates(found, ofShard.reached()));
-      } else if (left == 0) {
-        answer.succeeded(new Candidates(found, RangePosition.startOf(last + 1)));
-      } else {
-        rest = rest.within(RangePosition.startOf(last + 1), rest.lastToken(), left);
-        search();
-      }
-    }
-
-    @Override
-    public void failed(ReadFailure failure) {
-      answer.failed(new ReplicaRefusal(failure.message()));
-    }
+  private List<Shard> unclearShards(AwaitedRange range) {
+    return range.updates().isNone()
+        ? List.of()
+        : barrier.unclearShards(range.firstToken(), range.lastToken());
   }
 
   /**
@@ -511,10 +492,10 @@ public final class LocalReplica {
       ViewRequest request,
       long deadlineNanos,
       Answer<ViewAnswer, ReplicaRefusal> answer) {
-    new ViewWalk(this, barrier, shards.currentOrFirst(), keys, request, deadlineNanos, answer)
-        .start(shards);
+    new ViewWalk(this, shards.currentOrFirst(), keys, request, deadlineNanos, answer).start();
   }
 
+  /** One range read. It has two steps if a row is blocked. Owned by the calling shard. */
   private final class RangeWalk implements Answer<RangePage, ReadFailure> {
     private final RangeCommand whole;
     private final AwaitedUpdates updates;
@@ -526,8 +507,6 @@ public final class LocalReplica {
     /** The last token of the present step. */
     private long end;
 
-    private boolean hasStoppedEarly;
-
     RangeWalk(
         RangeCommand whole, AwaitedUpdates updates, Answer<RangeRows, ReplicaRefusal> answer) {
       this.whole = whole;
@@ -537,26 +516,25 @@ public final class LocalReplica {
       this.from = whole.from();
     }
 
-    void read() {
-      Shard owner = shards.owner(from.token());
-      end = Math.min(whole.endToken(), engine.lastToken(owner.index()));
-      Runnable page = () -> runWithinBudget(owner, this::readPage);
-      owner.execute(updates.isNone() ? page : () -> awaitUpdates(page));
-    }
-
     /** The rows before a blocked one are read first, because they may fill the page. */
-    private void awaitUpdates(Runnable page) {
-      if (!hasStoppedEarly) {
-        long before = barrier.endBeforeBlocked(awaited());
-        hasStoppedEarly = before < end;
-        end = before;
-      }
-      barrier.await(awaited(), answer, page);
+    void read() {
+      AwaitedRange all = awaited(whole.endToken());
+      shards.<Long, ReplicaRefusal>askEach(
+          unclearShards(all),
+          (_, last) -> last.succeeded(barrier.endBeforeBlocked(all)),
+          Answer.of(
+              ends -> readUpTo(ends.stream().reduce(whole.endToken(), Math::min)), answer::failed));
     }
 
-    private AwaitedRange awaited() {
+    private void readUpTo(long lastToken) {
+      end = lastToken;
+      awaitUpdates(
+          awaited(end), answer, () -> runWithinBudget(shards.currentOrFirst(), this::readPage));
+    }
+
+    private AwaitedRange awaited(long lastToken) {
       return new AwaitedRange(
-          updates, whole.tableId(), from.token(), end, ChangeFilters.ofRows(whole.limits()));
+          updates, whole.tableId(), from.token(), lastToken, ChangeFilters.ofRows(whole.limits()));
     }
 
     private void readPage() {
@@ -565,7 +543,7 @@ public final class LocalReplica {
           page -> new RangeRows(page.partitions(), null).sizeBytes();
       engine.readRange(
           whole.within(from, end, limits),
-          updates.isSynced() ? synced.afterSync(from.token(), sizeBytes, this) : this);
+          updates.isSynced() ? synced.afterSync(from.token(), end, sizeBytes, this) : this);
     }
 
     @Override
@@ -588,7 +566,7 @@ public final class LocalReplica {
         answer.succeeded(new RangeRows(found, RangePosition.startOf(end + 1)));
       } else {
         from = RangePosition.startOf(end + 1);
-        read();
+        readUpTo(whole.endToken());
       }
     }
   }

@@ -2,14 +2,22 @@ package io.quorate.coordinator.replica;
 
 import io.quorate.coordinator.internode.ReplicaRefusal;
 import io.quorate.environment.Answer;
+import io.quorate.environment.Shard;
+import java.util.List;
 
 /**
  * Holds reads back until the rows have the updates that this replica has accepted, but not applied
- * yet. Called on the shard that owns the tokens.
+ * yet. Each call concerns only the tokens of the calling shard, unless it says otherwise.
  */
 public interface ReadBarrier {
   /** Returns whether a read of a token can run at once. Called for each read above ONE. */
   boolean isClear(long token);
+
+  /**
+   * Returns the shards that may hold back a read of some tokens. Mostly there are none. May be
+   * called on any shard.
+   */
+  List<Shard> unclearShards(long firstToken, long lastToken);
 
   /**
    * Returns the last token up to which a range has no update that has been pending for long. This

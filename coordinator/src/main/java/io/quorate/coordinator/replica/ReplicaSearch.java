@@ -6,7 +6,6 @@ import io.quorate.coordinator.request.Neighbours.Neighbour;
 import io.quorate.environment.Answer;
 import io.quorate.environment.Clock;
 import io.quorate.environment.Shard;
-import io.quorate.environment.Shards;
 import io.quorate.sstable.ReadCommand;
 import io.quorate.sstable.VectorCommand;
 import io.quorate.sstable.index.CodeSearch;
@@ -57,7 +56,6 @@ final class ReplicaSearch {
 
   private final LocalReplica local;
   private final Clock clock;
-  private final Shards shards;
   private final Shard home;
   private final VectorRequest request;
   private final VectorCommand command;
@@ -77,14 +75,13 @@ final class ReplicaSearch {
   ReplicaSearch(
       LocalReplica local,
       Clock clock,
-      Shards shards,
+      Shard home,
       VectorRequest request,
       long deadlineNanos,
       Answer<Neighbours, ReplicaRefusal> answer) {
     this.local = local;
     this.clock = clock;
-    this.shards = shards;
-    this.home = shards.currentOrFirst();
+    this.home = home;
     this.request = request;
     this.command = request.command();
     this.deadlineNanos = deadlineNanos;
@@ -94,28 +91,17 @@ final class ReplicaSearch {
   }
 
   /** Begins once the rows have the conditional updates that this node has accepted. */
-  void start(ReadBarrier barrier) {
-    if (request.updates().isNone()) {
-      searchIndex();
-    } else {
-      awaitUpdates(barrier, command.wanted().ranges().getFirst().first());
-    }
-  }
-
-  private void awaitUpdates(ReadBarrier barrier, long first) {
-    TokenRange lastRange = command.wanted().ranges().getLast();
-    Shard owner = shards.owner(first);
-    long last = Math.min(lastRange.last(), local.engine().lastToken(owner.index()));
-    owner.execute(() ->
-        barrier.await(
-            new AwaitedRange(
-                request.updates(),
-                command.tableId(),
-                first,
-                last,
-                ChangeFilters.ofColumn(command.space().columnId())),
-            Answer.of(_ -> {}, refusal -> home.execute(() -> fail(refusal))),
-            last == lastRange.last() ? this::searchIndex : () -> awaitUpdates(barrier, last + 1)));
+  void start() {
+    List<TokenRange> ranges = command.wanted().ranges();
+    local.awaitUpdates(
+        new AwaitedRange(
+            request.updates(),
+            command.tableId(),
+            ranges.getFirst().first(),
+            ranges.getLast().last(),
+            ChangeFilters.ofColumn(command.space().columnId())),
+        answer,
+        this::searchIndex);
   }
 
   private void searchIndex() {

@@ -1,10 +1,13 @@
 package io.quorate.coordinator.replica;
 
 import io.quorate.environment.Answer;
+import io.quorate.environment.Shard;
+import io.quorate.environment.Shards;
 import io.quorate.sstable.StorageEngine;
 import io.quorate.sstable.commitlog.SyncStart;
 import io.quorate.sstable.row.ApplyOutcome;
 import io.quorate.sstable.table.ReadFailure;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.ToLongFunction;
 
@@ -29,37 +32,42 @@ final class SyncedReads {
   private static final ReadFailure NOT_SYNCED =
       new ReadFailure(ReadFailure.Reason.DISK, "the commit log cannot be synced");
 
+  private final Shards shards;
   private final StorageEngine engine;
   private final AtomicLong waitingBytes = new AtomicLong();
 
-  SyncedReads(StorageEngine engine) {
+  SyncedReads(Shards shards, StorageEngine engine) {
+    this.shards = shards;
     this.engine = engine;
   }
 
-  /** Returns a receiver that has to be called on the shard that owns the token. */
+  /** Returns a receiver for rows of a range of tokens. It passes them on at its calling shard. */
   <T> Answer<T, ReadFailure> afterSync(
-      long token, ToLongFunction<T> sizeBytes, Answer<T, ReadFailure> answer) {
+      long firstToken, long lastToken, ToLongFunction<T> sizeBytes, Answer<T, ReadFailure> answer) {
+    List<Shard> owners = shards.owners(firstToken, lastToken);
     return Answer.of(
-        rows -> hold(token, rows, READ_BYTES + sizeBytes.applyAsLong(rows), answer),
+        rows -> hold(owners, rows, READ_BYTES + sizeBytes.applyAsLong(rows), answer),
         answer::failed);
   }
 
-  private <T> void hold(long token, T rows, long bytes, Answer<T, ReadFailure> answer) {
+  private <T> void hold(List<Shard> owners, T rows, long bytes, Answer<T, ReadFailure> answer) {
     if (waitingBytes.get() > (bytes < LocalReplica.LARGE_BYTES ? 2 : 1) * MAX_WAITING_BYTES) {
       answer.failed(TOO_MANY);
       return;
     }
     waitingBytes.addAndGet(bytes);
-    engine.whenSynced(
-        token,
-        SyncStart.AT_ONCE,
-        outcome -> {
-          waitingBytes.addAndGet(-bytes);
-          if (outcome instanceof ApplyOutcome.Applied) {
-            answer.succeeded(rows);
-          } else {
-            answer.failed(NOT_SYNCED);
-          }
-        });
+    shards.<ApplyOutcome, ReadFailure>askEach(
+        owners,
+        (_, synced) -> engine.whenSynced(SyncStart.AT_ONCE, synced::succeeded),
+        Answer.of(
+            outcomes -> {
+              waitingBytes.addAndGet(-bytes);
+              if (outcomes.stream().allMatch(ApplyOutcome.Applied.class::isInstance)) {
+                answer.succeeded(rows);
+              } else {
+                answer.failed(NOT_SYNCED);
+              }
+            },
+            answer::failed));
   }
 }

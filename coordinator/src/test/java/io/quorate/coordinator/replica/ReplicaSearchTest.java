@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.coordinator.SimulatedReplicas;
 import io.quorate.coordinator.SimulatedReplicas.Peer;
 import io.quorate.coordinator.internode.ReplicaRefusal;
-import io.quorate.coordinator.paxos.PaxosBarrier;
 import io.quorate.coordinator.request.Neighbours;
 import io.quorate.environment.Clock;
 import io.quorate.environment.simulated.RecordedAnswer;
@@ -56,11 +55,11 @@ class ReplicaSearchTest {
         new ReplicaSearch(
                 peer.local,
                 new StoppedClock(peer.deadline() + lateNanos, 0),
-                peer.environment.shards(),
+                peer.environment.shards().currentOrFirst(),
                 new VectorRequest(command, 0, AwaitedUpdates.NONE),
                 peer.deadline(),
                 answer)
-            .start(new PaxosBarrier(peer.environment.clock(), peer.environment.shards())));
+            .start());
     nodes.run(SimulatedReplicas.TIMEOUT_NANOS);
     return answer;
   }

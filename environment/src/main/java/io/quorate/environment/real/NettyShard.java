@@ -56,6 +56,11 @@ final class NettyShard implements Shard {
     });
   }
 
+  /** Returns the shard of the calling thread, of any node in this process. */
+  static @Nullable NettyShard running() {
+    return CURRENT.getIfExists();
+  }
+
   EventLoop loop() {
     return loop;
   }

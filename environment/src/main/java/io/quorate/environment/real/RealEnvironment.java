@@ -63,7 +63,7 @@ public final class RealEnvironment implements AutoCloseable {
     for (EventExecutor loop : loops) {
       shards.add(new NettyShard(shards.size(), (EventLoop) loop, onFailure));
     }
-    Shards all = new Shards(shards);
+    Shards all = new Shards(shards, NettyShard::running);
     background = new ThreadedBackground(onFailure);
     List<Executor> lookups =
         Stream.generate(() -> background.serial("dns")).limit(LOOKUP_THREADS).toList();

@@ -3,6 +3,7 @@ package io.quorate.environment.simulated;
 import io.quorate.environment.Background;
 import io.quorate.environment.Clock;
 import io.quorate.environment.Environment;
+import io.quorate.environment.Shard;
 import io.quorate.environment.Shards;
 import java.util.ArrayList;
 import java.util.List;
@@ -96,7 +97,8 @@ public final class SimulatedHost {
     for (int i = 0; i < shardCount; i++) {
       shards.add(new SimulatedShard(this, labels++, i));
     }
-    Shards all = new Shards(shards);
+    Shards all =
+        new Shards(shards, () -> world().current instanceof Shard running ? running : null);
     SimulatedMessaging newMessaging = new SimulatedMessaging(this, all);
     messaging = newMessaging;
     return new Environment(

@@ -10,6 +10,7 @@ import io.quorate.environment.Network;
 import io.quorate.environment.Network.Connection;
 import io.quorate.environment.Network.Handler;
 import io.quorate.environment.Shard;
+import io.quorate.environment.Shards;
 import io.quorate.environment.TlsMode;
 import io.quorate.node.config.RequestLimits;
 import io.quorate.protocol.Compression;
@@ -242,7 +243,9 @@ public final class CqlServer {
     options.put("COMPRESSION", List.of(Compression.NAME));
     options.put("CQL_VERSION", List.of("3.4.7"));
     options.put(ConditionalMark.OPTION, List.of(ConditionalMark.DESCRIPTION));
-    options.putAll(new ServerShard(shard.index(), environment.shards().count()).options());
+    options.putAll(
+        new ServerShard(shard.index(), environment.shards().count(), Shards.IGNORED_BITS)
+            .options());
     options.put(QueryParameters.CLOCK_OPTION, List.of(Long.toString(timestamps.getAsLong())));
     options.put(QueryParameters.CLUSTER_OPTION, List.of(clusterName));
     return new Response.Supported(options);

@@ -38,6 +38,7 @@ public final class CandidateSearch {
   private final byte[] after;
   private final long lastToken;
   private final int limit;
+  private final double mostBytes;
   private final TreeSet<byte[]> found = new TreeSet<>(Arrays::compareUnsigned);
   private int foundBytes;
 
@@ -50,6 +51,20 @@ public final class CandidateSearch {
    */
   public CandidateSearch(
       SecondaryIndex index, TermRange terms, RangePosition from, long lastToken, int limit) {
+    this(index, terms, from, lastToken, limit, 1);
+  }
+
+  /**
+   * @param share the part of the memory of a search that this one may take
+   */
+  public CandidateSearch(
+      SecondaryIndex index,
+      TermRange terms,
+      RangePosition from,
+      long lastToken,
+      int limit,
+      double share) {
+    this.mostBytes = share * MAX_BYTES;
     this.index = index;
     this.terms = terms;
     this.after = PostingKeys.of(from);
@@ -236,7 +251,7 @@ public final class CandidateSearch {
     if (found.add(candidate)) {
       foundBytes += candidate.length;
     }
-    while (found.size() > limit || foundBytes > MAX_BYTES) {
+    while (found.size() > limit || (foundBytes > mostBytes && found.size() > 1)) {
       foundBytes -= found.removeLast().length;
       reached = found.last();
     }
@@ -250,6 +265,35 @@ public final class CandidateSearch {
         foundBytes -= found.removeLast().length;
       }
     }
+  }
+
+  /** Collects the candidates that the same search has found in other sources. */
+  public void addAll(CandidateSearch other) {
+    if (other.reached != null) {
+      endAt(other.reached);
+    }
+    for (byte[] candidate : other.found) {
+      if (isBeyond(candidate, 0, candidate.length)) {
+        break;
+      }
+      add(candidate);
+    }
+  }
+
+  /** Returns whether this search is complete up to an earlier key than another one. */
+  public boolean endsBefore(CandidateSearch other) {
+    return reached != null
+        && (other.reached == null || Arrays.compareUnsigned(reached, other.reached) < 0);
+  }
+
+  /** Returns whether the search has ended at its limit of candidates. */
+  public boolean isFull() {
+    return reached != null && found.size() == limit;
+  }
+
+  /** Returns the number of candidates up to the end of another search. */
+  public int countWithin(CandidateSearch other) {
+    return other.reached == null ? found.size() : found.headSet(other.reached, true).size();
   }
 
   public Candidates result() {

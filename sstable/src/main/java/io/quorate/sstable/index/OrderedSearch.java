@@ -29,6 +29,7 @@ public final class OrderedSearch {
   private final KeyRange range;
   private final TokenSet tokens;
   private final int limit;
+  private final double mostBytes;
   private final NavigableSet<Posting> found;
   private long foundBytes;
 
@@ -49,6 +50,14 @@ public final class OrderedSearch {
    * @param limit the greatest number of terms
    */
   public OrderedSearch(KeyRange range, TokenSet tokens, int limit) {
+    this(range, tokens, limit, 1);
+  }
+
+  /**
+   * @param share the part of the memory of a search that this one may take
+   */
+  public OrderedSearch(KeyRange range, TokenSet tokens, int limit, double share) {
+    this.mostBytes = share * MAX_BYTES;
     this.range = range;
     this.tokens = tokens;
     this.limit = limit;
@@ -144,7 +153,7 @@ public final class OrderedSearch {
     if (found.add(posting)) {
       foundBytes += posting.term().length + posting.candidate().length;
     }
-    while (found.size() > limit || foundBytes > MAX_BYTES) {
+    while (found.size() > limit || foundBytes > mostBytes) {
       Posting last = found.last();
       Posting before = found.lower(last);
       while (before != null && before.hasTermOf(last)) {
@@ -167,6 +176,34 @@ public final class OrderedSearch {
       Posting removed = found.removeLast();
       foundBytes -= removed.term().length + removed.candidate().length;
     }
+  }
+
+  /** Collects the postings that the same search has found in other sources. */
+  public void addAll(OrderedSearch other) {
+    if (other.reached != null) {
+      endAt(other.reached);
+    }
+    for (Posting posting : other.found) {
+      if (isBeyond(posting.term())) {
+        break;
+      }
+      add(posting);
+    }
+  }
+
+  /** Returns whether this search is complete up to an earlier term than another one. */
+  public boolean endsBefore(OrderedSearch other) {
+    return reached != null && (other.reached == null || range.compare(reached, other.reached) < 0);
+  }
+
+  /** Returns whether the search has ended at its limit of terms. */
+  public boolean isFull() {
+    return reached != null && found.size() >= limit;
+  }
+
+  /** Returns the number of postings up to the end of another search. */
+  public int countWithin(OrderedSearch other) {
+    return (int) found.stream().takeWhile(posting -> !other.isBeyond(posting.term())).count();
   }
 
   public Found result() {

@@ -37,6 +37,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.UUID;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -73,6 +74,7 @@ public final class Memtable {
 
   private long firstSegmentId = Long.MAX_VALUE;
   private boolean hasHeads;
+  private boolean hasExpiringValues;
   private long minTimestampMicros = Long.MAX_VALUE;
   private long maxTimestampMicros = Long.MIN_VALUE;
   private boolean frozen;
@@ -258,6 +260,7 @@ public final class Memtable {
     RowReader row = new RowReader().reset(body, offset, length);
     if (row.hasLiveness()) {
       noteTimestamp(row.livenessTimestampMicros());
+      hasExpiringValues |= row.livenessExpires();
     }
     if (row.hasDeletion()) {
       noteTimestamp(row.deletionTimestampMicros());
@@ -267,6 +270,7 @@ public final class Memtable {
     }
     while (row.nextCell()) {
       noteTimestamp(row.timestampMicros());
+      hasExpiringValues |= row.isExpiring();
     }
   }
 
@@ -396,21 +400,26 @@ public final class Memtable {
     search.scan(cursor(), RowKeys.LOWEST, null, effort);
   }
 
-  /** Gives the present vectors to a search, which may go on in another thread. */
-  public void addTo(CodeSearch search) {
+  /**
+   * Returns the present vectors of an index, as an action that adds them to a search on any thread.
+   */
+  public Consumer<CodeSearch> vectors(String signature) {
     for (Codes ofIndex : codes) {
-      if (ofIndex.space().signature().equals(search.space().signature())) {
-        for (CodeList list : ofIndex.lists()) {
-          search.add(CodeSearch.ofCodes(list));
-        }
-        return;
+      if (ofIndex.space().signature().equals(signature)) {
+        List<CodeList> lists = ofIndex.lists();
+        return search -> lists.forEach(list -> search.add(CodeSearch.ofCodes(list)));
       }
     }
     if (frozen) {
-      search.add(CodeSearch.ofRows(cursor()));
-    } else if (!isEmpty()) {
-      search.abandon(); // the index is new, and this memtable is about to be frozen
+      return search -> search.add(CodeSearch.ofRows(cursor()));
     }
+    // The index is new, and this memtable is about to be frozen.
+    return isEmpty() ? _ -> {} : CodeSearch::abandon;
+  }
+
+  /** Returns whether some update has had a TTL. */
+  public boolean hasExpiringValues() {
+    return hasExpiringValues;
   }
 
   /** Returns a cursor over the postings of an index; null unless this memtable has all of them. */

@@ -226,7 +226,7 @@ class CommitLogArchiveTest {
         .environment
         .shards()
         .owner(0)
-        .execute(() -> fixture.engine.whenSynced(0, SyncStart.AT_ONCE, outcomes::add));
+        .execute(() -> fixture.engine.whenSynced(SyncStart.AT_ONCE, outcomes::add));
     fixture.world.runFor(100_000_000L);
 
     assertThat(outcomes).hasSize(1);
