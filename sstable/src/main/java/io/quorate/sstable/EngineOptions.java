@@ -13,7 +13,7 @@ import io.quorate.sstable.table.TableFiles;
  * @param syncPeriodMillis with {@link SyncMode#PERIODIC}, how often the log is synced
  * @param segmentBytes size of a commit-log segment, a multiple of 4096
  * @param commitLogBytes size of the commit log above which memtables are flushed
- * @param memtableBytes memory for all memtables. At one half the largest memtable is flushed. From
+ * @param memtableBytes memory for all memtables. At one half the largest table is flushed. From
  *     three quarters on, answers to writes are delayed. When all is used, writes are refused
  * @param memtableMaxAgeMillis an older memtable is flushed, so that its commit log can be deleted
  * @param blockCacheBytes memory outside the heap for uncompressed data blocks, and for the pages of

@@ -1,7 +1,6 @@
 package io.quorate.sstable;
 
 import io.quorate.environment.Answer;
-import io.quorate.environment.Backoff;
 import io.quorate.environment.Clock;
 import io.quorate.environment.CorruptFileException;
 import io.quorate.environment.Environment;
@@ -33,14 +32,17 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.NavigableSet;
 import java.util.Objects;
+import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -52,16 +54,17 @@ final class EngineShard {
   /** The longest delay of an answer to a write, when the memory for memtables is nearly full. */
   private static final long LONGEST_DELAY_NANOS = 1_000_000_000L;
 
-  /**
-   * The longest pause of a flush between two steps. On a slow disk, steps take longer than this.
-   */
-  private static final long LONGEST_PAUSE_NANOS = 10_000_000;
-
   /** The age of memtables is checked this many times within the greatest allowed age. */
   private static final int LOOKS_AT_AGE = 8;
 
-  /** Memory of an empty memtable, which a flush does not free. */
-  static final long FLOOR_BYTES = new Memtable().memoryBytes();
+  /** A memtable reserves this fraction of its size in advance. */
+  private static final int RESERVE_FRACTION = 64;
+
+  /** Searches scan the memtables that lack an index. If these are larger, they are flushed. */
+  private static final long MOST_SCANNED_BYTES = 1 << 20;
+
+  /** A read searches all frozen memtables. If changes of indexes leave more, they are flushed. */
+  private static final int MOST_FROZEN = 8;
 
   /** The memory of a read that waits for the disk, without the rows that it has copied. */
   private static final int WAITING_READ_BYTES = 1 << 10;
@@ -87,7 +90,7 @@ final class EngineShard {
   private final long memoryLimitBytes;
   private final long memtableMaxAgeNanos;
   private final Clock clock;
-  private final Backoff backoff;
+  private final MemtableMemory memory;
   private boolean agingPlanned;
   private final Map<UUID, TableShard> tables = new LinkedHashMap<>();
 
@@ -100,11 +103,12 @@ final class EngineShard {
   private final FragmentAssembler assembler = new FragmentAssembler();
   private final BlockBuffers blockBuffers = new BlockBuffers();
   private final PartitionSampler sampler;
-  private long activeBytes;
-  private long frozenBytes;
 
-  /** The number of frozen memtables whose flush begins when the commit log is synced. */
-  private int flushesAwaitingLog;
+  /** The number of memtables, by the first segment of the commit log that they need. */
+  private final NavigableMap<Long, Integer> neededSegments = new TreeMap<>();
+
+  /** The number of the last freeze that has reached this shard. */
+  private long lastFreeze;
 
   /** The memory of the reads that the pool has not completed. Also changed by the pool. */
   private final AtomicLong waitingReadBytes = new AtomicLong();
@@ -137,7 +141,7 @@ final class EngineShard {
     this.memtableMaxAgeNanos = TimeUnit.MILLISECONDS.toNanos(o.memtableMaxAgeMillis());
     this.clock = environment.clock();
     this.sampler = new PartitionSampler(clock);
-    this.backoff = Backoff.afterFailure(environment.random());
+    this.memory = flush.memory();
     this.log.onRefused(this::refused);
   }
 
@@ -260,31 +264,21 @@ final class EngineShard {
     return sampler.used();
   }
 
-  void addTable(Table table) {
-    TableShard added = new TableShard(table, files.truncations().epochOf(table.id()), rowSizes);
-    TableShard before = tables.putIfAbsent(table.id(), added);
-    if (before == null) {
-      activeBytes += added.active.memoryBytes();
-    }
+  void addTable(TableFlush queue, long truncatedAt) {
+    tables.computeIfAbsent(queue.table.id(), _ -> new TableShard(queue, truncatedAt));
   }
 
   void removeTable(UUID tableId) {
     TableShard removed = tables.remove(tableId);
     lastUsed = null;
     if (removed != null) {
-      activeBytes -= removed.active.memoryBytes();
-      removed.frozen.forEach(memtable -> frozenBytes -= memtable.memoryBytes());
-      removed.frozen.clear();
-      releaseLog();
+      releaseAll(removed);
     }
   }
 
   /** Adds the memory that the writes in the memtables of each table take. */
   void addMemtableBytes(Map<UUID, Long> bytesByTable) {
-    tables.forEach((id, table) -> {
-      long unused = table.active.isEmpty() ? table.active.memoryBytes() : 0;
-      bytesByTable.merge(id, table.memoryBytes() - unused, Long::sum);
-    });
+    tables.forEach((id, table) -> bytesByTable.merge(id, table.memoryBytes(), Long::sum));
   }
 
   /** Ends all use of the tables, so that their files can be closed. */
@@ -298,11 +292,11 @@ final class EngineShard {
    */
   void adopt(UUID tableId, Memtable replayed) {
     TableShard table = known(tableId);
-    activeBytes += replayed.memoryBytes() - table.active.memoryBytes();
     table.active = replayed;
+    table.reserve(MemtableMemory.bytesOf(replayed));
     replayed.rejected().forEach(table::rejected);
-    table.activeSinceNanos = clock.nanos();
-    log.need(Math.min(replayed.firstSegmentId(), log.neededSegmentId()));
+    table.dirtySinceNanos = clock.nanos();
+    need(replayed.firstSegmentId());
   }
 
   /**
@@ -316,7 +310,7 @@ final class EngineShard {
   /** Flushes replayed memtables that are too old or too large. Called once, after start. */
   void begin() {
     flushAged();
-    flushIfHalfFull();
+    flush.flushIfHalfFull();
   }
 
   private TableShard known(UUID tableId) {
@@ -338,7 +332,7 @@ final class EngineShard {
 
   void apply(
       Mutation mutation, long epoch, SyncStart start, Shard waiting, ApplyCallback callback) {
-    long usedBytes = usedBytes();
+    long usedBytes = memory.usedBytes();
     TableShard table = table(mutation.tableId());
     ApplyOutcome outcome = admit(table, mutation, epoch, usedBytes);
     if (table != null && outcome instanceof ApplyOutcome.Applied) {
@@ -363,7 +357,7 @@ final class EngineShard {
       SyncStart start,
       Shard waiting,
       ApplyCallback callback) {
-    long usedBytes = usedBytes();
+    long usedBytes = memory.usedBytes();
     List<LoggedMutation> record = new ArrayList<>();
     List<Mutation> unlogged = new ArrayList<>();
     SyncMode mode = null;
@@ -410,10 +404,7 @@ final class EngineShard {
     if (epoch < table.truncatedAt) {
       return new ApplyOutcome.Truncated(mutation.tableId(), table.truncatedAt);
     }
-    if (usedBytes > memoryLimitBytes) {
-      if (frozenBytes == 0) {
-        flushLargest();
-      }
+    if (usedBytes > memory.limitBytes()) {
       String failure = flush.failure();
       return new ApplyOutcome.Overloaded(
           "the memtables are full and wait to be flushed"
@@ -435,26 +426,44 @@ final class EngineShard {
       sampler.countWrite(mutation);
     }
     long begunNanos = weight == 0 ? 0 : clock.nanos();
-    if (table.active.isEmpty()) {
-      table.activeSinceNanos = clock.nanos();
-      planAging();
+    if (table.reservedBytes == 0) {
+      beginMemtable(table);
     }
-    long before = table.active.memoryBytes();
     if (!GuardedFlush.put(table.active, mutation, files.bugs())) {
       table.rejected(mutation);
     }
-    activeBytes += table.active.memoryBytes() - before;
     table.counters.write();
     if (weight > 0) {
       table.counters.samples().write(clock.nanos() - begunNanos, weight);
     }
-    if (isLogged) {
+    if (isLogged && table.active.firstSegmentId() == Long.MAX_VALUE) {
       // Read before the record is handed over: the record is written to this segment or a later
       // one.
       long segmentId = log.currentSegmentId();
       table.active.noteSegment(segmentId);
-      log.need(Math.min(segmentId, log.neededSegmentId()));
+      need(segmentId);
     }
+    long bytes = MemtableMemory.bytesOf(table.active);
+    if (bytes > table.reservedBytes) {
+      grow(table, bytes);
+    }
+  }
+
+  private void beginMemtable(TableShard table) {
+    if (!table.isDirty()) {
+      table.dirtySinceNanos = clock.nanos();
+      planAging();
+    }
+    table.active = new Memtable(table.table.indexes(), rowSizes);
+  }
+
+  private void grow(TableShard table, long bytes) {
+    table.reserve(bytes + bytes / RESERVE_FRACTION);
+    if (table.active.isFull()) {
+      table.freeze();
+      flushSoon(List.of(table));
+    }
+    flush.flushIfHalfFull();
   }
 
   /**
@@ -469,7 +478,6 @@ final class EngineShard {
     } else {
       log.whenDurable(mode, start, waiting, callback);
     }
-    flushIfHalfFull();
   }
 
   /**
@@ -485,17 +493,13 @@ final class EngineShard {
     return sampler.isNext() ? PartitionSampler.EVERY : 0;
   }
 
-  private long usedBytes() {
-    return activeBytes + frozenBytes - FLOOR_BYTES * tables.size();
-  }
-
   /**
    * Delays the answer to a write when memtables fill faster than they are flushed. Clients that
    * wait for each answer slow down to the speed of the disk, so that their writes need not be
    * refused.
    */
   private ApplyCallback heldBack(Shard waiting, ApplyCallback callback, long usedBytes) {
-    long delayNanos = delayNanos(usedBytes, memoryLimitBytes);
+    long delayNanos = delayNanos(usedBytes, memory.limitBytes());
     return delayNanos == 0
         ? callback
         : outcome -> {
@@ -525,139 +529,73 @@ final class EngineShard {
     }
   }
 
-  /**
-   * Flushes the old memtables. One whose predecessor is not flushed yet grows on. Otherwise a slow
-   * disk would get small memtables faster than it writes them, and each flush would wait longer.
-   */
   private void flushAged() {
     long now = clock.nanos();
-    for (TableShard table : tables.values()) {
-      if (!table.active.isEmpty()) {
-        if (now - table.activeSinceNanos >= memtableMaxAgeNanos && table.frozen.isEmpty()) {
-          freeze(table);
-        } else {
-          planAging();
+    flushWhere(table -> now - table.dirtySinceNanos >= memtableMaxAgeNanos);
+    if (tables.values().stream().anyMatch(TableShard::isDirty)) {
+      planAging();
+    }
+  }
+
+  /** Flushes the tables that need segments of the commit log before this one. */
+  void flushBefore(long segmentId) {
+    flushWhere(table -> table.firstDirtySegmentId() < segmentId);
+  }
+
+  private void flushWhere(Predicate<TableShard> isDue) {
+    flushSoon(tables.values().stream().filter(isDue).toList());
+  }
+
+  /** Asks for a flush of those tables that have dirty memtables, once for each hand-over. */
+  private void flushSoon(List<TableShard> due) {
+    List<TableFlush> queues = new ArrayList<>();
+    for (TableShard table : due) {
+      if (table.isDirty() && !table.isFlushRequested) {
+        table.isFlushRequested = true;
+        queues.add(table.flush);
+      }
+    }
+    if (!queues.isEmpty()) {
+      flush.flushSoon(queues, lastFreeze);
+    }
+  }
+
+  /**
+   * Freezes the memtables of some tables for a flush.
+   *
+   * @param receiver gets them when they may be written, after the earlier ones of these tables
+   */
+  void handOver(long freeze, List<TableFlush> queues, Consumer<List<TableFlush.Frozen>> receiver) {
+    lastFreeze = freeze;
+    List<TableFlush.Frozen> frozen = new ArrayList<>();
+    boolean awaitsLog = false;
+    for (TableFlush queue : queues) {
+      TableShard table = tables.get(queue.table.id());
+      if (table != null && table.flush.equals(queue)) {
+        // An SSTable must not make one mutation of a record durable before the others are.
+        awaitsLog |= table.sharesRecord || table.awaitingLog > 0;
+        for (Memtable memtable : table.handOver()) {
+          frozen.add(new TableFlush.Frozen(this, table, memtable, table.generation));
         }
       }
     }
-  }
-
-  private void flushIfHalfFull() {
-    if (activeBytes - FLOOR_BYTES * tables.size() > memoryLimitBytes / 2) {
-      flushLargest();
-    }
-  }
-
-  private void flushLargest() {
-    TableShard largest = null;
-    for (TableShard table : tables.values()) {
-      if (!table.active.isEmpty()
-          && (largest == null || table.active.memoryBytes() > largest.active.memoryBytes())) {
-        largest = table;
-      }
-    }
-    if (largest != null) {
-      freeze(largest);
-    }
-  }
-
-  /** Flushes the memtables that need segments of the commit log before this one. */
-  void flushBefore(long segmentId) {
-    for (TableShard table : tables.values()) {
-      if (table.active.firstSegmentId() < segmentId) {
-        freeze(table);
-      }
-    }
-  }
-
-  /** Begins to flush the memtable of a table. A failure is logged, and the flush is repeated. */
-  void freeze(TableShard table) {
-    if (table.active.isEmpty()) {
-      return;
-    }
-    Memtable frozen = table.active;
-    frozen.freeze();
-    table.frozen.add(frozen);
-    table.active = new Memtable(table.table.indexes(), rowSizes);
-    activeBytes += table.active.memoryBytes() - frozen.memoryBytes();
-    frozenBytes += frozen.memoryBytes();
-    int generation = table.generation;
-    if (table.sharesRecord) {
-      // An SSTable must not make one mutation of a record durable before the others are.
-      table.sharesRecord = false;
-      flushesAwaitingLog++;
+    if (awaitsLog) {
+      frozen.forEach(each -> each.owner().awaitingLog++);
       log.drain(() -> {
-        flushesAwaitingLog--;
-        flushIfKept(table, frozen, generation);
+        frozen.forEach(each -> each.owner().awaitingLog--);
+        receiver.accept(frozen);
       });
     } else {
-      flush(table, frozen, generation);
+      receiver.accept(frozen);
     }
   }
 
-  /** Returns whether the flush of some frozen memtable begins only when the log is synced. */
-  boolean hasFlushAwaitingLog() {
-    return flushesAwaitingLog > 0;
-  }
-
-  private void flush(TableShard table, Memtable frozen, int generation) {
-    flush.begin(
-        table.table,
-        this,
-        frozen,
-        generation,
-        Answer.of(
-            done -> shard.execute(() -> flushed(table, frozen)),
-            failure ->
-                shard.execute(() ->
-                    shard.schedule(
-                        backoff.nextNanos(), () -> flushIfKept(table, frozen, generation)))));
-  }
-
-  /**
-   * Continues a flush after a pause. The pause is shorter, the fuller the memory for memtables is.
-   *
-   * @param tookNanos time that the last step of the flush has taken
-   * @param next gets whether the flush is urgent and needs no further pauses; runs on this shard
-   */
-  void pauseFlush(long tookNanos, Consumer<Boolean> next) {
-    shard.execute(() -> {
-      double pauses = flushPauses((double) usedBytes() / memoryLimitBytes);
-      if (pauses == 0) {
-        next.accept(true);
-      } else {
-        long nanos = Math.min((long) (pauses * tookNanos), LONGEST_PAUSE_NANOS);
-        shard.schedule(nanos, () -> next.accept(false));
-      }
-    });
-  }
-
-  /**
-   * Returns how long a flush pauses, as a multiple of the time for which it works. A flush begins
-   * when half of the memory is used, and then takes a quarter of a core. From 70 % on it does not
-   * pause, so that it ends before answers are delayed. If less than half is used, the flush has
-   * another reason, and somebody may wait for it.
-   *
-   * @param used share of the memory that is used
-   */
-  static double flushPauses(double used) {
-    return used < 0.5 ? 0 : 3 * Math.max(0, (0.7 - used) / 0.2);
-  }
-
-  /** Flushes a memtable, unless its table was truncated or dropped meanwhile. */
-  private void flushIfKept(TableShard table, Memtable frozen, int generation) {
-    if (table.frozen.contains(frozen)) {
-      flush(table, frozen, generation);
-    }
-  }
-
-  private void flushed(TableShard table, Memtable frozen) {
-    backoff.reset();
-    if (table.frozen.remove(frozen)) {
-      frozenBytes -= frozen.memoryBytes();
+  /** Releases a memtable whose writes are in the SSTables of its table. */
+  void flushed(TableShard table, Memtable frozen) {
+    if (table.frozen.contains(frozen)) { // otherwise the table was truncated or dropped
+      release(table, frozen);
       table.flushed(frozen, log);
     }
-    releaseLog();
   }
 
   /**
@@ -669,15 +607,28 @@ final class EngineShard {
     return table == null ? Long.MAX_VALUE : table.minTimestampMicros(log.oldestSegmentId());
   }
 
-  private void releaseLog() {
-    long first = Long.MAX_VALUE;
-    for (TableShard table : tables.values()) {
-      first = Math.min(first, table.firstSegmentId());
-    }
+  private void need(long segmentId) {
+    neededSegments.merge(segmentId, 1, Integer::sum);
+    log.need(neededSegments.firstKey());
+  }
+
+  /** Frees the memory and the segments of a memtable that was handed over. */
+  private void release(TableShard table, Memtable frozen) {
+    table.frozen.remove(frozen);
+    table.handedOver--;
+    table.flush.memory.free(frozen);
+    neededSegments.computeIfPresent(
+        frozen.firstSegmentId(), (_, count) -> count == 1 ? null : count - 1);
+    long first = neededSegments.isEmpty() ? Long.MAX_VALUE : neededSegments.firstKey();
     if (first != log.neededSegmentId()) {
       log.need(first);
       releaseSegments.run();
     }
+  }
+
+  private void releaseAll(TableShard table) {
+    table.handOver();
+    List.copyOf(table.frozen).forEach(memtable -> release(table, memtable));
   }
 
   /**
@@ -685,15 +636,10 @@ final class EngineShard {
    * refused from then on.
    */
   void discard(TableShard table, long epoch) {
-    activeBytes -= table.active.memoryBytes();
-    table.frozen.forEach(memtable -> frozenBytes -= memtable.memoryBytes());
-    table.frozen.clear();
+    releaseAll(table);
     table.forgetLogged();
-    table.active = new Memtable(table.table.indexes(), rowSizes);
     table.generation++;
     table.truncatedAt = epoch;
-    activeBytes += table.active.memoryBytes();
-    releaseLog();
   }
 
   /**
@@ -704,8 +650,9 @@ final class EngineShard {
   private void refused(UUID tableId, NavigableSet<Long> tokens) {
     TableShard table = tables.get(tableId);
     if (table != null && table.table.settings().syncMode().or(syncMode) != SyncMode.PERIODIC) {
-      freeze(table);
+      table.freeze();
       table.refused(tokens);
+      flushSoon(List.of(table));
     }
   }
 
@@ -759,10 +706,12 @@ final class EngineShard {
   /** Begins a memtable that has the present secondary indexes of a table. */
   void useIndexes(UUID tableId) {
     TableShard table = table(tableId);
-    if (table != null && table.active.isEmpty()) {
-      table.active = new Memtable(table.table.indexes(), rowSizes);
-    } else if (table != null) {
-      freeze(table);
+    if (table != null) {
+      table.freeze();
+      if (table.flush.memory.dirtyBytes() > MOST_SCANNED_BYTES
+          || table.frozen.size() > MOST_FROZEN) {
+        flushSoon(List.of(table));
+      }
     }
   }
 

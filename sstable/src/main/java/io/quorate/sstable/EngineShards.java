@@ -3,6 +3,7 @@ package io.quorate.sstable;
 import io.quorate.environment.Shards;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 
 /**
@@ -56,11 +57,15 @@ final class EngineShards {
 
   /** Syncs the appended writes of all shards, then runs a task on one of them. */
   void drainLog(Runnable done) {
-    Runnable last = done;
+    AtomicInteger missing = new AtomicInteger(shards.size());
+    Runnable drained =
+        () -> {
+          if (missing.decrementAndGet() == 0) {
+            done.run();
+          }
+        };
     for (EngineShard shard : shards) {
-      Runnable next = last;
-      last = () -> shard.shard().execute(() -> shard.log().drain(next));
+      shard.shard().execute(() -> shard.log().drain(drained));
     }
-    last.run();
   }
 }

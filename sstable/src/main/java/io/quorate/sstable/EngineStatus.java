@@ -91,7 +91,7 @@ public final class EngineStatus {
     return commitLog.recentSyncNanos();
   }
 
-  /** The reason why the last flush failed; null when it succeeded. */
+  /** The reason why the last flush of some table has failed; null if there is no such table. */
   public @Nullable String flushFailure() {
     return flush.failure();
   }

@@ -3,9 +3,12 @@ package io.quorate.sstable;
 import io.quorate.sstable.file.SSTable;
 import io.quorate.sstable.memtable.Memtable;
 import io.quorate.sstable.row.Mutation;
+import io.quorate.sstable.row.Purge;
+import io.quorate.sstable.row.RowMerger;
 import io.quorate.sstable.row.TokenRange;
 import io.quorate.sstable.table.Attempts;
 import io.quorate.sstable.table.BugReports;
+import io.quorate.sstable.table.PartitionCopy;
 import io.quorate.sstable.table.SSTableSeries;
 import io.quorate.sstable.table.SetAsideWork;
 import io.quorate.sstable.table.Table;
@@ -18,11 +21,11 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
-import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The flush of one memtable, which also ends if a bug prevents a partition from being written.
+ * One part of a {@link FlushJob}, which also ends if a bug prevents a partition from being written.
  * Otherwise the memtable would fill the memory and hold the commit log, and again after each start.
  * After an unexpected exception, the flush begins again:
  *
@@ -45,8 +48,11 @@ final class GuardedFlush {
 
   private final TableFiles files;
   private final Table table;
-  private final int generation;
-  private final Memtable memtable;
+  private final TokenRange range;
+  private final Supplier<SSTableSeries> output;
+
+  /** Empty when the part is written. */
+  private List<Memtable> memtables;
 
   /** The tokens that are left out. */
   private final SortedSet<Long> leftOut = new TreeSet<>();
@@ -54,93 +60,73 @@ final class GuardedFlush {
   /** The last two tokens that the present copy has begun. */
   private final ArrayDeque<Long> suspects = new ArrayDeque<>();
 
+  private int rowsLeft;
   private boolean hasFailed;
   private boolean leavesOutAll;
 
-  /** The subject of the open attempt to write indexes; null if there is none. */
-  private @Nullable String attempt;
+  private @Nullable Copy copy;
+  private List<SSTable> flushed = List.of();
+  private final List<TableManifest.Listed> setAside = new ArrayList<>();
 
-  private @Nullable MemtableCopy copy;
-  private long fileBytes;
+  private record Copy(PartitionCopy rows, SSTableSeries out) {}
 
-  /** The files of a complete flush, which the table does not list yet. */
-  record Written(
+  GuardedFlush(
       TableFiles files,
       Table table,
-      int generation,
-      List<SSTable> flushed,
-      List<TableManifest.Listed> setAside) {
-
-    void publish() throws IOException {
-      if (!table.addFlushed(generation, flushed, setAside)) {
-        discard();
-      }
-    }
-
-    void discard() throws IOException {
-      files.discard(flushed);
-      for (TableManifest.Listed listed : setAside) {
-        files.quarantined().deleteWrites(table, listed.number());
-      }
-    }
-  }
-
-  GuardedFlush(TableFiles files, Table table, int generation, Memtable memtable) {
+      List<Memtable> memtables,
+      TokenRange range,
+      Supplier<SSTableSeries> output) {
     this.files = files;
     this.table = table;
-    this.generation = generation;
-    this.memtable = memtable;
+    this.memtables = memtables;
+    this.range = range;
+    this.output = output;
   }
 
   /**
-   * Continues the flush. After an error of the disk, all new SSTables are deleted.
+   * Continues to write. After an error of the disk, the part must be discarded.
    *
-   * @param pause asked after each row whether to pause
-   * @return whether the flush is complete, and the table has its result
+   * @param rows the most rows of this step
+   * @param bytes the step ends when it has written this much
+   * @return whether the files are complete and durable
    */
-  boolean step(BooleanSupplier pause) throws IOException {
-    Written written = write(pause);
-    if (written != null) {
-      fileBytes = written.flushed().stream().mapToLong(SSTable::fileBytes).sum();
-      written.publish();
-    }
-    return written != null;
-  }
-
-  /** As {@link #step}, but leaves the table as it is. Returns null until the flush is complete. */
-  @Nullable Written write(BooleanSupplier pause) throws IOException {
-    List<SSTable> flushed = List.of();
+  boolean step(int rows, int bytes) throws IOException {
     if (!leavesOutAll) {
-      MemtableCopy begun = copy == null ? begin() : copy;
+      Copy begun = copy == null ? begin() : copy;
+      rowsLeft = rows;
+      long end = begun.out.openBytes() + bytes;
       try {
-        if (!begun.step(pause)) {
-          return null;
+        if (!begun.rows.copy(() -> --rowsLeft == 0 || begun.out.openBytes() >= end)) {
+          return false;
         }
-        flushed = begun.finish();
-      } catch (IOException e) {
-        endAttempt();
-        throw e;
+        flushed = begun.out.finish();
+        copy = null;
       } catch (RuntimeException bug) {
-        abandon();
+        discard();
         failed(bug);
-        return null;
+        return false;
       }
     }
-    endAttempt();
-    return withWritesSetAside(flushed);
+    setWritesAside();
+    memtables = List.of();
+    return true;
   }
 
-  private MemtableCopy begin() {
-    SSTableSeries out = files.newTables(table);
-    String subject = Attempts.ofFlush(table.id());
-    if (hasFailed || files.attempts().isSetAside(subject)) {
+  private Copy begin() {
+    SSTableSeries out = output.get();
+    if (hasFailed) {
       out.omitIndexes();
-    } else if (!table.indexes().isEmpty()) {
-      attempt = subject;
-      files.attempts().begin(subject);
     }
     suspects.clear();
-    copy = new MemtableCopy(memtable, out, hasFailed ? this::beginsPartition : null);
+    PartitionCopy rows =
+        new PartitionCopy(
+            memtables.stream().map(Memtable::scanCursor).toList(),
+            out,
+            RowMerger.NEVER_SECONDS,
+            _ -> Purge.NONE,
+            hasFailed ? this::beginsPartition : _ -> true);
+    rows.limitTo(range);
+    copy = new Copy(rows, out);
     return copy;
   }
 
@@ -166,59 +152,57 @@ final class GuardedFlush {
         .report(new SetAsideWork(table.id(), null, "a flush has failed, and was repeated"), bug);
   }
 
-  private Written withWritesSetAside(List<SSTable> flushed) throws IOException {
-    List<TableManifest.Listed> setAside = new ArrayList<>();
-    Written written = new Written(files, table, generation, flushed, setAside);
-    try {
-      for (TokenRange tokens : tokensToSetAside()) {
-        long number = files.numbers().next();
-        files.quarantined().addWrites(table, number, memtable.toMutations(table.id(), tokens));
-        setAside.add(new TableManifest.Listed(number, tokens.first(), tokens.last(), 0, true));
-        if (memtable.rejected().stream().anyMatch(each -> tokens.contains(each.token()))) {
-          files.attempts().fail(Attempts.ofFile(number));
-        }
+  private void setWritesAside() throws IOException {
+    List<Long> rejected =
+        memtables.stream()
+            .flatMap(memtable -> memtable.rejected().stream())
+            .map(Mutation::token)
+            .filter(range::contains)
+            .toList();
+    leftOut.addAll(rejected);
+    for (TokenRange tokens : tokensToSetAside()) {
+      List<Mutation> writes = new ArrayList<>();
+      for (Memtable memtable : memtables) {
+        writes.addAll(memtable.toMutations(table.id(), tokens));
       }
-    } catch (IOException e) {
-      written.discard();
-      throw e;
+      long number = files.numbers().next();
+      files.quarantined().addWrites(table, number, writes);
+      setAside.add(new TableManifest.Listed(number, tokens.first(), tokens.last(), 0, true));
+      if (rejected.stream().anyMatch(tokens::contains)) {
+        files.attempts().fail(Attempts.ofFile(number));
+      }
     }
-    return written;
   }
 
   private List<TokenRange> tokensToSetAside() {
     if (leavesOutAll) {
-      return List.of(TokenRange.ALL);
+      return List.of(range);
     }
-    memtable.rejected().forEach(mutation -> leftOut.add(mutation.token()));
     return leftOut.size() > MAX_FILES
         ? List.of(new TokenRange(leftOut.first(), leftOut.last()))
         : leftOut.stream().map(token -> new TokenRange(token, token)).toList();
   }
 
-  /** Returns the number of bytes written so far. */
-  long writtenBytes() {
-    return copy == null ? 0 : copy.writtenBytes();
+  List<SSTable> flushed() {
+    return flushed;
   }
 
-  /** Returns the size of the new SSTables, once {@link #step} has published them. */
-  long fileBytes() {
-    return fileBytes;
+  /** Returns the tokens whose writes are in the quarantine. */
+  List<TableManifest.Listed> setAside() {
+    return setAside;
   }
 
-  /** Deletes the new SSTables. */
-  void abandon() throws IOException {
-    endAttempt();
-    MemtableCopy begun = copy;
+  /** Deletes the new files, which no manifest lists. */
+  void discard() throws IOException {
+    files.discard(flushed);
+    flushed = List.of();
+    Copy begun = copy;
     copy = null;
     if (begun != null) {
-      begun.abandon();
+      begun.out.abandon();
     }
-  }
-
-  private void endAttempt() {
-    if (attempt != null) {
-      files.attempts().end(attempt);
-      attempt = null;
+    while (!setAside.isEmpty()) {
+      files.quarantined().deleteWrites(table, setAside.removeLast().number());
     }
   }
 

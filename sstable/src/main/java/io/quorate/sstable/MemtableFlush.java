@@ -1,39 +1,52 @@
 package io.quorate.sstable;
 
 import io.quorate.environment.Answer;
-import io.quorate.environment.Clock;
+import io.quorate.environment.Background;
+import io.quorate.environment.Backoff;
 import io.quorate.environment.Done;
 import io.quorate.environment.Environment;
+import io.quorate.environment.Shard;
+import io.quorate.environment.Shards;
 import io.quorate.sstable.maintenance.Compaction;
-import io.quorate.sstable.memtable.Memtable;
 import io.quorate.sstable.table.StorageEvents;
 import io.quorate.sstable.table.Table;
 import io.quorate.sstable.table.TableFiles;
 import io.quorate.sstable.transfer.FileTransfers;
 import java.io.IOException;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Deque;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Set;
+import java.util.Map;
+import java.util.Queue;
 import java.util.UUID;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Function;
 import java.util.function.LongConsumer;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Flushes frozen memtables to SSTables, one after the other, on a thread of its own. Truncations
- * end on this thread, too: memtables from before the truncation are dropped, and later ones wait
- * until the old SSTables are removed.
+ * Flushes tables. The flush of a table has three steps:
  *
- * <p>A flush works in steps. Between two steps it pauses for requests, as long as there is enough
- * memory for new writes and nobody waits for its end. Otherwise it would take a whole core for a
+ * <ol>
+ *   <li>All shards freeze their memtables of the table, and hand them over to its {@link
+ *       TableFlush}.
+ *   <li>A {@link FlushJob} writes them as one sorted run, and changes the manifest.
+ *   <li>The shards release the memtables, and with them segments of the commit log.
+ * </ol>
+ *
+ * <p>The thread {@code flush} owns the queues, and never waits for the disk. Many threads write
+ * small jobs, whose time goes into syncs. The parts of large jobs get up to half of the cores.
+ *
+ * <p>A part works in steps. Between two steps it pauses for requests, as long as there is enough
+ * memory for new writes and nobody waits for a flush. Otherwise it would take a whole core for a
  * second, which delays requests on small machines.
  *
  * <p>Safe for concurrent use.
@@ -45,70 +58,43 @@ final class MemtableFlush implements FileTransfers.Flushes {
   /** A step ends after it has written this much. */
   private static final int STEP_BYTES = 1 << 20;
 
+  /** The longest pause between two steps. On a slow disk, steps take longer than this. */
+  private static final long LONGEST_PAUSE_NANOS = 10_000_000;
+
+  /** When memory is short, a job begins without the shards that are this late. */
+  private static final long LATE_SHARD_NANOS = 100_000_000;
+
+  /** The least number of tables that are flushed at once. */
+  private static final int SMALL_JOBS = 16;
+
+  /** A request for up to this number of tables is urgent. */
+  private static final int FEW_TABLES = 4;
+
+  private final Environment environment;
   private final TableFiles files;
   private final EngineShards shards;
   private final Compaction compaction;
   private final StorageEvents events;
-  private final Clock clock;
+  private final MemtableMemory memory;
+  private final FlushJob.Limits limits;
   private final Executor thread;
   private final int stepRows;
+  private final AtomicBoolean isReliefPlanned = new AtomicBoolean();
+  private final AtomicInteger timers = new AtomicInteger();
 
-  /** Work that waits for the end of the current flush. Used by the flush thread only. */
-  private final Deque<Work> waiting = new ArrayDeque<>();
+  /** The number of callers and tasks that wait. */
+  private final AtomicInteger awaited = new AtomicInteger();
 
-  /** Flushes that wait for the end of a truncation. Used by the flush thread only. */
-  private final List<Flush> postponed = new ArrayList<>();
-
-  /** The flush that is under way; null if there is none. Used by the flush thread only. */
-  private @Nullable GuardedFlush current;
-
-  private boolean isStopped;
-
-  /** Number of times that a shard was asked for a pause. The shards are asked in turn. */
-  private int asked;
-
+  private volatile boolean isStopped;
   private volatile @Nullable String failure;
 
-  /**
-   * A task of the flush thread.
-   *
-   * @param shard the shard whose memtable is flushed; null for other work, which should begin soon
-   */
-  private record Work(@Nullable EngineShard shard, Runnable task) {}
-
-  /** The flush of one memtable. */
-  private static final class Flush {
-    final Table table;
-    final EngineShard shard;
-    final Memtable memtable;
-    final int generation;
-    final Answer<Done, IOException> answer;
-
-    /** True once there is no more time for pauses. */
-    boolean isUrgent;
-
-    private int rowsLeft;
-
-    Flush(
-        Table table,
-        EngineShard shard,
-        Memtable memtable,
-        int generation,
-        Answer<Done, IOException> answer) {
-      this.table = table;
-      this.shard = shard;
-      this.memtable = memtable;
-      this.generation = generation;
-      this.answer = answer;
-    }
-
-    /** Writes the next rows. Returns whether all were written. */
-    boolean step(GuardedFlush copy, int rows) throws IOException {
-      rowsLeft = rows;
-      long end = copy.writtenBytes() + STEP_BYTES;
-      return copy.step(() -> --rowsLeft == 0 || copy.writtenBytes() >= end);
-    }
-  }
+  // Owned by the thread.
+  private final FlushThreads smallThreads;
+  private final FlushThreads largeThreads;
+  private final Map<Table, TableFlush> queues = new LinkedHashMap<>();
+  private final Map<Table, String> failures = new LinkedHashMap<>();
+  private final List<Runnable> whenIdle = new ArrayList<>();
+  private long freezes;
 
   /**
    * @param memtableBytes memory for memtables; small ones are flushed in small steps
@@ -120,19 +106,43 @@ final class MemtableFlush implements FileTransfers.Flushes {
       Compaction compaction,
       StorageEvents events,
       long memtableBytes) {
+    this.environment = environment;
     this.stepRows = Math.clamp(memtableBytes >> 16, 16, MOST_STEP_ROWS);
     this.files = files;
     this.shards = shards;
     this.compaction = compaction;
     this.events = events;
-    this.clock = environment.clock();
-    this.thread = environment.background().essential("flush");
+    this.memory = new MemtableMemory(memtableBytes);
+    this.limits = FlushJob.Limits.of(environment.shards().count(), memtableBytes);
+    Background background = environment.background();
+    this.thread = background.essential("flush");
+    this.smallThreads =
+        new FlushThreads(background, "flush-small", Math.max(SMALL_JOBS, limits.threads()));
+    this.largeThreads = new FlushThreads(background, "flush-large", limits.threads());
   }
 
-  /** The reason why the last flush failed; null when it succeeded. */
+  MemtableMemory memory() {
+    return memory;
+  }
+
+  /** The reason why the last flush of some table has failed; null if there is no such table. */
   @Nullable String failure() {
     return failure;
   }
+
+  /** Creates the queues of some tables, before the shards get these. */
+  List<TableFlush> add(Collection<Table> tables) {
+    List<TableFlush> added = tables.stream().map(this::newQueue).toList();
+    thread.execute(() -> added.forEach(queue -> queues.put(queue.table, queue)));
+    return added;
+  }
+
+  private TableFlush newQueue(Table table) {
+    return new TableFlush(
+        table, memory, Backoff.afterFailure(environment.random()), this::takeTurn);
+  }
+
+  // ---- requests ----
 
   @Override
   public void memtableBytes(UUID tableId, LongConsumer answer) {
@@ -147,182 +157,121 @@ final class MemtableFlush implements FileTransfers.Flushes {
 
   @Override
   public void flushTable(UUID tableId, Answer<Done, IOException> answer) {
-    flushChosen(shard -> Stream.ofNullable(shard.table(tableId)).toList(), answer);
+    thread.execute(
+        () -> flush(Stream.ofNullable(queues.get(files.tables().get(tableId))).toList(), answer));
+  }
+
+  /** Flushes some tables. Succeeds when all writes that they have now are in SSTables. */
+  void flushWhere(Predicate<UUID> wanted, Answer<Done, IOException> answer) {
+    thread.execute(() ->
+        flush(
+            queues.values().stream().filter(queue -> wanted.test(queue.table.id())).toList(),
+            answer));
+  }
+
+  private void flush(List<TableFlush> chosen, Answer<Done, IOException> answer) {
+    if (chosen.isEmpty()) {
+      answer.succeeded(Done.DONE);
+      return;
+    }
+    Caller caller = new Caller(chosen.size(), answer);
+    chosen.forEach(queue -> queue.unfrozenCallers.add(caller));
+    request(chosen, chosen.size() <= FEW_TABLES);
+  }
+
+  /** Gets an answer from each of some tables, and then gives one. */
+  private final class Caller implements Answer<Done, IOException> {
+    private final Answer<Done, IOException> answer;
+    private int missing;
+    private @Nullable IOException cause;
+
+    Caller(int tables, Answer<Done, IOException> answer) {
+      this.missing = tables;
+      this.answer = answer;
+      awaited.incrementAndGet();
+    }
+
+    @Override
+    public void succeeded(Done done) {
+      if (--missing > 0) {
+        return;
+      }
+      awaited.decrementAndGet();
+      if (cause == null) {
+        answer.succeeded(done);
+      } else {
+        answer.failed(cause);
+      }
+    }
+
+    @Override
+    public void failed(IOException ofTable) {
+      cause = ofTable;
+      succeeded(Done.DONE);
+    }
   }
 
   /**
-   * Flushes the memtables of some tables. Fails if any of their rows are not on the disk then, also
-   * those of a memtable whose flush has failed before and will be repeated.
+   * Flushes tables for a shard. All shards may ask for the same reason, and get one flush.
+   *
+   * @param lastFreeze the last freeze that has reached the shard. A later one takes its memtables
    */
-  void flushWhere(Predicate<UUID> wanted, Answer<Done, IOException> answer) {
-    flushChosen(
-        shard -> shard.tables().stream().filter(table -> wanted.test(table.table.id())).toList(),
-        answer);
+  void flushSoon(List<TableFlush> chosen, long lastFreeze) {
+    thread.execute(() ->
+        request(chosen.stream().filter(queue -> queue.lastFreeze <= lastFreeze).toList(), false));
   }
 
-  private void flushChosen(
-      Function<EngineShard, List<TableShard>> chosen, Answer<Done, IOException> answer) {
-    Set<Memtable> frozen = ConcurrentHashMap.newKeySet();
-    AtomicBoolean awaitsLog = new AtomicBoolean();
-    Runnable check = () -> runAfterFlushes(() -> checkFlushed(chosen, frozen, answer));
-    shards.onEach(
-        shard -> {
-          for (TableShard table : chosen.apply(shard)) {
-            shard.freeze(table);
-            frozen.addAll(table.frozen);
-          }
-          if (shard.hasFlushAwaitingLog()) {
-            awaitsLog.set(true);
-          }
-        },
-        () -> {
-          if (awaitsLog.get()) {
-            shards.drainLog(check);
-          } else {
-            check.run();
-          }
-        });
-  }
-
-  /** Answers after the shards have heard of the end of the flushes. */
-  private void checkFlushed(
-      Function<EngineShard, List<TableShard>> chosen,
-      Set<Memtable> frozen,
-      Answer<Done, IOException> answer) {
-    AtomicBoolean isIncomplete = new AtomicBoolean();
-    shards.onEach(
-        shard -> {
-          for (TableShard table : chosen.apply(shard)) {
-            if (table.frozen.stream().anyMatch(frozen::contains)) {
-              isIncomplete.set(true);
-            }
-          }
-        },
-        () -> runAfterFlushes(() -> flushed(isIncomplete.get(), answer)));
-  }
-
-  private void flushed(boolean isIncomplete, Answer<Done, IOException> answer) {
-    if (isIncomplete) {
-      String last = failure;
-      answer.failed(new IOException(last == null ? "a flush has failed and is repeated" : last));
-    } else {
-      answer.succeeded(Done.DONE);
+  /** Flushes the largest tables if more than half of the memory is dirty. */
+  void flushIfHalfFull() {
+    if (memory.excessBytes() > 0 && !isReliefPlanned.getAndSet(true)) {
+      thread.execute(this::flushLargest);
     }
   }
 
-  /** Flushes a memtable of a shard, and answers on the flush thread. */
-  void begin(
-      Table table,
-      EngineShard shard,
-      Memtable frozen,
-      int generation,
-      Answer<Done, IOException> answer) {
-    files.arrivals().expect(table.id(), frozen.minTimestampMicros());
-    Work work = work(new Flush(table, shard, frozen, generation, answer));
-    thread.execute(() -> run(work));
+  private void flushLargest() {
+    isReliefPlanned.set(false);
+    record Dirty(TableFlush queue, long bytes) {}
+    List<Dirty> candidates =
+        queues.values().stream()
+            .filter(queue -> !queue.isRequested && !queue.isFreezing)
+            .map(queue -> new Dirty(queue, queue.memory.dirtyBytes()))
+            .collect(Collectors.toCollection(ArrayList::new));
+    long bytes = candidates.stream().mapToLong(Dirty::bytes).sum();
+    long half = memory.limitBytes() / 2;
+    if (bytes > half) {
+      candidates.sort(Comparator.comparingLong(Dirty::bytes));
+      List<TableFlush> chosen = new ArrayList<>();
+      // A little more than necessary, so that many small tables share one search and one freeze.
+      while (bytes > half - half / 16) {
+        bytes -= candidates.getLast().bytes;
+        chosen.add(candidates.removeLast().queue);
+      }
+      request(chosen, true);
+    }
   }
 
-  private Work work(Flush flush) {
-    return new Work(flush.shard, () -> start(flush));
+  private void request(List<TableFlush> chosen, boolean isUrgent) {
+    for (TableFlush queue : chosen) {
+      queue.isRequested = true;
+      queue.isUrgent |= isUrgent;
+    }
+    advance(chosen);
   }
 
-  /** Runs a task on the flush thread after all flushes that have begun. */
   @Override
-  public void runAfterFlushes(Runnable task) {
-    thread.execute(() -> run(new Work(null, task)));
+  public void runBetweenFlushes(Table table, Runnable task) {
+    thread.execute(() -> enqueue(queueOf(table), task));
   }
 
-  private void run(Work work) {
-    waiting.add(work);
-    runWaiting();
+  private TableFlush queueOf(Table table) {
+    TableFlush queue = queues.get(table);
+    return queue == null ? newQueue(table) : queue; // the table was dropped
   }
 
-  private void runWaiting() {
-    while (current == null && !waiting.isEmpty()) {
-      waiting.remove().task().run();
-    }
-  }
-
-  private void start(Flush flush) {
-    if (isStopped) {
-      return;
-    }
-    if (flush.generation > flush.table.generation()) {
-      postponed.add(flush);
-    } else if (flush.generation < flush.table.generation()) {
-      succeeded(flush); // the table was truncated
-    } else {
-      try {
-        files.arrivals().add(flush.table.id(), flush.memtable.minTimestampMicros());
-      } catch (IOException e) {
-        failed(flush, e);
-        return;
-      }
-      GuardedFlush copy = new GuardedFlush(files, flush.table, flush.generation, flush.memtable);
-      current = copy;
-      step(flush, copy);
-    }
-  }
-
-  private void step(Flush flush, GuardedFlush copy) {
-    long begin = clock.nanos();
-    try {
-      if (!flush.step(copy, stepRows)) {
-        pause(flush, copy, clock.nanos() - begin);
-        return;
-      }
-      current = null;
-      events.flushed(flush.table.id(), copy.fileBytes());
-      succeeded(flush);
-    } catch (IOException e) {
-      current = null;
-      failed(flush, e);
-    }
-  }
-
-  private void failed(Flush flush, IOException cause) {
-    failure = String.valueOf(cause.getMessage());
-    events.backgroundWorkFailed("flushing " + flush.table.directory(), cause);
-    flush.answer.failed(cause);
-  }
-
-  private void succeeded(Flush flush) {
-    failure = null;
-    flush.answer.succeeded(Done.DONE);
-    compaction.consider(flush.table);
-  }
-
-  /** Pauses a flush, unless other work or a shard with full memory waits for its end. */
-  private void pause(Flush flush, GuardedFlush copy, long tookNanos) {
-    List<EngineShard> flushing = new ArrayList<>(List.of(flush.shard));
-    for (Work work : waiting) {
-      EngineShard shard = work.shard();
-      if (shard == null) {
-        flush.isUrgent = true;
-      } else if (!flushing.contains(shard)) {
-        flushing.add(shard);
-      }
-    }
-    if (flush.isUrgent) {
-      thread.execute(() -> proceed(flush, copy));
-      return;
-    }
-    flushing
-        .get(Math.floorMod(asked++, flushing.size()))
-        .pauseFlush(
-            tookNanos,
-            isUrgent ->
-                thread.execute(() -> {
-                  flush.isUrgent = isUrgent;
-                  proceed(flush, copy);
-                }));
-  }
-
-  private void proceed(Flush flush, GuardedFlush copy) {
-    if (copy == current) { // not stopped
-      step(flush, copy);
-      runWaiting();
-    }
+  private void enqueue(TableFlush queue, Runnable task) {
+    awaited.incrementAndGet();
+    queue.tasks.add(task);
+    advance(List.of(queue));
   }
 
   /**
@@ -330,42 +279,344 @@ final class MemtableFlush implements FileTransfers.Flushes {
    * dropped their memtables.
    */
   void endTruncation(Table table, long epoch, Answer<Done, IOException> answer) {
-    runAfterFlushes(() -> {
-      try {
-        files.retire(table.truncate());
-        files.truncations().note(table.id(), epoch);
-        answer.succeeded(Done.DONE);
-      } catch (IOException e) {
-        answer.failed(e);
-      }
-      postponed.reversed().forEach(flush -> waiting.addFirst(work(flush)));
-      postponed.clear();
+    runBetweenFlushes(
+        table,
+        () -> {
+          try {
+            files.retire(table.truncate());
+            files.truncations().note(table.id(), epoch);
+            answer.succeeded(Done.DONE);
+          } catch (IOException e) {
+            answer.failed(e);
+          }
+        });
+  }
+
+  /**
+   * Ends the flushes of a table that no shard has any more.
+   *
+   * @param last runs after the running job, and may block
+   */
+  void remove(Table table, Runnable last) {
+    thread.execute(() -> {
+      TableFlush queue = queueOf(table);
+      queue.isDropped = true;
+      enqueue(queue, last);
     });
   }
 
   /**
-   * Gives the current flush up, and begins no other one. The commit log has their writes.
+   * Gives the running jobs up, and begins no other one. The commit log has their writes.
    *
-   * @param done called on the flush thread
+   * @param done called when no job and no task runs
    */
   void stop(Runnable done) {
     thread.execute(() -> {
       isStopped = true;
-      GuardedFlush last = current;
-      current = null;
-      if (last != null) {
-        abandon(last);
-      }
-      run(new Work(null, done));
+      whenIdle.add(done);
+      advance(List.copyOf(queues.values()));
     });
   }
 
-  private void abandon(GuardedFlush copy) {
-    try {
-      copy.abandon();
-    } catch (IOException e) {
-      // The next start removes the files.
-      events.backgroundWorkFailed("ending a flush", e);
+  // ---- the queues ----
+
+  /** Takes the next steps for some tables. Called after each change of their state. */
+  private void advance(List<TableFlush> changed) {
+    List<TableFlush> due = changed.stream().filter(TableFlush::mayFreeze).toList();
+    if (!due.isEmpty() && !isStopped) {
+      new Freeze(due).begin();
     }
+    for (TableFlush queue : changed) {
+      if (!queue.isRunning) {
+        advanceIdle(queue);
+      }
+    }
+    if (isStopped && smallThreads.isIdle() && largeThreads.isIdle()) {
+      takeAll(whenIdle).forEach(Runnable::run);
+    }
+  }
+
+  private void advanceIdle(TableFlush queue) {
+    queue.forgetDiscarded();
+    if (isStopped) {
+      queue.waiting.clear();
+      queue.callers.addAll(takeAll(queue.unfrozenCallers));
+      takeAll(queue.callers).forEach(caller -> caller.failed(closed()));
+    } else if (queue.waiting.isEmpty()) {
+      noteFailure(queue.table, null);
+      queue.isUrgent &= queue.isRequested || queue.isFreezing;
+      takeAll(queue.callers).forEach(caller -> caller.succeeded(Done.DONE));
+    }
+    if (!queue.tasks.isEmpty() || queue.mayWrite()) {
+      smallThreads.submit(queue.turn, queue.isUrgent || !queue.tasks.isEmpty());
+    } else if (queue.isDropped) {
+      queues.remove(queue.table);
+    }
+  }
+
+  private static IOException closed() {
+    return new IOException("the storage engine is closed");
+  }
+
+  private void noteFailure(Table table, @Nullable String reason) {
+    failures.compute(table, (_, _) -> reason);
+    failure = failures.isEmpty() ? null : failures.values().iterator().next();
+  }
+
+  private static <T> List<T> takeAll(List<T> from) {
+    List<T> all = List.copyOf(from);
+    from.clear();
+    return all;
+  }
+
+  /** The jobs and the tasks of a table take turns. */
+  private void takeTurn(TableFlush queue, Executor worker) {
+    queue.isRunning = true;
+    queue.hasRunTasks = !queue.mayWrite() || (!queue.tasks.isEmpty() && !queue.hasRunTasks);
+    if (!queue.hasRunTasks) {
+      Writing writing = new Writing(queue);
+      worker.execute(() -> writing.begin(worker));
+      return;
+    }
+    List<Runnable> tasks = takeAll(queue.tasks);
+    worker.execute(() -> {
+      tasks.forEach(Runnable::run);
+      awaited.addAndGet(-tasks.size());
+      thread.execute(() -> endTurn(queue, worker));
+    });
+  }
+
+  private void endTurn(TableFlush queue, Executor worker) {
+    queue.isRunning = false;
+    smallThreads.release(worker);
+    advance(List.of(queue));
+  }
+
+  /** Runs a task later. Two shards keep the time, because one of them may be busy for long. */
+  private void schedule(long nanos, Executor where, Runnable task) {
+    AtomicBoolean isDue = new AtomicBoolean();
+    Runnable once =
+        () -> {
+          if (!isDue.getAndSet(true)) {
+            where.execute(task);
+          }
+        };
+    Shards all = environment.shards();
+    int first = Math.floorMod(timers.getAndIncrement(), all.count());
+    all.get(first).schedule(nanos, once);
+    all.get((first + 1) % all.count()).schedule(nanos, once);
+  }
+
+  /** Takes the memtables of some tables from all shards at once. */
+  private final class Freeze {
+    private final long number = ++freezes;
+    private final List<TableFlush> tables;
+    private final Map<TableFlush, List<Answer<Done, IOException>>> callers = new LinkedHashMap<>();
+    private final Queue<TableFlush.Frozen> handedOver = new ConcurrentLinkedQueue<>();
+    private final AtomicInteger missingShards = new AtomicInteger(environment.shards().count());
+
+    Freeze(List<TableFlush> tables) {
+      this.tables = tables;
+    }
+
+    void begin() {
+      for (TableFlush queue : tables) {
+        queue.isRequested = false;
+        queue.isFreezing = true;
+        queue.lastFreeze = number;
+        callers.put(queue, takeAll(queue.unfrozenCallers));
+      }
+      for (Shard shard : environment.shards().all()) {
+        shard.execute(() -> shards.get(shard.index()).handOver(number, tables, this::arrived));
+      }
+      schedule(LATE_SHARD_NANOS, Runnable::run, this::checkLateShards);
+    }
+
+    /** Called on each shard. */
+    private void arrived(List<TableFlush.Frozen> frozen) {
+      handedOver.addAll(frozen);
+      if (missingShards.decrementAndGet() == 0) {
+        thread.execute(() -> {
+          callers.forEach((queue, ofTable) -> queue.callers.addAll(ofTable));
+          collect();
+        });
+      }
+    }
+
+    /** A busy shard must not keep the others from freeing memory. Callers wait for all shards. */
+    private void checkLateShards() {
+      if (missingShards.get() == 0 || isStopped) {
+        return;
+      }
+      if (memory.usedShare() > 0.5) {
+        thread.execute(this::collect);
+      } else {
+        schedule(LATE_SHARD_NANOS, Runnable::run, this::checkLateShards);
+      }
+    }
+
+    private void collect() {
+      for (TableFlush.Frozen each = handedOver.poll(); each != null; each = handedOver.poll()) {
+        TableFlush queue = each.owner().flush;
+        queue.waiting.add(each);
+        files.arrivals().expect(queue.table.id(), each.memtable().minTimestampMicros());
+      }
+      tables.forEach(queue -> queue.isFreezing &= queue.lastFreeze != number);
+      advance(tables);
+      flushIfHalfFull();
+    }
+  }
+
+  /** Runs one job on the threads. */
+  private final class Writing {
+    private final TableFlush queue;
+    private final List<TableFlush.Frozen> batch;
+    private final List<Answer<Done, IOException>> callers;
+    private final boolean isUrgent;
+    private final FlushJob job;
+    private int missingParts;
+    private volatile @Nullable IOException cause;
+
+    Writing(TableFlush queue) {
+      this.queue = queue;
+      this.batch = takeAll(queue.waiting);
+      this.callers = takeAll(queue.callers);
+      this.isUrgent = queue.isUrgent;
+      this.job =
+          new FlushJob(
+              files, queue.table, batch.stream().map(TableFlush.Frozen::memtable).toList(), limits);
+    }
+
+    /** Called on the worker. */
+    void begin(Executor worker) {
+      List<GuardedFlush> parts;
+      try {
+        parts = job.begin(environment.clock().wallSeconds());
+      } catch (IOException e) {
+        cause = e;
+        finish(worker);
+        return;
+      }
+      if (job.isLarge()) {
+        thread.execute(() -> {
+          missingParts = parts.size();
+          parts.forEach(this::submit);
+          smallThreads.release(worker);
+        });
+      } else {
+        step(parts.getFirst(), worker, () -> finish(worker));
+      }
+    }
+
+    private void submit(GuardedFlush part) {
+      largeThreads.submit(
+          worker ->
+              worker.execute(
+                  () -> step(part, worker, () -> thread.execute(() -> partEnded(worker)))),
+          isUrgent);
+    }
+
+    private void partEnded(Executor worker) {
+      largeThreads.release(worker);
+      if (--missingParts == 0) {
+        smallThreads.submit(last -> last.execute(() -> finish(last)), true);
+      }
+    }
+
+    /** Called on the worker. */
+    private void step(GuardedFlush part, Executor worker, Runnable ended) {
+      long beganNanos = environment.clock().nanos();
+      try {
+        if (isStopped) {
+          cause = closed();
+        } else if (cause == null && !part.step(stepRows, STEP_BYTES)) {
+          pause(environment.clock().nanos() - beganNanos, worker, () -> step(part, worker, ended));
+          return;
+        }
+      } catch (IOException e) {
+        cause = e;
+      }
+      ended.run();
+    }
+
+    /** Called on the worker. */
+    private void finish(Executor worker) {
+      IOException ofParts = cause;
+      try {
+        if (ofParts == null) {
+          events.flushed(queue.table.id(), job.publish());
+        } else {
+          job.discard();
+        }
+      } catch (IOException e) {
+        if (ofParts == null) {
+          cause = e;
+        } else {
+          events.backgroundWorkFailed("ending a flush", e);
+        }
+      }
+      thread.execute(() -> {
+        IOException last = cause;
+        if (last == null) {
+          succeeded();
+        } else {
+          failed(last);
+        }
+        endTurn(queue, worker);
+      });
+    }
+
+    private void succeeded() {
+      batch.forEach(TableFlush.Frozen::release);
+      queue.backoff.reset();
+      queue.isBackingOff = false;
+      noteFailure(queue.table, null);
+      compaction.consider(queue.table);
+      callers.forEach(caller -> caller.succeeded(Done.DONE));
+    }
+
+    private void failed(IOException reason) {
+      queue.waiting.addAll(0, batch);
+      if (!isStopped) {
+        noteFailure(queue.table, String.valueOf(reason.getMessage()));
+        events.backgroundWorkFailed("flushing " + queue.table.directory(), reason);
+        backOff(queue);
+      }
+      callers.forEach(caller -> caller.failed(reason));
+    }
+  }
+
+  private void backOff(TableFlush queue) {
+    if (!queue.isBackingOff) {
+      queue.isBackingOff = true;
+      schedule(
+          queue.backoff.nextNanos(),
+          thread,
+          () -> {
+            queue.isBackingOff = false;
+            advance(List.of(queue));
+          });
+    }
+  }
+
+  private void pause(long workedNanos, Executor worker, Runnable next) {
+    long nanos = awaited.get() > 0 ? 0 : (long) (flushPauses(memory.usedShare()) * workedNanos);
+    if (nanos == 0) {
+      worker.execute(next);
+    } else {
+      schedule(Math.min(nanos, LONGEST_PAUSE_NANOS), worker, next);
+    }
+  }
+
+  /**
+   * Returns how long a flush pauses, as a multiple of the time for which it works. A flush begins
+   * when half of the memory is used, and each part then takes a quarter of a core. From 70 % on it
+   * does not pause, so that it ends before answers are delayed. If less than half is used, the
+   * flush has another reason, and somebody may wait for it.
+   *
+   * @param used share of the memory that is used
+   */
+  static double flushPauses(double used) {
+    return used < 0.5 ? 0 : 3 * Math.max(0, (0.7 - used) / 0.2);
   }
 }

@@ -156,11 +156,7 @@ final class Recovery {
     long nextSegmentId = Math.max(replay.nextSegmentId(), archive.nextSegmentId());
     ReplayedWrites writes =
         new ReplayedWrites(
-            environment.background(),
-            environment.shards().count(),
-            options.memtableBytes(),
-            () -> files.usableBytes(tablesDirectory),
-            tables);
+            environment, options.memtableBytes(), () -> files.usableBytes(tablesDirectory), tables);
     replay.begin();
     EarlierSegments earlier;
     try {

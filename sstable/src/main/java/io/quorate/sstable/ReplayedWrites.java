@@ -1,7 +1,9 @@
 package io.quorate.sstable;
 
 import io.quorate.environment.Background;
+import io.quorate.environment.Clock;
 import io.quorate.environment.DiskFullException;
+import io.quorate.environment.Environment;
 import io.quorate.environment.Shards;
 import io.quorate.sstable.commitlog.CommitLogArchive;
 import io.quorate.sstable.commitlog.CommitLogReplay;
@@ -11,7 +13,9 @@ import io.quorate.sstable.table.Attempts;
 import io.quorate.sstable.table.Table;
 import io.quorate.sstable.table.TableFiles;
 import java.io.IOException;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -30,10 +34,8 @@ import java.util.concurrent.ConcurrentLinkedQueue;
  * each stretch    shard 0's updates, out of the log -> memtables     each on a thread
  *                 shard 1's updates, out of the log -> memtables
  *                 the log's next segment is read, now and then
- * when they grow  shard 0's memtables -> SSTables                    each on a thread
- *                 shard 1's memtables -> SSTables
- * at the end      shard 0's memtables -> shard 0, or SSTables
- *                 shard 1's memtables -> shard 1, or SSTables
+ * when they grow  a table's memtables of all shards -> SSTables      each part on a thread
+ * at the end      the memtables -> their shards, or SSTables
  * </pre>
  *
  * <p>The tables get the SSTables only when segments of the log can be deleted, and at the end.
@@ -61,7 +63,9 @@ final class ReplayedWrites {
   private final long memoryBytes;
   private final Disk disk;
   private final TableFiles files;
-  private final Queue<GuardedFlush.Written> unpublished = new ConcurrentLinkedQueue<>();
+  private final Clock clock;
+  private final FlushJob.Limits limits;
+  private final Queue<FlushJob> unpublished = new ArrayDeque<>();
   private final Set<String> suspects = ConcurrentHashMap.newKeySet();
   private final List<OfShard> shards = new ArrayList<>();
 
@@ -69,13 +73,15 @@ final class ReplayedWrites {
   private long unpublishedBytes;
 
   /**
-   * @param memoryBytes memory for all memtables. When those of a shard take three quarters of its
-   *     share, all are flushed. With more, the shards would begin with delayed answers to writes.
-   *     On a full disk they may take twice as much as their share
+   * @param memoryBytes memory for all memtables. When they take three quarters of it, all are
+   *     flushed. With more, the shards would begin with delayed answers to writes. On a full disk
+   *     they may take twice the memory
    */
-  ReplayedWrites(
-      Background background, int shardCount, long memoryBytes, Disk disk, TableFiles files) {
-    this.background = background;
+  ReplayedWrites(Environment environment, long memoryBytes, Disk disk, TableFiles files) {
+    int shardCount = environment.shards().count();
+    this.background = environment.background();
+    this.clock = environment.clock();
+    this.limits = FlushJob.Limits.of(shardCount, memoryBytes);
     this.memoryBytes = memoryBytes;
     this.disk = disk;
     this.files = files;
@@ -104,10 +110,9 @@ final class ReplayedWrites {
       parts.add(log::readAhead);
       background.inParallel(parts);
       log.settle();
-      // All shards flush together, since one that flushes alone keeps the others waiting.
-      long most = shards.stream().mapToLong(OfShard::usedBytes).max().orElse(0);
-      long bytes = most * shards.size();
-      if (bytes > memoryBytes / 4 * 3 && (bytes / 2 > memoryBytes || fitOnDisk())) {
+      long bytes = usedBytes();
+      if (hasFullMemtable()
+          || (bytes > memoryBytes / 4 * 3 && (bytes / 2 > memoryBytes || fitOnDisk()))) {
         flush();
         if (log.mayDeleteEarlierSegments() && !hasInterruptedTruncation()) {
           publish();
@@ -115,6 +120,12 @@ final class ReplayedWrites {
         }
       }
     }
+  }
+
+  private boolean hasFullMemtable() {
+    return shards.stream()
+        .flatMap(shard -> shard.memtables.values().stream())
+        .anyMatch(Memtable::isFull);
   }
 
   /** Returns whether the disk has space for a flush of all memtables. */
@@ -153,13 +164,27 @@ final class ReplayedWrites {
   /** Writes all memtables to SSTables, which wait for {@link #publish}. */
   void flush() throws IOException {
     unpublishedBytes += usedBytes();
-    List<Background.Part> parts = new ArrayList<>();
-    for (OfShard shard : shards) {
-      shard.memtables.forEach(
-          (id, memtable) -> files.arrivals().expect(id, memtable.minTimestampMicros()));
-      parts.add(shard::flush);
+    Map<UUID, List<Memtable>> byTable = new LinkedHashMap<>();
+    shards.forEach(shard -> shard.freezeInto(byTable));
+    Queue<GuardedFlush> parts = new ConcurrentLinkedQueue<>();
+    for (Map.Entry<UUID, List<Memtable>> entry : byTable.entrySet()) {
+      Table table =
+          Objects.requireNonNull(files.tables().get(entry.getKey()), "a table that is known");
+      FlushJob job = new FlushJob(files, table, entry.getValue(), limits);
+      unpublished.add(job);
+      parts.addAll(job.begin(clock.wallSeconds()));
     }
-    background.inParallel(parts);
+    background.inParallel(
+        Collections.<Background.Part>nCopies(limits.threads(), () -> write(parts)));
+  }
+
+  private static void write(Queue<GuardedFlush> parts) throws IOException {
+    GuardedFlush part = parts.poll();
+    while (part != null) {
+      if (part.step(Integer.MAX_VALUE, Integer.MAX_VALUE)) {
+        part = parts.poll();
+      }
+    }
   }
 
   /** Adds the flushed SSTables to their tables, durably. */
@@ -237,26 +262,16 @@ final class ReplayedWrites {
     }
 
     long usedBytes() {
-      return memtables.values().stream()
-          .mapToLong(memtable -> memtable.memoryBytes() - EngineShard.FLOOR_BYTES)
-          .sum();
+      return memtables.values().stream().mapToLong(MemtableMemory::bytesOf).sum();
     }
 
-    void flush() throws IOException {
-      for (Map.Entry<UUID, Memtable> entry : memtables.entrySet()) {
-        Table table =
-            Objects.requireNonNull(files.tables().get(entry.getKey()), "a table that is known");
-        Memtable memtable = entry.getValue();
+    void freezeInto(Map<UUID, List<Memtable>> byTable) {
+      memtables.forEach((id, memtable) -> {
         memtable.freeze();
-        files.arrivals().add(table.id(), memtable.minTimestampMicros());
-        GuardedFlush flush = new GuardedFlush(files, table, table.generation(), memtable);
-        GuardedFlush.Written written = null;
-        while (written == null) {
-          written = flush.write(() -> false); // begins again after a bug
-        }
-        unpublished.add(written);
-        flushed.merge(entry.getKey(), memtable.minTimestampMicros(), Math::min);
-      }
+        files.arrivals().expect(id, memtable.minTimestampMicros());
+        flushed.merge(id, memtable.minTimestampMicros(), Math::min);
+        byTable.computeIfAbsent(id, _ -> new ArrayList<>()).add(memtable);
+      });
       lastFlushedSegmentId = segmentId;
       memtables.clear();
     }

@@ -54,8 +54,8 @@ import java.util.function.Consumer;
  * The front of the storage engine of one node: writes, reads, and the life of tables.
  *
  * <p>A write: {@link #apply} → {@link LogAppender#append} → {@link Memtable#put}. It is answered
- * when the commit log is synced. A large or old memtable is frozen and flushed to an {@link
- * SSTable}; then the segments of the commit log that hold its writes are deleted.
+ * when the commit log is synced. The memtables of a table are frozen on all shards, and flushed to
+ * an {@link SSTable}; then the segments of the commit log that hold their writes are deleted.
  *
  * <p>A read: {@link #read} → {@link PartitionReader}, which merges the memtables and the SSTables
  * that may hold the rows.
@@ -154,9 +154,10 @@ public final class StorageEngine {
             directory.resolve("snapshots"),
             events);
     status = new EngineStatus(files, shards, commitLog, flush, recovered.replayed());
+    List<TableFlush> queues = flush.add(files.tables().values());
     for (Shard shard : environment.shards().all()) {
       EngineShard owned = new EngineShard(environment, shard, files, flush, commitLog, options);
-      files.tables().values().forEach(owned::addTable);
+      queues.forEach(queue -> owned.addTable(queue, files.truncations().epochOf(queue.table.id())));
       recovered.writes().handOver(owned);
       shards.add(owned);
     }
@@ -370,8 +371,10 @@ public final class StorageEngine {
         return;
       }
       Table table = new Table(disk, path, manifest, Version.EMPTY);
+      TableFlush queue = flush.add(List.of(table)).getFirst();
+      long epoch = files.truncations().epochOf(tableId);
       files.add(table);
-      shards.onEach(shard -> shard.addTable(table), () -> answer.succeeded(Done.DONE));
+      shards.onEach(shard -> shard.addTable(queue, epoch), () -> answer.succeeded(Done.DONE));
     });
   }
 
@@ -432,7 +435,7 @@ public final class StorageEngine {
         return;
       }
       files.truncations().forget(tableId);
-      Runnable drop = () -> flush.runAfterFlushes(() -> drop(table, answer));
+      Runnable drop = () -> flush.remove(table, () -> drop(table, answer));
       shards.onEach(
           shard -> shard.removeTable(tableId),
           () -> transfers.stop(table, () -> compaction.stop(table, drop)));
@@ -577,7 +580,6 @@ public final class StorageEngine {
   public void close(Runnable done) {
     autoSnapshots.close();
     Runnable last = () -> files.execute(() -> closeFiles(done));
-    // After the flushes: without tables, their end would release segments that are still needed.
     Runnable forget = () -> shards.onEach(EngineShard::forgetTables, last);
     Runnable afterLog = () -> flush.stop(forget);
     Runnable afterTransfers = () -> compaction.stop(null, () -> commitLog.close(afterLog));

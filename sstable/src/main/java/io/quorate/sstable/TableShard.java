@@ -3,7 +3,6 @@ package io.quorate.sstable;
 import io.quorate.sstable.commitlog.LogAppender;
 import io.quorate.sstable.memtable.Memtable;
 import io.quorate.sstable.row.Mutation;
-import io.quorate.sstable.row.RowSizes;
 import io.quorate.sstable.row.TokenRange;
 import io.quorate.sstable.table.Table;
 import io.quorate.sstable.table.TableCounters;
@@ -16,12 +15,27 @@ import java.util.TreeSet;
 final class TableShard {
   final Table table;
   final TableCounters counters;
+  final TableFlush flush;
+
+  /** Without writes, this is the {@link TableFlush#emptyMemtable} that the shards share. */
   Memtable active;
 
-  /** Monotonic time of the first write in the active memtable. */
-  long activeSinceNanos;
+  /** The memory that is reserved for {@link #active}; 0 while that is the shared one. */
+  long reservedBytes;
 
-  /** Memtables that are being flushed, oldest first. */
+  /** Monotonic time of the first write that was not handed over to a flush. */
+  long dirtySinceNanos;
+
+  /** The number of the first {@link #frozen} memtables that were handed over to a flush. */
+  int handedOver;
+
+  /** The number of these memtables whose flush waits for a sync of the commit log. */
+  int awaitingLog;
+
+  /** True if this shard has asked for a flush of the dirty memtables. */
+  boolean isFlushRequested;
+
+  /** Memtables that take no further writes, oldest first. */
   final List<Memtable> frozen = new ArrayList<>();
 
   /**
@@ -56,19 +70,53 @@ final class TableShard {
     }
   }
 
-  /** True if {@link #active} has a mutation whose record in the commit log has other mutations. */
+  /** True if a dirty memtable has a mutation whose record in the commit log has other mutations. */
   boolean sharesRecord;
 
-  TableShard(Table table, long truncatedAt, RowSizes rowSizes) {
-    this.table = table;
-    this.active = new Memtable(table.indexes(), rowSizes);
+  TableShard(TableFlush flush, long truncatedAt) {
+    this.table = flush.table;
+    this.flush = flush;
+    this.active = flush.emptyMemtable();
     this.counters = table.newCounters();
     this.truncatedAt = truncatedAt;
     this.generation = table.generation();
   }
 
+  /** Returns whether some writes were not handed over to a flush. */
+  boolean isDirty() {
+    return reservedBytes > 0 || handedOver < frozen.size();
+  }
+
+  /** Sets the memory that is reserved for the active memtable. */
+  void reserve(long bytes) {
+    flush.memory.reserve(bytes - reservedBytes);
+    reservedBytes = bytes;
+  }
+
+  /** Ends the active memtable. The next one has the present indexes. */
+  void freeze() {
+    if (reservedBytes > 0) {
+      reserve(MemtableMemory.bytesOf(active));
+      reservedBytes = 0;
+      active.freeze();
+      frozen.add(active);
+    }
+    active = flush.emptyMemtable();
+  }
+
+  /** Freezes and returns the dirty memtables, which are not dirty from now on. */
+  List<Memtable> handOver() {
+    freeze();
+    List<Memtable> dirty = List.copyOf(frozen.subList(handedOver, frozen.size()));
+    dirty.forEach(flush.memory::handOver);
+    handedOver = frozen.size();
+    sharesRecord = false;
+    isFlushRequested = false;
+    return dirty;
+  }
+
   long memoryBytes() {
-    long bytes = active.memoryBytes();
+    long bytes = reservedBytes == 0 ? 0 : active.memoryBytes();
     for (Memtable memtable : frozen) {
       bytes += memtable.memoryBytes();
     }
@@ -88,10 +136,10 @@ final class TableShard {
         || frozen.stream().anyMatch(memtable -> memtable.hasEntriesIn(ranges));
   }
 
-  /** The first segment of the commit log that holds writes of these memtables. */
-  long firstSegmentId() {
+  /** The first segment of the commit log that holds writes of the dirty memtables. */
+  long firstDirtySegmentId() {
     long first = active.firstSegmentId();
-    for (Memtable memtable : frozen) {
+    for (Memtable memtable : frozen.subList(handedOver, frozen.size())) {
       first = Math.min(first, memtable.firstSegmentId());
     }
     return first;
@@ -135,6 +183,7 @@ final class TableShard {
       refusedTokens.clear();
     }
     if (memtable.firstSegmentId() != Long.MAX_VALUE) {
+      logged.removeIf(earlier -> earlier.lastSegmentId < log.oldestSegmentId());
       Logged flushed = new Logged(memtable.minTimestampMicros());
       logged.add(flushed);
       log.drain(() -> flushed.lastSegmentId = log.currentSegmentId());

@@ -33,7 +33,9 @@
  *   <li>{@code IndexReader}: a search in a secondary index.
  *   <li>{@code OrderedReader}: a search for an {@code OrderedCommand}, in the order of the terms.
  *       {@code RowScans} computes the postings that SSTables lack.
- *   <li>{@code MemtableFlush}: writes frozen memtables to SSTables, with {@code MemtableCopy}.
+ *   <li>{@code MemtableFlush}: freezes a table on all shards. Its memtables wait in a {@code
+ *       TableFlush}, until a {@code FlushJob} writes them on the {@code FlushThreads}. {@code
+ *       MemtableMemory} is the budget of all memtables.
  *   <li>{@code GuardedFlush} and {@code GuardedIndex}: keep a bug on one partition from failing a
  *       flush or a write.
  *   <li>{@code VectorReader}: answers a {@code VectorCommand}.

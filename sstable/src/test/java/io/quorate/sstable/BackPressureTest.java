@@ -205,11 +205,11 @@ class BackPressureTest {
 
   @Test
   void flushesPauseWhileThereIsTime() {
-    assertThat(EngineShard.flushPauses(0.49)).as("somebody asked for the flush").isZero();
-    assertThat(EngineShard.flushPauses(0.5)).isCloseTo(3, within(0.01));
-    assertThat(EngineShard.flushPauses(0.6)).isCloseTo(1.5, within(0.01));
-    assertThat(EngineShard.flushPauses(0.7)).isZero();
-    assertThat(EngineShard.flushPauses(1.01)).isZero();
+    assertThat(MemtableFlush.flushPauses(0.49)).as("somebody asked for the flush").isZero();
+    assertThat(MemtableFlush.flushPauses(0.5)).isCloseTo(3, within(0.01));
+    assertThat(MemtableFlush.flushPauses(0.6)).isCloseTo(1.5, within(0.01));
+    assertThat(MemtableFlush.flushPauses(0.7)).isZero();
+    assertThat(MemtableFlush.flushPauses(1.01)).isZero();
   }
 
   private static List<Path> unfinished(EngineFixture fixture) {
@@ -221,11 +221,10 @@ class BackPressureTest {
     EngineFixture fixture = new EngineFixture(OPTIONS, 1);
     fixture.createTable(TABLE, TableSettings.DEFAULT);
     int rows = 2_500; // more than half of the memory
-    List<List<ApplyOutcome>> outcomes = new ArrayList<>();
     for (int i = 0; i < rows; i++) {
-      outcomes.add(fixture.send(fixture.mutation(TABLE, "key" + i, value)));
+      fixture.send(fixture.mutation(TABLE, "key" + i, value));
     }
-    fixture.world.runUntil(() -> !outcomes.getLast().isEmpty(), 1_000_000_000L);
+    fixture.world.runUntil(() -> !unfinished(fixture).isEmpty(), 1_000_000_000L);
     assertThat(unfinished(fixture)).as("the flush has begun").isNotEmpty();
     AtomicBoolean closed = new AtomicBoolean();
     fixture.engine.close(() -> closed.set(true));

@@ -29,9 +29,7 @@ final class BenchmarkTables {
 
   /** Writes an SSTable as a flush does. */
   static void flush(FileSystem files, Path path, Memtable memtable) throws IOException {
-    MemtableCopy copy = new MemtableCopy(memtable, series(files, path), null);
-    copy.step(() -> false);
-    takePlace(files, path, copy.finish());
+    write(files, path, List.of(memtable.scanCursor()));
   }
 
   /** Writes an SSTable as compaction does. */

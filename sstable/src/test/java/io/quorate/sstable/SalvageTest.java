@@ -69,6 +69,7 @@ class SalvageTest {
     fixture.world.runFor(1_000_000_000L);
     fixture.succeed(done -> fixture.engine.flush(TABLE, done));
     file = fixture.files(".sst").getFirst();
+    fixture.world.runFor(1_000_000_000L); // the commit log is deleted
     fixture.host.kill();
   }
 

@@ -468,6 +468,7 @@ class SetAsideTest {
     for (int start = 0; start < 6; start++) {
       restart();
       useIndex(value -> die());
+      node.engine.flushAll(new RecordedAnswer<>());
       runMinutes(1);
     }
 

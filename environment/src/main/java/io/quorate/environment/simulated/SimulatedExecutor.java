@@ -23,6 +23,7 @@ class SimulatedExecutor implements Executor {
   private final boolean touchesDisk;
   private final ArrayDeque<Runnable> tasks = new ArrayDeque<>();
   private boolean scheduled;
+  private long pausedUntilNanos;
 
   /** The time for which the running task has waited for the disk. */
   private long blockedNanos;
@@ -78,6 +79,14 @@ class SimulatedExecutor implements Executor {
     }
   }
 
+  void pause(long durationNanos) {
+    pausedUntilNanos = host.world().nowNanos() + durationNanos;
+  }
+
+  private long pausedForNanos() {
+    return Math.max(host.pausedForNanos(), pausedUntilNanos - host.world().nowNanos());
+  }
+
   boolean alive() {
     return host.isUp() && host.incarnation() == incarnation;
   }
@@ -90,8 +99,8 @@ class SimulatedExecutor implements Executor {
     if (touchesDisk) {
       delay += host.diskDelayNanos();
     }
-    pausedNanos = Math.max(0, host.pausedForNanos() - delay);
-    host.world().after(Math.max(delay, host.pausedForNanos()), label, this::runNext);
+    pausedNanos = Math.max(0, pausedForNanos() - delay);
+    host.world().after(Math.max(delay, pausedForNanos()), label, this::runNext);
   }
 
   private void runNext() {
@@ -99,7 +108,7 @@ class SimulatedExecutor implements Executor {
       tasks.clear();
       return;
     }
-    long paused = host.pausedForNanos();
+    long paused = pausedForNanos();
     if (paused > 0) {
       pausedNanos += paused;
       host.world().after(paused, label, this::runNext);

@@ -24,6 +24,7 @@ public final class SimulatedHost {
   private final String name;
   private final SimulatedFileSystem disk;
 
+  private final List<SimulatedShard> shards = new ArrayList<>();
   private int shardCount;
   private int incarnation;
   private boolean up;
@@ -93,7 +94,7 @@ public final class SimulatedHost {
     incarnation++;
     pausedUntilNanos = 0;
     labels = name.hashCode() * 31;
-    List<SimulatedShard> shards = new ArrayList<>();
+    shards.clear();
     for (int i = 0; i < shardCount; i++) {
       shards.add(new SimulatedShard(this, labels++, i));
     }
@@ -137,6 +138,11 @@ public final class SimulatedHost {
   /** Stops all threads of the host for some time, like a long garbage collection. */
   public void pause(long durationNanos) {
     pausedUntilNanos = Math.max(pausedUntilNanos, world.nowNanos() + durationNanos);
+  }
+
+  /** Stops one shard for some time, as a long task does. The other threads go on. */
+  public void pauseShard(int index, long durationNanos) {
+    shards.get(index).pause(durationNanos);
   }
 
   /** Moves the wall clock. The monotonic clock is unchanged. */

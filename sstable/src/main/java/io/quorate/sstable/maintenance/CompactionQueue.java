@@ -260,9 +260,11 @@ final class CompactionQueue {
       long second = table.statistics().dropTimes().writtenSeconds();
       bySecond.computeIfAbsent(second, _ -> new ArrayList<>()).add(table);
     }
+    // The parts of a flush are a run too, however large the disk is.
+    long leastBytes = Math.min(disk.leastFragmentBytes() / 2, 1 << 20);
     Map<SSTable, Long> runs = new HashMap<>();
     for (List<SSTable> together : bySecond.values()) {
-      if (together.size() > 1 && CompactionJob.bytes(together) >= disk.leastFragmentBytes() / 2) {
+      if (together.size() > 1 && CompactionJob.bytes(together) >= leastBytes) {
         together.sort(Comparator.comparingLong(table -> table.statistics().minToken()));
         // The last fragments of the runs so far. Those of one job have numbers close to each other.
         List<SSTable> ends = new ArrayList<>();

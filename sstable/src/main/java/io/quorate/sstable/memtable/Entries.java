@@ -155,6 +155,14 @@ final class Entries {
         + chunk[Math.min(at + 2 * CACHE_LINE_BYTES, last)];
   }
 
+  long dataBytes() {
+    return slab.allocatedBytes();
+  }
+
+  boolean isFull() {
+    return slab.isFull();
+  }
+
   long memoryBytes() {
     return slab.memoryBytes();
   }

@@ -541,6 +541,12 @@ final class EntryTree {
       return stand();
     }
 
+    /** Moves forward by some entries, without reading them. */
+    boolean skip(int count) {
+      position += count;
+      return stand();
+    }
+
     @Override
     public boolean previous() {
       position--;

@@ -38,6 +38,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.UUID;
 import java.util.function.Consumer;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -60,11 +61,13 @@ public final class Memtable {
   private final Entries entries = new Entries();
   private final EntryTree tree = new EntryTree(entries);
 
-  private final RowMerger merger = new RowMerger();
   private final ByteWriter key = new ByteWriter(128);
 
   /** The range tombstones of each partition that has some, by the address of its head. */
   private final Map<Integer, RangeTombstoneMap> ranges = new HashMap<>();
+
+  /** Null until a row is merged. A node may have 100,000 memtables with a few rows each. */
+  private @Nullable RowMerger rowMerger;
 
   private final int entryBytes;
   private long rangeBytes;
@@ -175,7 +178,7 @@ public final class Memtable {
       entries.setValue(entry, body, offset, length, length * 2);
       return;
     }
-    mergeWith(entry, body, offset, length);
+    RowMerger merger = mergeWith(entry, body, offset, length);
     if (RowPieces.isLarge(merger.bytes(), merger.offset(), merger.length(), entryBytes)) {
       putSplit(entry, body, offset, length);
     } else {
@@ -189,7 +192,11 @@ public final class Memtable {
     return RowReader.isOfSplitRow(entries.valueBytes(entry), entries.valueOffset(entry));
   }
 
-  private void mergeWith(int entry, byte[] body, int offset, int length) {
+  private RowMerger mergeWith(int entry, byte[] body, int offset, int length) {
+    if (rowMerger == null) {
+      rowMerger = new RowMerger();
+    }
+    RowMerger merger = rowMerger;
     merger.merge(
         entries.valueBytes(entry),
         entries.valueOffset(entry),
@@ -197,6 +204,7 @@ public final class Memtable {
         body,
         offset,
         length);
+    return merger;
   }
 
   /** Adds an update to a row that is stored in pieces from now on. */
@@ -211,7 +219,7 @@ public final class Memtable {
     RowReader update = new RowReader().reset(body, offset, length);
     if (update.hasHead()) {
       byte[] head = RowPieces.head(body, offset, length);
-      mergeWith(entry, head, 0, head.length);
+      RowMerger merger = mergeWith(entry, head, 0, head.length);
       head = RowPieces.head(merger.bytes(), merger.offset(), merger.length());
       entries.setValue(entry, head, 0, head.length, 2 * head.length);
     }
@@ -230,7 +238,8 @@ public final class Memtable {
       EntryTree.Cursor piece = tree.cursor();
       if (piece.seekAtOrAfter(wanted.bytes(), wanted.length()) && update.isPieceOfRow(piece)) {
         update.nextInto(piece);
-        mergeWith(piece.entry(), update.value().bytes(), 0, update.value().length());
+        RowMerger merger =
+            mergeWith(piece.entry(), update.value().bytes(), 0, update.value().length());
         store(piece.entry(), merger.bytes(), merger.offset(), merger.length());
       } else {
         ByteWriter last = update.highestKey();
@@ -451,9 +460,27 @@ public final class Memtable {
     return bytes;
   }
 
-  /** Returns whether some entry may have data that a deletion in another entry covers. */
-  public boolean needsMerging() {
-    return hasHeads || newestPieceMicros > Long.MIN_VALUE;
+  /** Returns the size of the keys and values, without postings and unused memory. */
+  public long dataBytes() {
+    return entries.dataBytes();
+  }
+
+  /** Returns whether the memtable must be frozen, because it runs out of addresses. */
+  public boolean isFull() {
+    return entries.isFull() || Arrays.stream(postings).anyMatch(Postings::isFull);
+  }
+
+  /** Returns the tokens of some evenly spaced entries. An entry may be taken several times. */
+  public LongStream sampleTokens(int count) {
+    LongStream.Builder tokens = LongStream.builder();
+    EntryTree.Cursor at = tree.cursor();
+    boolean found = at.seekAtOrAfter(RowKeys.LOWEST, 0);
+    long entryCount = tree.entryCount();
+    for (int i = 0; found; i++) {
+      tokens.add(StoreKey.token(at.keyBytes(), at.keyOffset()));
+      found = at.skip((int) (entryCount * (i + 1) / count - entryCount * i / count));
+    }
+    return tokens.build();
   }
 
   /** The first segment of the commit log that may hold updates of this memtable. */

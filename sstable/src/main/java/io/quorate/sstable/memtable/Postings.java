@@ -27,4 +27,8 @@ final class Postings extends PostingCollector {
   public long memoryBytes() {
     return tree.entryCount() == 0 ? 0 : entries.memoryBytes() + tree.memoryBytes();
   }
+
+  boolean isFull() {
+    return entries.isFull();
+  }
 }

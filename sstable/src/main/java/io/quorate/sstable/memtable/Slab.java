@@ -16,7 +16,7 @@ import java.util.Arrays;
 final class Slab {
   private static final int OFFSET_BITS = 20;
   private static final int LARGEST_CHUNK_BYTES = 4 << OFFSET_BITS;
-  private static final int FIRST_CHUNK_BYTES = 4 << 10;
+  private static final int FIRST_CHUNK_BYTES = 512;
 
   /** Chunks double up to this size. A larger chunk is at most an eighth of the memory before it. */
   private static final int MEDIUM_CHUNK_BYTES = 256 << 10;
@@ -30,9 +30,11 @@ final class Slab {
   private int freeOffset;
   private int freeEnd;
   private long memoryBytes;
+  private long allocatedBytes;
 
   int allocate(int length) {
     int rounded = rounded(length);
+    allocatedBytes += rounded;
     if (rounded > freeEnd - freeOffset) {
       int size = nextChunkBytes();
       if (rounded > Math.max(size, MEDIUM_CHUNK_BYTES) / 4) {
@@ -52,7 +54,7 @@ final class Slab {
     long share = Long.highestOneBit(memoryBytes / 8);
     return share > MEDIUM_CHUNK_BYTES
         ? (int) Math.min(share, LARGEST_CHUNK_BYTES) - ARRAY_HEADER_BYTES
-        : FIRST_CHUNK_BYTES << Math.min(chunkCount, 6);
+        : FIRST_CHUNK_BYTES << Math.min(chunkCount, 9);
   }
 
   /** Allocates a chunk for one large record. The current chunk remains in use. */
@@ -85,5 +87,14 @@ final class Slab {
 
   long memoryBytes() {
     return memoryBytes;
+  }
+
+  long allocatedBytes() {
+    return allocatedBytes;
+  }
+
+  /** Returns whether half of the addresses are used. The rest is for the updates under way. */
+  boolean isFull() {
+    return chunkCount >= MAX_CHUNKS / 2;
   }
 }

@@ -17,12 +17,11 @@ import io.quorate.sstable.table.TableManifest;
 import io.quorate.sstable.table.Version;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
-import java.util.Deque;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -81,8 +80,8 @@ public final class AutoSnapshots {
 
   private boolean isLookPlanned;
 
-  /** Commands, in their order; the first one is running. Used by the admin thread only. */
-  private final Deque<Consumer<Runnable>> commands = new ArrayDeque<>();
+  /** The commands that run or wait, in their order. Owned by the admin thread. */
+  private final List<Command> commands = new ArrayList<>();
 
   private volatile long lifetimeMillis = Long.MAX_VALUE;
   private volatile String exempt = "";
@@ -227,24 +226,26 @@ public final class AutoSnapshots {
    * @param done also called after a failure, because the statement may be meant to free a full disk
    */
   public void create(Request request, Runnable done) {
-    enqueue(next -> {
-      Runnable end =
-          () -> {
-            done.run();
-            next.run();
-          };
-      if (isNeeded(request)) {
-        flush(
-            request,
-            isFlushed ->
-                execute(() -> {
-                  write(request, isFlushed);
-                  end.run();
-                }));
-      } else {
-        end.run();
-      }
-    });
+    enqueue(
+        request.tables(),
+        next -> {
+          Runnable end =
+              () -> {
+                done.run();
+                next.run();
+              };
+          if (isNeeded(request)) {
+            flush(
+                request,
+                isFlushed ->
+                    execute(() -> {
+                      write(request, isFlushed);
+                      end.run();
+                    }));
+          } else {
+            end.run();
+          }
+        });
   }
 
   /** Flushes twice. The second flush is short, and has the writes that came during the first. */
@@ -257,31 +258,54 @@ public final class AutoSnapshots {
 
   /** Runs a task when the snapshots that were requested so far exist. */
   public void whenTaken(Runnable task) {
-    enqueue(next -> {
-      task.run();
-      next.run();
-    });
+    enqueue(
+        null,
+        next -> {
+          task.run();
+          next.run();
+        });
   }
 
-  private void enqueue(Consumer<Runnable> command) {
+  /** Work that waits for the earlier commands on the same tables. */
+  private static final class Command {
+    /** Null for all tables. */
+    final @Nullable Collection<UUID> tables;
+
+    final Consumer<Runnable> work;
+    boolean hasBegun;
+
+    Command(@Nullable Collection<UUID> tables, Consumer<Runnable> work) {
+      this.tables = tables;
+      this.work = work;
+    }
+  }
+
+  private void enqueue(@Nullable Collection<UUID> tables, Consumer<Runnable> work) {
     execute(() -> {
-      commands.add(command);
-      if (commands.size() == 1) {
-        runFirst();
-      }
+      commands.add(new Command(tables, work));
+      beginCommands();
     });
   }
 
-  private void runFirst() {
-    commands
-        .getFirst()
-        .accept(() ->
+  private void beginCommands() {
+    Set<UUID> busy = new HashSet<>();
+    for (Command command : commands) {
+      Collection<UUID> tables = command.tables;
+      boolean mayBegin =
+          tables == null ? command.equals(commands.getFirst()) : Collections.disjoint(busy, tables);
+      if (mayBegin && !command.hasBegun) {
+        command.hasBegun = true;
+        command.work.accept(() ->
             execute(() -> {
-              commands.removeFirst();
-              if (!commands.isEmpty()) {
-                runFirst();
-              }
+              commands.remove(command);
+              beginCommands();
             }));
+      }
+      if (tables == null) {
+        return;
+      }
+      busy.addAll(tables);
+    }
   }
 
   private void execute(Runnable task) {

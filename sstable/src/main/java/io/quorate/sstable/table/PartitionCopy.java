@@ -229,7 +229,7 @@ public final class PartitionCopy {
     }
   }
 
-  public static void add(
+  private static void add(
       EntryCursor source, byte[] value, int offset, int length, SSTableSeries out)
       throws IOException {
     out.add(

@@ -1,14 +1,15 @@
 package io.quorate.sstable.table;
 
 import io.quorate.environment.Histogram;
-import io.quorate.environment.ShardCounters;
+import java.util.concurrent.atomic.AtomicLongArray;
 
 /**
- * The durations of some requests for one table on one shard: the first ones, and later a random
+ * The durations of some requests for one table: the first ones of each shard, and later a random
  * sample. So most requests read no clock. A request of the sample counts as many times as there are
  * requests between two of them.
  *
- * <p>Changed by that shard, and read by any thread.
+ * <p>Safe for concurrent use. The shards share the counters, which would otherwise take 100 MB for
+ * 1,000 tables on 96 shards.
  */
 public final class RequestSamples {
   /** The number of reads, and of writes, that are all measured. */
@@ -24,7 +25,7 @@ public final class RequestSamples {
   private static final int WRITES = READS + DURATIONS;
   private static final int SEARCHED = WRITES + DURATIONS;
 
-  private final ShardCounters counts = new ShardCounters(SEARCHED + SSTABLES);
+  private final AtomicLongArray counts = new AtomicLongArray(SEARCHED + SSTABLES);
 
   /**
    * Adds a read.
@@ -47,7 +48,7 @@ public final class RequestSamples {
   }
 
   private void add(int first, int buckets, long value, int weight) {
-    counts.add(first + Math.min(Histogram.bucketOf(value), buckets - 1), weight);
+    counts.addAndGet(first + Math.min(Histogram.bucketOf(value), buckets - 1), weight);
   }
 
   Histogram readMicros() {

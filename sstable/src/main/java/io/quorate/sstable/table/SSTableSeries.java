@@ -34,7 +34,7 @@ public final class SSTableSeries {
   private final int entryBytes;
 
   /** The memory in which the postings of all secondary indexes are sorted. */
-  private final long sortBytes;
+  private long sortBytes;
 
   private final List<SSTable> finished = new ArrayList<>();
   private int nextBoundary;
@@ -92,6 +92,11 @@ public final class SSTableSeries {
   /** Returns the size of the added keys and values. */
   public long dataBytes() {
     return dataBytes;
+  }
+
+  /** Lowers the memory in which postings are sorted. */
+  public void sortWithin(long bytes) {
+    sortBytes = Math.min(sortBytes, bytes);
   }
 
   /** Leaves out the secondary indexes. Searches then scan the SSTables. */

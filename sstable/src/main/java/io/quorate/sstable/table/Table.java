@@ -51,6 +51,8 @@ public final class Table {
   /** The reason why the damaged rows were not restored yet; null if none is known. */
   private volatile @Nullable String refillTrouble;
 
+  private final RequestSamples samples = new RequestSamples();
+
   /** The counters of each shard. */
   private final List<TableCounters> counters = new CopyOnWriteArrayList<>();
 
@@ -115,7 +117,7 @@ public final class Table {
 
   /** Creates the counters of a shard. */
   public TableCounters newCounters() {
-    TableCounters added = new TableCounters();
+    TableCounters added = new TableCounters(samples);
     counters.add(added);
     return added;
   }
@@ -133,17 +135,6 @@ public final class Table {
   }
 
   public TableHistograms histograms() {
-    Histogram reads = Histogram.EMPTY;
-    Histogram writes = Histogram.EMPTY;
-    Histogram searched = Histogram.EMPTY;
-    for (TableCounters ofShard : counters) {
-      RequestSamples samples = ofShard.knownSamples();
-      if (samples != null) {
-        reads = reads.plus(samples.readMicros());
-        writes = writes.plus(samples.writeMicros());
-        searched = searched.plus(samples.sstablesPerRead());
-      }
-    }
     Histogram bytes = Histogram.EMPTY;
     Histogram cells = Histogram.EMPTY;
     for (SSTable sstable : version.tables()) {
@@ -151,7 +142,8 @@ public final class Table {
       bytes = bytes.plus(sizes.bytes());
       cells = cells.plus(sizes.cells());
     }
-    return new TableHistograms(reads, writes, searched, bytes, cells);
+    return new TableHistograms(
+        samples.readMicros(), samples.writeMicros(), samples.sstablesPerRead(), bytes, cells);
   }
 
   /** Returns the outliers of all SSTables together. */

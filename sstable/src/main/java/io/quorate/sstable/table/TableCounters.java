@@ -1,7 +1,6 @@
 package io.quorate.sstable.table;
 
 import io.quorate.environment.ShardCounters;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Counts the requests for one table on one shard. Changed by that shard, and read by any thread.
@@ -19,21 +18,14 @@ public final class TableCounters {
 
   private final ShardCounters counts = new ShardCounters(6);
 
-  /** Null until the first request, because most of a thousand tables may be unused. */
-  private volatile @Nullable RequestSamples samples;
+  private final RequestSamples samples;
 
-  /** Returns the durations of requests, for the shard to add some. */
-  public RequestSamples samples() {
-    RequestSamples known = samples;
-    if (known == null) {
-      known = new RequestSamples();
-      samples = known;
-    }
-    return known;
+  TableCounters(RequestSamples samples) {
+    this.samples = samples;
   }
 
-  /** Returns the durations of requests; null if there were none. */
-  @Nullable RequestSamples knownSamples() {
+  /** Returns the durations of the table's requests, for the shard to add some. */
+  public RequestSamples samples() {
     return samples;
   }
 

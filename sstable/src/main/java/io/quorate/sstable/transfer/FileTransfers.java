@@ -61,15 +61,15 @@ public final class FileTransfers {
   private final Set<IncomingFiles> incoming = new LinkedHashSet<>();
   private boolean isStopped;
 
-  /** The memtables of the node, and the thread that flushes them. */
+  /** The memtables of the node, and their flushes. */
   public interface Flushes {
     /** Gives the memory that the memtables of a table take. */
     void memtableBytes(UUID tableId, LongConsumer answer);
 
     void flushTable(UUID tableId, Answer<Done, IOException> answer);
 
-    /** Runs a task on the thread on which flushes and truncations end. */
-    void runAfterFlushes(Runnable task);
+    /** Runs a task that may block, while no flush, truncation or drop of a table runs. */
+    void runBetweenFlushes(Table table, Runnable task);
   }
 
   public FileTransfers(
@@ -362,16 +362,18 @@ public final class FileTransfers {
 
   void install(IncomingFiles part, Answer<Done, IOException> answer) {
     forget(part);
-    flushes.runAfterFlushes(() -> {
-      try {
-        part.install();
-      } catch (IOException e) {
-        answer.failed(e);
-        return;
-      }
-      compaction.consider(part.table);
-      answer.succeeded(Done.DONE);
-    });
+    flushes.runBetweenFlushes(
+        part.table,
+        () -> {
+          try {
+            part.install();
+          } catch (IOException e) {
+            answer.failed(e);
+            return;
+          }
+          compaction.consider(part.table);
+          answer.succeeded(Done.DONE);
+        });
   }
 
   /**

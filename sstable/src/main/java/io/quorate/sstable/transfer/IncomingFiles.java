@@ -113,7 +113,7 @@ public final class IncomingFiles {
     }
   }
 
-  /** Adds the SSTables to the table. Called on the thread on which truncations end. */
+  /** Adds the SSTables to the table. No truncation of the table ends meanwhile. */
   void install() throws IOException {
     try {
       if (files.truncations().epochOf(table.id()) > epoch) {

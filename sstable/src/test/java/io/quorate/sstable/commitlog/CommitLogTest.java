@@ -24,6 +24,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
+import java.util.UUID;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
@@ -264,6 +265,9 @@ class CommitLogTest {
   void truncatedWritesAreNotReplayed() throws IOException {
     EngineFixture fixture = new EngineFixture(SMALL, 2);
     fixture.createTable(TABLE, TableSettings.DEFAULT);
+    UUID other = new UUID(8, 8);
+    fixture.createTable(other, TableSettings.DEFAULT);
+    fixture.put(other, "key", "keeps the log");
     for (int round = 0; round < 3; round++) {
       for (int i = 0; i < 10; i++) {
         fixture.put("key" + i, "round " + round);

@@ -100,7 +100,7 @@ class KeptLogTest {
     int segments = fixture.files(".log").size();
     fixture.host.crash();
     // The log has more than three quarters of this, so most of it is flushed.
-    fixture.reopenWith(withMemory(62 << 10, 3_600_000));
+    fixture.reopenWith(withMemory(84 << 10, 3_600_000));
     assertThat(fixture.files(".sst")).isNotEmpty();
     fixture.world.runFor(10_000_000_000L);
     assertThat(fixture.files(".log").size()).isLessThan(segments);
@@ -496,11 +496,11 @@ class KeptLogTest {
     full.host.disk().fail(Operation.DELETE, first);
     full.host.disk().fail(Operation.RENAME, first);
     full.reopenWith(withMemory(48 << 10, 3_600_000));
-    assertThat(full.files(".sst").size()).as("one, and what the start flushed").isEqualTo(2);
+    assertThat(full.files(".sst").size()).as("one, and two parts of the start").isEqualTo(3);
     full.world.runFor(10_000_000_000L);
     full.succeed(done -> full.engine.maintenance().compact(TABLE, done));
     full.world.runFor(1_000_000_000L);
-    assertThat(full.files(".sst").size()).isEqualTo(1);
+    assertThat(full.files(".sst")).as("the tombstone is merged with its part").hasSize(2);
     full.host.crash();
     full.host.disk().heal();
     full.reopen();

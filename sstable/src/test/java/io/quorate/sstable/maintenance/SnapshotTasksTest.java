@@ -181,7 +181,7 @@ class SnapshotTasksTest {
     StorageTask waiting = fixture.engine.snapshots().verify("s", second);
     assertThat(waiting.state()).isEqualTo(StorageTask.State.WAITING);
     waiting.cancel();
-    fixture.world.runUntil(() -> !second.isOpen(), 60_000_000_000L);
+    fixture.world.runUntil(() -> !first.isOpen() && !second.isOpen(), 60_000_000_000L);
     first.value();
     assertThat(second.hasFailed()).isTrue();
     assertThat(waiting.state()).isEqualTo(StorageTask.State.CANCELLED);

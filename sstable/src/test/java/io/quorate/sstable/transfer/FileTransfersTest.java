@@ -40,6 +40,9 @@ class FileTransfersTest {
     source.engine.transfers().configure(new TransferSizes(0, 1 << 30, 100, 1 << 10));
     for (int i = 0; i < ROWS; i++) {
       source.put("key" + i, "value " + i);
+      if (i == ROWS / 2) {
+        source.succeed(source.engine::flushAll); // so that a part has two files
+      }
     }
   }
 
@@ -304,6 +307,9 @@ class FileTransfersTest {
 
   @Test
   void fewRowsAreNotFlushedForATransfer() {
+    source.truncate(TABLE);
+    source.put("key", "value");
+    source.world.runFor(SECOND);
     source.engine.transfers().configure(TransferSizes.DEFAULT);
 
     assertThat(offer(ALL).value()).isEqualTo(new Offer(Offer.ROWS, Long.MAX_VALUE, 0));
