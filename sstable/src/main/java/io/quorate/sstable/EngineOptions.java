@@ -59,7 +59,12 @@ public record EngineOptions(
 
   CommitLogOptions commitLog() {
     return new CommitLogOptions(
-        syncPeriodMillis, segmentBytes, memtableMaxAgeMillis, commitLogBytes, reservedDiskBytes);
+        syncPeriodMillis,
+        segmentBytes,
+        memtableMaxAgeMillis,
+        commitLogBytes,
+        reservedDiskBytes,
+        Math.max(segmentBytes, Math.clamp(memtableBytes / 16, 32 << 20, 512 << 20)));
   }
 
   TableFiles.Limits tableLimits() {

@@ -7,6 +7,7 @@ import io.quorate.environment.Shard;
 import io.quorate.environment.Shards;
 import io.quorate.sstable.commitlog.CommitLogArchive.Position;
 import io.quorate.sstable.commitlog.CommitLogSegments.OpenSegment;
+import io.quorate.sstable.row.ApplyCallback;
 import io.quorate.sstable.row.ApplyOutcome;
 import io.quorate.sstable.row.ByteReader;
 import java.io.IOException;
@@ -30,8 +31,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>Each shard appends its writes to a batch of its own ({@link LogAppender}).
  *   <li>The log's thread takes the batches of all shards, writes them one after the other and syncs
  *       once. New batches fill in the meantime.
- *   <li>Each shard on which callers wait is notified once. The next round begins when all of them
- *       have answered their callers, so that the callers' next writes can be part of it.
+ *   <li>Each shard on which callers wait is notified once. The next round does not wait for that,
+ *       so a busy shard delays no other one.
  * </ol>
  *
  * <p>After a busy round the log gathers writes: it expects as many as it has just acknowledged, and
@@ -82,9 +83,6 @@ public final class CommitLog {
    */
   private final AtomicBoolean asleep = new AtomicBoolean(true);
 
-  /** Number of shards that have not yet answered their callers for the last round. */
-  private final AtomicInteger unansweredShards = new AtomicInteger();
-
   /** Number of the round after which writes gather; 0 when they do not. */
   private final AtomicLong gatheringAfter = new AtomicLong();
 
@@ -95,9 +93,6 @@ public final class CommitLog {
   private volatile int expected;
 
   private volatile long expectedSinceNanos;
-
-  /** The last round after which a shard has scheduled the end of gathering. */
-  private final AtomicLong endPlannedAfter = new AtomicLong();
 
   private long rounds;
 
@@ -176,8 +171,9 @@ public final class CommitLog {
     this.nextSegmentId = beginning.firstSegmentId();
     this.currentSegmentId = beginning.firstSegmentId();
     this.shards = environment.shards();
+    AtomicLong waitingBytes = new AtomicLong();
     for (Shard shard : shards.all()) {
-      appenders.add(new LogAppender(this, shard, shards.count(), options));
+      appenders.add(new LogAppender(this, shard, shards.count(), options, waitingBytes));
     }
     segments.begin(appenders, tooLong);
     archive.begin(this);
@@ -319,8 +315,13 @@ public final class CommitLog {
     }
   }
 
+  /** Each shard with waiting writes keeps the time itself, because another one may become busy. */
   private void planEndOfGathering(Shard shard, long round) {
-    if (endPlannedAfter.getAndSet(round) != round) {
+    LogAppender appender = appenders.get(shard.index());
+    if (appender.endPlannedAfter != round
+        && gatheringAfter.get() == round
+        && appender.hasHandedOver()) {
+      appender.endPlannedAfter = round;
       shard.schedule(GATHER_NANOS, () -> endGathering(round));
     }
   }
@@ -332,11 +333,7 @@ public final class CommitLog {
   }
 
   private void wake() {
-    // Callers that are being answered may write again, and these writes can share the next round.
-    if (unansweredShards.get() == 0
-        && gatheringAfter.get() == 0
-        && asleep.get()
-        && asleep.compareAndSet(true, false)) {
+    if (gatheringAfter.get() == 0 && asleep.get() && asleep.compareAndSet(true, false)) {
       thread.execute(this::run);
     }
   }
@@ -377,25 +374,14 @@ public final class CommitLog {
   }
 
   private void callBack(List<LogBatch> round, ApplyOutcome outcome) {
-    List<Shard> waiting = new ArrayList<>(appenders.size());
+    List<List<ApplyCallback>> byShard = new ArrayList<>(appenders.size());
+    appenders.forEach(_ -> byShard.add(new ArrayList<>()));
     int writes = 0;
-    for (Shard shard : shards.all()) {
-      int before = writes;
-      for (LogBatch batch : round) {
-        writes += batch.waitingOn(shard);
-      }
-      if (writes > before) {
-        waiting.add(shard);
-      }
-    }
-    if (waiting.isEmpty()) {
-      round.forEach(LogBatch::giveBack);
-      return;
+    for (LogBatch batch : round) {
+      writes += batch.addCallersTo(byShard);
+      batch.giveBack();
     }
     arrived.addAndGet(-writes);
-    // Added, not set: a concurrent wake-up may have begun this round before all shards had
-    // answered.
-    unansweredShards.addAndGet(waiting.size());
     long number = ++rounds;
     boolean busy = writes >= BUSY_WRITES;
     if (busy) {
@@ -403,22 +389,14 @@ public final class CommitLog {
       expectedSinceNanos = clock.nanos();
       gatheringAfter.set(number);
     }
-    for (Shard shard : waiting) {
-      shard.execute(() -> {
-        round.forEach(batch -> batch.callBack(shard, outcome));
-        answered(round);
-        if (busy && isAnyHandedOver()) {
+    for (Shard shard : shards.all()) {
+      List<ApplyCallback> callers = byShard.get(shard.index());
+      if (!callers.isEmpty() || (busy && appenders.get(shard.index()).hasHandedOver())) {
+        shard.execute(() -> {
+          callers.forEach(caller -> caller.applied(outcome));
           planEndOfGathering(shard, number);
-        }
-      });
-    }
-  }
-
-  /** A shard has answered the callers that waited on it for the last round. */
-  private void answered(List<LogBatch> round) {
-    if (unansweredShards.decrementAndGet() == 0) {
-      round.forEach(LogBatch::giveBack);
-      wakeForWhatWasHandedOver();
+        });
+      }
     }
   }
 

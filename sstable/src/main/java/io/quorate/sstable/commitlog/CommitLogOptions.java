@@ -8,13 +8,16 @@ package io.quorate.sstable.commitlog;
  * @param segmentMaxAgeMillis an older segment takes no further writes, so that it can be deleted
  * @param totalBytes size of all segments above which memtables are flushed
  * @param reservedDiskBytes disk space that a new segment must leave free
+ * @param waitingBytes memory for the records of all shards that wait for the next round; at least
+ *     {@code segmentBytes}. Another round may be on its way to the disk
  */
 public record CommitLogOptions(
     long syncPeriodMillis,
     int segmentBytes,
     long segmentMaxAgeMillis,
     long totalBytes,
-    long reservedDiskBytes) {
+    long reservedDiskBytes,
+    long waitingBytes) {
 
   /** Size in bytes of the largest mutation that the log accepts. */
   public int maxMutationBytes() {

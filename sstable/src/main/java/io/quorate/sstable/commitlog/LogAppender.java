@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
 import java.util.UUID;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
@@ -21,10 +22,11 @@ import org.jspecify.annotations.Nullable;
  *   <li>Writes are appended to a batch in memory.
  *   <li>After the tasks that arrived together, the shard hands the batch over by putting it into a
  *       slot. Until the log's thread takes it, the shard may take it back and append more.
- *   <li>When all waiting callers were answered, the batch comes back empty.
+ *   <li>When it is written, the batch comes back empty.
  * </ol>
  *
- * <p>So a write takes no lock and allocates nothing in the log.
+ * <p>So a write takes no lock. The batches of all shards share {@link
+ * CommitLogOptions#waitingBytes}. A shard takes at most half of that, in steps.
  *
  * <p>Owned by the shard's thread, except {@link #takeHandedOver}, {@link #giveBack} and {@link
  * #neededSegmentId}, which any thread may call.
@@ -33,18 +35,23 @@ public final class LogAppender {
   /** The longest time for which a write waits for others that share its sync. */
   private static final long SHARED_NANOS = 20_000_000;
 
-  /**
-   * Limit for the batches of all shards in one round. Another round may be on its way to the disk.
-   * Each shard has room for the largest mutation, so that the parts of a batch are not refused
-   * because they arrive together.
-   */
-  private static final long MAX_WAITING_BYTES = 32L << 20;
+  /** A batch may always have this much more than it has reserved. */
+  private static final int STEP_BYTES = 64 << 10;
+
+  private static final int LARGEST_KEPT_BYTES = 4 << 20;
+
+  /** The last round after which this shard has scheduled the end of gathering. */
+  long endPlannedAfter;
 
   private final CommitLog log;
   private final Shard shard;
   private final CommitLogOptions options;
   private final long maxWaitingBytes;
-  private final int shardCount;
+  private final long largestKeptBytes;
+
+  /** The memory that the batches of all shards have reserved, until the log takes them. */
+  private final AtomicLong reservedBytes;
+
   private final AtomicReference<@Nullable LogBatch> handedOver = new AtomicReference<>();
   private final AtomicReference<@Nullable LogBatch> spare = new AtomicReference<>();
   private @Nullable LogBatch filling;
@@ -58,12 +65,18 @@ public final class LogAppender {
 
   private volatile long neededSegmentId = Long.MAX_VALUE;
 
-  LogAppender(CommitLog log, Shard shard, int shardCount, CommitLogOptions options) {
+  LogAppender(
+      CommitLog log,
+      Shard shard,
+      int shardCount,
+      CommitLogOptions options,
+      AtomicLong reservedBytes) {
     this.log = log;
     this.shard = shard;
-    this.shardCount = shardCount;
+    this.reservedBytes = reservedBytes;
+    this.largestKeptBytes = Math.min(LARGEST_KEPT_BYTES, options.waitingBytes() / 4 / shardCount);
     this.options = options;
-    this.maxWaitingBytes = Math.max(MAX_WAITING_BYTES / shardCount, options.maxMutationBytes());
+    this.maxWaitingBytes = options.waitingBytes() / 2;
   }
 
   /**
@@ -139,12 +152,26 @@ public final class LogAppender {
       return new ApplyOutcome.TooLarge(size, options.maxMutationBytes());
     }
     int waitingBytes = filling().bytes.length();
-    if (waitingBytes > 0 && waitingBytes + size > maxWaitingBytes) {
+    long wantedBytes = (long) waitingBytes + size;
+    if (wantedBytes > maxWaitingBytes || !reserve(filling(), wantedBytes)) {
       planHandOver();
-      return new ApplyOutcome.Overloaded("the commit log is behind by " + waitingBytes + " bytes");
+      return new ApplyOutcome.Overloaded(
+          "the commit log is behind by " + Math.max(waitingBytes, reservedBytes.get()) + " bytes");
     }
-
     return ApplyOutcome.APPLIED;
+  }
+
+  /** Returns whether a batch may grow to a size. */
+  private boolean reserve(LogBatch batch, long bytes) {
+    long missing = bytes - batch.reservedBytes;
+    if (missing > STEP_BYTES) {
+      if (reservedBytes.addAndGet(missing) > options.waitingBytes()) {
+        reservedBytes.addAndGet(-missing);
+        return false;
+      }
+      batch.reservedBytes = bytes;
+    }
+    return true;
   }
 
   /**
@@ -171,7 +198,8 @@ public final class LogAppender {
       case PERIODIC -> {
         planHandOver();
         planPeriod();
-        if (filling().bytes.length() > maxWaitingBytes / 2) {
+        if (filling().bytes.length() > maxWaitingBytes / 2
+            || reservedBytes.get() > maxWaitingBytes) {
           // The disk is behind. Writers that never wait would go on until they are refused.
           filling().await(waiting, callback);
         } else {
@@ -193,7 +221,7 @@ public final class LogAppender {
       batch = spare.getAndSet(null);
     }
     if (batch == null) {
-      batch = new LogBatch(this, shardCount);
+      batch = new LogBatch(this, largestKeptBytes);
     }
     filling = batch;
     return batch;
@@ -269,7 +297,11 @@ public final class LogAppender {
    */
   @Nullable LogBatch takeHandedOver() {
     // The slot is mostly empty, and reading it is cheaper than exchanging it.
-    return handedOver.get() == null ? null : handedOver.getAndSet(null);
+    LogBatch batch = handedOver.get() == null ? null : handedOver.getAndSet(null);
+    if (batch != null && batch.reservedBytes > 0) {
+      reservedBytes.addAndGet(-batch.reservedBytes);
+    }
+    return batch;
   }
 
   boolean hasHandedOver() {

@@ -2,11 +2,11 @@ package io.quorate.sstable.commitlog;
 
 import io.quorate.environment.Shard;
 import io.quorate.sstable.row.ApplyCallback;
-import io.quorate.sstable.row.ApplyOutcome;
 import io.quorate.sstable.row.ByteReader;
 import io.quorate.sstable.row.ByteWriter;
 import io.quorate.sstable.row.Mutation;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
@@ -16,12 +16,11 @@ import java.util.UUID;
 
 /**
  * The records of one shard on their way to the commit log, and the callers that wait for them. A
- * batch has one owner at a time: first the shard that fills it, then the log's thread. After it was
- * written, the shards on which callers wait read it; the last of them clears it and gives it back.
+ * batch has one owner at a time: first the shard that fills it, then the log's thread. That thread
+ * clears it and gives it back.
  */
 final class LogBatch {
   private static final int INITIAL_BYTES = 16 << 10;
-  private static final int LARGEST_KEPT_BYTES = 4 << 20;
 
   /** Size of a record's head: the length u32 and the checksum u32 of its payload. */
   static final int HEAD_BYTES = 8;
@@ -29,22 +28,27 @@ final class LogBatch {
   /** The records, one after the other. Their positions in a segment are not known yet. */
   ByteWriter bytes = new ByteWriter(INITIAL_BYTES);
 
-  /** The waiting callers, by the index of the shard on which they are called back. */
-  private final List<List<ApplyCallback>> waiting;
+  /** The waiting callers, and the index of the shard on which each is called back. */
+  private final List<ApplyCallback> callers = new ArrayList<>();
+
+  private int[] callerShards = new int[16];
+
+  /** The part of the node's memory for waiting records that this batch has taken. */
+  long reservedBytes;
 
   private final LogAppender owner;
-  private int awaited;
+  private final long largestKeptBytes;
   private int awaitedBefore;
 
   /** True if the batch is synced even when no caller waits for it. */
   boolean syncForced;
 
-  LogBatch(LogAppender owner, int shardCount) {
+  /**
+   * @param largestKeptBytes a larger buffer is not used again
+   */
+  LogBatch(LogAppender owner, long largestKeptBytes) {
     this.owner = owner;
-    this.waiting = new ArrayList<>(shardCount);
-    for (int i = 0; i < shardCount; i++) {
-      waiting.add(new ArrayList<>());
-    }
+    this.largestKeptBytes = largestKeptBytes;
   }
 
   /** Begins a record, and returns its offset for {@link #endRecord}. */
@@ -68,31 +72,30 @@ final class LogBatch {
   }
 
   void await(Shard shard, ApplyCallback callback) {
-    waiting.get(shard.index()).add(callback);
-    awaited++;
+    if (callers.size() == callerShards.length) {
+      callerShards = Arrays.copyOf(callerShards, 2 * callers.size());
+    }
+    callerShards[callers.size()] = shard.index();
+    callers.add(callback);
   }
 
   /** Number of callers that have begun to wait since the last call. */
   int newlyAwaited() {
-    int newly = awaited - awaitedBefore;
-    awaitedBefore = awaited;
+    int newly = callers.size() - awaitedBefore;
+    awaitedBefore = callers.size();
     return newly;
   }
 
   boolean needsSync() {
-    return syncForced || awaited > 0;
+    return syncForced || !callers.isEmpty();
   }
 
-  /** Number of callers that wait on a shard. */
-  int waitingOn(Shard shard) {
-    return waiting.get(shard.index()).size();
-  }
-
-  /** Calls the callers back that wait on a shard. Called on that shard. */
-  void callBack(Shard shard, ApplyOutcome outcome) {
-    for (ApplyCallback callback : waiting.get(shard.index())) {
-      callback.applied(outcome);
+  /** Adds each waiting caller to the list of its shard. Returns their number. */
+  int addCallersTo(List<List<ApplyCallback>> byShard) {
+    for (int i = 0; i < callers.size(); i++) {
+      byShard.get(callerShards[i]).add(callers.get(i));
     }
+    return callers.size();
   }
 
   /** Tells the shard that has filled this batch that the log does not have its records. */
@@ -117,19 +120,18 @@ final class LogBatch {
     owner.refused(tokens);
   }
 
-  /** All callers were called back. */
   void giveBack() {
     clear();
     owner.giveBack(this);
   }
 
   private void clear() {
-    if (bytes.bytes().length > LARGEST_KEPT_BYTES) {
+    if (bytes.bytes().length > largestKeptBytes) {
       bytes = new ByteWriter(INITIAL_BYTES);
     }
     bytes.clear();
-    waiting.forEach(List::clear);
-    awaited = 0;
+    callers.clear();
+    reservedBytes = 0;
     awaitedBefore = 0;
     syncForced = false;
   }

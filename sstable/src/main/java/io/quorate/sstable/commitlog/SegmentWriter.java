@@ -16,11 +16,17 @@ import org.jspecify.annotations.Nullable;
  */
 final class SegmentWriter {
   private static final int BUFFER_BYTES = 256 << 10;
+
+  /** A round up to this size is written in one call, which the disk can work on in parallel. */
+  private static final int LARGEST_BUFFER_BYTES = 4 << 20;
+
   private static final int BLOCK_BYTES = FileSystem.BLOCK_BYTES;
   private static final byte[] ZEROS = new byte[BLOCK_BYTES];
 
   /** The bytes that were not written yet, after the first part of their block. */
-  private final ByteBuffer buffer;
+  private ByteBuffer buffer;
+
+  private final FileSystem files;
 
   private final int segmentBytes;
   private @Nullable OpenSegment segment;
@@ -53,6 +59,7 @@ final class SegmentWriter {
   SegmentWriter(FileSystem files, int segmentBytes, EarlierSegments earlier) {
     this.previousId = earlier.lastId();
     this.previousEndBytes = earlier.lastEnd();
+    this.files = files;
     this.buffer = files.blocks(BUFFER_BYTES);
     this.segmentBytes = segmentBytes;
   }
@@ -92,7 +99,7 @@ final class SegmentWriter {
       return;
     }
     if (buffer.remaining() < CommitLogFormat.RECORD_HEAD_BYTES) {
-      write();
+      makeRoom();
     }
     int position = usedBytes();
     buffer.putInt(length);
@@ -106,11 +113,19 @@ final class SegmentWriter {
     int end = from + length;
     while (at < end) {
       if (!buffer.hasRemaining()) {
-        write();
+        makeRoom();
       }
       int part = Math.min(end - at, buffer.remaining());
       buffer.put(bytes, at, part);
       at += part;
+    }
+  }
+
+  private void makeRoom() throws IOException {
+    if (buffer.capacity() < LARGEST_BUFFER_BYTES) {
+      buffer = files.blocks(4 * buffer.capacity()).put(buffer.flip());
+    } else {
+      write();
     }
   }
 

@@ -204,7 +204,8 @@ class CommitLogInterleavingsTest {
               simulated.network(),
               simulated.files(),
               simulated.random());
-      CommitLogOptions options = new CommitLogOptions(1_000, 16 << 10, 3_600_000, 64 << 10, 0);
+      CommitLogOptions options =
+          new CommitLogOptions(1_000, 16 << 10, 3_600_000, 64 << 10, 0, 32 << 20);
       CommitLogEvents events = new CommitLogEvents() {};
       CommitLogArchive archive;
       try {

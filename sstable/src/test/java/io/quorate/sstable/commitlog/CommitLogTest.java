@@ -27,7 +27,10 @@ import java.util.Random;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * If this breaks, a write is acknowledged before it is durable, or a node does not start after a
@@ -188,6 +191,55 @@ class CommitLogTest {
     fixture.world.runUntil(() -> answered.get() - before > 20 * clients, 1_000_000_000L);
     assertThat(answered.get() - before).isGreaterThan(20 * clients);
     assertThat(fixture.host.disk().syncCount() - syncsBefore).isLessThan(25);
+  }
+
+  /** The pause begins at any point of a round, with few clients and while writes gather. */
+  @ParameterizedTest
+  @ValueSource(ints = {8, 100})
+  void aPausedShardDelaysNoWriteOfAnotherShard(int clients) throws IOException {
+    EngineFixture fixture = new EngineFixture(EngineOptions.DEFAULT, 4);
+    fixture.createTable(TABLE, TableSettings.DEFAULT);
+    List<Client> all = new ArrayList<>();
+    for (int i = 0; i < clients; i++) {
+      all.add(
+          new Client(
+              fixture, fixture.mutation(TABLE, "key" + i, "value"), 80_000, new AtomicInteger()));
+      all.getLast().write();
+    }
+    for (int pause = 0; pause < 100; pause++) {
+      fixture.world.runFor(3_000_000);
+      Shard paused = fixture.environment.shards().get(pause % 4);
+      fixture.host.pauseShard(paused.index(), 5_000_000);
+      fixture.world.runFor(2_000_000);
+      all.forEach(client -> client.answered.set(0));
+      fixture.world.runFor(2_900_000);
+
+      for (Client client : all) {
+        boolean isPaused =
+            fixture.environment.shards().owner(client.mutation.token()).equals(paused);
+        assertThat(client.answered.get() == 0).isEqualTo(isPaused);
+      }
+    }
+  }
+
+  @Test
+  void theShardsShareTheMemoryForWritesThatWaitForTheDisk() throws IOException {
+    EngineFixture fixture = new EngineFixture(EngineOptions.DEFAULT, 96);
+    fixture.createTable(TABLE, TableSettings.DEFAULT);
+    fixture.host.hangDisk(1_000_000_000L);
+    fixture.send(fixture.mutation(TABLE, "first", "hangs"));
+    fixture.world.runFor(1_000_000);
+    String large = "x".repeat(1_000_000);
+
+    List<ApplyOutcome> outcomes =
+        fixture.send(
+            IntStream.range(0, 40)
+                .mapToObj(i -> fixture.mutation(TABLE, "key" + i, large))
+                .toArray(Mutation[]::new));
+    fixture.world.runFor(2_000_000_000L);
+
+    assertThat(outcomes).hasSize(40).filteredOn(ApplyOutcome.APPLIED::equals).hasSize(33);
+    fixture.put("afterwards", large);
   }
 
   /** Repeats a write, some time after each answer. */

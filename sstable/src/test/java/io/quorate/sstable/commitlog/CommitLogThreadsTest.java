@@ -37,7 +37,7 @@ class CommitLogThreadsTest {
   private static final List<SyncMode> MODES = List.of(SyncMode.values());
 
   private static final CommitLogOptions OPTIONS =
-      new CommitLogOptions(5, 64 << 10, 3_600_000, 1L << 30, 0);
+      new CommitLogOptions(5, 64 << 10, 3_600_000, 1L << 30, 0, 32 << 20);
 
   private final Queue<String> wrong = new ConcurrentLinkedQueue<>();
 
