@@ -7,9 +7,7 @@ import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.node.RunningNode;
 import io.quorate.protocol.Response;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
@@ -41,7 +39,6 @@ final class PairedRows implements Actor {
   private final SimulatedWorld world;
   private final Randomness random;
   private final List<Integer> deleted = new ArrayList<>();
-  private final Set<RunningNode> flushing = new HashSet<>();
   private final boolean deletes;
   private int lastValue;
 
@@ -64,20 +61,14 @@ final class PairedRows implements Actor {
   public void begin(Simulation run) {
     clients.start(
         run.pauseMillis() / (deletes ? 2 : 4), deletes ? this::insertAndDelete : this::request);
-    run.repeat(
-        2_000 * run.cluster.timeFactor(),
-        () -> run.cluster.serving().forEach(host -> compact(run.cluster.node(host))));
+    run.repeat(2_000, () -> run.cluster.serving().forEach(host -> compact(run.cluster.node(host))));
   }
 
-  /** Waits for the last flush of the node, as an operator does. Its disk may be slow. */
-  private void compact(RunningNode node) {
+  private static void compact(RunningNode node) {
     TableMetadata table = node.coordinator().metadata().table("lists", "pairs");
-    if (table != null && flushing.add(node)) {
+    if (table != null) {
       Runnable compact =
-          () -> {
-            flushing.remove(node);
-            node.engine().maintenance().compact(table.id(), Answer.ended(() -> {}));
-          };
+          () -> node.engine().maintenance().compact(table.id(), Answer.ended(() -> {}));
       node.engine().flush(table.id(), Answer.ended(compact));
     }
   }

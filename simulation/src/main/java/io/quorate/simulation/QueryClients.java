@@ -90,10 +90,7 @@ final class QueryClients<S extends QueryClients.Searched> extends ModelClients {
       later(1_500, this::changeIndex);
     } else if (run.isWorking()) {
       S index = RandomQuery.any(all, random);
-      changeIndex(
-          index,
-          !indexes.contains(index),
-          isDone -> later(1_500 * run.indexPauses(), this::changeIndex));
+      changeIndex(index, !indexes.contains(index), isDone -> later(1_500, this::changeIndex));
     }
   }
 

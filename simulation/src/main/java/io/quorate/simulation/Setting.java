@@ -27,9 +27,7 @@ public enum Setting implements Ingredient {
   EQUAL_DATACENTERS,
   /** One more node in a third data centre has all rows. */
   THREE_DATACENTERS,
-  /**
-   * Time limits, and the intervals of flushes, repair rounds and archives, are ten times as long.
-   */
+  /** Time limits, and the intervals of repair rounds and archives, are ten times as long. */
   LONG_TIME_LIMITS,
   /** Keyspaces have NetworkTopologyStrategy, and not SimpleStrategy. */
   NETWORK_TOPOLOGY,
@@ -110,10 +108,7 @@ public enum Setting implements Ingredient {
               .forEach(host -> cluster.setDatacenter(host, REMOTE));
       case EQUAL_DATACENTERS -> cluster.setDatacenter(cluster.addHost(), REMOTE);
       case THREE_DATACENTERS -> cluster.setDatacenter(cluster.addHost(), THIRD);
-      case LONG_TIME_LIMITS -> {
-        cluster.stretchTimeLimits(10);
-        cluster.setMemtableMaxAge(100_000);
-      }
+      case LONG_TIME_LIMITS -> cluster.stretchTimeLimits(10);
       case SPARSE_RING -> cluster.setTokensPerNode(1);
       case NODE_NAMES -> hosts.forEach(cluster::giveName);
       case METADATA_SNAPSHOTS -> cluster.setSnapshotInterval(10 + random.nextInt(40));
@@ -127,7 +122,7 @@ public enum Setting implements Ingredient {
       case FAST_ROUNDS -> cluster.setRepairInterval(1_000L * cluster.timeFactor());
       case SHORT_HINTS -> cluster.setHintWindow(4_000);
       case NO_HINTS -> cluster.setHintWindow(1);
-      case YOUNG_MEMTABLES -> cluster.setMemtableMaxAge(2_000L * cluster.timeFactor());
+      case YOUNG_MEMTABLES -> cluster.setMemtableMaxAge(2_000);
       case OLD_MEMTABLES -> cluster.setMemtableMaxAge(1_000_000);
       case SHORT_RETENTION -> cluster.setFeedRetention(FeedConsumer.SHORT_RETENTION_MILLIS);
       case CHANGING_SHARDS ->

@@ -250,14 +250,6 @@ public final class Simulation {
     return Math.min(4, recipe.all(Workload.class).size());
   }
 
-  /**
-   * Multiplies the pauses between changes of indexes. Each change flushes the table, so a slow disk
-   * would never catch up after the faults.
-   */
-  int indexPauses() {
-    return faults.areOver() ? 4 * cluster.timeFactor() : 1;
-  }
-
   void afterEachStep(Consumer<SimulatedHost> watcher) {
     watchers = watchers.andThen(watcher);
     world.afterEachStep(watchers);
