@@ -68,6 +68,9 @@ public final class Feature {
   /** Archived logs are marked as superseded, and not deleted, when a clock goes back. */
   public static final String SUPERSEDED_LOGS = "superseded-logs";
 
+  /** A request for files names its stream, so that the source flushes a table once for it. */
+  public static final String NAMED_STREAMS = "named-streams";
+
   /** The features that this build supports. */
   public static final SortedSet<String> KNOWN =
       Collections.unmodifiableSortedSet(
@@ -89,6 +92,7 @@ public final class Feature {
                   SUPERSEDED_LOGS,
                   CHANGE_FEED,
                   PAST_RINGS,
+                  NAMED_STREAMS,
                   STRONG_COMPRESSION)));
 
   private Feature() {}

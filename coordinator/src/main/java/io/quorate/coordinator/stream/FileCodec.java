@@ -4,6 +4,7 @@ import io.netty.buffer.ByteBuf;
 import io.quorate.coordinator.internode.Wire;
 import io.quorate.sstable.row.TokenRange;
 import io.quorate.sstable.transfer.Chunk;
+import io.quorate.sstable.transfer.FileTransfers;
 import io.quorate.sstable.transfer.Offer;
 import java.util.List;
 import java.util.UUID;
@@ -12,7 +13,7 @@ import java.util.UUID;
  * Encoding of the messages by which a node fetches files.
  *
  * <pre>
- *   OFFER_FILES    table 16 | range count u16 | (first token i64 | last token i64)*
+ *   OFFER_FILES    table 16 | range count u16 | (first token i64 | last token i64)* | [stream i64]
  *     answer       id i64 | last token i64 | bytes i64
  *   READ_FILES     id i64 | number of the chunk i64 | [first chunk that is needed i64]
  *     answer       pause in ns i64 | crc32c u32 | level u8 | ends file u8 | ends part u8 | bytes
@@ -25,8 +26,13 @@ final class FileCodec {
 
   static final int CHUNK_HEADER_BYTES = 15;
 
-  /** A request for the next part of some ranges. */
-  record Wanted(UUID table, List<TokenRange> ranges) {
+  /**
+   * A request for the next part of some ranges.
+   *
+   * @param stream see {@link FileTransfers#offer}. It is sent only with {@code
+   *     Feature.NAMED_STREAMS}
+   */
+  record Wanted(UUID table, List<TokenRange> ranges, long stream) {
     Wanted {
       if (ranges.isEmpty() || ranges.size() > MAX_RANGES) {
         throw new IllegalArgumentException("files of " + ranges.size() + " ranges are wanted");
@@ -36,10 +42,16 @@ final class FileCodec {
     void write(ByteBuf out) {
       Wire.writeId(out, table);
       Wire.writeList(out, ranges, Wire::writeRange);
+      if (stream != FileTransfers.NO_STREAM) {
+        out.writeLong(stream);
+      }
     }
 
     static Wanted read(ByteBuf in) {
-      return new Wanted(Wire.readId(in), Wire.readList(in, Wire::readRange));
+      return new Wanted(
+          Wire.readId(in),
+          Wire.readList(in, Wire::readRange),
+          in.isReadable() ? in.readLong() : FileTransfers.NO_STREAM);
     }
 
     /** Reads the answer to this request. */

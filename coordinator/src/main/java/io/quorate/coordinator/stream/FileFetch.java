@@ -9,6 +9,7 @@ import io.quorate.coordinator.stream.FileCodec.Wanted;
 import io.quorate.environment.Answer;
 import io.quorate.environment.CongestionWindow;
 import io.quorate.environment.Done;
+import io.quorate.metadata.Feature;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.sstable.row.TokenRange;
 import io.quorate.sstable.transfer.Chunk;
@@ -102,6 +103,7 @@ public final class FileFetch {
 
   /**
    * @param ranges in order
+   * @param stream see {@link FileTransfers#offer}
    * @param refusesFiles returns true if the part has to be fetched as rows after all
    */
   public FileFetch(
@@ -109,12 +111,17 @@ public final class FileFetch {
       NodeInfo source,
       UUID table,
       List<TokenRange> ranges,
+      long stream,
       BooleanSupplier refusesFiles,
       Listener listener) {
     this.node = node;
     this.source = source;
+    boolean isNamed = node.ring().metadata().features().contains(Feature.NAMED_STREAMS);
     this.wanted =
-        new Wanted(table, ranges.subList(0, Math.min(ranges.size(), FileCodec.MAX_RANGES)));
+        new Wanted(
+            table,
+            ranges.subList(0, Math.min(ranges.size(), FileCodec.MAX_RANGES)),
+            isNamed ? stream : FileTransfers.NO_STREAM);
     this.refusesFiles = refusesFiles;
     this.listener = listener;
   }

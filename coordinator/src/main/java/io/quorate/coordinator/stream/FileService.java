@@ -62,6 +62,7 @@ public final class FileService {
     transfers.offer(
         wanted.table(),
         wanted.ranges(),
+        wanted.stream(),
         answer(
             reply,
             offer -> {

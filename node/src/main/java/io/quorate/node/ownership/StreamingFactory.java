@@ -76,6 +76,9 @@ record StreamingFactory(NodeCore node, RangeFetch.Services fetches, Executor not
   }
 
   private final class FromNodes implements Streaming.Fetches {
+    /** A {@link Streaming} asks for files after all its registers, so one flush is enough (R14). */
+    private final long stream = node.environment().random().nextLong() | 1;
+
     @Override
     public Runnable rows(Streaming.Piece piece, RangePosition from, RangeFetch.Listener listener) {
       RangeFetch fetch =
@@ -99,7 +102,13 @@ record StreamingFactory(NodeCore node, RangeFetch.Services fetches, Executor not
       // The table may get its feed during the fetch.
       FileFetch fetch =
           new FileFetch(
-              fetches, first.source(), first.table(), ranges, () -> needsEntries(first), listener);
+              fetches,
+              first.source(),
+              first.table(),
+              ranges,
+              stream,
+              () -> needsEntries(first),
+              listener);
       fetch.start(failures);
       return fetch::stop;
     }

@@ -40,6 +40,9 @@ public final class FileTransfers {
   /** The most chunks of a part that are in flight. */
   public static final int MAX_WINDOW = 8;
 
+  /** The stream of a request that belongs to no other one. */
+  public static final long NO_STREAM = 0;
+
   /** The most chunks that this node keeps for all receivers, besides one for each part. */
   private static final int MAX_KEPT_CHUNKS = 24;
 
@@ -52,6 +55,7 @@ public final class FileTransfers {
   private final Environment environment;
   private final TableFiles files;
   private final Flushes flushes;
+  private final StreamFlushes streamFlushes;
   private final Compaction compaction;
   private final Executor thread;
   private volatile TransferSizes sizes = TransferSizes.DEFAULT;
@@ -77,6 +81,7 @@ public final class FileTransfers {
     this.environment = environment;
     this.files = files;
     this.flushes = flushes;
+    this.streamFlushes = new StreamFlushes(flushes);
     this.compaction = compaction;
     this.thread = environment.background().serial("file-transfer");
   }
@@ -93,21 +98,25 @@ public final class FileTransfers {
   // ---- the source ----
 
   /**
-   * Prepares the next part of a table. Its files have all writes that this node has applied so far.
+   * Prepares the next part of a table. Its files have all writes that this node has applied before
+   * the first request of the stream for this table. The receiver gets later writes as a replica.
    *
    * @param wanted at least one range
+   * @param stream a random number that the receiver repeats in its requests, or {@link #NO_STREAM}
    */
-  public void offer(UUID tableId, List<TokenRange> wanted, Answer<Offer, IOException> answer) {
+  public void offer(
+      UUID tableId, List<TokenRange> wanted, long stream, Answer<Offer, IOException> answer) {
     List<TokenRange> ranges = TokenRange.union(wanted);
     flushes.memtableBytes(
         tableId,
         memtableBytes ->
-            thread.execute(() -> flushIfLarge(tableId, ranges, memtableBytes, answer)));
+            thread.execute(() -> flushIfLarge(tableId, ranges, stream, memtableBytes, answer)));
   }
 
   private void flushIfLarge(
       UUID tableId,
       List<TokenRange> ranges,
+      long stream,
       long memtableBytes,
       Answer<Offer, IOException> answer) {
     double shareOfRing =
@@ -120,8 +129,9 @@ public final class FileTransfers {
     } else if (outgoing.size() >= MAX_OFFERS) {
       answer.failed(busy());
     } else {
-      flushes.flushTable(
+      streamFlushes.flush(
           tableId,
+          stream,
           Answer.of(
               done -> thread.execute(() -> offer(tableId, ranges, true, answer)),
               failure -> thread.execute(() -> offer(tableId, ranges, false, answer))));

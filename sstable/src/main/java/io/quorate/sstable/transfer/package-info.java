@@ -5,6 +5,7 @@
  *   <li>{@link io.quorate.sstable.transfer.FileTransfers}: the entry point. It chooses the next
  *       <em>part</em> of a table, within the {@link io.quorate.sstable.transfer.TransferSizes}, and
  *       describes it as an {@link io.quorate.sstable.transfer.Offer}.
+ *   <li>{@code StreamFlushes}: flushes a table once for all parts of a stream.
  *   <li>{@code OutgoingFiles}: a part on the node that has it. It cuts the slices of the SSTables
  *       into {@link io.quorate.sstable.transfer.Chunk}s.
  *   <li>{@link io.quorate.sstable.transfer.IncomingFiles}: a part on the node that fetches it.
@@ -13,7 +14,8 @@
  * <p>Invariants:
  *
  * <ul>
- *   <li>A part has everything that the source had in its tokens when it was asked for.
+ *   <li>A part has everything that the source had in its tokens when its stream first asked for the
+ *       table.
  *   <li>The SSTables of a part come from one version of the table, and enter the receiver's table
  *       together. Otherwise a row could arrive without the tombstone that deletes it.
  *   <li>Damaged bytes are never installed. The source verifies each block, and the receiver

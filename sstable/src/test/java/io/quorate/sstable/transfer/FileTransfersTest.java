@@ -35,6 +35,8 @@ class FileTransfersTest {
   private final EngineFixture source = new EngineFixture();
   private final EngineFixture receiver = new EngineFixture(EngineFixture.SMALL, 3);
 
+  private long stream = FileTransfers.NO_STREAM;
+
   FileTransfersTest() throws IOException {
     receiver.createTable(TABLE, TableSettings.DEFAULT);
     source.engine.transfers().configure(new TransferSizes(0, 1 << 30, 100, 1 << 10));
@@ -94,7 +96,7 @@ class FileTransfersTest {
   }
 
   private RecordedAnswer<Offer, IOException> offer(List<TokenRange> ranges) {
-    return source.run(answer -> source.engine.transfers().offer(TABLE, ranges, answer));
+    return source.run(answer -> source.engine.transfers().offer(TABLE, ranges, stream, answer));
   }
 
   private void assertReceiverHas(List<TokenRange> ranges) {
@@ -314,6 +316,25 @@ class FileTransfersTest {
 
     assertThat(offer(ALL).value()).isEqualTo(new Offer(Offer.ROWS, Long.MAX_VALUE, 0));
     assertThat(source.files(".sst")).isEmpty();
+  }
+
+  @Test
+  void aStreamFlushesATableUntilThatHasSucceededOnce() {
+    stream = 7;
+    source.host.disk().capacity(0);
+    assertThat(offer(ALL).value().hasFiles()).isFalse();
+    source.host.disk().capacity(1L << 40);
+    source.host.slowSyncs(SECOND);
+    source.engine.transfers().offer(TABLE, ALL, stream, new RecordedAnswer<>());
+    new Part(ALL).copy(); // a repetition, while the flush runs
+    assertReceiverHas(ALL);
+
+    source.put("later", "value");
+    offer(ALL).value();
+    assertThat(source.files(".sst")).hasSize(2);
+    stream = 9;
+    offer(ALL).value();
+    assertThat(source.files(".sst")).hasSize(3);
   }
 
   /** The slices are made while they are sent. */

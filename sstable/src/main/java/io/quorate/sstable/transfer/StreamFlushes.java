@@ -1,0 +1,65 @@
+package io.quorate.sstable.transfer;
+
+import io.quorate.environment.Answer;
+import io.quorate.environment.Done;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.SequencedMap;
+import java.util.UUID;
+
+/**
+ * Flushes a table once for each stream that fetches it. Otherwise each part would wait for a flush,
+ * and each request that times out would start another one. A flush that has failed or is forgotten,
+ * as after a restart, is repeated.
+ *
+ * <p>Safe for concurrent use.
+ */
+final class StreamFlushes {
+  private static final int MAX_REMEMBERED = 1_024;
+
+  private final FileTransfers.Flushes flushes;
+
+  /** The requests that wait for each flush; none if it has succeeded. The newest comes last. */
+  private final SequencedMap<Key, List<Answer<Done, IOException>>> begun = new LinkedHashMap<>();
+
+  private record Key(UUID tableId, long stream) {}
+
+  StreamFlushes(FileTransfers.Flushes flushes) {
+    this.flushes = flushes;
+  }
+
+  /**
+   * @param answer must not block
+   */
+  synchronized void flush(UUID tableId, long stream, Answer<Done, IOException> answer) {
+    Key key = new Key(tableId, stream);
+    List<Answer<Done, IOException>> known = begun.get(key);
+    if (stream == FileTransfers.NO_STREAM) {
+      flushes.flushTable(tableId, answer);
+    } else if (known == null) {
+      List<Answer<Done, IOException>> waiting = new ArrayList<>(List.of(answer));
+      begun.put(key, waiting);
+      if (begun.size() > MAX_REMEMBERED) {
+        begun.pollFirstEntry();
+      }
+      flushes.flushTable(tableId, Answer.of(_ -> succeeded(waiting), e -> failed(key, waiting, e)));
+    } else if (known.isEmpty()) {
+      answer.succeeded(Done.DONE);
+    } else {
+      known.add(answer);
+    }
+  }
+
+  private synchronized void succeeded(List<Answer<Done, IOException>> waiting) {
+    waiting.forEach(answer -> answer.succeeded(Done.DONE));
+    waiting.clear();
+  }
+
+  private synchronized void failed(
+      Key key, List<Answer<Done, IOException>> waiting, IOException cause) {
+    begun.remove(key);
+    waiting.forEach(answer -> answer.failed(cause));
+  }
+}
