@@ -52,6 +52,7 @@ final class Assembly {
    * @param superuserPassword the configured password for the first superuser; null for none
    * @param encryption null if it is off
    * @param lastRound the last repair round that this node has closed
+   * @param isNew whether the node had no storage before this start
    */
   record Opened(
       NodeInfo self,
@@ -66,7 +67,8 @@ final class Assembly {
       StorageWatch watch,
       Tasks tasks,
       ClosedRound lastRound,
-      FeedState feed) {}
+      FeedState feed,
+      boolean isNew) {}
 
   /** The events of the parts that change the state of the whole node. Called on the first shard. */
   interface Events extends Transitions.Owner, Joining.Listener {
@@ -117,7 +119,7 @@ final class Assembly {
     RingEvents ringEvents =
         new RingEvents(events::metadataLogRead, events::ringFailed, events::elected);
     MetadataParts metadata = MetadataParts.of(core, files, opened.identityFile(), ringEvents);
-    OutdatedRows outdatedRows = new OutdatedRows(core);
+    OutdatedRows outdatedRows = new OutdatedRows(core, opened.isNew());
     DataParts data = DataParts.of(core, files, outdatedRows, opened.feed());
 
     // Clients

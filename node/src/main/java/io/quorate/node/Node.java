@@ -161,7 +161,8 @@ public final class Node {
               watch,
               tasks,
               lastRound,
-              feed.get());
+              feed.get(),
+              isNew);
       NodeHistory history =
           new NodeHistory(Encryption.forData(environment, encryption), data, config.internode());
       Procedure rest =

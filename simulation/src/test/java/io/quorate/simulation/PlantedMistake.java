@@ -85,6 +85,7 @@ record PlantedMistake(String name, Trial trial, List<Edit> edits) {
             AbsentNodesTest.mistakes(),
             DistantStreamingTest.mistakes(),
             SharedRegistersTest.mistakes(),
+            FlushRulesTest.mistakes(),
             List.of(ReplicaScansTest.mistake()),
             QueryMistakes.ALL)
         .flatMap(List::stream)

@@ -53,6 +53,9 @@ import org.slf4j.LoggerFactory;
  * report of the complete fetch may commit at any time, even after a restart of this node. The
  * {@link StreamingLog} of the change exists from the end of the removal on.
  *
+ * <p>A node that has started without data removes nothing in its first join, and refuses nothing.
+ * After a restart or a cancelled join it is like any other node.
+ *
  * <p>Owned by the first shard. The guard and {@link #troubles} are safe for concurrent use.
  */
 public final class OutdatedRows implements GainGuard {
@@ -60,6 +63,9 @@ public final class OutdatedRows implements GainGuard {
 
   /** If a table purges tombstones by their age, data of this age counts as old. */
   private static final long OLD_SECONDS = 600;
+
+  private static final long NOT_YET = -1;
+  private static final long NEVER = -2;
 
   private final NodeCore node;
   private final UUID hostId;
@@ -73,10 +79,35 @@ public final class OutdatedRows implements GainGuard {
 
   private final Map<Long, String> troubles = new ConcurrentHashMap<>();
 
-  public OutdatedRows(NodeCore node) {
+  /** The number of the transition that brings this node its first data. */
+  private volatile long firstJoin;
+
+  /**
+   * @param isNew whether the node has started without data
+   */
+  public OutdatedRows(NodeCore node, boolean isNew) {
     this.node = node;
     this.hostId = node.hostId();
     this.backoff = Backoff.afterFailure(node.environment().random());
+    this.firstJoin = isNew ? NOT_YET : NEVER;
+    node.ring().onMetadata(this::noteFirstJoin);
+  }
+
+  /** Sees all metadata under which this node can accept a write. */
+  private void noteFirstJoin(ClusterMetadata now) {
+    for (Transition transition : now.transitions()) {
+      if (isFirstJoin(transition)) {
+        firstJoin = transition.number();
+      }
+    }
+  }
+
+  private boolean isFirstJoin(Transition transition) {
+    long first = firstJoin;
+    return (first == NOT_YET || first == transition.number())
+        && (transition.kind() == Transition.Kind.JOIN
+            || transition.kind() == Transition.Kind.REPLACE)
+        && transition.isOf(hostId);
   }
 
   @Override
@@ -135,6 +166,7 @@ public final class OutdatedRows implements GainGuard {
           transition.receivers().contains(hostId) || transition.absent().contains(hostId);
       Transition.Alteration altered = transition.alteration();
       if (hasNotFetched
+          && !isFirstJoin(transition)
           && (altered == null || altered.keyspace().equals(table.keyspace()))
           && transition.step() == Transition.Step.WRITE_BOTH
           && !completeFor.contains(transition.number())) {
@@ -182,7 +214,8 @@ public final class OutdatedRows implements GainGuard {
     removedFor.removeIf(number -> now.transition(number) == null);
     registersRemovedFor.removeIf(number -> now.transition(number) == null);
     NavigableMap<UUID, List<TokenRange>> tokens = new TreeMap<>();
-    for (Streaming.Piece piece : fetchLog.exists() ? List.<Streaming.Piece>of() : pieces) {
+    boolean removesNothing = fetchLog.exists() || isFirstJoin(transition);
+    for (Streaming.Piece piece : removesNothing ? List.<Streaming.Piece>of() : pieces) {
       if (!piece.ofRegisters() && !now.hasRows(hostId, piece.keyspace(), piece.firstToken())) {
         tokens.computeIfAbsent(piece.table(), id -> new ArrayList<>()).add(piece.tokens());
       }
