@@ -76,7 +76,10 @@ public record Recipe(
    * more, most ranges keep their replicas during a move.
    */
   int nodes() {
-    int usual = (has(Setting.SPARSE_RING) ? 5 : Math.max(3, replicas())) + spareNodes;
+    int usual =
+        (has(Setting.SPARSE_RING) ? 5 : Math.max(3, replicas()))
+            + spareNodes
+            + (has(Setting.MANY_NODES) ? 4 : 0);
     return Math.max(usual, has(Fault.CHURN) ? 5 : has(Fault.MOVES) ? 4 : 3);
   }
 }

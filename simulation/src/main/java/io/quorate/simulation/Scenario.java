@@ -4,6 +4,7 @@ import io.quorate.environment.Randomness;
 import io.quorate.environment.simulated.SimulatedWorld;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** A family of runs. A scenario draws the workloads, faults and settings of each seed. */
 public enum Scenario {
@@ -237,10 +238,19 @@ public enum Scenario {
   /** Lost disks get a chance of their own, because many other faults exclude them. */
   private static Recipe swarm(Draw draw) {
     draw.allowsSlowness = draw.seed % 8 == 1; // such a run takes several times as long
+    Setting[] settings =
+        Stream.of(Setting.values())
+            .filter(each -> !Setting.SIZES.contains(each))
+            .toArray(Setting[]::new);
+    Draw sizes =
+        new Draw(draw.seed, SimulatedWorld.stream(draw.seed, "sizes"))
+            .percent(60, Setting.MANY_SHARDS)
+            .percent(15, Setting.MANY_TABLES, Setting.MANY_NODES);
     return draw.some(2 + draw.below(5), Workload.values())
         .percent(25, Fault.LOST_DISKS)
         .some(1 + draw.below(12), Fault.values())
-        .some(draw.below(10), Setting.values())
+        .some(draw.below(10), settings)
+        .add(sizes.chosen.toArray(Ingredient[]::new))
         .recipe(8 + draw.below(draw.below(8) == 0 ? 60 : 15), draw.below(3), 1 << draw.below(3));
   }
 

@@ -90,7 +90,19 @@ public enum Setting implements Ingredient {
   CHANGING_SHARDS,
 
   /** Clients go on until the cluster has settled. Otherwise no request helps it to recover. */
-  BUSY_HEALING;
+  BUSY_HEALING,
+
+  /** A node has 1 to 64 shards, and another number after each restart. */
+  MANY_SHARDS,
+
+  /** Clients write to 30 further tables. */
+  MANY_TABLES,
+
+  /** The cluster has four more nodes, so that a node has a small share of the rows. */
+  MANY_NODES;
+
+  /** The settings that the swarm draws apart from the rest of its recipe. */
+  static final List<Setting> SIZES = List.of(MANY_SHARDS, MANY_TABLES, MANY_NODES);
 
   static final String REMOTE = "remote";
   static final String THIRD = "third";
@@ -127,6 +139,9 @@ public enum Setting implements Ingredient {
       case SHORT_RETENTION -> cluster.setFeedRetention(FeedConsumer.SHORT_RETENTION_MILLIS);
       case CHANGING_SHARDS ->
           cluster.beforeStart(host -> host.setShardCount(2 + random.nextInt(3)));
+      case MANY_SHARDS ->
+          cluster.beforeStart(
+              host -> host.setShardCount(1 + random.nextInt(4 << (2 * random.nextInt(3)))));
       case FULL_DISKS -> shrinkDisks(cluster, (4L << 20) << random.nextInt(3));
       default -> {} // the run, its workloads and its faults ask for the other settings
     }

@@ -1,5 +1,6 @@
 package io.quorate.simulation;
 
+import io.quorate.environment.Randomness;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.metadata.MetadataChange;
 import io.quorate.metadata.schema.KeyspaceMetadata;
@@ -14,9 +15,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 
 /** Creates the keyspaces and tables of the workloads, so that faults can choose among them. */
 final class SimulatedSchema {
+  private static final int BUSY_TABLES = 30;
+
   private final Simulation run;
   private final SimulatedCluster cluster;
   private final List<String> keyspaces = new ArrayList<>();
@@ -74,6 +78,27 @@ final class SimulatedSchema {
       run.clients.execute(statement, ConsistencyLevel.ALL);
       awaitAgreement();
     }
+  }
+
+  /**
+   * Creates tables that get writes while the clients work. Nothing reads them: they compete with
+   * the checked tables for flushes, repairs, streams and backups.
+   */
+  void addBusyTables() {
+    create(
+        "many",
+        IntStream.range(0, BUSY_TABLES)
+            .mapToObj(i -> "CREATE TABLE IF NOT EXISTS many.t" + i + " (k int PRIMARY KEY)")
+            .toList());
+    Randomness random = run.stream("busy tables");
+    run.repeat(
+        200,
+        () -> {
+          String insert =
+              "INSERT INTO many.t%d (k) VALUES (%d)"
+                  .formatted(random.nextInt(BUSY_TABLES), random.nextInt(100));
+          run.clients.attempt(insert, () -> {}, _ -> run.story.count("writes_to_many_tables", 1));
+        });
   }
 
   void change(MetadataChange change) {

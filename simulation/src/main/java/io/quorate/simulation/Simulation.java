@@ -119,6 +119,9 @@ public final class Simulation {
     cluster.startAll();
     recipe.all(Workload.class).forEach(workload -> actors.add(workload.newActor(this)));
     actors.forEach(actor -> actor.create(this));
+    if (has(Setting.MANY_TABLES)) {
+      schema.addBusyTables();
+    }
     schema.awaitDurable();
     if (has(Setting.WITNESS)) {
       SimulatedHost witness = cluster.addHost();

@@ -11,6 +11,8 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * If this breaks, the search leaves out some combinations, or cannot report and repeat a failure.
@@ -47,6 +49,16 @@ class SwarmTest {
         List.of(Workload.LISTS, Workload.BACKUPS, Workload.VIEWS, Fault.LOST_DISKS);
     Stream<Recipe> more = LongStream.range(0, 20_000).mapToObj(Scenario.SWARM::recipe);
     assertThat(more.anyMatch(recipe -> recipe.ingredients().containsAll(together))).isTrue();
+  }
+
+  /** With one queue for all flushes, the moves of these seeds did not end while clients wrote. */
+  @ParameterizedTest
+  @ValueSource(longs = {20261231002225L, 1798729953000009L})
+  @Tag("soak")
+  void aMoveFromASlowDiskEndsUnderLoad(long seed) {
+    Recipe recipe = Scenario.SWARM.recipe(seed).without(Setting.SIZES.toArray(Setting[]::new));
+
+    assertThat(Simulation.run(recipe.with(Setting.BUSY_HEALING)).violations()).isEmpty();
   }
 
   @Test

@@ -70,7 +70,7 @@ public final class CqlClient {
         new ClientState(
             new MemoryBudget(MEMORY_BYTES).open(), role == null ? null : login(host, role));
     cluster
-        .shard(host, world.random().nextInt(2))
+        .shard(host, world.random().nextInt(host.shardCount()))
         .execute(() ->
             processor.process(
                 new Request.Query(cql, parameters),

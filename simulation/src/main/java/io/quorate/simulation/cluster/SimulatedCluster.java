@@ -541,7 +541,8 @@ public final class SimulatedCluster {
   /** Runs the request of a client on a random shard of a node that serves. */
   public void request(SimulatedHost host, Consumer<RingCoordinator> request) {
     RingCoordinator coordinator = node(host).coordinator();
-    shard(host, world.random().nextInt(SHARDS)).execute(() -> request.accept(coordinator));
+    shard(host, world.random().nextInt(host.shardCount()))
+        .execute(() -> request.accept(coordinator));
   }
 
   /** Proposes a change of the metadata at a node that serves. */
