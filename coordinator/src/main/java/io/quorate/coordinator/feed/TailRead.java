@@ -24,11 +24,11 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One read of this node's entries (F3). It waits for the conditional updates that the node has
@@ -45,6 +45,9 @@ final class TailRead {
   private static final int EXAMINED_BYTES_PER_ENTRY = 128;
   private static final int MIN_STEP_ENTRIES = 32;
 
+  /** Each read waits for another shard, and its rows take memory. */
+  private static final int MAX_LANES_AT_ONCE = 8;
+
   private final FeedService feed;
   private final Replicas replicas;
   private final Shard shard;
@@ -59,6 +62,8 @@ final class TailRead {
   private final List<Found> found = new ArrayList<>();
   private long foundBytes;
   private long examinedBytes;
+  private int openReads;
+  private @Nullable ReplicaRefusal refusal;
   private boolean hasGivenUp;
   private boolean lacksUpdates;
   private long head;
@@ -191,16 +196,22 @@ final class TailRead {
         || (request.series() != 0 && request.series() != feed.log.state().first());
   }
 
-  /** Reads more of the lane that is furthest behind, or answers. */
+  /** Reads more of the lanes that are furthest behind, or answers. */
   private void readOn() {
-    Map.Entry<Integer, Long> behind =
-        Collections.min(lanes.entrySet(), Map.Entry.comparingByValue());
-    int lane = behind.getKey();
-    long upTo = behind.getValue();
+    long upTo = Collections.min(lanes.values());
     if (upTo == head || (upTo > start && hasEnough(upTo))) {
       finish(upTo);
       return;
     }
+    lanes.forEach((lane, reached) -> {
+      if (reached == upTo && openReads < MAX_LANES_AT_ONCE) {
+        openReads++;
+        read(lane, upTo);
+      }
+    });
+  }
+
+  private void read(int lane, long upTo) {
     byte[] key = FeedLog.keyOf(lane);
     Slice rest = new Slice(FeedLog.rowKey(table, upTo + 1), FeedLog.rowKey(table, head + 1));
     int entries = Math.max(MIN_STEP_ENTRIES, request.limit() / lanes.size() / 2);
@@ -209,7 +220,23 @@ final class TailRead {
         .local()
         .read(
             new ReadCommand(InternalTable.FEED.id(), Murmur3.token(key), key, limits),
-            Answer.of(rows -> shard.execute(() -> add(lane, rows)), answer::failed));
+            Answer.<ReadResult, ReplicaRefusal>of(rows -> add(lane, rows), this::refuse).on(shard));
+  }
+
+  private void refuse(ReplicaRefusal why) {
+    refusal = why;
+    endRead();
+  }
+
+  private void endRead() {
+    if (--openReads > 0) {
+      return;
+    }
+    if (refusal == null) {
+      readOn();
+    } else {
+      answer.failed(refusal);
+    }
   }
 
   private boolean hasEnough(long upTo) {
@@ -226,7 +253,7 @@ final class TailRead {
     long upTo = reached == null ? head : FeedLog.stampOf(reached, 0);
     while (entries.next() != FragmentReader.Entry.END) {
       if (!entries.row(cell).nextCell()) {
-        answer.failed(new ReplicaRefusal("an entry of the change feed cannot be read"));
+        refuse(new ReplicaRefusal("an entry of the change feed cannot be read"));
         return;
       }
       long stamp = FeedLog.stampOf(entries.bytes(), entries.keyOffset());
@@ -246,7 +273,7 @@ final class TailRead {
       }
     }
     lanes.put(lane, upTo);
-    readOn();
+    endRead();
   }
 
   private void finish(long readUpTo) {
