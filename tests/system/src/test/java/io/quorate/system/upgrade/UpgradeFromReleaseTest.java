@@ -5,6 +5,9 @@ import static io.quorate.protocol.ConsistencyLevel.ONE;
 import static io.quorate.protocol.ConsistencyLevel.QUORUM;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.client.Change;
+import io.quorate.client.ChangeFeed;
+import io.quorate.client.FeedPage;
 import io.quorate.client.Session;
 import io.quorate.client.Statement;
 import io.quorate.node.Patience;
@@ -20,7 +23,9 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.LockSupport;
@@ -38,6 +43,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("manual")
 class UpgradeFromReleaseTest {
   private static final Subnet SUBNET = Subnet.reserve();
+  private static final int LOCKS = 40;
   private static final List<String> THIS_BUILD = TestLauncher.java();
   private static final String SETTINGS =
       TestCluster.settings(SUBNET, 3)
@@ -111,6 +117,82 @@ class UpgradeFromReleaseTest {
     }
     for (ForkedNode node : nodes) {
       assertThat(node.log().lines()).noneMatch(line -> line.contains(" ERROR "));
+    }
+  }
+
+  /**
+   * The two builds map tokens to shards in different ways. Each node is killed, so the other build
+   * replays its commit log: rows, Paxos registers, parts of counters and entries of the feed.
+   */
+  @Test
+  void eachBuildReplaysTheLogOfTheOther() throws Exception {
+    for (int number = 1; number <= 3; number++) {
+      nodes.add(
+          new ForkedNode(directory, SUBNET.address(number), SETTINGS + "shards: 7\n", release));
+    }
+    awaitAllUp();
+    try (Session session = Clients.connect(SUBNET.address(1))) {
+      EveryFeature.run(session, RollingLoad.SCHEMA, ALL);
+      session.execute("CREATE TABLE load.locks (k int PRIMARY KEY, round int) WITH cdc = true");
+    }
+    int round = 0;
+    byte[] cursor = readFeed(null, new HashMap<>());
+    for (List<String> build : List.of(THIS_BUILD, release)) {
+      for (ForkedNode node : nodes) {
+        round++;
+        takeLocks(round);
+        nodes.forEach(ForkedNode::kill);
+        for (ForkedNode each : nodes) {
+          if (each == node) {
+            each.restartWith(build);
+          } else {
+            each.restart();
+          }
+        }
+        awaitAllUp();
+        Map<Integer, Integer> changed = new HashMap<>();
+        cursor = readFeed(cursor, changed);
+        assertThat(changed.values()).hasSize(LOCKS).containsOnly(round);
+      }
+    }
+    takeLocks(round + 1);
+  }
+
+  /** All nodes try each lock. One must win, and its client then increments a counter. */
+  private void takeLocks(int round) {
+    List<Session> sessions = nodes.stream().map(node -> Clients.connect(node.address())).toList();
+    try {
+      for (int key = 1; key <= LOCKS; key++) {
+        String lock =
+            "UPDATE load.locks SET round = %d WHERE k = %d IF round = %s"
+                .formatted(round, key, round == 1 ? null : round - 1);
+        String increment = "UPDATE load.counts SET n = n + 1 WHERE k = " + key;
+        sessions.parallelStream()
+            .filter(session -> Boolean.TRUE.equals(session.execute(lock).first().value(0)))
+            .forEach(session -> session.execute(Statement.of(increment).withConsistency(QUORUM)));
+        assertThat(
+                RollingLoad.number(
+                    sessions.get(key % 3), "SELECT n FROM load.counts WHERE k = " + key))
+            .isEqualTo(round);
+      }
+    } finally {
+      sessions.forEach(Session::close);
+    }
+  }
+
+  /** Collects the round of each changed lock, and returns the next cursor. */
+  private byte[] readFeed(byte[] cursor, Map<Integer, Integer> changed)
+      throws InterruptedException {
+    try (Session session = Clients.connect(SUBNET.address(1))) {
+      ChangeFeed feed = session.changes("SELECT k, round FROM load.locks").after(cursor);
+      FeedPage page;
+      do {
+        page = feed.next();
+        page.changes().stream()
+            .filter(change -> change.kind() == Change.Kind.ROW)
+            .forEach(change -> changed.put(change.row().getInt("k"), change.row().getInt("round")));
+      } while (!page.isComplete());
+      return page.cursor();
     }
   }
 
