@@ -34,6 +34,8 @@ class SimulatedExecutor implements Executor {
   /** The sum of the delays before tasks. They stand for the work, since a task takes no time. */
   long dispatchedNanos;
 
+  long finishedTasks;
+
   SimulatedExecutor(SimulatedHost host, int label, boolean touchesDisk) {
     this.host = host;
     this.incarnation = host.incarnation();
@@ -136,6 +138,7 @@ class SimulatedExecutor implements Executor {
   }
 
   private void taskEnded() {
+    finishedTasks++;
     scheduled = false;
     if (!tasks.isEmpty() && alive()) {
       schedule();

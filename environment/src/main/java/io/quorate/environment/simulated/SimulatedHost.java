@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -138,6 +139,11 @@ public final class SimulatedHost {
   /** Stops all threads of the host for some time, like a long garbage collection. */
   public void pause(long durationNanos) {
     pausedUntilNanos = Math.max(pausedUntilNanos, world.nowNanos() + durationNanos);
+  }
+
+  /** Returns the number of tasks that each shard has run since the start of the host. */
+  public LongStream tasksOfShards() {
+    return shards.stream().mapToLong(shard -> shard.finishedTasks);
   }
 
   /** Stops one shard for some time, as a long task does. The other threads go on. */

@@ -10,6 +10,7 @@
  *   <li>{@link BankLab}: compares transfers by logged batches and by transactions.
  *   <li>{@link SizeSimulation}: measures the costs of a node in a cluster of up to a thousand
  *       nodes.
+ *   <li>{@link ScalingSimulation}: counts how the capacity grows with nodes and shards.
  * </ul>
  *
  * <p>Each lab returns a report. A {@code Timeline} cuts the network while each {@code ClientGroup}

@@ -40,7 +40,8 @@ import picocli.CommandLine.Spec;
       VectorsCommand.class,
       FootprintCommand.class,
       FeedBenchCommand.class,
-      SchemaBenchCommand.class
+      SchemaBenchCommand.class,
+      ScalingCommand.class
     },
     sortOptions = false,
     description = {

@@ -18,11 +18,14 @@ final class ResultFile {
 
   /** Writes the results, if the user has named a file. */
   void write(Object results) {
-    if (file == null) {
-      return;
+    if (file != null) {
+      writeText(file, Json.write(results) + "\n");
     }
+  }
+
+  static void writeText(Path file, String text) {
     try {
-      Files.writeString(file, Json.write(results) + "\n");
+      Files.writeString(file, text);
     } catch (IOException e) {
       throw new CommandFailed("cannot write " + file + ": " + e.getMessage(), e);
     }

@@ -3,7 +3,6 @@ package io.quorate.tools.bench;
 import io.quorate.tools.bench.SuiteResult.Figure;
 import java.util.DoubleSummaryStatistics;
 import java.util.List;
-import java.util.Locale;
 
 /**
  * Draws a report as SVG: a row for each line, a panel for each figure, and a mark for each server.
@@ -12,18 +11,17 @@ import java.util.Locale;
 final class SuiteChart {
   private static final int LABEL_WIDTH = 120;
   private static final int PANEL_WIDTH = 290;
+  private static final int WIDTH = LABEL_WIDTH + 3 * PANEL_WIDTH;
   private static final int AXIS_WIDTH = 215;
   private static final int TOP = 105;
   private static final int ROW_HEIGHT = 20;
 
-  /** People with any kind of colour blindness can tell these apart (Okabe and Ito). */
-  private static final List<String> COLOURS = List.of("#0072b2", "#e69f00");
-
   private final SuiteReport report;
-  private final StringBuilder svg = new StringBuilder();
+  private final Svg svg;
 
   private SuiteChart(SuiteReport report) {
     this.report = report;
+    this.svg = new Svg(WIDTH, bottom() + 12);
   }
 
   static String svg(SuiteReport report) {
@@ -31,35 +29,28 @@ final class SuiteChart {
   }
 
   private String draw() {
-    int width = LABEL_WIDTH + 3 * PANEL_WIDTH;
-    int height = bottom() + 12;
-    add(
-        "<svg xmlns='http://www.w3.org/2000/svg' width='%d' height='%d' viewBox='0 0 %1$d %2$d'"
-            + " font-family='sans-serif' font-size='12' fill='#222'>",
-        width, height);
-    add("<rect width='%d' height='%d' fill='#fff'/>", width, height);
-    add("<text x='10' y='22' font-size='14' font-weight='bold'>%s</text>", escape(report.title()));
+    svg.title(report.title());
     for (int server = 0; server < report.servers().size(); server++) {
       int x = 16 + server * 220;
       mark(server, x, 42);
-      text(x + 10, 46, "start", report.servers().get(server));
+      svg.text(x + 10, 46, "start", report.servers().get(server));
     }
     for (int row = 0; row < report.lines().size(); row++) {
       if (row % 2 == 0) {
-        add(
+        svg.add(
             "<rect y='%d' width='%d' height='%d' fill='#f4f4f4'/>",
-            TOP + row * ROW_HEIGHT, width, ROW_HEIGHT);
+            TOP + row * ROW_HEIGHT, WIDTH, ROW_HEIGHT);
       }
-      text(10, middle(row) + 4, "start", report.lines().get(row).label());
+      svg.text(10, middle(row) + 4, "start", report.lines().get(row).label());
     }
     panel(LABEL_WIDTH, Figure.CPU, "server CPU per operation, µs");
     panel(LABEL_WIDTH + PANEL_WIDTH, Figure.THROUGHPUT, "operations a second");
     panel(LABEL_WIDTH + 2 * PANEL_WIDTH, Figure.P99, "p99 latency, ms");
-    return svg + "</svg>\n";
+    return svg.finish();
   }
 
   private void panel(int left, Figure figure, String heading) {
-    add("<text x='%d' y='%d' font-weight='bold'>%s</text>", left, TOP - 26, heading);
+    svg.add("<text x='%d' y='%d' font-weight='bold'>%s</text>", left, TOP - 26, heading);
     DoubleSummaryStatistics powers =
         report.lines().stream()
             .flatMap(line -> line.results().stream())
@@ -67,19 +58,19 @@ final class SuiteChart {
             .filter(Double::isFinite)
             .summaryStatistics();
     if (powers.getCount() == 0) {
-      text(left, TOP - 6, "start", "not measured");
+      svg.text(left, TOP - 6, "start", "not measured");
       return;
     }
     Axis axis =
         new Axis(left, (int) Math.floor(powers.getMin()), (int) Math.floor(powers.getMax()) + 1);
     for (int power = axis.lowest(); power <= axis.highest(); power++) {
       double value = Math.pow(10, power);
-      add("<path d='M%.1f %dV%d' stroke='#ccc'/>", axis.x(value), TOP, bottom());
-      text(axis.x(value), TOP - 6, "middle", tick(power));
+      svg.add("<path d='M%.1f %dV%d' stroke='#ccc'/>", axis.x(value), TOP, bottom());
+      svg.text(axis.x(value), TOP - 6, "middle", tick(power));
     }
     int right = left + PANEL_WIDTH - 22;
     if (report.isComparison()) {
-      text(right, TOP - 26, "end", "ratio");
+      svg.text(right, TOP - 26, "end", "ratio");
     }
     for (int row = 0; row < report.lines().size(); row++) {
       SuiteReport.Line line = report.lines().get(row);
@@ -87,7 +78,7 @@ final class SuiteChart {
       double shown =
           report.isComparison() ? line.ratio(figure) : line.results().getFirst().median(figure);
       boolean hasFailed = line.results().stream().anyMatch(result -> result.error() != null);
-      text(right, middle(row) + 4, "end", hasFailed ? "error" : SuiteReport.number(shown));
+      svg.text(right, middle(row) + 4, "end", hasFailed ? "error" : SuiteReport.number(shown));
     }
   }
 
@@ -107,7 +98,7 @@ final class SuiteChart {
 
   private void marks(Axis axis, int y, List<Double> values) {
     if (values.stream().allMatch(value -> value > 0)) {
-      add(
+      svg.add(
           "<path d='M%.1f %dH%.1f' stroke='#999' stroke-width='2'/>",
           axis.x(values.getFirst()), y, axis.x(values.getLast()));
     }
@@ -120,11 +111,7 @@ final class SuiteChart {
 
   /** The second server's mark is larger, so that it stays visible behind the first one's. */
   private void mark(int server, double x, int y) {
-    add("<circle cx='%.1f' cy='%d' r='%d' fill='%s'/>", x, y, 4 + server, COLOURS.get(server));
-  }
-
-  private void text(double x, int y, String anchor, String text) {
-    add("<text x='%.1f' y='%d' text-anchor='%s'>%s</text>", x, y, anchor, escape(text));
+    svg.add("<circle cx='%.1f' cy='%d' r='%d' fill='%s'/>", x, y, 4 + server, Svg.colour(server));
   }
 
   private static int middle(int row) {
@@ -133,14 +120,5 @@ final class SuiteChart {
 
   private int bottom() {
     return TOP + report.lines().size() * ROW_HEIGHT;
-  }
-
-  @SuppressWarnings("AnnotateFormatMethod") // The annotation is not on the class path.
-  private void add(String format, Object... values) {
-    svg.append(String.format(Locale.ROOT, format, values)).append('\n');
-  }
-
-  private static String escape(String text) {
-    return text.replace("&", "&amp;").replace("<", "&lt;");
   }
 }

@@ -32,6 +32,9 @@
  *       {@link io.quorate.tools.bench.SuiteChart}: the figures, their table and their chart.
  * </ul>
  *
+ * <p>{@code bench scaling} is {@code ScalingCommand}. It draws simulated clusters in a {@code
+ * ScalingChart}, and reads the {@code ThreadTimes} of real nodes. All charts use {@code Svg}.
+ *
  * <p>{@code bench vectors} measures vector searches on the same servers:
  *
  * <ul>

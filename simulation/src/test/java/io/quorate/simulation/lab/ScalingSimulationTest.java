@@ -1,0 +1,43 @@
+package io.quorate.simulation.lab;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.simulation.lab.ScalingSimulation.Counts;
+import io.quorate.simulation.lab.ScalingSimulation.Kind;
+import java.util.EnumMap;
+import java.util.Map;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** If this breaks, more machines or more cores do not serve more requests. */
+class ScalingSimulationTest {
+  @Test
+  void twiceTheNodesServeNearlyTwiceTheRequests() {
+    assertGain(ScalingSimulation.run(3, 4), ScalingSimulation.run(6, 4), 1.7);
+  }
+
+  @Test
+  @Tag("soak")
+  void eightTimesTheNodesServeSevenTimesTheRequests() {
+    assertGain(ScalingSimulation.run(6, 16), ScalingSimulation.run(48, 16), 7);
+  }
+
+  @Test
+  @Tag("soak")
+  void eightTimesTheShardsServeSevenTimesTheRequests() {
+    assertGain(ScalingSimulation.run(6, 8), ScalingSimulation.run(6, 64), 7);
+  }
+
+  private static void assertGain(Counts small, Counts large, double least) {
+    Map<Kind, Double> gains = new EnumMap<>(Kind.class);
+    for (Kind kind : Kind.values()) {
+      double gain = large.load(kind).capacity() / small.load(kind).capacity();
+      System.out.printf("%s: %.2f times; %s, %s%n", kind, gain, small.load(kind), large.load(kind));
+      gains.put(kind, gain);
+    }
+    // The searches ask all shards, and so are the negative control.
+    gains.forEach((kind, gain) ->
+        assertThat(gain >= least).as("%s: %.2f", kind, gain).isEqualTo(kind.isByKey()));
+    assertThat(large.flushedFiles()).isEqualTo(small.flushedFiles());
+  }
+}
