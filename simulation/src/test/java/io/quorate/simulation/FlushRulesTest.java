@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.environment.Answer;
 import io.quorate.environment.Environment;
+import io.quorate.environment.FileSystem.Operation;
 import io.quorate.environment.Shard;
 import io.quorate.environment.simulated.RecordedAnswer;
 import io.quorate.environment.simulated.SimulatedHost;
@@ -64,7 +65,12 @@ class FlushRulesTest {
             new Edit(
                 "sstable.MemtableFlush",
                 "queue.waiting.add(each);",
-                "$ if (ON) { each.release(); }")));
+                "$ if (ON) { each.release(); }")),
+        new PlantedMistake(
+            "flush.A_NEW_NODE_FLUSHES_FIRST",
+            Trial.ofTest(
+                () -> new FlushRulesTest().aNewNodeDecidesConditionalUpdatesBeforeItsFirstFlush()),
+            new Edit("node.ownership.OutdatedRows", "isNew ? NOT_YET : NEVER", "NEVER")));
   }
 
   @Test
@@ -165,23 +171,25 @@ class FlushRulesTest {
   }
 
   @Test
-  void aNewNodeWithASlowDiskRefusesNoConditionalUpdate() {
+  void aNewNodeDecidesConditionalUpdatesBeforeItsFirstFlush() {
     StoryCluster story = new StoryCluster(1, cluster -> {}).withTable(1, "");
     SimulatedHost added = story.cluster.addHost();
-    added.slowSyncs(200 * MILLISECOND);
+    added.disk().fail(Operation.WRITE, ".sst");
+    added.slowDisk(30);
     story.cluster.start(added);
     story.await(() -> story.cluster.metadata(story.first).isChanging());
+    QueryParameters quorum = QueryParameters.of(ConsistencyLevel.QUORUM);
     List<Response> answers = new ArrayList<>();
-    int sent = 0;
-    for (; story.cluster.metadata(story.first).isChanging() && sent < 2_000; sent++) {
-      String cql = "INSERT INTO k.t (k, v) VALUES (" + sent + ", 0) IF NOT EXISTS";
+    for (int key = 0; key < 200; key++) {
+      String cql = "INSERT INTO k.t (k, v) VALUES (" + key + ", 0)";
       story.client.send(
-          story.first, cql, QueryParameters.of(ConsistencyLevel.QUORUM), answers::add);
-      story.world.runFor(50 * MILLISECOND);
+          story.first, key % 2 == 0 ? cql : cql + " IF NOT EXISTS", quorum, answers::add);
+      story.world.runFor(key * MILLISECOND / 20);
     }
     story.runFor(10);
+    added.disk().heal();
+    story.await(() -> !story.cluster.metadata(story.first).isChanging());
 
-    assertThat(sent).isBetween(20, 1_999);
-    assertThat(answers).hasSize(sent).doesNotHaveAnyElementsOfTypes(Response.Failure.class);
+    assertThat(answers).hasSize(200).filteredOn(Response.Failure.class::isInstance).isEmpty();
   }
 }

@@ -324,6 +324,7 @@ class FileTransfersTest {
     source.host.disk().capacity(0);
     assertThat(offer(ALL).value().hasFiles()).isFalse();
     source.host.disk().capacity(1L << 40);
+    source.events.failed.clear();
     source.host.slowSyncs(SECOND);
     source.engine.transfers().offer(TABLE, ALL, stream, new RecordedAnswer<>());
     new Part(ALL).copy(); // a repetition, while the flush runs
