@@ -545,6 +545,7 @@ final class MemtableFlush implements FileTransfers.Flushes {
       try {
         if (ofParts == null) {
           events.flushed(queue.table.id(), job.publish());
+          batch.forEach(TableFlush.Frozen::release);
         } else {
           job.discard();
         }
@@ -567,7 +568,6 @@ final class MemtableFlush implements FileTransfers.Flushes {
     }
 
     private void succeeded() {
-      batch.forEach(TableFlush.Frozen::release);
       queue.backoff.reset();
       queue.isBackingOff = false;
       noteFailure(queue.table, null);
