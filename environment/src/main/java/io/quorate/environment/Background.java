@@ -92,4 +92,22 @@ public interface Background {
       throw failure;
     }
   }
+
+  /**
+   * Runs the parts of a long job on some threads, each of which takes the next part when it is
+   * free. No part begins after one has failed. Returns or throws only when no part runs any more,
+   * and must not be called on a shard.
+   *
+   * @param name the purpose of the threads
+   */
+  default void inParallel(String name, int threads, List<Part> parts) throws IOException {
+    for (Part part : parts) {
+      part.run();
+    }
+  }
+
+  /** Returns the heap, from which the buffers of all threads come. A simulation has no limit. */
+  default long heapBytes() {
+    return Long.MAX_VALUE;
+  }
 }

@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.regex.Pattern;
 
 /**
@@ -21,6 +22,9 @@ public final class DirectoryStore implements ObjectStore {
 
   /** The limit of a listing, which symbolic links may lead in a circle. */
   private static final int MAX_DEPTH = 16;
+
+  /** The space that the running uploads will still take. */
+  private final AtomicLong promisedBytes = new AtomicLong();
 
   private final FileSystem files;
   private final Randomness random;
@@ -62,21 +66,37 @@ public final class DirectoryStore implements ObjectStore {
     private final Path staged;
     private final StoredFile file;
 
+    /** The share of this upload in {@link #promisedBytes}. */
+    private long unwrittenBytes;
+
     Upload(Path target, long sizeBytes) throws IOException {
       this.target = target;
       this.staged = target.resolveSibling(target.getFileName() + "." + random.nextUuid() + ".tmp");
       files.createDirectories(parent(target));
       // The directory may be on the disk of the node, which must not be filled up.
-      long free = files.usableBytes(parent(target));
-      if (free < sizeBytes) {
-        throw new DiskFullException(
-            root + ": No space left on device: " + sizeBytes + " bytes, " + free + " free", null);
+      unwrittenBytes = sizeBytes;
+      long ofOthers = promisedBytes.getAndAdd(sizeBytes);
+      try {
+        long free = Math.max(0, files.usableBytes(parent(target)) - ofOthers);
+        if (free < sizeBytes) {
+          throw new DiskFullException(
+              root + ": No space left on device: " + sizeBytes + " bytes, " + free + " free", null);
+        }
+        this.file = files.open(staged, FileSystem.Mode.CREATE);
+      } catch (IOException e) {
+        promisedBytes.addAndGet(-sizeBytes);
+        throw e;
       }
-      this.file = files.open(staged, FileSystem.Mode.CREATE);
+    }
+
+    private void release(long bytes) {
+      unwrittenBytes -= bytes;
+      promisedBytes.addAndGet(-bytes);
     }
 
     @Override
     public void write(ByteBuffer source, long position) throws IOException {
+      release(Math.min(unwrittenBytes, source.remaining()));
       file.write(source, position);
     }
 
@@ -110,6 +130,7 @@ public final class DirectoryStore implements ObjectStore {
 
     @Override
     public void close() throws IOException {
+      release(unwrittenBytes);
       try (file) {
         if (files.exists(staged)) {
           files.delete(staged);

@@ -13,6 +13,11 @@ public record Environment(
     FileSystem files,
     Randomness random) {
 
+  /** Returns the share of this machine that a long job may use. */
+  public Parallelism parallelism() {
+    return new Parallelism(shards, background);
+  }
+
   /** Returns a copy with another clock. */
   public Environment withClock(Clock other) {
     return new Environment(other, shards, background, messaging, network, files, random);

@@ -37,6 +37,11 @@ public final class Throttle {
     bytesPerSecond = newBytesPerSecond;
   }
 
+  /** Returns the limit; 0 if there is none. */
+  public long bytesPerSecond() {
+    return bytesPerSecond;
+  }
+
   /** Pays for bytes that were just read or sent. Returns the pause that keeps the limit. */
   public long pauseNanos(long bytes) {
     long rate = bytesPerSecond;

@@ -9,7 +9,8 @@
  *       loops, which own slices of the token range, and their timers.
  *   <li>{@link io.quorate.environment.ShardCounters}: counters of a shard that any thread may read.
  *       {@link io.quorate.environment.Histogram}: the number of values of each size.
- *   <li>{@link io.quorate.environment.Background}: threads for blocking work.
+ *   <li>{@link io.quorate.environment.Background}: threads for blocking work. {@link
+ *       io.quorate.environment.Parallelism}: the threads of one long job.
  *   <li>{@link io.quorate.environment.Messaging}: messages between nodes.
  *   <li>{@link io.quorate.environment.Network}: byte streams to clients.
  *   <li>{@link io.quorate.environment.Tls}: the keys that encrypt messages and byte streams.

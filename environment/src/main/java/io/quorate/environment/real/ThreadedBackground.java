@@ -8,13 +8,16 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -25,6 +28,8 @@ final class ThreadedBackground implements Background {
   /** A few scans that wait for the disk must leave threads for the reads of single rows. */
   private static final int POOL_THREADS =
       Math.max(8, 2 * Runtime.getRuntime().availableProcessors());
+
+  private static final long HEAP_BYTES = Runtime.getRuntime().maxMemory();
 
   private final Consumer<Throwable> onFailure;
   private final List<SerialThread> serialThreads = new CopyOnWriteArrayList<>();
@@ -124,6 +129,36 @@ final class ThreadedBackground implements Background {
     begun.stream().skip(1).forEach(Thread.ofPlatform().daemon().name("parallel")::start);
     begun.stream().limit(1).forEach(FutureTask::run);
     Background.super.inParallel(begun.stream().<Part>map(part -> () -> await(part)).toList());
+  }
+
+  @Override
+  public void inParallel(String name, int threads, List<Part> parts) throws IOException {
+    Queue<Part> left = new ConcurrentLinkedQueue<>(parts);
+    Semaphore ended = new Semaphore(0);
+    List<FutureTask<@Nullable Void>> loops = new ArrayList<>();
+    for (int i = 0; i < threads; i++) {
+      loops.add(
+          new FutureTask<>(() -> {
+            try {
+              for (Part part = left.poll(); part != null; part = left.poll()) {
+                part.run();
+              }
+              return null;
+            } finally {
+              left.clear();
+              ended.release();
+            }
+          }));
+    }
+    loops.stream().skip(1).forEach(Thread.ofPlatform().daemon().name(name + "-", 1)::start);
+    loops.getFirst().run();
+    ended.acquireUninterruptibly(threads);
+    Background.super.inParallel(loops.stream().<Part>map(loop -> () -> await(loop)).toList());
+  }
+
+  @Override
+  public long heapBytes() {
+    return HEAP_BYTES;
   }
 
   /** Waits for a part and throws its failure. Exceptions other than IOException are bugs. */

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,6 +27,8 @@ public final class SimulatedBucket {
   private final Randomness random;
   private final NavigableMap<String, byte[]> objects = new TreeMap<>();
   private final List<Store.Upload> uploads = new ArrayList<>();
+  private final LongConsumer block;
+  private long readBytesPerSecond = Long.MAX_VALUE;
   private @Nullable String refusal;
   private double lossProbability;
   private long capacityBytes = Long.MAX_VALUE;
@@ -47,8 +50,17 @@ public final class SimulatedBucket {
     void before(Request request, String key) throws IOException;
   }
 
-  SimulatedBucket(Randomness random) {
+  /**
+   * @param block lets the current thread wait for some nanoseconds
+   */
+  SimulatedBucket(Randomness random, LongConsumer block) {
     this.random = random;
+    this.block = block;
+  }
+
+  /** Lets each thread download at a rate. */
+  public void slowReads(long bytesPerSecond) {
+    readBytesPerSecond = bytesPerSecond;
   }
 
   /** Refuses all requests for a reason, such as bad credentials; null ends this. */
@@ -203,6 +215,7 @@ public final class SimulatedBucket {
           }
           int count = (int) Math.min(target.remaining(), bytes.length - position);
           target.put(bytes, (int) position, count);
+          block.accept(count * 1_000_000_000L / readBytesPerSecond);
           return count;
         }
 

@@ -17,6 +17,7 @@ import java.util.NavigableSet;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.IntConsumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -59,6 +60,7 @@ public final class SimulatedFileSystem implements FileSystem {
   private long syncCount;
   private long readCount;
   private Runnable onSync = () -> {};
+  private IntConsumer onRead = bytes -> {};
   private long writtenBytes;
   private Runnable powerLost = () -> {};
 
@@ -131,6 +133,10 @@ public final class SimulatedFileSystem implements FileSystem {
    */
   public void lieAboutSyncs(String part) {
     lyingAbout = part;
+  }
+
+  void onRead(IntConsumer listener) {
+    onRead = listener;
   }
 
   void onSync(Runnable listener) {
@@ -540,7 +546,9 @@ public final class SimulatedFileSystem implements FileSystem {
       usable();
       check(Operation.READ, name);
       readCount++;
-      return inode.current.read(target, position);
+      int count = inode.current.read(target, position);
+      onRead.accept(Math.max(0, count));
+      return count;
     }
 
     /** A quarter of the bytes is not in memory, by chance. */

@@ -5,8 +5,12 @@ import io.quorate.environment.Clock;
 import io.quorate.environment.Environment;
 import io.quorate.environment.Shard;
 import io.quorate.environment.Shards;
+import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.PriorityQueue;
+import java.util.Queue;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.stream.LongStream;
@@ -166,6 +170,11 @@ public final class SimulatedHost {
     syncNanos = durationNanos;
   }
 
+  /** Lets each background thread read at a rate. The disk serves all threads at once. */
+  public void slowReads(long bytesPerSecond) {
+    disk.onRead(bytes -> world.block(bytes * 1_000_000_000L / bytesPerSecond));
+  }
+
   /** Lets no sync end for some time from now on. */
   public void hangDisk(long durationNanos) {
     diskHangsUntilNanos = world.nowNanos() + durationNanos;
@@ -260,6 +269,29 @@ public final class SimulatedHost {
     public Executor pool() {
       // One thread per task, so that tasks of a pool can overtake each other.
       return task -> serial("pool").execute(task);
+    }
+
+    /** The parts run one after the other, but their waits for the disk overlap. */
+    @Override
+    public void inParallel(String threadName, int threads, List<Part> parts) throws IOException {
+      SimulatedExecutor caller = world.current;
+      if (caller == null) {
+        Background.super.inParallel(threadName, threads, parts);
+        return;
+      }
+      Queue<Long> freeAt = new PriorityQueue<>(Collections.nCopies(threads, caller.blockedNanos()));
+      try {
+        for (Part part : parts) {
+          caller.block(freeAt.remove() - caller.blockedNanos());
+          try {
+            part.run();
+          } finally {
+            freeAt.add(caller.blockedNanos());
+          }
+        }
+      } finally {
+        caller.block(Collections.max(freeAt) - caller.blockedNanos());
+      }
     }
   }
 }

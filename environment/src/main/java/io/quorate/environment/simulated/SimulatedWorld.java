@@ -85,7 +85,7 @@ public final class SimulatedWorld {
 
   /** Returns the bucket with a name, which is empty at first. */
   public SimulatedBucket bucket(String name) {
-    return buckets.computeIfAbsent(name, absent -> new SimulatedBucket(random()));
+    return buckets.computeIfAbsent(name, absent -> new SimulatedBucket(random(), this::block));
   }
 
   /** Returns random numbers that depend only on a seed and a name, and not on any event. */
@@ -202,6 +202,13 @@ public final class SimulatedWorld {
 
     SimulationFailure(long seed, long elapsedNanos, Throwable cause) {
       super("seed " + seed + " failed at " + elapsedNanos / 1_000_000 + " ms: " + cause, cause);
+    }
+  }
+
+  /** Lets the current background thread wait. */
+  void block(long nanos) {
+    if (current != null) {
+      current.block(nanos);
     }
   }
 }

@@ -7,7 +7,9 @@ import io.quorate.environment.Background;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Phaser;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
@@ -55,5 +57,30 @@ class ParallelPartsTest {
         };
     assertThatThrownBy(() -> background.inParallel(List.of(() -> {}, bug)))
         .isInstanceOf(IllegalStateException.class);
+  }
+
+  /** The caller deletes the files of a job that has failed, so no part may still write one. */
+  @Test
+  void aFailedJobWaitsForItsRunningPartsAndBeginsNoOthers() {
+    Thread caller = Thread.currentThread();
+    Phaser met = new Phaser(2);
+    AtomicBoolean hasFailed = new AtomicBoolean();
+    AtomicInteger ended = new AtomicInteger();
+    Background.Part part =
+        () -> {
+          met.arriveAndAwaitAdvance();
+          if (Thread.currentThread().equals(caller)) {
+            hasFailed.set(true);
+            throw new IllegalStateException("a bug");
+          }
+          while (!hasFailed.get() || caller.getState() != Thread.State.WAITING) {
+            Thread.yield();
+          }
+          ended.incrementAndGet();
+        };
+    assertThatThrownBy(
+            () -> background.inParallel("job", 2, List.of(part, part, ended::incrementAndGet)))
+        .hasMessage("a bug");
+    assertThat(ended).hasValue(1);
   }
 }
