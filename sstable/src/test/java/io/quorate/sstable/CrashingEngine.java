@@ -12,6 +12,7 @@ import io.quorate.environment.simulated.RecordedAnswer;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.environment.simulated.SimulatedWorld;
 import io.quorate.sstable.file.SSTableParts;
+import io.quorate.sstable.maintenance.CompactionOptions;
 import io.quorate.sstable.row.ApplyOutcome;
 import io.quorate.sstable.row.FragmentMerger;
 import io.quorate.sstable.row.Mutation;
@@ -47,6 +48,9 @@ final class CrashingEngine {
       (bytes, offset, length) -> bytes[offset] * 0x1555_5555_5555_5555L + Long.MIN_VALUE;
 
   private static final long PATIENCE_NANOS = 120_000_000_000L;
+
+  /** With so many shards and a tiny disk, several threads write each stage of a merge. */
+  private static final int DIVIDING_SHARDS = 16;
 
   final String name;
   final SimulatedWorld world;
@@ -91,7 +95,8 @@ final class CrashingEngine {
     this.disk = disk;
     this.prepare = prepare;
     this.world = new SimulatedWorld(seed);
-    this.host = world.addHost("node", List.of(1, 2, 7).get(random.nextInt(3)));
+    int shards = List.of(1, 2, 7).get(random.nextInt(3));
+    this.host = world.addHost("node", seed % 8 == 3 ? DIVIDING_SHARDS : shards);
     this.isNearlyFull = seed % 4 == 3;
     if (isNearlyFull) {
       long bytes = (256L << 10) << random.nextInt(4);
@@ -119,7 +124,10 @@ final class CrashingEngine {
     StorageEngine opened =
         StorageEngine.open(
             environment, DIRECTORY, PARTITIONER, options, PurgeRule.AFTER_GRACE, events);
-    opened.maintenance().configure(randomOptions.compactions());
+    CompactionOptions drawn = randomOptions.compactions();
+    opened
+        .maintenance()
+        .configure(host.shardCount() == DIVIDING_SHARDS ? drawn.withThreads(8) : drawn);
     prepare.accept(opened);
     return opened;
   }

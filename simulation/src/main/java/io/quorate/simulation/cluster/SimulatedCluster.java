@@ -472,7 +472,7 @@ public final class SimulatedCluster {
         BYTES,
         rowSizes,
         transferSizes,
-        CompactionOptions.DEFAULT.with(strongCompression),
+        CompactionOptions.DEFAULT.with(strongCompression).withThreads(Math.max(1, shards / 2)),
         RequestLimits.ofHeap(4 * BYTES),
         2_000L * timeFactor,
         4_000L * timeFactor,

@@ -37,6 +37,7 @@ import java.util.UUID;
 import java.util.WeakHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 import java.util.function.Predicate;
@@ -64,6 +65,9 @@ public final class Compaction {
 
   /** A shorter pause is not worth a timer. The next pause includes it. */
   private static final long SHORTEST_PAUSE_NANOS = 1_000_000;
+
+  /** The usual size of a thread's buffers, without the memory for sorting. */
+  private static final long BUFFER_BYTES = 8 << 20;
 
   private final Environment environment;
   private final Clock clock;
@@ -256,6 +260,7 @@ public final class Compaction {
     throughput.set(next.bytesPerSecond());
     thread.execute(() -> {
       options = next;
+      files.shareSortMemory(mostThreads());
       if (!next.isAutomatic()) {
         // Paused jobs would keep their space, and block the requests for their tables.
         running.stream().filter(each -> each.request == null).forEach(each -> each.task.cancel());
@@ -486,11 +491,11 @@ public final class Compaction {
 
   /** Starts jobs on idle threads. */
   private void schedule() {
-    while (threads < options.threads()) {
+    while (threads < mostThreads()) {
       idle.add(environment.background().serial("compaction-" + threads));
       threads++;
     }
-    while (!stopped && hasFreeThread()) {
+    while (!stopped && freeThreads() > 0) {
       Running next = mayBeginNew() ? nextNew() : null;
       isTurnOfParked = next != null;
       if (next != null) {
@@ -508,11 +513,15 @@ public final class Compaction {
    * New and parked jobs take turns. Each parked job holds disk space, so their number is limited.
    */
   private boolean mayBeginNew() {
-    return parked.isEmpty() || (!isTurnOfParked && parked.size() <= options.threads());
+    return parked.isEmpty() || (!isTurnOfParked && parked.size() <= mostThreads());
   }
 
-  private boolean hasFreeThread() {
-    return !idle.isEmpty() && running.size() - parked.size() < options.threads();
+  private int mostThreads() {
+    return Math.min(options.threads(), Math.max(2, files.parallelism().fitting(BUFFER_BYTES)));
+  }
+
+  private int freeThreads() {
+    return mostThreads() - (threads - idle.size());
   }
 
   /**
@@ -757,7 +766,10 @@ public final class Compaction {
       ended(work, false);
       return;
     }
-    Executor worker = idle.remove();
+    // Half of the free threads stay for the jobs that become due meanwhile.
+    List<CompactionJob> shares =
+        job.divide(Math.clamp(freeThreads() / 2, 1, files.parallelism().threads()));
+    List<Executor> workers = Stream.generate(idle::remove).limit(shares.size()).toList();
     job.prepare();
     // The memtables first: data that is flushed in between is then seen twice, and never missed.
     AtomicLong leastMicros = new AtomicLong(Long.MAX_VALUE);
@@ -768,49 +780,82 @@ public final class Compaction {
                 leastMicros.accumulateAndGet(
                     memtables.minTimestampMicros(shard.index(), job.table.id()), Math::min),
             () ->
-                worker.execute(() -> {
-                  job.fileNumbers()
-                      .forEach(number -> files.attempts().begin(Attempts.ofFile(number)));
-                  List<SSTable> retained = job.table.retainAll();
-                  if (new HashSet<>(retained).containsAll(job.reading)) {
-                    job.begin(leastMicros.get(), retained);
-                    step(work, worker, retained);
-                  } else {
-                    // An input was truncated, dropped or quarantined in the meantime.
-                    end(work, worker, retained);
-                  }
-                }));
+                workers
+                    .getFirst()
+                    .execute(() -> {
+                      job.fileNumbers()
+                          .forEach(number -> files.attempts().begin(Attempts.ofFile(number)));
+                      List<SSTable> retained = job.table.retainAll();
+                      if (new HashSet<>(retained).containsAll(job.reading)) {
+                        job.begin(leastMicros.get(), retained);
+                        runAll(
+                            job,
+                            shares,
+                            workers,
+                            () -> {
+                              complete(work);
+                              end(work, workers, retained);
+                            });
+                      } else {
+                        // An input was truncated, dropped or quarantined in the meantime.
+                        end(work, workers, retained);
+                      }
+                    }));
   }
 
-  /** Runs one step of a job, on the job's thread. */
-  private void step(Running work, Executor worker, List<SSTable> retained) {
-    CompactionJob job = work.job;
+  /** Called on the first worker. {@code then} runs on the worker that ends last. */
+  private void runAll(
+      CompactionJob job, List<CompactionJob> shares, List<Executor> workers, Runnable then) {
+    AtomicInteger open = new AtomicInteger(shares.size());
+    Runnable ended =
+        () -> {
+          if (open.decrementAndGet() == 0) {
+            then.run();
+          }
+        };
+    for (int i = 1; i < shares.size(); i++) {
+      CompactionJob share = shares.get(i);
+      Executor worker = workers.get(i);
+      worker.execute(() -> step(job, share, worker, ended));
+    }
+    step(job, shares.getFirst(), workers.getFirst(), ended);
+  }
+
+  /** Runs one step of a job, or of one of its subcompactions. */
+  private void step(CompactionJob job, CompactionJob share, Executor worker, Runnable ended) {
     boolean over;
     try {
-      over = job.isCancelled() || stepOrSetAside(job);
-      if (over && !job.isCancelled() && !job.isDryRun()) {
-        complete(work);
-      }
+      over = job.isCancelled() || job.failure() != null || stepOrSetAside(share);
     } catch (IOException e) {
       over = true;
       job.fail(e);
     } catch (RuntimeException bug) {
-      throw new Invariant.Broken("the end of a compaction has failed", bug);
+      throw new Invariant.Broken("a compaction cannot be set aside", bug);
     }
-    long bytes = job.takeUnpaidBytes();
+    long bytes = share.takeUnpaidBytes();
     readBytes.addAndGet(bytes);
     if (over) {
-      end(work, worker, retained);
+      ended.run();
     } else {
       pauseBetweenSteps(
-          job.isUrgent() ? 0 : bytes, () -> worker.execute(() -> step(work, worker, retained)));
+          job.isUrgent() ? 0 : bytes, () -> worker.execute(() -> step(job, share, worker, ended)));
     }
   }
 
-  private void complete(Running work) throws IOException {
+  private void complete(Running work) {
     CompactionJob job = work.job;
+    if (job.isCancelled() || job.failure() != null || job.isDryRun()) {
+      return;
+    }
     long bytesBefore = job.writtenBytes;
-    job.complete();
+    try {
+      job.complete();
+    } catch (IOException e) {
+      job.fail(e);
+      return;
+    } catch (RuntimeException bug) {
+      throw new Invariant.Broken("the end of a compaction has failed", bug);
+    }
     writtenBytes.addAndGet(job.writtenBytes - bytesBefore);
     if (!job.hasNextStage()) {
       completed.incrementAndGet();
@@ -848,7 +893,7 @@ public final class Compaction {
   }
 
   /** Ends a job or one of its stages, on the job's thread. */
-  private void end(Running work, Executor worker, List<SSTable> retained) {
+  private void end(Running work, List<Executor> workers, List<SSTable> retained) {
     CompactionJob job = work.job;
     boolean cancelled = job.isCancelled() && job.failure() == null;
     try {
@@ -865,11 +910,11 @@ public final class Compaction {
     }
     // The next decision waits until the replaced SSTables are deleted, so that it sees their space.
     // The disk may free a small part of it later.
-    files.retire(List.of(), () -> thread.execute(() -> stageEnded(work, worker, cancelled)));
+    files.retire(List.of(), () -> thread.execute(() -> stageEnded(work, workers, cancelled)));
   }
 
-  private void stageEnded(Running work, Executor worker, boolean cancelled) {
-    idle.add(worker);
+  private void stageEnded(Running work, List<Executor> workers, boolean cancelled) {
+    idle.addAll(workers);
     if (work.job.hasNextStage() && !work.job.isCancelled()) {
       parked.add(work);
       schedule();

@@ -45,7 +45,7 @@ abstract class CompactionJob {
   /** Size of the SSTables that have replaced inputs. Raised by {@link #complete}. */
   long writtenBytes;
 
-  private final StorageTask task;
+  final StorageTask task;
   private final BooleanSupplier pause = this::isStepDone;
   private long unpaidBytes;
   private int entriesLeft;
@@ -53,7 +53,7 @@ abstract class CompactionJob {
   /** The threads to which the present step offers its core; null if it keeps the core. */
   private @Nullable Background yieldsTo;
 
-  private @Nullable IOException failure;
+  private volatile @Nullable IOException failure;
   private @Nullable String earlyEnd;
 
   CompactionJob(Table table, List<SSTable> inputs, StorageTask task) {
@@ -109,6 +109,14 @@ abstract class CompactionJob {
   /** Prepares the job. Called before the memtables are searched for older data. */
   void prepare() {
     // Only jobs that purge tombstones need this.
+  }
+
+  /**
+   * Returns the jobs whose steps do the present stage, each on a thread of its own. All other
+   * methods are still called on this job.
+   */
+  List<CompactionJob> divide(int mostThreads) {
+    return List.of(this);
   }
 
   /**

@@ -3,7 +3,7 @@ package io.quorate.sstable.maintenance;
 /**
  * The resources that compaction may use on a node.
  *
- * @param threads number of compactions that run at the same time
+ * @param threads the most threads of all compactions. A small heap allows fewer
  * @param bytesPerSecond limit for the reads of all of them; 0 for no limit. {@link Throughput}
  *     raises it while much work waits
  * @param maxSpaceShare share of the free disk space that all of them may use, above 0, up to 1
@@ -34,6 +34,11 @@ public record CompactionOptions(
   public CompactionOptions(
       int threads, long bytesPerSecond, double maxSpaceShare, int stepEntries) {
     this(threads, bytesPerSecond, maxSpaceShare, stepEntries, true, StrongCompression.DEFAULT);
+  }
+
+  public CompactionOptions withThreads(int next) {
+    return new CompactionOptions(
+        next, bytesPerSecond, maxSpaceShare, stepEntries, isAutomatic, strong);
   }
 
   public CompactionOptions withAutomatic(boolean next) {

@@ -9,6 +9,7 @@ import io.quorate.sstable.row.EntryCursor;
 import io.quorate.sstable.row.Purge;
 import io.quorate.sstable.row.RowMerger;
 import io.quorate.sstable.row.Slice;
+import io.quorate.sstable.row.TokenRange;
 import io.quorate.sstable.table.PartitionCopy;
 import io.quorate.sstable.table.PurgeLimit;
 import io.quorate.sstable.table.PurgeRule;
@@ -16,6 +17,7 @@ import io.quorate.sstable.table.SSTableSeries;
 import io.quorate.sstable.table.StorageTask;
 import io.quorate.sstable.table.Table;
 import io.quorate.sstable.table.TableFiles;
+import io.quorate.sstable.table.TokenCuts;
 import io.quorate.sstable.table.Version;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -25,12 +27,17 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.DoubleConsumer;
+import java.util.function.IntConsumer;
 import java.util.function.LongFunction;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Replaces SSTables by new ones without purgeable tombstones and unwanted rows. Each block is
  * verified when it is read, so that damage is not copied.
+ *
+ * <p>A large stage is cut into token ranges, which <em>subcompactions</em> write at the same time,
+ * as in RocksDB. Their SSTables form one sorted run, and enter the table together.
  */
 final class RewriteJob extends CompactionJob {
   /** The share by which a {@link GarbageSample} may be too high. */
@@ -60,6 +67,15 @@ final class RewriteJob extends CompactionJob {
   private volatile long spaceBytes;
   private boolean hasNextStage;
 
+  /** The jobs that write the present stage; empty if this job does. */
+  private final List<RewriteJob> subcompactions = new ArrayList<>();
+
+  /** The job of which this one is a subcompaction, or else this job. */
+  private RewriteJob whole = this;
+
+  /** The size of all jobs of the request, if these can run at the same time. */
+  private long requestBytes;
+
   /** Null if only purged data is left out. */
   private final @Nullable LeftOut leftOut;
 
@@ -67,13 +83,13 @@ final class RewriteJob extends CompactionJob {
   private LongFunction<Purge> purge = token -> Purge.NONE;
   private @Nullable PartitionCopy copy;
   private boolean consultsWindows;
-  private @Nullable OtherWindows otherWindows;
+  private @Nullable Supplier<OtherWindows> otherWindows;
 
   /** Null unless this is a dry run. */
   private @Nullable DoubleConsumer onMeasured;
 
   /** True when the first strong SSTable of a merge has chosen the dictionary for all others. */
-  private boolean isDictionaryChosen;
+  private volatile boolean isDictionaryChosen;
 
   private @Nullable CompressionDictionary dictionary;
 
@@ -131,13 +147,16 @@ final class RewriteJob extends CompactionJob {
       @Nullable LeftOut leftOut,
       StorageTask task) {
     List<CompactionJob> jobs = new ArrayList<>();
+    long allBytes = bytes(inputs);
     for (List<SSTable> group : groups(compaction, inputs)) {
       List<Part> parts = new ArrayList<>();
       for (SSTable input : group) {
         SSTableSeries out = compaction.files().newTables(table, input);
         parts.add(new Part(MergeStage.whole(List.of(input)), out));
       }
-      jobs.add(new RewriteJob(compaction, table, parts, false, leftOut, task));
+      RewriteJob job = new RewriteJob(compaction, table, parts, false, leftOut, task);
+      job.requestBytes = allBytes;
+      jobs.add(job);
     }
     return jobs;
   }
@@ -274,6 +293,34 @@ final class RewriteJob extends CompactionJob {
     }
   }
 
+  @Override
+  List<CompactionJob> divide(int mostThreads) {
+    if (mostThreads == 1 || isDryRun() || (!isMerge && parts.size() > 1)) {
+      return List.of(this);
+    }
+    Part part = parts.element();
+    MergeStage stage = part.stage;
+    // Small SSTables would not count as one run, and would be merged again for ever.
+    long leastBytes =
+        Math.max(
+            files.leastDividedBytes(bytes(table.version().tables())),
+            Math.max(requestBytes / 64, Math.min(files.lastSpace().leastFragmentBytes(), 1 << 20)));
+    List<TokenRange> ranges =
+        TokenCuts.divide(stage.inputs(), List.of(stage.tokens()), mostThreads, leastBytes);
+    if (ranges.size() == 1) {
+      return List.of(this);
+    }
+    for (TokenRange range : ranges) {
+      List<SSTable> read =
+          stage.inputs().stream().filter(input -> input.spans(List.of(range))).toList();
+      Part share = new Part(new MergeStage(range, read, List.of(), 0), part.out.another());
+      RewriteJob sub = new RewriteJob(compaction, table, List.of(share), isMerge, leftOut, task);
+      sub.whole = this;
+      subcompactions.add(sub);
+    }
+    return List.copyOf(subcompactions);
+  }
+
   /**
    * Selects the tombstones of a token that are purged. Every replica must have received them
    * ({@link PurgeRule}), and they must be older than all data that stays after this stage ({@link
@@ -291,10 +338,11 @@ final class RewriteJob extends CompactionJob {
               .filter(each -> !compaction.isSetAside(each.number()))
               .toList();
       others.removeAll(new HashSet<>(windows));
+      LongFunction<Purge> ofWindows = purgeBeside(others, leastTimestampMicros);
       otherWindows =
           windows.isEmpty() || !consultsWindows
               ? null
-              : new OtherWindows(reading, windows, purgeBeside(others, leastTimestampMicros));
+              : () -> new OtherWindows(reading, windows, ofWindows);
     }
   }
 
@@ -332,19 +380,19 @@ final class RewriteJob extends CompactionJob {
     if (begun == null) {
       List<EntryCursor> sources =
           part.stage.inputs().stream().map(input -> input.scanCursor(this::read)).toList();
-      chooseCompression(part);
+      whole.chooseCompression(part.out, this::read);
       begun =
           new PartitionCopy(
               sources,
               part.out,
               expirySeconds(part),
-              leftOut == null ? purge : leftOut.old,
+              leftOut == null ? whole.purge : leftOut.old,
               token -> true,
               leftOut != null);
       begun.leaveOutRows(leftOut == null ? null : leftOut.rows);
       begun.limitTo(part.stage.tokens());
-      if (otherWindows != null) {
-        begun.consult(otherWindows);
+      if (whole.otherWindows != null) {
+        begun.consult(whole.otherWindows.get());
       }
       copy = begun;
     }
@@ -366,18 +414,20 @@ final class RewriteJob extends CompactionJob {
   }
 
   /** An administrator's compaction gives the smallest result, with a new dictionary. */
-  private void chooseCompression(Part part) {
+  private void chooseCompression(SSTableSeries out, IntConsumer bytesRead) {
     long now = compaction.nowSeconds();
     StrongCompression rules = compaction.maintenance().options().strong();
-    List<SSTable> sources = part.stage.inputs();
+    List<SSTable> sources = parts.element().stage.inputs();
     if (isDictionaryChosen || isMajor || rules.suits(sources, now)) {
       long after = isMajor ? plannedSeconds : now - StrongCompression.REUSE_SECONDS;
-      part.out.compressStrongly(() -> {
-        if (!isDictionaryChosen) {
-          dictionary = rules.dictionary(sources, present, after, now, this::read);
-          isDictionaryChosen = isMerge;
+      out.compressStrongly(() -> {
+        synchronized (this) {
+          if (!isDictionaryChosen) {
+            dictionary = rules.dictionary(sources, present, after, now, bytesRead);
+            isDictionaryChosen = isMerge || !subcompactions.isEmpty();
+          }
+          return dictionary;
         }
-        return dictionary;
       });
     }
   }
@@ -392,6 +442,11 @@ final class RewriteJob extends CompactionJob {
 
   @Override
   void complete() throws IOException {
+    if (!subcompactions.isEmpty()) {
+      subcompactions.forEach(sub -> written.addAll(sub.written));
+      subcompactions.clear();
+      replaced.addAll(parts.remove().stage.replaced());
+    }
     // Later stages delete inputs with rows of this one, so none may follow if it had no effect.
     hasNextStage = replace(files, List.copyOf(replaced), written) && !parts.isEmpty();
     replaced.clear();
@@ -399,6 +454,13 @@ final class RewriteJob extends CompactionJob {
 
   @Override
   void abandon() throws IOException {
+    if (!subcompactions.isEmpty()) {
+      try {
+        subcompactions.removeLast().abandon();
+      } finally {
+        abandon(); // the others
+      }
+    }
     files.discard(written);
     written.clear();
     if (!parts.isEmpty()) {

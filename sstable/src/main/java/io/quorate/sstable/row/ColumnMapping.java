@@ -36,6 +36,11 @@ public final class ColumnMapping {
     this.targets = Map.copyOf(targets);
   }
 
+  /** Returns the same mapping for another thread. */
+  public ColumnMapping copy() {
+    return new ColumnMapping(targets);
+  }
+
   /**
    * Returns the converted body of a row, valid until the next call. It is empty if nothing is left.
    */

@@ -119,7 +119,7 @@ public final class PartitionCopy {
 
   /** Converts all rows to the columns of another table; null for no conversion. */
   public void convertRows(@Nullable ColumnMapping mapping) {
-    columns = mapping;
+    columns = mapping == null ? null : mapping.copy();
   }
 
   /** Leaves out the rows in some slices, by the token of their partition; null for none. */

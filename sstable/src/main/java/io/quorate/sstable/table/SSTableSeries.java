@@ -11,6 +11,7 @@ import io.quorate.sstable.index.SecondaryIndex;
 import io.quorate.sstable.row.Partitioner;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.LongSupplier;
@@ -77,6 +78,22 @@ public final class SSTableSeries {
     this.boundaries = boundaries.stream().mapToLong(Long::longValue).toArray();
     this.outputBytes = outputBytes;
     this.sortBytes = sortBytes;
+  }
+
+  /** Returns an empty series for other tokens of the same sorted run. */
+  public SSTableSeries another() {
+    return new SSTableSeries(
+        files,
+        table,
+        numbers,
+        writtenSeconds,
+        cache,
+        partitioner,
+        level,
+        Arrays.stream(boundaries).boxed().toList(),
+        outputBytes,
+        sortBytes,
+        entryBytes);
   }
 
   /** Returns the size above which a row is written in pieces. */

@@ -7,6 +7,7 @@ import io.quorate.environment.Done;
 import io.quorate.environment.Environment;
 import io.quorate.environment.FileSystem;
 import io.quorate.environment.ObjectStore;
+import io.quorate.environment.Parallelism;
 import io.quorate.sstable.block.BlockCache;
 import io.quorate.sstable.compaction.DiskSpace;
 import io.quorate.sstable.file.NewFile;
@@ -37,13 +38,15 @@ public final class TableFiles {
   /** The most memory in which a flush or a compaction sorts the postings of secondary indexes. */
   private static final long MAX_SORT_BYTES = 64 << 20;
 
+  private static final long LEAST_DIVIDED_BYTES = 32 << 20;
+
   private final Environment environment;
   private final FileSystem files;
   private final Partitioner partitioner;
   private final StorageEvents events;
   private final BlockCache cache;
   private final long reservedDiskBytes;
-  private final long sortBytes;
+  private final long memtableBytes;
   private final RowSizes rowSizes;
   private final SSTableNumbers numbers = new SSTableNumbers();
   private final Quarantine quarantine;
@@ -54,6 +57,7 @@ public final class TableFiles {
   private final BugReports bugs;
   private final Map<UUID, Table> tables = new ConcurrentSkipListMap<>();
   private final PinnedFiles pinned = new PinnedFiles();
+  private volatile long sortBytes;
   private volatile DiskSpace lastSpace;
   private volatile boolean isClosed;
   private volatile RoomMaker roomMaker = bytes -> {};
@@ -95,7 +99,7 @@ public final class TableFiles {
     this.events = events;
     this.rowSizes = limits.rowSizes();
     this.reservedDiskBytes = limits.reservedDiskBytes();
-    this.sortBytes = Math.min(limits.memtableBytes() / 8, MAX_SORT_BYTES);
+    this.memtableBytes = limits.memtableBytes();
     this.truncations = Truncations.load(files, directory);
     this.arrivals = Arrivals.load(files, directory);
     this.lastSpace = new DiskSpace(usableBytes(directory), files.totalBytes(directory));
@@ -104,6 +108,25 @@ public final class TableFiles {
     this.adminThread = environment.background().serial("storage-admin");
     this.attempts = new Attempts(environment, directory, events);
     this.bugs = new BugReports(environment.clock(), adminThread);
+    shareSortMemory(1);
+  }
+
+  public Parallelism parallelism() {
+    return environment.parallelism();
+  }
+
+  /** Gives the threads of compaction half as much memory for sorting as the memtables have. */
+  public void shareSortMemory(int threads) {
+    int shares = Math.max(4, Math.max(threads, parallelism().threads()));
+    sortBytes = Math.min(memtableBytes / 2 / shares, MAX_SORT_BYTES);
+  }
+
+  /**
+   * Returns the least data that is worth a thread and files of its own. A table gets at most about
+   * 1,000 SSTables that way.
+   */
+  public long leastDividedBytes(long tableBytes) {
+    return Math.max(Math.min(memtableBytes / 32, LEAST_DIVIDED_BYTES), tableBytes / 1_024);
   }
 
   // ---- tables ----

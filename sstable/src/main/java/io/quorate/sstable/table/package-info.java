@@ -8,6 +8,7 @@
  *       of SSTables, which the {@code TableManifest} stores in the {@code TableDirectory}, together
  *       with the {@link io.quorate.sstable.table.TableSettings}. An {@code IntervalTree} finds them
  *       by token.
+ *   <li>{@code TokenCuts}: divides tokens among threads, by the size of their data.
  *   <li>{@code PartitionCopy}: merges memtables or SSTables into an {@code SSTableSeries}. {@link
  *       io.quorate.sstable.table.PurgeRule} and {@code PurgeLimit} decide which tombstones it may
  *       leave out.
