@@ -33,6 +33,7 @@ import io.quorate.sstable.snapshot.SnapshotManifest.SavedTable;
 import io.quorate.sstable.snapshot.Snapshots;
 import io.quorate.sstable.table.StorageTask;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -58,7 +59,7 @@ import org.slf4j.LoggerFactory;
  * TransactionPause}. The pause ends when all nodes have chosen their files, before they verify
  * them.
  *
- * <p>Owned by the first shard. All requests to the store are made on a thread of its own, for which
+ * <p>Owned by the first shard. All requests to the store are made on threads of its own, for which
  * nothing else waits, not even the stop of the node.
  */
 public final class BackupMember implements NodeService {
@@ -81,6 +82,10 @@ public final class BackupMember implements NodeService {
   private final @Nullable Supplier<MasterKeys> keys;
   private final Throttle throttle;
   private final Executor thread;
+
+  /** The threads that copy files. The first one is {@link #thread}. */
+  private final List<Executor> copiers = new ArrayList<>();
+
   private final Worker worker;
 
   private @Nullable Job job;
@@ -109,6 +114,10 @@ public final class BackupMember implements NodeService {
     this.throttle = throttle;
     this.worker = node.worker();
     this.thread = node.environment().background().serial("backup-uploads");
+    copiers.add(thread);
+    while (copiers.size() < node.environment().parallelism().threads()) {
+      copiers.add(node.environment().background().serial("backup-uploads"));
+    }
   }
 
   /** Returns why this node's last work for a backup has failed; null if it has not. Any thread. */
@@ -470,8 +479,23 @@ public final class BackupMember implements NodeService {
       StorageTask begun = new StorageTask(StorageTask.Kind.EXPORT, id.toString());
       task = begun;
       node.tasks().add(begun);
-      upload = new BackupUpload(folder, state, id.number(), source, begun);
-      continueUpload(upload, begun, keyIds);
+      BackupUpload running = new BackupUpload(folder, state, id.number(), source, begun);
+      upload = running;
+      int count =
+          Math.clamp(
+              running.waitingFiles(),
+              1,
+              node.environment().parallelism().threadsAt(throttle.bytesPerSecond()));
+      AtomicInteger open = new AtomicInteger(count);
+      Runnable ended =
+          () -> {
+            if (open.decrementAndGet() == 0) {
+              onThread(() -> endUpload(running, begun, keyIds));
+            }
+          };
+      for (Executor each : copiers.subList(0, count)) {
+        each.execute(() -> copy(running.new Copier(), each, begun, ended));
+      }
     }
 
     private void refuseMissingFiles(SnapshotManifest snapshot) throws IOException {
@@ -483,18 +507,33 @@ public final class BackupMember implements NodeService {
       }
     }
 
-    private void continueUpload(
-        BackupUpload running, StorageTask progress, SortedSet<String> keyIds) throws IOException {
-      if (progress.isCancelled()) {
-        throw new BackupFolder.Refusal("its upload was cancelled");
+    /** Takes one step of a copier, on its thread. */
+    private void copy(
+        BackupUpload.Copier copier, Executor on, StorageTask progress, Runnable ended) {
+      try {
+        if (progress.isCancelled() || !isWanted()) {
+          throw new BackupFolder.Refusal("its upload was cancelled");
+        }
+        if (copier.findWork()) {
+          long pauseNanos = throttle.pauseNanos(copier.step());
+          silentSeconds.set(0);
+          Runnable next = () -> on.execute(() -> copy(copier, on, progress, ended));
+          if (pauseNanos == 0) {
+            next.run();
+          } else {
+            node.shard().execute(() -> node.shard().schedule(pauseNanos, next));
+          }
+          return;
+        }
+      } catch (IOException e) {
+        copier.fail(e);
       }
-      if (!running.hasAllFiles()) {
-        long pauseNanos = throttle.pauseNanos(running.step());
-        silentSeconds.set(-1);
-        Runnable next = () -> onThread(() -> continueUpload(running, progress, keyIds));
-        node.shard().execute(() -> node.shard().schedule(pauseNanos, next));
-        return;
-      }
+      ended.run();
+    }
+
+    private void endUpload(BackupUpload running, StorageTask progress, SortedSet<String> keyIds)
+        throws IOException {
+      running.checkCopiers();
       if (currentKey().equals(keyIds)) {
         running.complete();
       }
@@ -518,15 +557,8 @@ public final class BackupMember implements NodeService {
 
     private void abandonUpload(IOException failure) {
       boolean hasProgress = upload != null && upload.uploadedFiles() > 0;
-      if (upload != null) {
-        if (failure instanceof CorruptFileException) {
-          node.engine().snapshots().distrustFiles();
-        }
-        try {
-          upload.close();
-        } catch (IOException alsoFailed) {
-          failure.addSuppressed(alsoFailed); // the next upload or a sweep aborts it
-        }
+      if (upload != null && failure instanceof CorruptFileException) {
+        node.engine().snapshots().distrustFiles();
       }
       if (task != null) {
         task.end(

@@ -11,27 +11,29 @@ import io.quorate.sstable.snapshot.SnapshotManifest;
 import io.quorate.sstable.snapshot.SnapshotManifest.DataFile;
 import io.quorate.sstable.snapshot.SnapshotManifest.SavedTable;
 import io.quorate.sstable.table.StorageTask;
-import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Queue;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.UUID;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Uploads the snapshot of this node for a backup, in small steps, between which the caller can
- * pause. Owned by one thread at a time; all methods block.
+ * pause. Several {@link Copier}s can work at once. All methods block.
  *
  * <p>A file is not uploaded, and not read either, if the store has it from one of these:
  *
@@ -41,7 +43,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>an earlier attempt, or a backup that has failed since the last complete one
  * </ul>
  */
-final class BackupUpload implements Closeable {
+final class BackupUpload {
   private static final int STEP_BYTES = 1 << 20;
 
   private final BackupFolder folder;
@@ -53,16 +55,9 @@ final class BackupUpload implements Closeable {
   /** The tables with the keys that their files have in the store, or will have. */
   private final List<SavedTable> tables = new ArrayList<>();
 
-  private final Queue<Wanted> wanted = new ArrayDeque<>();
-  private final ByteBuffer buffer = ByteBuffer.allocate(STEP_BYTES);
-
-  // The file in progress, which is the first wanted one.
-  private @Nullable StoredFile in;
-  private @Nullable StoredFile out;
-  private final CRC32C crc = new CRC32C();
-  private long position;
-
-  private int uploadedFiles;
+  private final Queue<Wanted> wanted = new ConcurrentLinkedQueue<>();
+  private final AtomicInteger uploadedFiles = new AtomicInteger();
+  private final AtomicReference<@Nullable IOException> firstFailure = new AtomicReference<>();
 
   private record Wanted(SavedTable table, DataFile file) {}
 
@@ -165,46 +160,22 @@ final class BackupUpload implements Closeable {
     return copies;
   }
 
-  boolean hasAllFiles() {
-    return wanted.isEmpty();
+  /** Returns the number of files that no copier has begun. */
+  int waitingFiles() {
+    return wanted.size();
   }
 
   /** Returns the number of files that were uploaded completely. */
   int uploadedFiles() {
-    return uploadedFiles;
+    return uploadedFiles.get();
   }
 
-  /**
-   * Uploads the next bytes. An object appears only if its bytes have the checksum of the snapshot.
-   *
-   * @return their number
-   */
-  int step() throws IOException {
-    Wanted next = wanted.element();
-    DataFile file = next.file();
-    if (in == null || out == null) {
-      in = source.open(next.table(), file);
-      out = folder.store().upload(key(next.table(), file), file.bytes());
-      crc.reset();
-      position = 0;
+  /** Throws the first failure of a copier, if there is one. */
+  void checkCopiers() throws IOException {
+    IOException failure = firstFailure.get();
+    if (failure != null) {
+      throw failure;
     }
-    int count = (int) Math.min(STEP_BYTES, file.bytes() - position);
-    in.readFully(buffer.clear().limit(count), position);
-    crc.update(buffer.position(0).duplicate());
-    out.write(buffer, position);
-    position += count;
-    task.advance(count);
-    if (position == file.bytes()) {
-      if ((int) crc.getValue() != file.crc()) {
-        throw new CorruptFileException(
-            Path.of(next.table().name(), file.number() + ".sst"), "its checksum is wrong");
-      }
-      out.sync();
-      close();
-      wanted.remove();
-      uploadedFiles++;
-    }
-    return count;
   }
 
   /** Writes the manifest, which makes the export complete. */
@@ -221,13 +192,72 @@ final class BackupUpload implements Closeable {
             tables));
   }
 
-  /** Gives up the file in progress. */
-  @Override
-  public void close() throws IOException {
-    try (StoredFile _ = in;
-        StoredFile _ = out) {
-      in = null;
-      out = null;
+  /** Uploads one file after the other. Owned by one thread. */
+  final class Copier {
+    private final ByteBuffer buffer = ByteBuffer.allocate(STEP_BYTES);
+    private final CRC32C crc = new CRC32C();
+    private @Nullable Wanted current;
+    private @Nullable StoredFile in;
+    private @Nullable StoredFile out;
+    private long position;
+
+    /** Takes the next file, unless one is in progress. Returns false if none is left. */
+    boolean findWork() {
+      current = current == null ? wanted.poll() : current;
+      return current != null;
+    }
+
+    /**
+     * Uploads the next bytes. An object appears only if its bytes have the checksum of the
+     * snapshot.
+     *
+     * @return their number
+     */
+    int step() throws IOException {
+      Wanted next = Objects.requireNonNull(current);
+      DataFile file = next.file();
+      if (in == null || out == null) {
+        in = source.open(next.table(), file);
+        out = folder.store().upload(key(next.table(), file), file.bytes());
+        crc.reset();
+        position = 0;
+      }
+      int count = (int) Math.min(STEP_BYTES, file.bytes() - position);
+      in.readFully(buffer.clear().limit(count), position);
+      crc.update(buffer.position(0).duplicate());
+      out.write(buffer, position);
+      position += count;
+      task.advance(count);
+      if (position == file.bytes()) {
+        if ((int) crc.getValue() != file.crc()) {
+          throw new CorruptFileException(
+              Path.of(next.table().name(), file.number() + ".sst"), "its checksum is wrong");
+        }
+        out.sync();
+        close();
+        current = null;
+        uploadedFiles.incrementAndGet();
+      }
+      return count;
+    }
+
+    /** Gives up its file. The other copiers complete theirs, which the next attempt can use. */
+    void fail(IOException failure) {
+      firstFailure.compareAndSet(null, failure);
+      wanted.clear();
+      try {
+        close();
+      } catch (IOException alsoFailed) {
+        failure.addSuppressed(alsoFailed); // the next upload or a sweep aborts it
+      }
+    }
+
+    private void close() throws IOException {
+      try (StoredFile _ = in;
+          StoredFile _ = out) {
+        in = null;
+        out = null;
+      }
     }
   }
 }

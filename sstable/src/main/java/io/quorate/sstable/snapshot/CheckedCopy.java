@@ -15,14 +15,13 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Reads whole files to verify them against a manifest, and copies valid files. Belongs to one task
- * and runs on a background thread.
+ * and blocks. Safe for concurrent use.
  */
 final class CheckedCopy {
   private static final int READ_BYTES = 1 << 20;
 
   private final FileSystem files;
   private final @Nullable StorageTask task;
-  private final ByteBuffer buffer = ByteBuffer.allocate(READ_BYTES);
 
   /**
    * @param task counts the bytes read and can be cancelled; null when there is no task
@@ -118,6 +117,7 @@ final class CheckedCopy {
   }
 
   private int read(StoredFile file, @Nullable StoredFile copy) throws IOException {
+    ByteBuffer buffer = ByteBuffer.allocate(Math.clamp(file.size(), 1, READ_BYTES));
     CRC32C crc = new CRC32C();
     long position = 0;
     while (true) {

@@ -3,6 +3,7 @@ package io.quorate.sstable.snapshot;
 import io.quorate.environment.ObjectStore;
 import io.quorate.sstable.block.CompressionDictionary;
 import io.quorate.sstable.compaction.CompactionSettings;
+import io.quorate.sstable.compaction.DiskSpace;
 import io.quorate.sstable.file.SSTable;
 import io.quorate.sstable.file.SSTableStatistics;
 import io.quorate.sstable.row.ColumnMapping;
@@ -25,6 +26,7 @@ import java.util.Map;
 import java.util.NavigableSet;
 import java.util.TreeSet;
 import java.util.UUID;
+import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,7 +43,7 @@ import org.jspecify.annotations.Nullable;
  * stage 1 merges the files of A and B up to 29, stage 2 those of B and C, and so on
  * </pre>
  *
- * <p>Runs on the thread of the import.
+ * <p>Consecutive stages form a {@link Share}. Several threads can write one share each.
  */
 final class ImportMerge {
   /** The most files that a stage reads on average. Each needs a descriptor and a buffer. */
@@ -49,6 +51,9 @@ final class ImportMerge {
 
   /** A stage with so few tokens is not cut further. One large partition may have all its rows. */
   private static final double LEAST_TOKENS = 0x1p48;
+
+  /** The memory for reading one file. */
+  private static final long SOURCE_BYTES = 512 << 10;
 
   private final TableFiles tableFiles;
   private final ObjectStore store;
@@ -133,21 +138,89 @@ final class ImportMerge {
     return files;
   }
 
-  /** Writes the run. The caller adds its SSTables to the table. */
-  List<SSTable> write(StorageTask task, CheckedCopy progress) throws IOException {
+  /** Divides the merge. A thread gets about four shares, so that all end at about the same time. */
+  List<Share> shares() throws IOException {
     long fragmentBytes = tableFiles.space(table).fragmentBytes(0, false);
-    SSTableSeries out = tableFiles.newRun(table, fragmentBytes);
-    try (Sources sources = new Sources()) {
-      List<Stage> stages = stages(fragmentBytes);
-      long bytes = files.stream().mapToLong(each -> each.file().bytes()).sum();
-      for (Stage stage : stages) {
-        merge(stage, sources.of(stage), out, task);
-        progress.advance(bytes / stages.size());
+    List<Stage> stages = stages(fragmentBytes);
+    int threads = tableFiles.parallelism().threads();
+    long shareBytes = Long.MAX_VALUE;
+    if (threads > 1) {
+      long runBytes = copyBytesOf(stages);
+      // A file that is merged with no other one has the other files beside it.
+      shareBytes =
+          Math.max(
+              tableFiles.leastDividedBytes(runBytes),
+              files.size() == 1 ? fragmentBytes / 4 : runBytes / threads / 4);
+      stages = stages(Math.min(fragmentBytes, shareBytes));
+    }
+    SSTableSeries run = tableFiles.newRun(table, fragmentBytes);
+    long fileBytes = files.stream().mapToLong(each -> each.file().bytes()).sum();
+    List<Share> shares = new ArrayList<>();
+    for (int next = 0; next < stages.size(); ) {
+      int first = next;
+      for (long bytes = 0; next < stages.size() && bytes <= shareBytes / 2; next++) {
+        bytes += stages.get(next).copyBytes;
       }
-      progress.advance(bytes % stages.size());
-      return out.finish();
-    } finally {
-      out.abandon();
+      long progressBytes =
+          fileBytes / stages.size() * (next - first) + (first == 0 ? fileBytes % stages.size() : 0);
+      shares.add(new Share(stages.subList(first, next), run.another(), progressBytes));
+    }
+    return shares;
+  }
+
+  private static long copyBytesOf(List<Stage> stages) {
+    return stages.stream().mapToLong(Stage::copyBytes).sum();
+  }
+
+  /** The stages for one thread. */
+  final class Share {
+    private final List<Stage> stages;
+    private final SSTableSeries out;
+    private final long progressBytes;
+
+    private Share(List<Stage> stages, SSTableSeries out, long progressBytes) {
+      this.stages = stages;
+      this.out = out;
+      this.progressBytes = progressBytes;
+    }
+
+    /** Estimates the size of the result. */
+    long copyBytes() {
+      return copyBytesOf(stages);
+    }
+
+    /** Returns how many such shares fit into memory. */
+    int mostThreads() {
+      int widest = stages.stream().mapToInt(stage -> stage.files.size()).max().orElseThrow();
+      return tableFiles.parallelism().fitting(widest * SOURCE_BYTES);
+    }
+
+    /** Writes SSTables of the run. The caller adds them to the table. */
+    List<SSTable> write(StorageTask task, CheckedCopy progress) throws IOException {
+      try (Sources sources = new Sources()) {
+        for (Stage stage : stages) {
+          merge(stage, sources.of(stage), out, task);
+          progress.advance(progressBytes / stages.size());
+        }
+        progress.advance(progressBytes % stages.size());
+        return out.finish();
+      } finally {
+        out.abandon();
+      }
+    }
+
+    private long measure(long fragmentBytes, StorageTask task) throws IOException {
+      SSTableSeries trial = tableFiles.newRun(table, Long.MAX_VALUE);
+      long bytes = 0;
+      try (Sources sources = new Sources()) {
+        for (Stage stage : stages) {
+          merge(stage, sources.of(stage), trial, task);
+          bytes += trial.openBytes() >= fragmentBytes ? discard(trial) : 0;
+        }
+        return bytes + discard(trial);
+      } finally {
+        trial.abandon();
+      }
     }
   }
 
@@ -156,22 +229,23 @@ final class ImportMerge {
    * is written and deleted again.
    */
   long measureBytes(StorageTask task) throws IOException {
-    long fragmentBytes = tableFiles.space(table).fragmentBytes(0, false);
-    SSTableSeries out = tableFiles.newRun(table, Long.MAX_VALUE);
-    long writtenBytes = 0;
-    long copyBytes = 0;
-    try (Sources sources = new Sources()) {
-      for (Stage stage : stages(fragmentBytes)) {
-        merge(stage, sources.of(stage), out, task);
-        writtenBytes += out.openBytes() >= fragmentBytes ? discard(out) : 0;
-        copyBytes += stage.copyBytes;
-      }
-      // The trial lacks the dropped columns that a restore brings back later.
-      boolean mayLackSome = files.getFirst().columns() != null;
-      return Math.max(writtenBytes + discard(out), mayLackSome ? copyBytes : 0);
-    } finally {
-      out.abandon();
-    }
+    DiskSpace disk = tableFiles.space(table);
+    long fragmentBytes = disk.fragmentBytes(0, false);
+    List<Share> shares = shares();
+    // A thread keeps up to two fragments, and half of the room stays free.
+    long threads =
+        shares.stream()
+            .mapToLong(Share::mostThreads)
+            .reduce(disk.freeBytes() / fragmentBytes / 4, Math::min);
+    LongAdder written = new LongAdder();
+    tableFiles
+        .parallelism()
+        .forEach(
+            "imports", threads, shares, share -> written.add(share.measure(fragmentBytes, task)));
+    // The trial lacks the dropped columns that a restore brings back later.
+    boolean mayLackSome = files.getFirst().columns() != null;
+    return Math.max(
+        written.sum(), mayLackSome ? shares.stream().mapToLong(Share::copyBytes).sum() : 0);
   }
 
   private long discard(SSTableSeries out) throws IOException {

@@ -1,8 +1,10 @@
 package io.quorate.sstable.snapshot;
 
+import io.quorate.environment.Background;
 import io.quorate.environment.FileSystem;
 import io.quorate.environment.FileSystem.StoredFile;
 import io.quorate.environment.ObjectStore;
+import io.quorate.environment.Parallelism;
 import io.quorate.sstable.snapshot.SnapshotManifest.DataFile;
 import io.quorate.sstable.snapshot.SnapshotManifest.SavedTable;
 import io.quorate.sstable.table.StorageTask;
@@ -10,8 +12,12 @@ import io.quorate.sstable.table.TableManifest;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Queue;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -45,7 +51,8 @@ public final class SnapshotExport {
     return target.snapshotKey(host, manifest.name(), name);
   }
 
-  Exported run(@Nullable String since, StorageTask task) throws IOException {
+  Exported run(@Nullable String since, Parallelism parallelism, StorageTask task)
+      throws IOException {
     SnapshotManifest exported = target.manifest(host, manifest.name());
     if (exported != null && !exported.equals(manifest)) {
       throw new IOException(
@@ -54,24 +61,28 @@ public final class SnapshotExport {
     Set<DataFile> known = since == null ? Set.of() : earlier(since).files();
     task.begin(manifest.bytes());
     CheckedCopy copy = new CheckedCopy(files, task);
-    int copiedFiles = 0;
-    long copiedBytes = 0;
+    Queue<DataFile> copied = new ConcurrentLinkedQueue<>();
+    List<Background.Part> uploads = new ArrayList<>();
     for (SavedTable table : manifest.tables()) {
       for (DataFile file : table.files()) {
         String key = target.fileKey(host, table, file);
-        if (!file.missing() && !isThere(key, file, known, copy)) {
-          copy.upload(path(table, file.fileName()), store, key, file);
-          copiedFiles++;
-          copiedBytes += file.bytes();
-        }
+        uploads.add(() -> {
+          if (!file.missing() && !isThere(key, file, known, copy)) {
+            copy.upload(path(table, file.fileName()), store, key, file);
+            copied.add(file);
+          }
+        });
       }
-      store.put(
-          key(table.id() + "/" + TableManifest.FILE_NAME),
-          files.readAll(path(table, TableManifest.FILE_NAME)));
+      uploads.add(() ->
+          store.put(
+              key(table.id() + "/" + TableManifest.FILE_NAME),
+              files.readAll(path(table, TableManifest.FILE_NAME))));
     }
+    parallelism.forEach("exports", uploads, Background.Part::run);
     complete(manifest);
+    long copiedBytes = copied.stream().mapToLong(DataFile::bytes).sum();
     return new Exported(
-        manifest.name(), manifest.fileCount(), manifest.bytes(), copiedFiles, copiedBytes);
+        manifest.name(), manifest.fileCount(), manifest.bytes(), copied.size(), copiedBytes);
   }
 
   private Path path(SavedTable table, String name) {

@@ -1,5 +1,6 @@
 package io.quorate.sstable.snapshot;
 
+import io.quorate.environment.Background;
 import io.quorate.environment.CorruptFileException;
 import io.quorate.environment.DiskFullException;
 import io.quorate.environment.FileFailure;
@@ -30,13 +31,17 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Queue;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -312,9 +317,7 @@ public final class SnapshotImport {
     // Told before and after, so that neither a crash nor a concurrent snapshot hides the import.
     staged.keySet().forEach(archive::noteImport);
     try {
-      for (ImportMerge merge : merges) {
-        stage(merge, copy, task);
-      }
+      stage(merges, copy, task);
       if (later != null && !request.onlyVerify()) {
         damagedFiles += replay(later, replayed, task);
       }
@@ -345,19 +348,24 @@ public final class SnapshotImport {
    * @throws CorruptFileException when a file is damaged and damaged files must not be skipped
    */
   private int verify(List<ImportedFile> pieces, CheckedCopy copy) throws IOException {
-    List<ImportedFile> damaged = new ArrayList<>();
-    for (ImportedFile piece : pieces) {
-      String problem =
-          request.exports().local() == null
-              ? copy.problem(() -> store.open(piece.key()), piece.file())
-              : damageOfBlocks(piece, copy);
-      if (problem != null && !request.skipDamaged()) {
-        throw new CorruptFileException(Path.of(store.describe(piece.key())), problem);
-      }
-      if (problem != null) {
-        damaged.add(piece);
-      }
-    }
+    Queue<ImportedFile> damaged = new ConcurrentLinkedQueue<>();
+    tableFiles
+        .parallelism()
+        .forEach(
+            "imports",
+            pieces,
+            piece -> {
+              String problem =
+                  request.exports().local() == null
+                      ? copy.problem(() -> store.open(piece.key()), piece.file())
+                      : damageOfBlocks(piece, copy);
+              if (problem != null && !request.skipDamaged()) {
+                throw new CorruptFileException(Path.of(store.describe(piece.key())), problem);
+              }
+              if (problem != null) {
+                damaged.add(piece);
+              }
+            });
     pieces.removeAll(damaged);
     return damaged.size();
   }
@@ -471,7 +479,9 @@ public final class SnapshotImport {
       throw new IOException("table " + name + " was dropped, or could not be created");
     }
     omissions.addAll(target.omissions());
-    staged.computeIfAbsent(own.id(), id -> new Staged(own, own.generation(), new ArrayList<>()));
+    staged.computeIfAbsent(
+        own.id(),
+        id -> new Staged(own, own.generation(), Collections.synchronizedList(new ArrayList<>())));
     return own;
   }
 
@@ -584,29 +594,53 @@ public final class SnapshotImport {
     }
   }
 
-  private void stage(ImportMerge merge, CheckedCopy copy, StorageTask task) throws IOException {
-    ImportedFile first = merge.files().getFirst();
-    Table table = first.table();
-    List<SSTable> made = Objects.requireNonNull(staged.get(table.id())).sstables();
-    Path linked = linkable(first);
-    if (linked != null) {
-      made.add(
-          tableFiles.adopt(
-              table,
-              path -> {
-                files.link(linked, path);
-                files.syncDirectory(table.directory());
-              }));
-      copy.advance(first.file().bytes());
-      copiedFiles++;
-    } else if (isCopied(merge)) {
-      tableFiles.requireSpace(table, first.file().bytes());
-      made.add(
-          tableFiles.adopt(table, path -> copy.download(store, first.key(), path, first.file())));
-      copiedFiles++;
-    } else if (made.addAll(merge.write(task, copy))) {
-      rewrittenFiles += merge.files().size();
+  private void stage(List<ImportMerge> merges, CheckedCopy copy, StorageTask task)
+      throws IOException {
+    List<Background.Part> parts = new ArrayList<>();
+    Set<ImportMerge> withRows = ConcurrentHashMap.newKeySet();
+    int threads = Integer.MAX_VALUE;
+    long neededBytes = 0;
+    for (ImportMerge merge : merges) {
+      ImportedFile first = merge.files().getFirst();
+      Table table = first.table();
+      List<SSTable> made = Objects.requireNonNull(staged.get(table.id())).sstables();
+      Path linked = linkable(first);
+      if (linked != null) {
+        made.add(
+            tableFiles.adopt(
+                table,
+                path -> {
+                  files.link(linked, path);
+                  files.syncDirectory(table.directory());
+                }));
+        copy.advance(first.file().bytes());
+        copiedFiles++;
+      } else if (isCopied(merge)) {
+        parts.add(() -> made.add(download(first, copy)));
+        neededBytes += first.file().bytes();
+        copiedFiles++;
+      } else {
+        for (ImportMerge.Share share : merge.shares()) {
+          parts.add(() -> {
+            if (made.addAll(share.write(task, copy))) {
+              withRows.add(merge);
+            }
+          });
+          neededBytes += share.copyBytes();
+          threads = Math.min(threads, share.mostThreads());
+        }
+      }
+      // Each part checks the space only for itself. Together they could fill the disk.
+      threads = neededBytes > tableFiles.usableBytes(table.directory()) ? 1 : threads;
     }
+    tableFiles.parallelism().forEach("imports", threads, parts, Background.Part::run);
+    rewrittenFiles = withRows.stream().mapToInt(merge -> merge.files().size()).sum();
+  }
+
+  private SSTable download(ImportedFile piece, CheckedCopy copy) throws IOException {
+    tableFiles.requireSpace(piece.table(), piece.file().bytes());
+    return tableFiles.adopt(
+        piece.table(), path -> copy.download(store, piece.key(), path, piece.file()));
   }
 
   /** Returns the path of a local file that its table can take as it is; otherwise null. */

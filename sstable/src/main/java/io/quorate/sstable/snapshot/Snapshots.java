@@ -1,6 +1,7 @@
 package io.quorate.sstable.snapshot;
 
 import io.quorate.environment.Answer;
+import io.quorate.environment.Background;
 import io.quorate.environment.Clock;
 import io.quorate.environment.CorruptFileException;
 import io.quorate.environment.Done;
@@ -30,10 +31,12 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
@@ -355,10 +358,7 @@ public final class Snapshots {
               .mapToLong(SSTable::fileBytes)
               .sum());
       boolean isOfBackup = Exports.isOfBackup(request.name());
-      List<SavedTable> tables = new ArrayList<>();
-      for (Kept one : kept) {
-        tables.add(describe(one, isOfBackup ? backedUp : Map.of(), task));
-      }
+      List<SavedTable> tables = describe(kept, isOfBackup ? backedUp : Map.of(), task);
       if (isOfBackup) {
         backedUp = new HashMap<>();
         tables.forEach(table -> table.files().forEach(file -> backedUp.put(file.number(), file)));
@@ -403,29 +403,42 @@ public final class Snapshots {
         .store(files, target);
   }
 
-  private SavedTable describe(Kept kept, Map<Long, DataFile> known, StorageTask task)
+  private List<SavedTable> describe(List<Kept> kept, Map<Long, DataFile> known, StorageTask task)
       throws IOException {
-    List<DataFile> described = new ArrayList<>();
     CheckedCopy reader = new CheckedCopy(files, task);
-    for (SSTable sstable : kept.sstables()) {
-      DataFile file = known.get(sstable.number());
-      if (file != null && !file.missing() && file.bytes() == sstable.fileBytes()) {
-        reader.advance(file.bytes());
-        described.add(file);
-        continue;
+    Map<SSTable, DataFile> described = new ConcurrentHashMap<>();
+    List<Background.Part> checks = new ArrayList<>();
+    for (Kept one : kept) {
+      for (SSTable sstable : one.sstables()) {
+        DataFile file = known.get(sstable.number());
+        if (file != null && !file.missing() && file.bytes() == sstable.fileBytes()) {
+          reader.advance(file.bytes());
+          described.put(sstable, file);
+        } else {
+          checks.add(() -> described.put(sstable, checked(one.table(), sstable, reader)));
+        }
       }
-      verify(kept.table(), sstable);
-      SSTableStatistics statistics = sstable.statistics();
-      described.add(
-          new DataFile(
-              sstable.number(),
-              sstable.fileBytes(),
-              reader.crc(sstable.path()),
-              statistics.minToken(),
-              statistics.maxToken(),
-              false,
-              0));
     }
+    environment.parallelism().forEach("snapshots", checks, Background.Part::run);
+    return kept.stream().map(one -> saved(one, described)).toList();
+  }
+
+  private DataFile checked(Table table, SSTable sstable, CheckedCopy reader) throws IOException {
+    verify(table, sstable);
+    SSTableStatistics statistics = sstable.statistics();
+    return new DataFile(
+        sstable.number(),
+        sstable.fileBytes(),
+        reader.crc(sstable.path()),
+        statistics.minToken(),
+        statistics.maxToken(),
+        false,
+        0);
+  }
+
+  private static SavedTable saved(Kept kept, Map<SSTable, DataFile> all) {
+    List<DataFile> described = new ArrayList<>();
+    kept.sstables().forEach(sstable -> described.add(Objects.requireNonNull(all.get(sstable))));
     for (TableManifest.Listed aside : kept.version().quarantined()) {
       described.add(
           new DataFile(aside.number(), 0, 0, aside.minToken(), aside.maxToken(), true, 0));
@@ -696,7 +709,7 @@ public final class Snapshots {
       @Nullable String since,
       Answer<SnapshotExport.Exported, IOException> answer) {
     StorageTask task = began(StorageTask.Kind.EXPORT, name);
-    answer(task, answer, () -> exportOf(name, target).run(since, task));
+    answer(task, answer, () -> exportOf(name, target).run(since, environment.parallelism(), task));
     return task;
   }
 

@@ -10,7 +10,8 @@
  *       ImportMerge} makes one copy of the {@code ImportedFile}s of all replicas.
  * </ul>
  *
- * <p>Threads: snapshots have a thread of their own.
+ * <p>Threads: snapshots have a thread of their own. It starts further ones to verify, copy and
+ * merge files.
  */
 @NullMarked
 package io.quorate.sstable.snapshot;
