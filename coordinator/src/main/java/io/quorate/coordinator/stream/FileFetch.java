@@ -49,6 +49,9 @@ public final class FileFetch {
 
   /** Receives the progress. Called on the shard. */
   public interface Listener {
+    /** The source sends files up to a token. Another fetch can ask for the later tokens. */
+    void offered(long lastToken);
+
     /** Bytes have arrived. They are not in the table yet. */
     void received(long bytes);
 
@@ -157,6 +160,7 @@ public final class FileFetch {
     if (isStopped) {
       release();
     } else if (part.hasFiles()) {
+      listener.offered(part.lastToken());
       fillWindow();
     } else {
       turnToRows();

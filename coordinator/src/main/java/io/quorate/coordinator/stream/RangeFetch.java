@@ -108,6 +108,11 @@ public final class RangeFetch {
       Acceptor acceptor,
       Throttle throttle,
       StreamPace pace) {
+    /** Returns these services for a fetch on another shard. */
+    public Services on(Shard other) {
+      return new Services(clock, random, other, ring, internode, local, acceptor, throttle, pace);
+    }
+
     /** Returns whether a source is so far away that several requests have to be in flight. */
     public boolean isDistant(NodeInfo source) {
       return internode.peers().isInOtherRegion(source.internode())

@@ -45,6 +45,9 @@ import org.slf4j.LoggerFactory;
  * concurrently, and one that fails continues after a pause. The fetched tokens are recorded in a
  * {@link StreamingLog}, so a restart repeats only the parts that were on their way.
  *
+ * <p>As soon as a near source has said where a part ends, another fetch can ask for the next part.
+ * So one table from one source uses several threads of both nodes.
+ *
  * <p>A fetch from a distant source mostly waits for the link. So more of these run concurrently, by
  * a {@link CongestionWindow}. All fetches from one source have about 8 MiB in flight at most.
  *
@@ -62,7 +65,7 @@ import org.slf4j.LoggerFactory;
 public final class Streaming {
   private static final Logger log = LoggerFactory.getLogger(Streaming.class);
 
-  /** Number of fetches that run concurrently, unless their sources are distant. */
+  /** The least number of fetches that run concurrently. */
   static final int CONCURRENCY = 2;
 
   /** The most fetches from distant sources. Each has one page of rows in memory. */
@@ -161,6 +164,11 @@ public final class Streaming {
      */
     Runnable files(List<Piece> pieces, int failures, FileFetch.Listener listener);
 
+    /** Returns the number of threads for the files of near sources. */
+    default int threads() {
+      return 1;
+    }
+
     /** Returns the time of a round trip to a distant source and a local write; 0 if it is near. */
     default long distantNanos(NodeInfo source) {
       return 0;
@@ -214,6 +222,9 @@ public final class Streaming {
   /** The pieces with registers that are not complete. */
   private int openRegisters;
 
+  /** The number of cuts through pieces. So many completions do not count as progress. */
+  private int cuts;
+
   private int donePieces;
   private boolean stopped;
   private volatile Progress progress;
@@ -256,18 +267,17 @@ public final class Streaming {
     }
     this.openRegisters = (int) left.stream().filter(Piece::ofRegisters).count();
     this.pieces = all.size();
-    this.donePieces = pieces - left.size();
+    this.donePieces =
+        (int) all.stream().filter(piece -> remainder(piece).findAny().isEmpty()).count();
+    this.cuts = donePieces + left.size() - pieces;
     this.progress = new Progress(donePieces, pieces, 0, null);
   }
 
-  /**
-   * Returns a piece without the tokens at its start that were fetched before; nothing if all were.
-   */
+  /** Returns the ranges of a piece that were not fetched before. */
   private Stream<Piece> remainder(Piece piece) {
     List<TokenRange> fetched = doneLog.tokens(piece.content(), piece.source().hostId());
     return TokenRange.intersection(List.of(piece.tokens()), TokenRange.complement(fetched)).stream()
-        .limit(1)
-        .map(first -> piece.within(first.first(), piece.lastToken()));
+        .map(gap -> piece.within(gap.first(), gap.last()));
   }
 
   private Fetching newFetching(NodeInfo source, boolean takesFiles) {
@@ -387,7 +397,7 @@ public final class Streaming {
                 && other.left.stream().anyMatch(its -> its.table().equals(piece.table()));
     if (piece.onlyMissing() && countRunning(bringsItsFiles) > 0) {
       return false;
-    } else if (running.size() < CONCURRENCY) {
+    } else if (running.size() < next.leastConcurrency()) {
       return true;
     }
     return running.size() < window.size()
@@ -430,6 +440,11 @@ public final class Streaming {
 
     boolean takesFiles() {
       return lastRowToken == null || lastRowToken < Long.MAX_VALUE;
+    }
+
+    int leastConcurrency() {
+      boolean usesThreads = takesFiles() && fetches.distantNanos(source) == 0;
+      return Math.max(CONCURRENCY, usesThreads ? fetches.threads() : 0);
     }
 
     boolean hasSameSource(Fetching other) {
@@ -486,6 +501,25 @@ public final class Streaming {
       trouble = null;
       publish(0);
       resume();
+    }
+
+    @Override
+    public void offered(long lastToken) {
+      if (fetches.distantNanos(source) > 0 || left.getLast().lastToken() <= lastToken) {
+        return;
+      }
+      Fetching rest = new Fetching(source, true);
+      while (left.getLast().firstToken() > lastToken) {
+        rest.left.addFirst(left.removeLast());
+      }
+      if (left.getLast().lastToken() > lastToken) {
+        Piece cut = left.removeLast();
+        left.add(cut.within(cut.firstToken(), lastToken));
+        rest.left.addFirst(cut.within(lastToken + 1, cut.lastToken()));
+        cuts++;
+      }
+      waiting.addFirst(rest);
+      startNext();
     }
 
     @Override
@@ -552,7 +586,7 @@ public final class Streaming {
 
     /** Waits for its turn if the window has shrunk. Otherwise the retries would fill the link. */
     private void retry() {
-      if (running.size() > window.size()) {
+      if (running.size() > Math.max(window.size(), leastConcurrency())) {
         running.remove(this);
         waiting.addFirst(this);
       } else {
@@ -565,7 +599,11 @@ public final class Streaming {
     if (piece.ofRegisters() && --openRegisters == 0) {
       window.restart(); // registers are few, so they have not tested the link
     }
-    donePieces++;
+    if (cuts > 0) {
+      cuts--;
+    } else {
+      donePieces++;
+    }
     publish(0);
   }
 

@@ -5,6 +5,7 @@ import io.quorate.coordinator.stream.FileFetch;
 import io.quorate.coordinator.stream.RangeFetch;
 import io.quorate.environment.Answer;
 import io.quorate.environment.Done;
+import io.quorate.environment.Parallelism;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.metadata.Transition;
@@ -20,6 +21,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -79,6 +81,14 @@ record StreamingFactory(NodeCore node, RangeFetch.Services fetches, Executor not
     /** A {@link Streaming} asks for files after all its registers, so one flush is enough (R14). */
     private final long stream = node.environment().random().nextLong() | 1;
 
+    private final Parallelism parallelism = node.environment().parallelism();
+    private int delegated;
+
+    @Override
+    public int threads() {
+      return parallelism.rangesAt(fetches.throttle().bytesPerSecond());
+    }
+
     @Override
     public Runnable rows(Streaming.Piece piece, RangePosition from, RangeFetch.Listener listener) {
       RangeFetch fetch =
@@ -100,15 +110,23 @@ record StreamingFactory(NodeCore node, RangeFetch.Services fetches, Executor not
       Streaming.Piece first = pieces.getFirst();
       List<TokenRange> ranges = pieces.stream().map(Streaming.Piece::tokens).toList();
       // The table may get its feed during the fetch.
+      BooleanSupplier refuses = () -> needsEntries(first);
+      if (parallelism.threads() > 1 && !fetches.isDistant(first.source())) {
+        DelegatedFetch fetch =
+            new DelegatedFetch(
+                fetches,
+                parallelism.shard(delegated++),
+                first.source(),
+                first.table(),
+                ranges,
+                stream,
+                refuses,
+                listener);
+        fetch.start(failures);
+        return fetch::stop;
+      }
       FileFetch fetch =
-          new FileFetch(
-              fetches,
-              first.source(),
-              first.table(),
-              ranges,
-              stream,
-              () -> needsEntries(first),
-              listener);
+          new FileFetch(fetches, first.source(), first.table(), ranges, stream, refuses, listener);
       fetch.start(failures);
       return fetch::stop;
     }

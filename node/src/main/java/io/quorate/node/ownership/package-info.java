@@ -34,7 +34,8 @@
  *   <li>A node owns a range for reads only after it has fetched the rows of the range.
  * </ul>
  *
- * <p>Threads: everything belongs to the first shard. The progress may be read by any thread.
+ * <p>Threads: everything belongs to the first shard, except for the chunks of a {@code
+ * DelegatedFetch}. The progress may be read by any thread.
  */
 @NullMarked
 package io.quorate.node.ownership;

@@ -260,4 +260,24 @@ class StreamingTest {
     assertThat(running).isEmpty();
     assertThat(ended).containsExactly("all");
   }
+
+  @Test
+  void partsEndInAnyOrderAndARestartFetchesTheGaps() throws IOException {
+    takesFiles = true;
+    Piece piece = piece(1, false);
+    start(piece);
+    fileListeners.get(0).offered(30);
+    fileListeners.get(1).offered(60);
+    assertThat(fileListeners).hasSize(Streaming.CONCURRENCY);
+    fileListeners.get(1).installed(60);
+    assertThat(ofFiles).containsExactly(piece.within(61, 100));
+
+    start(piece);
+    assertThat(ofFiles).containsExactly(piece.within(0, 30), piece.within(61, 100));
+    fileListeners.get(3).offered(30);
+    fileListeners.get(4).installed(100);
+    assertThat(ended).isEmpty();
+    fileListeners.get(3).installed(30);
+    assertThat(ended).containsExactly("all");
+  }
 }

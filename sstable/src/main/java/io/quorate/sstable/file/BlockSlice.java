@@ -59,7 +59,7 @@ final class BlockSlice extends SSTableSlice {
     this.tokens = tokens;
     this.blocks =
         new BlockStretch(source.path(), source.blocks().file(), source.dictionary(), bytesRead);
-    this.sourceIndex = source.uncachedIndex();
+    this.sourceIndex = source.scannedIndex();
     this.out = new BlockOutput(sink);
     this.index = new IndexWriter(out::appendPage);
     this.filter = source.filter().emptySection();

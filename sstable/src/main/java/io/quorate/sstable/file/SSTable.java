@@ -469,6 +469,13 @@ public final class SSTable {
     return new IndexCursor(index, new UncachedPages(path(), blocks.file()));
   }
 
+  /**
+   * A page lies among its blocks, so a scan of these gets it without a further read of the disk.
+   */
+  IndexCursor scannedIndex() {
+    return new IndexCursor(index, new UncachedPages(path(), blocks.file().forScans()));
+  }
+
   private EntryCursor cursor(BlockBuffers buffers, boolean waits) {
     return new SSTableCursor(
         index, new CachedBlocks(blocks, buffers, waits), statistics.maxTimestampMicros());

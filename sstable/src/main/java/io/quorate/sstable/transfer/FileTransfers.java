@@ -1,5 +1,7 @@
 package io.quorate.sstable.transfer;
 
+import static io.quorate.sstable.table.TokenCuts.bytesIn;
+
 import io.quorate.environment.Answer;
 import io.quorate.environment.CorruptFileException;
 import io.quorate.environment.Done;
@@ -12,18 +14,22 @@ import io.quorate.sstable.table.SetAsideWork;
 import io.quorate.sstable.table.Table;
 import io.quorate.sstable.table.TableFiles;
 import io.quorate.sstable.table.TableManifest;
+import io.quorate.sstable.table.TokenCuts;
 import io.quorate.sstable.table.Version;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.LinkedHashSet;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.TreeMap;
 import java.util.UUID;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongConsumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,6 +39,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A part is fetched as rows if it is small, or if the source cannot make files of it: its disk
  * is too full for a flush, one of the SSTables is set aside, or there are too many of them.
+ *
+ * <p>One thread chooses the parts. Each part is then read or written by one of several workers.
  *
  * <p>Safe for concurrent use. Answers are called on any thread.
  */
@@ -46,9 +54,6 @@ public final class FileTransfers {
   /** The most chunks that this node keeps for all receivers, besides one for each part. */
   private static final int MAX_KEPT_CHUNKS = 24;
 
-  /** The most parts that this node offers at once. Each takes a few megabytes of memory. */
-  private static final int MAX_OFFERS = 16;
-
   /** A part is given up when the receiver has not asked for it for so long. */
   private static final long LEASE_NANOS = TimeUnit.SECONDS.toNanos(30);
 
@@ -60,10 +65,13 @@ public final class FileTransfers {
   private final Executor thread;
   private volatile TransferSizes sizes = TransferSizes.DEFAULT;
 
-  // Owned by the thread.
-  private final Map<Long, OutgoingFiles> outgoing = new TreeMap<>();
-  private final Set<IncomingFiles> incoming = new LinkedHashSet<>();
-  private boolean isStopped;
+  /** The most parts that this node offers at once. Each takes a few megabytes of memory. */
+  private final int maxOffers;
+
+  private final List<Executor> workers;
+  private final Map<Long, OutgoingFiles> outgoing = new ConcurrentSkipListMap<>();
+  private final List<IncomingFiles> incoming = new CopyOnWriteArrayList<>();
+  private volatile boolean isStopped;
 
   /** The memtables of the node, and their flushes. */
   public interface Flushes {
@@ -83,7 +91,24 @@ public final class FileTransfers {
     this.flushes = flushes;
     this.streamFlushes = new StreamFlushes(flushes);
     this.compaction = compaction;
-    this.thread = environment.background().serial("file-transfer");
+    this.thread = environment.background().serial("file-offers");
+    int threads = environment.parallelism().rangesAt(0);
+    this.maxOffers = Math.max(16, 4 * threads);
+    this.workers =
+        Stream.generate(() -> environment.background().serial("file-transfer"))
+            .limit(Math.max(2, threads))
+            .toList();
+  }
+
+  /** Returns the worker with the fewest parts. */
+  private Executor leastBusy() {
+    List<Executor> taken =
+        Stream.concat(
+                outgoing.values().stream().map(part -> part.worker),
+                incoming.stream().map(part -> part.worker))
+            .toList();
+    return Collections.min(
+        workers, Comparator.comparingInt(worker -> Collections.frequency(taken, worker)));
   }
 
   /** Returns the most bytes of a chunk. */
@@ -126,7 +151,7 @@ public final class FileTransfers {
     long storedBytes = bytesIn(files.version(tableId).tables(), ranges);
     if (storedBytes + shareOfRing * memtableBytes < sizes.leastBytes()) {
       answer.succeeded(new Offer(Offer.ROWS, ranges.getLast().last(), storedBytes));
-    } else if (outgoing.size() >= MAX_OFFERS) {
+    } else if (outgoing.size() >= maxOffers) {
       answer.failed(busy());
     } else {
       streamFlushes.flush(
@@ -138,8 +163,8 @@ public final class FileTransfers {
     }
   }
 
-  private static IOException busy() {
-    return new IOException("it already sends files for " + MAX_OFFERS + " other fetches");
+  private IOException busy() {
+    return new IOException("it already sends files for " + maxOffers + " other fetches");
   }
 
   private void offer(
@@ -189,14 +214,15 @@ public final class FileTransfers {
         || sstables.stream().anyMatch(this::isSetAside)) {
       return new Offer(Offer.ROWS, lastToken, bytes);
     }
-    if (outgoing.size() >= MAX_OFFERS) {
+    if (outgoing.size() >= maxOffers) {
       throw busy();
     }
     // At random, so that no request of a receiver fits a part after a restart.
     long id = environment.random().nextLong() | 1;
     sstables.forEach(SSTable::retain);
-    OutgoingFiles offered = new OutgoingFiles(files, table, sstables, part, sizes.chunkBytes());
-    offered.leaseEndNanos = environment.clock().nanos() + LEASE_NANOS;
+    OutgoingFiles offered =
+        new OutgoingFiles(files, table, sstables, part, sizes.chunkBytes(), leastBusy());
+    extendLease(offered, LEASE_NANOS);
     outgoing.put(id, offered);
     expire(id);
     return new Offer(id, lastToken, bytes);
@@ -208,36 +234,24 @@ public final class FileTransfers {
 
   /** Returns the last token of the first part of some ranges. */
   private long endOfPart(List<SSTable> sstables, List<TokenRange> ranges) {
+    // A table of a few gigabytes gets smaller parts, so that all workers have some.
+    int threads = environment.parallelism().threads();
+    long shareBytes = bytesIn(sstables, List.of(TokenRange.ALL)) / threads / 4;
+    long partBytes =
+        threads == 1
+            ? sizes.partBytes()
+            : Math.clamp(shareBytes, sizes.rangeBytes(), sizes.partBytes());
     long bytes = 0;
     for (TokenRange range : ranges) {
-      long room = sizes.partBytes() - bytes;
+      long room = partBytes - bytes;
       bytes += bytesIn(sstables, List.of(range));
-      if (bytes > sizes.partBytes()) {
-        return lastTokenWithin(sstables, range, room);
+      if (bytes > partBytes) {
+        return TokenCuts.tokenAt(sstables, List.of(range), room);
       } else if (bytes >= sizes.rangeBytes()) {
         return range.last();
       }
     }
     return ranges.getLast().last();
-  }
-
-  /** Returns the token of a range at which its data reaches a size. */
-  private static long lastTokenWithin(List<SSTable> sstables, TokenRange range, long bytes) {
-    long low = range.first();
-    long high = range.last();
-    while (low < high) {
-      long middle = low + ((high - low) >>> 1);
-      if (bytesIn(sstables, List.of(new TokenRange(range.first(), middle))) < bytes) {
-        low = middle + 1;
-      } else {
-        high = middle;
-      }
-    }
-    return low;
-  }
-
-  private static long bytesIn(List<SSTable> sstables, List<TokenRange> ranges) {
-    return sstables.stream().mapToLong(sstable -> sstable.bytesIn(ranges)).sum();
   }
 
   /** Gives a part up if its lease has ended, or else looks again at that time. */
@@ -246,26 +260,24 @@ public final class FileTransfers {
     if (offered == null) {
       return;
     }
-    long leftNanos = offered.leaseEndNanos - environment.clock().nanos();
+    long leftNanos = offered.leaseEndNanos.get() - environment.clock().nanos();
     if (leftNanos > 0) {
       environment.shards().get(0).schedule(leftNanos, () -> thread.execute(() -> expire(id)));
     } else {
-      close(id);
+      release(id);
     }
   }
 
   /** Keeps an offered part for at least some time, because its receiver is slow to reach. */
   public void extendLease(long id, long nanos) {
-    thread.execute(() -> {
-      OutgoingFiles offered = outgoing.get(id);
-      if (offered != null) {
-        extendLease(offered, nanos);
-      }
-    });
+    OutgoingFiles offered = outgoing.get(id);
+    if (offered != null) {
+      extendLease(offered, nanos);
+    }
   }
 
   private void extendLease(OutgoingFiles offered, long nanos) {
-    offered.leaseEndNanos = Math.max(offered.leaseEndNanos, environment.clock().nanos() + nanos);
+    offered.leaseEndNanos.accumulateAndGet(environment.clock().nanos() + nanos, Math::max);
   }
 
   /**
@@ -277,27 +289,28 @@ public final class FileTransfers {
    * @param answer gets a chunk that is valid during the call only
    */
   public void read(long id, long number, long firstNeeded, Answer<Chunk, IOException> answer) {
-    thread.execute(() -> {
-      OutgoingFiles offered = outgoing.get(id);
-      if (offered == null) {
-        answer.failed(new IOException("it has restarted, or has given up the files"));
-        return;
-      }
-      extendLease(offered, LEASE_NANOS);
-      Chunk chunk;
-      try {
-        chunk = readOrSetAside(offered, number, firstNeeded);
-      } catch (IOException e) {
-        close(id);
-        failed(offered.table, e, answer);
-        return;
-      }
-      if (chunk == null) {
-        answer.failed(new IOException("chunk " + number + " is out of order"));
-      } else {
-        answer.succeeded(chunk);
-      }
-    });
+    workerOf(id)
+        .execute(() -> {
+          OutgoingFiles offered = outgoing.get(id);
+          if (offered == null) {
+            answer.failed(new IOException("it has restarted, or has given up the files"));
+            return;
+          }
+          extendLease(offered, LEASE_NANOS);
+          Chunk chunk;
+          try {
+            chunk = readOrSetAside(offered, number, firstNeeded);
+          } catch (IOException e) {
+            close(id);
+            failed(offered.table, e, answer);
+            return;
+          }
+          if (chunk == null) {
+            answer.failed(new IOException("chunk " + number + " is out of order"));
+          } else {
+            answer.succeeded(chunk);
+          }
+        });
   }
 
   private @Nullable Chunk readOrSetAside(OutgoingFiles offered, long number, long firstNeeded)
@@ -327,9 +340,15 @@ public final class FileTransfers {
 
   /** Gives up an offered part, which the receiver needs no more. */
   public void release(long id) {
-    thread.execute(() -> close(id));
+    workerOf(id).execute(() -> close(id));
   }
 
+  private Executor workerOf(long id) {
+    OutgoingFiles offered = outgoing.get(id);
+    return offered == null ? thread : offered.worker;
+  }
+
+  /** Called on the worker of the part. */
   private void close(long id) {
     OutgoingFiles offered = outgoing.remove(id);
     if (offered != null) {
@@ -352,9 +371,10 @@ public final class FileTransfers {
     if (table == null) {
       return null;
     }
-    IncomingFiles part = new IncomingFiles(this, files, table, tokens, epoch, sizes.partFiles());
-    thread.execute(() -> {
-      incoming.add(part);
+    IncomingFiles part =
+        new IncomingFiles(this, files, table, tokens, epoch, sizes.partFiles(), leastBusy());
+    incoming.add(part);
+    part.worker.execute(() -> {
       if (isStopped || files.tables().get(tableId) != table) {
         part.close();
       }
@@ -362,8 +382,9 @@ public final class FileTransfers {
     return part;
   }
 
-  void execute(Runnable task) {
-    thread.execute(task);
+  /** Returns the size of the chunks that all begun parts still have to write. */
+  long expectedBytes() {
+    return incoming.stream().mapToLong(part -> part.expectedBytes).sum();
   }
 
   void forget(IncomingFiles part) {
@@ -394,18 +415,28 @@ public final class FileTransfers {
   public void stop(@Nullable Table table, Runnable then) {
     thread.execute(() -> {
       isStopped |= table == null;
-      new TreeMap<>(outgoing)
-          .forEach((id, offered) -> {
-            if (table == null || offered.table == table) {
-              close(id);
-            }
-          });
-      for (IncomingFiles part : List.copyOf(incoming)) {
-        if (table == null || part.table == table) {
-          part.close();
-        }
+      AtomicInteger open = new AtomicInteger(workers.size());
+      for (Executor worker : workers) {
+        worker.execute(() -> {
+          closeParts(worker, table);
+          if (open.decrementAndGet() == 0) {
+            then.run();
+          }
+        });
       }
-      then.run();
     });
+  }
+
+  private void closeParts(Executor worker, @Nullable Table table) {
+    outgoing.forEach((id, part) -> {
+      if (part.worker.equals(worker) && (table == null || part.table == table)) {
+        close(id);
+      }
+    });
+    for (IncomingFiles part : incoming) {
+      if (part.worker.equals(worker) && (table == null || part.table == table)) {
+        part.close();
+      }
+    }
   }
 }

@@ -10,6 +10,7 @@ import io.quorate.sstable.table.TableFiles;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Executor;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
@@ -17,10 +18,14 @@ import org.jspecify.annotations.Nullable;
  * A part on the node that fetches it. Its chunks are written to new SSTables, which enter the table
  * together with the last chunk. Until then no manifest lists them, so a start deletes them.
  *
- * <p>The methods may be called on any thread. The state is owned by the thread of the transfers.
+ * <p>The methods may be called on any thread. The state is owned by its worker.
  */
 public final class IncomingFiles {
   final Table table;
+  final Executor worker;
+
+  /** The estimated size of the chunks that are not written yet; 0 before the first one. */
+  volatile long expectedBytes;
 
   private final FileTransfers transfers;
   private final TableFiles files;
@@ -39,7 +44,9 @@ public final class IncomingFiles {
       Table table,
       TokenRange tokens,
       long epoch,
-      int maxFiles) {
+      int maxFiles,
+      Executor worker) {
+    this.worker = worker;
     this.transfers = transfers;
     this.files = files;
     this.table = table;
@@ -58,7 +65,7 @@ public final class IncomingFiles {
    * @param answer called on a background thread
    */
   public void write(Chunk chunk, long partBytes, Answer<Done, IOException> answer) {
-    transfers.execute(() -> {
+    worker.execute(() -> {
       try {
         write(chunk, partBytes);
       } catch (IOException e) {
@@ -92,12 +99,13 @@ public final class IncomingFiles {
   }
 
   private void append(Chunk chunk, long partBytes) throws IOException {
+    expectedBytes = Math.max(0, partBytes - chunk.sizeBytes());
     if (file == null) {
       if (complete.size() == maxFiles) {
         throw new IOException("the part has more than " + maxFiles + " files");
       }
       // Fails early, so that a part that does not fit does not fill the disk again and again.
-      files.requireSpace(table, Math.max(partBytes, chunk.sizeBytes()));
+      files.requireSpace(table, transfers.expectedBytes() + chunk.sizeBytes());
       number = files.numbers().next();
       file = files.newFile(table, number);
     }
@@ -147,10 +155,10 @@ public final class IncomingFiles {
 
   /** Deletes the files, unless the last chunk was written. */
   public void abandon() {
-    transfers.execute(this::close);
+    worker.execute(this::close);
   }
 
-  /** As {@link #abandon}, on the thread of the transfers. */
+  /** As {@link #abandon}, on its worker. */
   void close() {
     if (isOver) {
       return;

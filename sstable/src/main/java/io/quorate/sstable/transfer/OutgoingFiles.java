@@ -11,20 +11,23 @@ import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.NavigableMap;
-import java.util.TreeMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A part on the node that has it. It holds references to its SSTables, so a compaction or a cleanup
  * cannot delete them. Their slices are made while they are sent, and take no space on the disk.
- * Owned by the thread of the transfers.
+ * Owned by its worker.
  */
 final class OutgoingFiles {
   final Table table;
+  final Executor worker;
 
   /** The time at which the part is given up, unless the receiver asks for it again. */
-  long leaseEndNanos;
+  final AtomicLong leaseEndNanos = new AtomicLong(Long.MIN_VALUE);
 
   private final TableFiles files;
   private final List<TokenRange> ranges;
@@ -46,7 +49,7 @@ final class OutgoingFiles {
    * The chunks that the receiver may not have, by number. Its requests can be reordered, and the
    * answers lost. The last chunk borrows the bytes of {@link #made}.
    */
-  private final NavigableMap<Long, Chunk> kept = new TreeMap<>();
+  private final NavigableMap<Long, Chunk> kept = new ConcurrentSkipListMap<>();
 
   private long chunkCount;
 
@@ -58,7 +61,9 @@ final class OutgoingFiles {
       Table table,
       List<SSTable> sstables,
       List<TokenRange> ranges,
-      int chunkBytes) {
+      int chunkBytes,
+      Executor worker) {
+    this.worker = worker;
     this.files = files;
     this.table = table;
     this.left = new ArrayDeque<>(sstables);
@@ -91,6 +96,7 @@ final class OutgoingFiles {
     return kept.get(number);
   }
 
+  /** May be called on any thread. */
   int keptChunks() {
     return kept.size();
   }

@@ -22,7 +22,7 @@
  *       verifies each file.
  * </ul>
  *
- * <p>Threads: one background thread reads and writes the files of all transfers.
+ * <p>Threads: one background thread chooses the parts. Each part belongs to one of several workers.
  */
 @NullMarked
 package io.quorate.sstable.transfer;
