@@ -2,10 +2,12 @@ package io.quorate.sstable;
 
 import io.quorate.environment.Answer;
 import io.quorate.environment.Done;
+import io.quorate.sstable.file.SSTable;
 import io.quorate.sstable.row.TokenRange;
 import io.quorate.sstable.table.Attempts;
 import io.quorate.sstable.table.Table;
 import io.quorate.sstable.table.TableFiles;
+import io.quorate.sstable.table.TokenCuts;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -26,6 +28,19 @@ public final class RepairState {
 
     this.files = files;
     this.shards = shards;
+  }
+
+  /**
+   * Cuts sorted ranges of a table for several threads; see {@link TokenCuts#divide}.
+   *
+   * @param answer called on a background thread
+   */
+  public void divide(
+      UUID tableId, List<TokenRange> ranges, int most, Consumer<List<TokenRange>> answer) {
+    files.execute(() -> {
+      List<SSTable> all = files.version(tableId).tables();
+      answer.accept(TokenCuts.divide(all, ranges, most, files.leastDividedBytes(0)));
+    });
   }
 
   /** Returns the numbers of the quarantined SSTables of a table. */

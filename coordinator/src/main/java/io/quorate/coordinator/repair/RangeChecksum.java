@@ -17,6 +17,7 @@ import io.quorate.sstable.row.Purge;
 import io.quorate.sstable.row.RangePosition;
 import io.quorate.sstable.row.RangeSums;
 import io.quorate.sstable.row.ReadLimits;
+import io.quorate.sstable.row.ReadResult;
 import io.quorate.sstable.row.TokenRange;
 import java.util.Arrays;
 import java.util.UUID;
@@ -25,10 +26,13 @@ import java.util.UUID;
  * Reads the rows of this node in a token range, and computes their checksums. Reads page by page,
  * within a rate limit, so that it does not slow down the requests of clients.
  *
- * <p>Owned by the shard on which it was started.
+ * <p>Owned by the shard on which it was started. The thread that reads a page also hashes it.
  */
 final class RangeChecksum implements Answer<RangeRows, ReplicaRefusal> {
   private static final int PAGE_BYTES = 256 << 10;
+
+  /** Each page asks all shards and seeks in all SSTables, so a fast repair takes larger ones. */
+  private static final int UNLIMITED_PAGE_BYTES = 2 << 20;
 
   /**
    * A request for checksums.
@@ -137,21 +141,29 @@ final class RangeChecksum implements Answer<RangeRows, ReplicaRefusal> {
   private void readPage() {
     local.readRange(
         new RangeCommand(
-            request.table,
-            from,
-            request.range.last(),
-            ReadLimits.allInParts(request.nowSeconds),
-            Integer.MAX_VALUE,
-            PAGE_BYTES,
-            request.leftOut),
+                request.table,
+                from,
+                request.range.last(),
+                ReadLimits.allInParts(request.nowSeconds),
+                Integer.MAX_VALUE,
+                request.bytesPerSecond == 0 && ofNode.bytesPerSecond() == 0
+                    ? UNLIMITED_PAGE_BYTES
+                    : PAGE_BYTES,
+                request.leftOut)
+            .mappedBy(this::add),
         this);
+  }
+
+  /** Leaves the rows in the page, because the replica refuses a page with outdated ones. */
+  private byte[] add(long token, byte[] key, ReadResult rows) {
+    sums.add(token, key, rows.fragment(), from);
+    return rows.fragment();
   }
 
   @Override
   public void succeeded(RangeRows rows) {
     long before = bytes;
     for (PartitionRows partition : rows.partitions()) {
-      sums.add(partition.token(), partition.key(), partition.fragment(), from);
       bytes += partition.fragment().length;
     }
     long pause = Math.max(ofRequest.pauseNanos(bytes - before), ofNode.pauseNanos(bytes - before));

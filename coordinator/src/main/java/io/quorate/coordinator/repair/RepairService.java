@@ -12,6 +12,7 @@ import io.quorate.coordinator.repair.RangeChecksum.Result;
 import io.quorate.coordinator.replica.ReplicaService;
 import io.quorate.environment.Answer;
 import io.quorate.environment.Environment;
+import io.quorate.environment.Shard;
 import io.quorate.environment.Throttle;
 import io.quorate.metadata.NodeInfo;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -21,12 +22,13 @@ import java.util.concurrent.atomic.AtomicInteger;
  * other nodes. {@link TableRepair} compares the checksums. Safe for use from every shard.
  */
 public final class RepairService {
-  /** The number of requests that are answered at the same time. Each of them reads the disk. */
-  private static final int MAX_SUMMATIONS = 4;
+  /** The number of repairs that are answered at the same time. Each of them reads the disk. */
+  private static final int MAX_REPAIRS = 4;
 
   private final Environment environment;
   private final Replicas replicas;
   private final AtomicInteger running = new AtomicInteger();
+  private final AtomicInteger begun = new AtomicInteger();
   private final Throttle throttle;
 
   /**
@@ -50,14 +52,35 @@ public final class RepairService {
 
   /** Starts the repair of a table. Called on the shard that runs it. */
   public void repair(TableRepair.Scope scope, TableRepair.Listener listener) {
-    new TableRepair(environment, replicas, this, throttle, scope, listener).start();
+    long rate = scope.bytesPerSecond().getAsLong();
+    int threads = environment.parallelism().rangesAt(rate);
+    if (threads == 1 || scope.tokens().isEmpty()) {
+      start(scope, listener);
+      return;
+    }
+    Shard shard = environment.shards().currentOrFirst();
+    replicas
+        .local()
+        .engine()
+        .repairState()
+        .divide(
+            scope.table(),
+            scope.tokens(),
+            threads,
+            spans ->
+                shard.execute(() -> new DividedRepair(scope, spans, listener).start(this::start)));
+  }
+
+  private void start(TableRepair.Scope scope, TableRepair.Listener listener) {
+    Shard messenger = environment.parallelism().shard(begun.getAndIncrement());
+    new TableRepair(environment, messenger, replicas, this, throttle, scope, listener).start();
   }
 
   private void answer(Request request, long deadlineNanos, Reply reply) {
-    if (running.incrementAndGet() > MAX_SUMMATIONS) {
+    int most = MAX_REPAIRS * environment.parallelism().rangesAt(throttle.bytesPerSecond());
+    if (running.incrementAndGet() > most) {
       running.decrementAndGet();
-      reply.refused(
-          Status.OVERLOADED, "it already reads rows for " + MAX_SUMMATIONS + " other repairs");
+      reply.refused(Status.OVERLOADED, "it already reads rows for " + most + " other repairs");
       return;
     }
     sum(

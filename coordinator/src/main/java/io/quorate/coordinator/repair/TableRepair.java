@@ -7,8 +7,10 @@ import io.quorate.coordinator.read.RangeCoordination;
 import io.quorate.coordinator.repair.RangeChecksum.Request;
 import io.quorate.coordinator.repair.RangeChecksum.Result;
 import io.quorate.coordinator.replica.PurgeHorizon;
+import io.quorate.coordinator.request.Coordinator.RangeRows;
 import io.quorate.coordinator.request.MetadataRing;
 import io.quorate.coordinator.request.RangeRead;
+import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.environment.Answer;
 import io.quorate.environment.Backoff;
 import io.quorate.environment.Clock;
@@ -33,6 +35,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -83,7 +86,7 @@ public final class TableRepair {
   private static final int MAX_BUSY = 1_000;
 
   private static final int PAGE_ROWS = 10_000;
-  private static final int MAX_REASONS = 20;
+  static final int MAX_REASONS = 20;
 
   /** Receives the progress. Called on the shard. */
   public interface Listener {
@@ -174,6 +177,10 @@ public final class TableRepair {
   private final Throttle ofScope;
   private final Throttle ofNode;
   private final Shard shard;
+
+  /** The shard that sends the requests, and merges the rows. */
+  private final Shard messenger;
+
   private final MetadataRing ring;
   private final RepairService service;
   private final Replicas cluster;
@@ -190,6 +197,7 @@ public final class TableRepair {
 
   TableRepair(
       Environment environment,
+      Shard messenger,
       Replicas cluster,
       RepairService service,
       Throttle ofNode,
@@ -199,6 +207,7 @@ public final class TableRepair {
     this.backoff = Backoff.ofBackgroundWork(environment.random());
     this.ofScope = new Throttle(clock, 0);
     this.ofNode = ofNode;
+    this.messenger = messenger;
     this.shard = environment.shards().currentOrFirst();
     this.ring = cluster.ring();
     this.service = service;
@@ -209,6 +218,14 @@ public final class TableRepair {
 
   void start() {
     compareFrom(Long.MIN_VALUE);
+  }
+
+  private <T, F> void delegate(Consumer<Answer<T, F>> request, Answer<T, F> answer) {
+    if (messenger.equals(shard)) {
+      request.accept(answer);
+    } else {
+      messenger.execute(() -> request.accept(answer.on(shard)));
+    }
   }
 
   private void end() {
@@ -388,11 +405,8 @@ public final class TableRepair {
           new Request(scope.table, tokens, now, leftOut, scope.bytesPerSecond.getAsLong());
       open = replicas.size();
       for (NodeInfo replica : replicas) {
-        service.ask(
-            replica,
-            request,
-            metadata.epoch(),
-            TIMEOUT_NANOS,
+        TableRepair.this.<Result, ReplicaRefusal>delegate(
+            answer -> service.ask(replica, request, metadata.epoch(), TIMEOUT_NANOS, answer),
             Answer.of(
                 result -> {
                   results.add(result);
@@ -525,11 +539,10 @@ public final class TableRepair {
         limitNanos =
             cluster.internode().backgroundPatienceNanos(replica, Verb.SUM_RANGE, limitNanos);
       }
-      RangeCoordination.startRepair(
-          cluster,
-          new RangeRead(table, from, last, all, PAGE_ROWS, sinceMicros),
-          without(),
-          clock.nanos() + limitNanos,
+      RangeRead read = new RangeRead(table, from, last, all, PAGE_ROWS, sinceMicros);
+      long deadlineNanos = clock.nanos() + limitNanos;
+      TableRepair.this.<RangeRows, RequestFailure>delegate(
+          answer -> RangeCoordination.startRepair(cluster, read, without(), deadlineNanos, answer),
           Answer.of(
               rows -> {
                 RangePosition next = rows.next();
