@@ -65,8 +65,8 @@ public final class HintDelivery {
   private final Predicate<UUID> alive;
   private final SharedHints shared = new SharedHints();
 
-  /** True while this node leaves the cluster. Owned by the shard that delivers. */
-  private boolean isLeaving;
+  /** True while this node leaves the cluster. */
+  private volatile boolean isLeaving;
 
   /**
    * Targets that have not taken a hint since then, and are not tried again. Owned by that shard.

@@ -155,7 +155,7 @@ public record DataParts(
     HintedHandoff hints =
         new HintedHandoff(
             files.withClock(node.checkedClock()),
-            node.shard(),
+            files.parallelism().shard(-1),
             node.config().dataDirectory().resolve("hints"),
             HintConfig.DEFAULT,
             delivery,
