@@ -36,6 +36,7 @@ public final class TestCluster implements AutoCloseable {
   private String settings = "";
   private UnaryOperator<Environment> change = UnaryOperator.identity();
   private boolean isForked;
+  private String[] javaOptions = {};
   private int seedCount;
   private @Nullable Session session;
 
@@ -62,7 +63,8 @@ public final class TestCluster implements AutoCloseable {
   }
 
   /** Gives a JVM of its own to each node that starts from now on. */
-  public TestCluster forked() {
+  public TestCluster forked(String... javaOptions) {
+    this.javaOptions = javaOptions;
     isForked = true;
     return this;
   }
@@ -98,7 +100,7 @@ public final class TestCluster implements AutoCloseable {
     String all = settings(subnet, seedCount) + settings + "\n" + more;
     TestNode node =
         isForked
-            ? new ForkedNode(directory, address(number), all)
+            ? new ForkedNode(directory, address(number), all, TestLauncher.java(javaOptions))
             : new InProcessNode(directory, address(number), all, change);
     nodes.put(number, node);
     return node;
