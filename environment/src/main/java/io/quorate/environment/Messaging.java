@@ -14,7 +14,10 @@ public interface Messaging {
   /** The largest message in bytes. */
   int MAX_MESSAGE_BYTES = 64 << 20;
 
-  /** The bytes that may wait for one connection. Further messages are dropped. */
+  /**
+   * The bytes that may wait for one connection. Further messages are dropped. All connections
+   * together also have a limit ({@link ProcessLimits#sendBytes}).
+   */
   int MAX_QUEUED_BYTES = 16 << 20;
 
   /**

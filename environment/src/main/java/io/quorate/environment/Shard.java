@@ -31,4 +31,12 @@ public interface Shard extends Executor {
   default long busyNanos() {
     return 0;
   }
+
+  /**
+   * Returns the limit for a cache or a queue that each shard has. It is lower than the full limit
+   * if many shards share a small heap ({@link ProcessLimits}), but at least 1.
+   */
+  default int scaled(int fullLimit) {
+    return fullLimit;
+  }
 }

@@ -8,6 +8,7 @@
  *   <li>{@link io.quorate.environment.Shard}, {@link io.quorate.environment.Shards}: the event
  *       loops, which own slices of the token range, and their timers.
  *   <li>{@link io.quorate.environment.ShardCounters}: counters of a shard that any thread may read.
+ *   <li>{@link io.quorate.environment.ProcessLimits}: threads and buffers, as shares of the heap.
  *       {@link io.quorate.environment.Histogram}: the number of values of each size.
  *   <li>{@link io.quorate.environment.Background}: threads for blocking work. {@link
  *       io.quorate.environment.Parallelism}: the threads of one long job.

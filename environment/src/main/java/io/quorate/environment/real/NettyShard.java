@@ -29,6 +29,7 @@ final class NettyShard implements Shard {
 
   private final int index;
   private final EventLoop loop;
+  private final double scale;
   private final Consumer<Throwable> onFailure;
 
   /** The tasks for other shards of this node, by shard index. Used by this shard only. */
@@ -46,7 +47,8 @@ final class NettyShard implements Shard {
   /** The thread of the loop; null until it has started. */
   private volatile @Nullable Thread thread;
 
-  NettyShard(int index, EventLoop loop, Consumer<Throwable> onFailure) {
+  NettyShard(int index, EventLoop loop, double scale, Consumer<Throwable> onFailure) {
+    this.scale = scale;
     this.index = index;
     this.loop = loop;
     this.onFailure = onFailure;
@@ -78,6 +80,11 @@ final class NettyShard implements Shard {
   @Override
   public int index() {
     return index;
+  }
+
+  @Override
+  public int scaled(int fullLimit) {
+    return (int) Math.ceil(fullLimit * scale);
   }
 
   @Override

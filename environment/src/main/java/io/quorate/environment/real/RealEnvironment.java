@@ -14,6 +14,7 @@ import io.netty.util.concurrent.GlobalEventExecutor;
 import io.quorate.environment.Clock;
 import io.quorate.environment.Environment;
 import io.quorate.environment.Invariant;
+import io.quorate.environment.ProcessLimits;
 import io.quorate.environment.Randomness;
 import io.quorate.environment.Shards;
 import java.net.InetAddress;
@@ -52,19 +53,27 @@ public final class RealEnvironment implements AutoCloseable {
    * @param onFailure receives the exceptions of tasks, and decides whether the node can continue
    */
   public RealEnvironment(int shardCount, Consumer<Throwable> onFailure) {
+    Runtime runtime = Runtime.getRuntime();
+    this(
+        new ProcessLimits(runtime.maxMemory(), runtime.availableProcessors(), shardCount),
+        onFailure);
+  }
+
+  RealEnvironment(ProcessLimits limits, Consumer<Throwable> onFailure) {
     IoHandlerFactory io =
         Epoll.isAvailable() ? EpollIoHandler.newFactory() : NioIoHandler.newFactory();
     loops =
-        new MultiThreadIoEventLoopGroup(shardCount, new DefaultThreadFactory("shard", true), io);
+        new MultiThreadIoEventLoopGroup(
+            limits.shards(), new DefaultThreadFactory("shard", true), io);
     acceptor = new MultiThreadIoEventLoopGroup(1, new DefaultThreadFactory("accept", true), io);
     watch(loops, "shard", onFailure);
     watch(acceptor, "accept", onFailure);
     List<NettyShard> shards = new ArrayList<>();
     for (EventExecutor loop : loops) {
-      shards.add(new NettyShard(shards.size(), (EventLoop) loop, onFailure));
+      shards.add(new NettyShard(shards.size(), (EventLoop) loop, limits.shardScale(), onFailure));
     }
     Shards all = new Shards(shards, NettyShard::running);
-    background = new ThreadedBackground(onFailure);
+    background = new ThreadedBackground(limits.poolThreads(), onFailure);
     List<Executor> lookups =
         Stream.generate(() -> background.serial("dns")).limit(LOOKUP_THREADS).toList();
     HostNames names = new HostNames(lookups, InetAddress::getByName);
@@ -84,6 +93,7 @@ public final class RealEnvironment implements AutoCloseable {
                 tls,
                 clock,
                 TcpMessaging.MAX_INBOUND,
+                limits,
                 onFailure),
             new TcpNetwork(acceptor, loops, shards, channels, tls, clock, onFailure),
             new NioFileSystem(),

@@ -18,7 +18,10 @@ final class ScanBuffers {
   static final int PIECE_BYTES = 256 << 10;
 
   private static final int LEAST_BUFFERS = 32;
-  private static final int MOST_BUFFERS = 256;
+
+  /** A large node merges hundreds of files at once. The JVM limits such buffers by its heap. */
+  private static final int MOST_BUFFERS =
+      (int) Math.max(256, Runtime.getRuntime().maxMemory() / 32 / PIECE_BYTES);
 
   /** The buffers take one part in so many of the memory. */
   private static final int MEMORY_PARTS = 32;

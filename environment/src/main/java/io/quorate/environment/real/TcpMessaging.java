@@ -10,6 +10,7 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
+import io.netty.channel.ChannelPromise;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.WriteBufferWaterMark;
 import io.netty.channel.epoll.Epoll;
@@ -25,6 +26,7 @@ import io.quorate.environment.Endpoint;
 import io.quorate.environment.LogLimit;
 import io.quorate.environment.MemoryBudget;
 import io.quorate.environment.Messaging;
+import io.quorate.environment.ProcessLimits;
 import io.quorate.environment.Timer;
 import io.quorate.environment.TlsMode;
 import java.io.IOException;
@@ -33,10 +35,12 @@ import java.net.InetSocketAddress;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.Future;
 import java.util.concurrent.ThreadLocalRandom;
@@ -56,7 +60,7 @@ import org.slf4j.LoggerFactory;
  * <p>If two nodes have the same number of shards, a partition belongs to the same shard at both. So
  * the messages of shard 1 should arrive at shard 1, which then need not wake another shard. The
  * local port of a connection tells which shard has opened it: the remainder of the port and {@link
- * #SHARD_PORTS}. ScyllaDB's drivers do the same. If a network in between changes the port, the
+ * #shardPorts}. ScyllaDB's drivers do the same. If a network in between changes the port, the
  * messages arrive at another shard, and take a little longer.
  *
  * <p>With TLS, the stream begins after a handshake in which both nodes pass {@link NodeTrust}. If
@@ -89,8 +93,11 @@ final class TcpMessaging implements Messaging {
   /** The largest number of received connections per shard: one for each peer and class. */
   static final int MAX_INBOUND = MAX_PEERS * Traffic.values().length;
 
-  /** The heap divided by this is the limit for messages that have arrived in part. */
-  private static final int UNFINISHED_SHARE = 8;
+  /**
+   * A connection may queue this much outside its {@link SendBudget}. So most messages to a healthy
+   * peer touch no counter that the shards share.
+   */
+  private static final int UNCOUNTED_BYTES = 8 << 10;
 
   /**
    * The time without an acknowledgement after which a connection is replaced. TCP retransmits at
@@ -105,12 +112,13 @@ final class TcpMessaging implements Messaging {
    */
   private static final int STALLED_LIMIT_MILLIS = 30_000;
 
-  private static final int SHARD_PORTS = 64;
+  /** The value of {@link #shardPorts} in version 0.2.0. */
+  private static final int LEAST_SHARD_PORTS = 64;
 
   /** The ports from 32,768 to 60,927: those that Linux, too, uses for outgoing connections. */
-  private static final int FIRST_PORT = 512 * SHARD_PORTS;
+  private static final int FIRST_PORT = 32_768;
 
-  private static final int PORTS = 440 * SHARD_PORTS;
+  private static final int END_PORT = 60_928;
 
   /**
    * Messages up to this size are copied into a batch: that costs less than a write of their own.
@@ -139,9 +147,12 @@ final class TcpMessaging implements Messaging {
   private final LongAdder dropped = new LongAdder();
 
   /** The memory for messages in transit. One connection gets at most half: one whole message. */
-  private final MemoryBudget unfinished =
-      new MemoryBudget(
-          Math.max(2L * MAX_MESSAGE_BYTES, Runtime.getRuntime().maxMemory() / UNFINISHED_SHARE));
+  private final MemoryBudget unfinished;
+
+  private final Map<Traffic, SendBudget> unsent = new EnumMap<>(Traffic.class);
+
+  /** The distance between two local ports of one shard. */
+  private final int shardPorts;
 
   private volatile @Nullable Identity self;
   private volatile @Nullable Channel server;
@@ -159,6 +170,7 @@ final class TcpMessaging implements Messaging {
       NettyTls tls,
       Clock clock,
       int maxInbound,
+      ProcessLimits limits,
       Consumer<Throwable> onFailure) {
     this.acceptor = acceptor;
     this.loops = loops;
@@ -169,6 +181,11 @@ final class TcpMessaging implements Messaging {
     this.maxInbound = maxInbound;
     this.onFailure = onFailure;
     this.logLimit = new LogLimit(clock);
+    this.shardPorts = Math.max(LEAST_SHARD_PORTS, shards.size());
+    this.unfinished = new MemoryBudget(limits.receiveBytes());
+    for (Traffic traffic : Traffic.values()) {
+      unsent.put(traffic, new SendBudget(limits.sendBytes()));
+    }
     for (int i = 0; i < shards.size(); i++) {
       peersByShard.add(
           Stream.<Map<Endpoint, Peer>>generate(HashMap::new)
@@ -233,25 +250,23 @@ final class TcpMessaging implements Messaging {
 
   @SuppressWarnings("EnumOrdinal")
   private void send(Endpoint to, Traffic traffic, ByteBuf message, boolean mayWait) {
-    for (NettyShard shard : shards) {
-      if (shard.isCurrent()) {
-        Map<Endpoint, Peer> peers = peersOf(shard).get(traffic.ordinal());
-        Peer peer = peers.get(to);
-        if (peer == null) {
-          if (peers.size() >= MAX_PEERS) {
-            message.release();
-            dropped.increment();
-            return;
-          }
-          peer = new Peer(shard, to, traffic);
-          peers.put(to, peer);
-        }
-        peer.send(message, mayWait);
+    NettyShard shard = NettyShard.running();
+    if (shard == null || shard.index() >= shards.size() || shards.get(shard.index()) != shard) {
+      message.release();
+      throw new IllegalStateException("messages must be sent from a shard");
+    }
+    Map<Endpoint, Peer> peers = peersOf(shard).get(traffic.ordinal());
+    Peer peer = peers.get(to);
+    if (peer == null) {
+      if (peers.size() >= MAX_PEERS) {
+        message.release();
+        dropped.increment();
         return;
       }
+      peer = new Peer(shard, to, traffic);
+      peers.put(to, peer);
     }
-    message.release();
-    throw new IllegalStateException("messages must be sent from a shard");
+    peer.send(message, mayWait);
   }
 
   @Override
@@ -326,7 +341,7 @@ final class TcpMessaging implements Messaging {
       connection.pipeline().addLast(protocol);
       // A peer that has already closed the connection may have no address any more.
       int port = connection.remoteAddress() instanceof InetSocketAddress peer ? peer.getPort() : 0;
-      NettyShard shard = shards.get(port % SHARD_PORTS % shards.size());
+      NettyShard shard = shards.get(port % shardPorts % shards.size());
       shard
           .loop()
           .register(connection)
@@ -495,6 +510,8 @@ final class TcpMessaging implements Messaging {
     private final NettyShard shard;
     private final Endpoint endpoint;
     private final Traffic traffic;
+    private final SendBudget budget;
+    private final MemoryBudget.Account memory;
     private final ArrayDeque<ByteBuf> waiting = new ArrayDeque<>();
     private final Runnable flush = this::flush;
     private int waitingBytes;
@@ -533,6 +550,8 @@ final class TcpMessaging implements Messaging {
       this.traffic = traffic;
       this.shard = shard;
       this.endpoint = endpoint;
+      this.budget = Objects.requireNonNull(unsent.get(traffic));
+      this.memory = budget.join(endpoint);
       this.notBeforeNanos = System.nanoTime();
     }
 
@@ -543,7 +562,7 @@ final class TcpMessaging implements Messaging {
       isUsed = true;
       Channel open = channel;
       if (open != null && open.isActive()) {
-        if (!open.isWritable()) {
+        if (!open.isWritable() || !hasMemory(queuedBytes(open), message)) {
           drop(message);
           return;
         }
@@ -552,12 +571,36 @@ final class TcpMessaging implements Messaging {
         return;
       }
       connect();
-      if (!connecting || waitingBytes + message.readableBytes() > MAX_QUEUED_BYTES) {
+      if (!connecting
+          || waitingBytes + message.readableBytes() > MAX_QUEUED_BYTES
+          || !hasMemory(waitingBytes, message)) {
         drop(message);
         return;
       }
-      waitingBytes += message.readableBytes();
+      waitingBytes += message.capacity();
+      memory.change(message.capacity());
       waiting.add(message);
+    }
+
+    private static long queuedBytes(Channel open) {
+      return MAX_QUEUED_BYTES - open.bytesBeforeUnwritable();
+    }
+
+    /** The last message may exceed the limit, so that a message of any size can be sent. */
+    private boolean hasMemory(long queuedBytes, ByteBuf message) {
+      return queuedBytes + message.readableBytes() <= UNCOUNTED_BYTES
+          || !(memory.isFull() || memory.isBudgetOverdrawn());
+    }
+
+    /** Counts a buffer until the socket has taken it, or the connection is closed. */
+    private void enqueue(Channel open, ByteBuf buffer) {
+      ChannelPromise written = open.voidPromise();
+      if (queuedBytes(open) + buffer.readableBytes() > UNCOUNTED_BYTES) {
+        int bytes = buffer.capacity();
+        memory.change(bytes);
+        written = written.unvoid().addListener(ended -> memory.change(-bytes));
+      }
+      open.write(buffer, written);
     }
 
     private void planFlush(boolean mayWait) {
@@ -581,7 +624,7 @@ final class TcpMessaging implements Messaging {
       if (message.readableBytes() > SMALL_BYTES) {
         writeBatch(open);
         open.write(MessageFrames.header(open.alloc(), message), open.voidPromise());
-        open.write(message, open.voidPromise());
+        enqueue(open, message);
         return;
       }
       ByteBuf pending = batch;
@@ -600,7 +643,7 @@ final class TcpMessaging implements Messaging {
       ByteBuf pending = batch;
       if (pending != null) {
         batch = null;
-        open.write(pending, open.voidPromise());
+        enqueue(open, pending);
       }
     }
 
@@ -720,8 +763,9 @@ final class TcpMessaging implements Messaging {
 
     /** Returns a random port that tells the number of this shard. */
     private int localPort() {
-      int port = FIRST_PORT + ThreadLocalRandom.current().nextInt(PORTS);
-      return port - port % SHARD_PORTS + shard.index() % SHARD_PORTS;
+      int first = Math.ceilDiv(FIRST_PORT, shardPorts);
+      return ThreadLocalRandom.current().nextInt(first, END_PORT / shardPorts) * shardPorts
+          + shard.index();
     }
 
     private void failed(Channel attempt) {
@@ -748,6 +792,7 @@ final class TcpMessaging implements Messaging {
       while ((message = waiting.poll()) != null) {
         write(open, message);
       }
+      memory.change(-waitingBytes);
       waitingBytes = 0;
       writeBatch(open);
       open.flush();
@@ -769,6 +814,7 @@ final class TcpMessaging implements Messaging {
       }
       waiting.forEach(this::drop);
       waiting.clear();
+      memory.change(-waitingBytes);
       waitingBytes = 0;
       notBeforeNanos = System.nanoTime() + backoff.nextNanos();
     }
@@ -783,6 +829,7 @@ final class TcpMessaging implements Messaging {
       isUsed = false;
       if (isIdle) {
         close();
+        budget.leave(endpoint);
       }
       return isIdle;
     }

@@ -25,22 +25,18 @@ import org.jspecify.annotations.Nullable;
 
 /** Background work on daemon threads. Safe for concurrent use. */
 final class ThreadedBackground implements Background {
-  /** A few scans that wait for the disk must leave threads for the reads of single rows. */
-  private static final int POOL_THREADS =
-      Math.max(8, 2 * Runtime.getRuntime().availableProcessors());
-
   private static final long HEAP_BYTES = Runtime.getRuntime().maxMemory();
 
   private final Consumer<Throwable> onFailure;
   private final List<SerialThread> serialThreads = new CopyOnWriteArrayList<>();
   private final ThreadPoolExecutor poolThreads;
 
-  ThreadedBackground(Consumer<Throwable> onFailure) {
+  ThreadedBackground(int poolSize, Consumer<Throwable> onFailure) {
     this.onFailure = onFailure;
     this.poolThreads =
         new ThreadPoolExecutor(
-            POOL_THREADS,
-            POOL_THREADS,
+            poolSize,
+            poolSize,
             0,
             TimeUnit.SECONDS,
             new LinkedBlockingQueue<>(),
@@ -103,7 +99,9 @@ final class ThreadedBackground implements Background {
       byName.merge(one.name(), one, ThreadedBackground::sum);
     }
     int running = poolThreads.getActiveCount();
-    byName.put("disk", new Load("disk", POOL_THREADS, running, poolThreads.getQueue().size()));
+    byName.put(
+        "disk",
+        new Load("disk", poolThreads.getCorePoolSize(), running, poolThreads.getQueue().size()));
     return List.copyOf(byName.values());
   }
 

@@ -2,6 +2,7 @@ package io.quorate.environment.real;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.environment.ProcessLimits;
 import io.quorate.environment.Shard;
 import io.quorate.environment.Shards;
 import java.util.ArrayList;
@@ -139,6 +140,19 @@ class NettyShardTest {
     public void run() {
       if (expected.isCurrent()) {
         ran.countDown();
+      }
+    }
+  }
+
+  @Test
+  void theLimitsOfAllShardsTogetherFollowTheHeap() {
+    for (int count : new int[] {1, 2, 16}) {
+      try (RealEnvironment node =
+          new RealEnvironment(new ProcessLimits(256 << 20, count, count), this::failed)) {
+        List<Shard> all = node.environment().shards().all();
+        assertThat(all.stream().mapToInt(shard -> shard.scaled(8_000)).sum())
+            .isEqualTo(count == 1 ? 8_000 : 16_000);
+        assertThat(all.getFirst().scaled(1)).isOne();
       }
     }
   }

@@ -15,7 +15,8 @@ import org.junit.jupiter.api.Test;
 
 /** If this breaks, a node serves clients before all parts of its start have ended. */
 class ParallelPartsTest {
-  private final ThreadedBackground background = new ThreadedBackground(Throwable::printStackTrace);
+  private final ThreadedBackground background =
+      new ThreadedBackground(8, Throwable::printStackTrace);
 
   @Test
   void partsRunInParallel() throws IOException {

@@ -19,7 +19,7 @@ class SerialThreadTest {
   private static final int TASKS = 20_000;
 
   private final List<Throwable> failures = new ArrayList<>();
-  private final ThreadedBackground background = new ThreadedBackground(failures::add);
+  private final ThreadedBackground background = new ThreadedBackground(8, failures::add);
   private final Executor thread = background.serial("test");
 
   @AfterEach

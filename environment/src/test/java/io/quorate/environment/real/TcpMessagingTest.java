@@ -16,6 +16,7 @@ import io.netty.util.concurrent.GlobalEventExecutor;
 import io.quorate.environment.Endpoint;
 import io.quorate.environment.Environment;
 import io.quorate.environment.Messaging.Identity;
+import io.quorate.environment.ProcessLimits;
 import io.quorate.environment.Shards;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
@@ -26,6 +27,7 @@ import java.net.Socket;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Future;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -33,6 +35,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** If this breaks, nodes cannot exchange messages, and writes are not replicated. */
 class TcpMessagingTest {
@@ -135,7 +139,7 @@ class TcpMessagingTest {
     Endpoint to = start("c", arrived);
     List<Future<?>> timers = new CopyOnWriteArrayList<>();
     MultiThreadIoEventLoopGroup loops = newLoop();
-    NettyShard shard = new NettyShard(0, recording(loops.next(), timers), failures::add);
+    NettyShard shard = new NettyShard(0, recording(loops.next(), timers), 1, failures::add);
     TcpMessaging messaging = messaging(loops, shard, 2);
     Endpoint from = freeEndpoint();
     messaging.start(new Identity("c", from, from), (peer, message) -> {});
@@ -211,9 +215,10 @@ class TcpMessagingTest {
   }
 
   /** Otherwise a message of a conditional update often has to wake a second shard. */
-  @Test
-  void theMessagesOfAShardArriveAtTheSameShard() throws Exception {
-    RealEnvironment receiving = new RealEnvironment(3, failures::add);
+  @ParameterizedTest
+  @ValueSource(ints = {3, 96})
+  void theMessagesOfAShardArriveAtTheSameShard(int count) throws Exception {
+    RealEnvironment receiving = new RealEnvironment(count, failures::add);
     started.add(receiving);
     Shards shards = receiving.environment().shards();
     Endpoint to = freeEndpoint();
@@ -225,12 +230,12 @@ class TcpMessagingTest {
             new Identity("c", to, to),
             (from, message) ->
                 arrived.add(List.of((int) message.getByte(0), shards.currentOrFirst().index())));
-    RealEnvironment sending = new RealEnvironment(3, failures::add);
+    RealEnvironment sending = new RealEnvironment(count, failures::add);
     started.add(sending);
     Environment sender = sending.environment();
     Endpoint from = freeEndpoint();
     sender.messaging().start(new Identity("c", from, from), (peer, message) -> {});
-    for (int i = 0; i < 3; i++) {
+    for (int i = 0; i < count; i++) {
       byte[] number = {(byte) i};
       sender
           .shards()
@@ -238,6 +243,44 @@ class TcpMessagingTest {
           .execute(() -> sender.messaging().send(to, Unpooled.wrappedBuffer(number)));
       assertThat(arrived.poll(30, TimeUnit.SECONDS)).containsExactly(i, i);
     }
+  }
+
+  /** Otherwise each shard keeps 16 MiB for a peer that hangs, until the node has no memory. */
+  @Test
+  void allShardsShareOneLimitForAPeerThatHangs() throws Exception {
+    BlockingQueue<byte[]> arrived = new LinkedBlockingQueue<>();
+    Endpoint healthy = start("c", arrived);
+    ProcessLimits limits = new ProcessLimits(1L << 30, 16, 16);
+    started.add(new RealEnvironment(limits, failures::add));
+    Environment sender = started.getLast().environment();
+    Endpoint from = freeEndpoint();
+    sender.messaging().start(new Identity("c", from, from), (peer, message) -> {});
+    ByteBuf mebibyte = Unpooled.directBuffer(1 << 20).writeZero(1 << 20);
+    Endpoint hanging = freeEndpoint();
+    try (ServerSocket _ = new ServerSocket(hanging.port(), 50, InetAddress.getLoopbackAddress())) {
+      for (int i = 0; i < 24 * limits.shards(); i++) {
+        send(sender, i % limits.shards(), hanging, mebibyte);
+      }
+      assertThat(mebibyte.refCnt() - 1).as("MiB that wait").isBetween(8, 33);
+      // More than the whole budget: each message gives its memory back.
+      for (int i = 0; i < 80; i++) {
+        send(sender, i % limits.shards(), healthy, mebibyte);
+        assertThat(arrived.poll(30, TimeUnit.SECONDS)).hasSize(1 << 20);
+      }
+    }
+    start("c", hanging, arrived);
+    for (int attempt = 0; arrived.poll(50, TimeUnit.MILLISECONDS) == null; attempt++) {
+      assertThat(attempt).as("closed connections give their memory back").isLessThan(600);
+      send(sender, 0, hanging, mebibyte);
+    }
+    mebibyte.release();
+  }
+
+  private static void send(Environment sender, int shard, Endpoint to, ByteBuf message) {
+    CompletableFuture.runAsync(
+            () -> sender.messaging().send(to, message.retainedDuplicate()),
+            sender.shards().get(shard)::execute)
+        .join();
   }
 
   @Test
@@ -296,7 +339,7 @@ class TcpMessagingTest {
       throws IOException {
     start("c", new LinkedBlockingQueue<>());
     MultiThreadIoEventLoopGroup loops = newLoop();
-    NettyShard shard = new NettyShard(0, loops.next(), failures::add);
+    NettyShard shard = new NettyShard(0, loops.next(), 1, failures::add);
     TcpMessaging messaging = messaging(loops, shard, maxInbound);
     Endpoint endpoint = freeEndpoint();
     messaging.start(
@@ -324,6 +367,7 @@ class TcpMessagingTest {
         new NettyTls(),
         started.getLast().environment().clock(),
         maxInbound,
+        new ProcessLimits(1L << 30, 1, 1),
         failures::add);
   }
 
