@@ -2,14 +2,15 @@ package io.quorate.coordinator.counter;
 
 /**
  * Recognises requests of one sender that arrive twice. The sender numbers its requests, and this
- * class remembers which of the latest 65,536 numbers have arrived. A request with an older number
+ * class remembers which of the latest million numbers have arrived. A request with an older number
  * counts as seen (the anti-replay window of RFC 4303, section 3.4.3).
  *
  * <p>The numbers begin again with each start of the sender. They need not survive a start of this
  * node, because no copy of a message does. Safe for concurrent use.
  */
 final class SeenNumbers {
-  static final int WINDOW = 1 << 16;
+  /** The shards of a large sender use this many numbers in two seconds, and overtake each other. */
+  static final int WINDOW = 1 << 20;
 
   private final long[] seen = new long[WINDOW / Long.SIZE];
   private long generation = Long.MIN_VALUE;
@@ -32,8 +33,11 @@ final class SeenNumbers {
     if (number <= greatest - WINDOW) {
       return false;
     }
-    for (long skipped = Math.max(greatest, number - WINDOW) + 1; skipped <= number; skipped++) {
-      seen[word(skipped)] &= ~bit(skipped);
+    long skipped = Math.max(greatest, number - WINDOW) + 1;
+    while (skipped <= number) {
+      boolean isWholeWord = skipped % Long.SIZE == 0 && number - skipped >= Long.SIZE;
+      seen[word(skipped)] &= isWholeWord ? 0 : ~bit(skipped);
+      skipped += isWholeWord ? Long.SIZE : 1;
     }
     greatest = Math.max(greatest, number);
     boolean isFirst = (seen[word(number)] & bit(number)) == 0;
