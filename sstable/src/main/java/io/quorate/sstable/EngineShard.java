@@ -69,10 +69,10 @@ final class EngineShard {
   /** The memory of a read that waits for the disk, without the rows that it has copied. */
   private static final int WAITING_READ_BYTES = 1 << 10;
 
-  private static final long LEAST_WAITING_BYTES = 4 << 20;
+  private static final int LEAST_WAITING_BYTES = 4 << 20;
 
   /** The pool begins no read for a shard while results of this size wait for it. */
-  private static final long MAX_UNDELIVERED_BYTES = 8 << 20;
+  private static final int MAX_UNDELIVERED_BYTES = 8 << 20;
 
   private static final ReadFailure TOO_MANY_READS =
       new ReadFailure(ReadFailure.Reason.OVERLOADED, "too many reads wait for the disk");
@@ -179,7 +179,8 @@ final class EngineShard {
    */
   void readInSteps(
       List<SSTable> tables, long heldBytes, Answer<?, ReadFailure> answer, BooleanSupplier step) {
-    if (waitingReadBytes.get() >= Math.max(LEAST_WAITING_BYTES, memoryLimitBytes / 4)) {
+    if (waitingReadBytes.get()
+        >= Math.max(shard.scaled(LEAST_WAITING_BYTES), memoryLimitBytes / 4)) {
       answer.failed(TOO_MANY_READS);
       return;
     }
@@ -214,7 +215,7 @@ final class EngineShard {
   /** A shard that gets no processor must not come back to a heap full of results. */
   private void executeOnPool(Runnable read) {
     pool.execute(() -> {
-      if (undeliveredBytes.get() < MAX_UNDELIVERED_BYTES) {
+      if (undeliveredBytes.get() < shard.scaled(MAX_UNDELIVERED_BYTES)) {
         read.run();
       } else {
         shard.execute(() -> executeOnPool(read)); // behind the results in the queue

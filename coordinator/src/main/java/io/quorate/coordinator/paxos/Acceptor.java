@@ -371,13 +371,14 @@ public final class Acceptor {
   /** The partitions of one shard, to which they belong. */
   private final class OfShard implements OpenProposals.Settler {
     private final Shard shard;
-    private final HeldRegisters registers = new HeldRegisters(this::load);
+    private final HeldRegisters registers;
     private final OpenProposals open;
     private final HeldIntents intents;
     private boolean isInDoubt;
 
     OfShard(Shard shard, OpenProposals open) {
       this.shard = shard;
+      this.registers = new HeldRegisters(shard::scaled, this::load);
       this.open = open;
       this.intents =
           new HeldIntents(

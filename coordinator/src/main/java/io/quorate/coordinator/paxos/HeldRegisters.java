@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Consumer;
+import java.util.function.IntUnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class HeldRegisters {
   private static final int MAX_REGISTERS = 10_000;
-  private static final long MAX_BYTES = 8 << 20;
+  private static final int MAX_BYTES = 8 << 20;
 
   /** Reads a register from the storage engine. */
   interface Reader {
@@ -59,6 +60,8 @@ final class HeldRegisters {
   }
 
   private final Reader reader;
+  private final int maxRegisters;
+  private final int maxBytes;
 
   /** By last use. */
   private final Map<Partition, Held> held = new LinkedHashMap<>(16, 0.75f, true);
@@ -69,7 +72,12 @@ final class HeldRegisters {
   private long heldBytes;
   private @Nullable ReplicaRefusal refusal;
 
-  HeldRegisters(Reader reader) {
+  /**
+   * @param scale adapts a limit to the memory of the shard
+   */
+  HeldRegisters(IntUnaryOperator scale, Reader reader) {
+    this.maxRegisters = scale.applyAsInt(MAX_REGISTERS);
+    this.maxBytes = scale.applyAsInt(MAX_BYTES);
     this.reader = reader;
   }
 
@@ -141,7 +149,7 @@ final class HeldRegisters {
 
   /** Removes the registers that were not used for longest, if there are too many. */
   private void evict(@Nullable Held kept) {
-    while (held.size() > MAX_REGISTERS || heldBytes > MAX_BYTES) {
+    while (held.size() > maxRegisters || heldBytes > maxBytes) {
       Map.Entry<Partition, Held> oldest = held.entrySet().iterator().next();
       if (oldest.getValue() == kept || oldest.getValue().waiting != null) {
         break;

@@ -59,7 +59,7 @@ final class OpenProposals {
   private static final long BLOCKED_NANOS = 100_000_000;
 
   /** The memory for pending changes. One that does not fit delays every read of its partition. */
-  private static final long MAX_CHANGE_BYTES = 4 << 20;
+  private static final int MAX_CHANGE_BYTES = 4 << 20;
 
   /** By then the coordinator of a read has given up, unless the read has a longer timeout. */
   private static final long MAX_WAIT_NANOS = 10_000_000_000L;
@@ -70,7 +70,7 @@ final class OpenProposals {
   private static final int MAX_READS = 10_000;
 
   private static final int MAX_OPEN = 100_000;
-  private static final long MAX_KEY_BYTES = 16 << 20;
+  private static final int MAX_KEY_BYTES = 16 << 20;
 
   private static final ReplicaRefusal TOO_MANY_READS =
       new ReplicaRefusal("too many reads wait for the outcome of conditional updates");
@@ -214,7 +214,8 @@ final class OpenProposals {
 
   /** Returns whether a partition may have an open proposal. Their memory is limited. */
   boolean hasRoomFor(Partition partition) {
-    return (open.size() < MAX_OPEN && keyBytes < MAX_KEY_BYTES) || open.containsKey(partition);
+    return (open.size() < shard.scaled(MAX_OPEN) && keyBytes < shard.scaled(MAX_KEY_BYTES))
+        || open.containsKey(partition);
   }
 
   /** Returns the partitions whose open proposal changes rows, and was planned before an epoch. */
@@ -303,7 +304,7 @@ final class OpenProposals {
 
   private void addChange(Open its, @Nullable UUID attempt, byte[] mutation) {
     if (mutation.length > 0) {
-      boolean fits = changeBytes + mutation.length <= MAX_CHANGE_BYTES;
+      boolean fits = changeBytes + mutation.length <= shard.scaled(MAX_CHANGE_BYTES);
       its.changes.add(new Change(attempt, fits ? mutation : null));
       its.bytes += fits ? mutation.length : 0;
       changeBytes += fits ? mutation.length : 0;
@@ -382,7 +383,7 @@ final class OpenProposals {
     }
     if (needed.isEmpty()) {
       run(range, answer, read);
-    } else if (reads.size() >= MAX_READS) {
+    } else if (reads.size() >= shard.scaled(MAX_READS)) {
       answer.failed(TOO_MANY_READS);
     } else {
       reads.add(waiting);
@@ -420,7 +421,7 @@ final class OpenProposals {
   void whenNoted(Answer<?, ReplicaRefusal> answer, Runnable task) {
     if (early == null) {
       task.run();
-    } else if (early.size() < MAX_READS) {
+    } else if (early.size() < shard.scaled(MAX_READS)) {
       early.add(new EarlyRead(answer, task));
     } else {
       answer.failed(TOO_MANY_READS);

@@ -168,7 +168,7 @@ final class Proposer {
     use.accept(
         known.computeIfAbsent(partition, added -> new PaxosQueue(node, owner, added, this::idle)));
     Iterator<PaxosQueue> oldest = known.values().iterator();
-    while (known.size() > MAX_QUEUES && !oldest.next().isBusy()) {
+    while (known.size() > owner.scaled(MAX_QUEUES) && !oldest.next().isBusy()) {
       oldest.remove();
     }
   }

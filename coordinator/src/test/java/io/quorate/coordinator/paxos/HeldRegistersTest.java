@@ -16,7 +16,7 @@ class HeldRegistersTest {
 
   private final List<Answer<PaxosRegister, ReplicaRefusal>> reads = new ArrayList<>();
   private final HeldRegisters registers =
-      new HeldRegisters((partition, answer) -> reads.add(answer));
+      new HeldRegisters(full -> full, (partition, answer) -> reads.add(answer));
   private final List<PaxosRegister> used = new ArrayList<>();
   private final RecordedAnswer<Object, ReplicaRefusal> refused = new RecordedAnswer<>();
 
@@ -41,7 +41,8 @@ class HeldRegistersTest {
   @Test
   void registersThatAreOnlyReadAreEvictedToo() {
     HeldRegisters held =
-        new HeldRegisters((partition, answer) -> answer.succeeded(promised(partition.token())));
+        new HeldRegisters(
+            full -> full, (partition, answer) -> answer.succeeded(promised(partition.token())));
     int registers = 30_000;
     for (int token = 0; token < registers; token++) {
       held.use(new Partition(new UUID(1, 2), token, new byte[] {1}, ""), refused, used::add);
@@ -69,11 +70,22 @@ class HeldRegistersTest {
   /** Conditions that fail leave registers without a mutation. Their keys would fill the heap. */
   @Test
   void longKeysCount() {
-    HeldRegisters held = new HeldRegisters((partition, answer) -> answer.succeeded(promised(1)));
+    HeldRegisters held =
+        new HeldRegisters(full -> full, (partition, answer) -> answer.succeeded(promised(1)));
     byte[] key = new byte[60_000];
     for (int token = 0; token < 200; token++) {
       held.use(new Partition(new UUID(1, 2), token, key, ""), refused, used::add);
     }
     assertThat(held.find(new Partition(new UUID(1, 2), 0, key, ""))).isNull();
+  }
+
+  @Test
+  void aShardWithLittleMemoryHoldsFewerRegisters() {
+    HeldRegisters held =
+        new HeldRegisters(full -> full / 10, (partition, answer) -> answer.succeeded(promised(1)));
+    for (int token = 0; token < 10_000; token++) {
+      held.use(new Partition(new UUID(1, 2), token, new byte[] {1}, ""), refused, used::add);
+    }
+    assertThat(held.sizeBytes()).isBetween(100L << 10, 300L << 10);
   }
 }

@@ -45,9 +45,15 @@ public final class Reads {
   public Reads(Shards shards, Supplier<Timeouts> timeouts) {
     this.shards = shards;
     this.timeouts = timeouts;
-    this.scans = shards.all().stream().map(shard -> new ScanQueue(shard, SCANS_PER_SHARD)).toList();
+    // One long scan must not keep all others of its shard waiting.
+    this.scans =
+        shards.all().stream()
+            .map(shard -> new ScanQueue(shard, Math.max(2, shard.scaled(SCANS_PER_SHARD))))
+            .toList();
     this.searches =
-        shards.all().stream().map(shard -> new ScanQueue(shard, SEARCHES_PER_SHARD)).toList();
+        shards.all().stream()
+            .map(shard -> new ScanQueue(shard, shard.scaled(SEARCHES_PER_SHARD)))
+            .toList();
   }
 
   /**
