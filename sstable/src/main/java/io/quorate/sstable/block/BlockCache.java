@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
@@ -57,6 +58,7 @@ public final class BlockCache {
 
   private static final int LEAST_REGIONS = 8;
   private static final int MOST_REGIONS = 1 << 22;
+  private static final int REGIONS_PER_PART = 2_048;
 
   private static final int NUMBER_SHIFT = 34;
   private static final int OFFSET_SHIFT = 19;
@@ -82,8 +84,11 @@ public final class BlockCache {
   private final LongAdder hits = new LongAdder();
   private final LongAdder misses = new LongAdder();
 
-  /** Replaced when it is full. */
-  private volatile PlaceTable places = new PlaceTable();
+  /**
+   * The parts of the hash table; their number is a power of two. A part is replaced when it is
+   * full. That may happen on a shard, so a large cache has many parts.
+   */
+  private final AtomicReferenceArray<PlaceTable> places;
 
   /** Held while a block is added. */
   private final ReentrantLock adding = new ReentrantLock();
@@ -133,6 +138,19 @@ public final class BlockCache {
         regionBytes == 0 ? 0 : (int) Math.min(capacityBytes / regionBytes, MOST_REGIONS);
     this.regions = new Region[Integer.highestOneBit(2 * mostRegions + 1)];
     this.newest = regions.length;
+    this.places = new AtomicReferenceArray<>(Math.max(1, regions.length / REGIONS_PER_PART));
+    for (int part = 0; part < places.length(); part++) {
+      places.set(part, new PlaceTable());
+    }
+  }
+
+  /** Uses another hash function than {@link PlaceTable}, so that each part fills evenly. */
+  private int partOf(long address) {
+    return (int) ((address * 0xC2B2_AE3D_27D4_EB4FL) >>> 48) & (places.length() - 1);
+  }
+
+  private PlaceTable placesOf(long address) {
+    return places.get(partOf(address));
   }
 
   private static int storedBytes(int length) {
@@ -195,7 +213,7 @@ public final class BlockCache {
     }
 
     private boolean copy(long position, ByteWriter target) {
-      long place = places.read(firstAddress + position);
+      long place = placesOf(firstAddress + position).read(firstAddress + position);
       if (place == PlaceTable.ABSENT || isClosed) {
         return false;
       }
@@ -214,7 +232,7 @@ public final class BlockCache {
      * counts as read for as long as the shortcut is valid.
      */
     public long shortcut(long position) {
-      long place = places.read(firstAddress + position);
+      long place = placesOf(firstAddress + position).read(firstAddress + position);
       if (place == PlaceTable.ABSENT) {
         return NO_SHORTCUT;
       }
@@ -272,7 +290,7 @@ public final class BlockCache {
   private void tryToAdd(Cached block, byte[] content) {
     if (block.length() < regionBytes && adding.tryLock()) {
       try {
-        if (!block.table().isClosed && !places.contains(block.address())) {
+        if (!block.table().isClosed && !placesOf(block.address()).contains(block.address())) {
           add(block, content);
         }
       } finally {
@@ -290,8 +308,9 @@ public final class BlockCache {
         return; // no memory, or full of blocks that stay; the next block gets another region
       }
     }
-    if (places.isFull()) {
-      places = places.doubled();
+    int part = partOf(block.address());
+    if (places.get(part).isFull()) {
+      places.set(part, places.get(part).doubled());
     }
     MemorySegment.copy(content, 0, region.memory, JAVA_BYTE, region.usedBytes, block.length());
     publish(region, block);
@@ -299,7 +318,7 @@ public final class BlockCache {
 
   /** Gives a place to a block that was copied to the end of the newest region. */
   private void publish(Region region, Cached block) {
-    places.add(block.address(), place(region.usedBytes, block.length()));
+    placesOf(block.address()).add(block.address(), place(region.usedBytes, block.length()));
     region.blocks.add(block);
     region.usedBytes += storedBytes(block.length());
     pageBytes += block.isPage() ? block.length() : 0;
@@ -363,7 +382,7 @@ public final class BlockCache {
     region.usedBytes = 0;
     // The blocks move towards the start, so each one overwrites only blocks that were removed.
     for (Cached block : blocks) {
-      long place = places.remove(block.address());
+      long place = placesOf(block.address()).remove(block.address());
       boolean isProtected = block.isPage() && pageBytes <= memoryBytes() / 2;
       pageBytes -= block.isPage() ? block.length() : 0;
       if (!block.table().isClosed && (isProtected || (place & PlaceTable.WAS_READ) != 0)) {

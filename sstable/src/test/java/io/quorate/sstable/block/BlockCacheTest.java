@@ -2,9 +2,11 @@ package io.quorate.sstable.block;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.sun.management.ThreadMXBean;
 import io.quorate.sstable.row.ByteWriter;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
+import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -13,6 +15,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 /** If this breaks, reads return rows of another block, or the cache outgrows its memory. */
@@ -254,5 +257,26 @@ class BlockCacheTest {
         assertThat(reader.get()).isPositive();
       }
     }
+  }
+
+  /** One hash table for 30 million blocks would stop a shard while it is copied. */
+  @Test
+  void aLargeCacheGrowsInSmallSteps() {
+    BlockCache cache = new BlockCache(120L << 30);
+    BlockCache.OfTable table = cache.ofTable(1L << 40);
+    ThreadMXBean threads = ManagementFactory.getPlatformMXBean(ThreadMXBean.class);
+    byte[] content = new byte[64];
+    table.put(0, content, content.length);
+    long mostBytes = 0;
+    for (long block = 1; block < 100_000; block++) {
+      long before = threads.getCurrentThreadAllocatedBytes();
+      table.put(block << 12, content, content.length);
+      mostBytes = Math.max(mostBytes, threads.getCurrentThreadAllocatedBytes() - before);
+    }
+    assertThat(mostBytes).isBetween(1L, 1L << 20);
+    assertThat(LongStream.range(0, 100_000).allMatch(block -> table.find(block << 12, buffer)))
+        .isTrue();
+    table.close();
+    cache.close();
   }
 }
