@@ -21,5 +21,7 @@ address=$(hostname -i | awk '{print $1}')
     esac
   done
 } > "$data/quorate.yaml"
-export QUORATE_HEAP=${QUORATE_HEAP:-512m}
+if [[ -z ${QUORATE_HEAP:-} && ${QUORATE_JAVA_OPTS:-} != *-Xm[sx]* ]]; then
+  export QUORATE_HEAP=25% QUORATE_JAVA_OPTS="-XX:MinHeapSize=512m ${QUORATE_JAVA_OPTS:-}"
+fi
 exec quorate node --config "$data/quorate.yaml"

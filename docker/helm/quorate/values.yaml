@@ -19,8 +19,9 @@ rackFromZone: true
 # Two nodes on one machine would fail together. Switch this off only for a test.
 oneNodePerMachine: true
 
-# The heap should be half of the memory. The rest is for caches and indexes.
-heap: 2g
+# A size such as 8g, or a share of the memory limit, which gives at most 30 GiB. Leave at least half
+# of the memory for caches and indexes.
+heap: 50%
 resources:
   requests: {cpu: "2", memory: 4Gi}
   limits: {memory: 4Gi}

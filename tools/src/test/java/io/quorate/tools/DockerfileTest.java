@@ -134,7 +134,7 @@ class DockerfileTest {
                 "QUORATE_PORT", "tcp://10.96.0.7:9042",
                 "QUORATE_SERVICE_HOST", "10.96.0.7",
                 "QUORATE_SERVICE_PORT_CQL", "9042"));
-    assertThat(output).isEqualTo("512m node --config " + directory + "/quorate.yaml\n");
+    assertThat(output).isEqualTo("25% node --config " + directory + "/quorate.yaml\n");
     assertThat(Files.readAllLines(directory.resolve("quorate.yaml")))
         .containsExactly(
             "listen_address: 0.0.0.0",

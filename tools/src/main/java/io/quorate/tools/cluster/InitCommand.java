@@ -94,8 +94,8 @@ public final class InitCommand implements Callable<Integer> {
       description = "is copied for each server (default: the role of its machine)")
   private @Nullable Path credentialsFile;
 
-  @Option(names = "--heap", description = "largest heap of each node (default: ${DEFAULT-VALUE})")
-  private String heap = "4g";
+  @Option(names = "--heap", description = "largest heap of each node (default: 25%% of the memory)")
+  private String heap = "25%";
 
   @Option(
       names = "--set",
@@ -134,7 +134,9 @@ public final class InitCommand implements Callable<Integer> {
         !NetUtil.isValidIpV4Address(name),
         "the first word is the name of the cluster, not a server");
     Usage.require(
-        spec, heap.matches("[1-9]\\d{0,5}[mMgG]"), "--heap takes a size such as 4g or 512m");
+        spec,
+        heap.matches("[1-9]\\d{0,5}[mMgG]|[1-9]\\d?%"),
+        "--heap takes a size such as 4g or 512m, or a share such as 25%");
     Usage.require(
         spec,
         backups.startsWith("s3://") || backups.startsWith("/"),

@@ -88,7 +88,7 @@ class LauncherIT {
     ProcessBuilder builder =
         new ProcessBuilder("/bin/sh", home + "/quorate", "node", "--config", config.toString());
     builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
-    builder.environment().put("QUORATE_HEAP", "512m"); // as in the image
+    builder.environment().put("QUORATE_HEAP", "512m"); // as in compose.yaml
     Process server = builder.redirectErrorStream(true).redirectOutput(DISCARD).start();
     try {
       AdminClient node = new AdminClient(address, 7080, 1_000);
