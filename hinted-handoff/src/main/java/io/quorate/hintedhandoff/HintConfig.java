@@ -60,4 +60,21 @@ public record HintConfig(
       throw new IllegalArgumentException("the delivery limits of hints must be positive");
     }
   }
+
+  /** Returns a copy with another limit of disk space. One target may take half of it. */
+  public HintConfig withMaxBytes(long bytes) {
+    return new HintConfig(
+        windowNanos,
+        ttlSeconds,
+        bytes / 2,
+        bytes,
+        maxBufferedBytes,
+        fileBytes,
+        syncIntervalNanos,
+        maxInflight,
+        maxTargets,
+        bytesPerSecond,
+        batchBytes,
+        retryNanos);
+  }
 }

@@ -40,9 +40,6 @@ import org.jspecify.annotations.Nullable;
  * Starts nothing: {@link RunningNode} starts and stops the parts.
  */
 final class Assembly {
-  /** Limits the replay at the next start to a few seconds. */
-  private static final long MAX_COMMIT_LOG_BYTES = 512L << 20;
-
   private static final long RESERVED_DISK_BYTES = 64L << 20;
 
   /**
@@ -89,7 +86,7 @@ final class Assembly {
         config.commitLogSync(),
         config.commitLogSyncPeriodMillis(),
         config.commitLogSegmentBytes(),
-        MAX_COMMIT_LOG_BYTES,
+        config.commitLogBytes(),
         config.memtableBytes(),
         config.memtableMaxAgeMillis(),
         config.blockCacheBytes(),

@@ -15,6 +15,7 @@ import io.quorate.metadata.Feature;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.metadata.schema.InternalTable;
 import io.quorate.node.clients.MetadataEvents;
+import io.quorate.node.config.MachineCheck.Inspection;
 import io.quorate.node.config.NodeConfig;
 import io.quorate.node.config.ReleaseVersion;
 import io.quorate.node.config.StartupException;
@@ -29,7 +30,6 @@ import io.quorate.node.monitor.WatchedFiles;
 import io.quorate.node.repair.ClosedRound;
 import io.quorate.node.state.Lifecycle;
 import io.quorate.node.state.NodeState;
-import io.quorate.node.state.Problem;
 import io.quorate.node.state.Tasks;
 import io.quorate.protocol.Murmur3;
 import io.quorate.sstable.StorageEngine;
@@ -60,7 +60,7 @@ public final class Node {
   private final Shard shard;
   private final Lifecycle life;
   private final Tasks tasks;
-  private @Nullable Supplier<List<Problem>> machine;
+  private @Nullable Inspection machine;
   private final StorageWatch watch;
   private final KeyReloader tlsKeys;
 
@@ -97,7 +97,7 @@ public final class Node {
    *
    * @param checks may block
    */
-  void checkMachineWith(Supplier<List<Problem>> checks) {
+  void checkMachineWith(Inspection checks) {
     machine = checks;
   }
 

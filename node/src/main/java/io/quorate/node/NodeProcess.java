@@ -82,9 +82,17 @@ public final class NodeProcess {
     } catch (IOException e) {
       throw new ConfigException("cannot read the configuration: " + FileFailure.describe(e));
     }
-    Path directory = file.toAbsolutePath().getParent();
-    return ConfigFile.parse(
-        file.toString(), yaml, directory == null ? Path.of(".") : directory, Machine.current());
+    Path directory = Objects.requireNonNullElse(file.toAbsolutePath().getParent(), Path.of("."));
+    Machine machine = Machine.current();
+    // Some defaults follow from the disk, which only the file can name.
+    NodeConfig config = ConfigFile.parse(file.toString(), yaml, directory, machine);
+    try {
+      long diskBytes = diskOf(config.dataDirectory()).getTotalSpace();
+      return ConfigFile.parse(file.toString(), yaml, directory, machine.withDisk(diskBytes));
+    } catch (IOException e) {
+      log.warn("the defaults are those of a small disk: {}", FileFailure.describe(e));
+      return config;
+    }
   }
 
   /** For the node of a test, which must not outlive tests that were killed. */
@@ -134,7 +142,9 @@ public final class NodeProcess {
   }
 
   private static void warnOfMachine(NodeConfig config) {
-    for (Problem problem : dangers(config)) {
+    // The peers and the SSTables are not known yet.
+    long neededFiles = new MachineCheck(config, Machine.current()).neededFiles(0, 0);
+    for (Problem problem : dangers(config, neededFiles)) {
       String next = problem.next().replaceFirst("\\.$", "");
       log.warn(
           "{}; {}{}", problem.what(), Character.toLowerCase(next.charAt(0)), next.substring(1));
@@ -142,12 +152,13 @@ public final class NodeProcess {
   }
 
   /** Returns the problems of the machine that matter on a laptop too. Blocks. */
-  private static List<Problem> dangers(NodeConfig config) {
+  private static List<Problem> dangers(NodeConfig config, long neededFiles) {
     MachineCheck check = new MachineCheck(config, Machine.current());
     List<Problem> problems = new ArrayList<>();
     check.memory().ifPresent(problems::add);
+    check.heapForShards().or(check::heapForBudgets).ifPresent(problems::add);
     if (ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean unix) {
-      check.openFiles(unix.getMaxFileDescriptorCount()).ifPresent(problems::add);
+      check.openFiles(unix.getMaxFileDescriptorCount(), neededFiles).ifPresent(problems::add);
     }
     for (Path path : check.confidentialPaths()) {
       try {
@@ -167,9 +178,9 @@ public final class NodeProcess {
   }
 
   /** Returns all problems of the machine, for {@code nodetool doctor}. Blocks. */
-  private static List<Problem> problemsInProduction(NodeConfig config) {
+  private static List<Problem> problemsInProduction(NodeConfig config, long neededFiles) {
     MachineCheck check = new MachineCheck(config, Machine.current());
-    List<Problem> problems = dangers(config);
+    List<Problem> problems = dangers(config, neededFiles);
     check.heap(ManagementFactory.getRuntimeMXBean().getInputArguments()).ifPresent(problems::add);
     check
         .swap(
@@ -257,7 +268,7 @@ public final class NodeProcess {
                 Runtime.getRuntime().halt(1);
               }
             });
-    node.checkMachineWith(() -> problemsInProduction(config));
+    node.checkMachineWith(neededFiles -> problemsInProduction(config, neededFiles));
     Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(node, world), "stop"));
     node.start();
     waitForever();

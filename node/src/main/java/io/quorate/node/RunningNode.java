@@ -18,6 +18,7 @@ import io.quorate.node.access.LoginStart;
 import io.quorate.node.admin.AdminPort;
 import io.quorate.node.clients.Queries;
 import io.quorate.node.config.AccessConfig;
+import io.quorate.node.config.MachineCheck.Inspection;
 import io.quorate.node.config.NodeConfig;
 import io.quorate.node.core.NodeCore;
 import io.quorate.node.core.Procedure;
@@ -45,7 +46,6 @@ import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -91,7 +91,7 @@ public final class RunningNode {
       Function<Assembly.Events, NodeParts> assembly,
       IdentityFile identityFile,
       NodeHistory history,
-      @Nullable Supplier<List<Problem>> machine) {
+      @Nullable Inspection machine) {
     this.parts = assembly.apply(events);
     this.node = parts.core();
     this.identityFile = identityFile;

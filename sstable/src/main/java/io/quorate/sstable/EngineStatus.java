@@ -288,6 +288,7 @@ public final class EngineStatus {
       long indexBytes = 0;
       int quarantined = 0;
       int lost = 0;
+      int sstables = 0;
       for (Table table : files.tables().values()) {
         Version version = table.version();
         for (TableManifest.Listed damaged :
@@ -301,9 +302,10 @@ public final class EngineStatus {
         for (SSTable sstable : version.tables()) {
           bytes += sstable.fileBytes();
           indexBytes += sstable.indexBytes();
+          sstables++;
         }
       }
-      done.accept(new StorageMetrics(bytes, indexBytes, quarantined, lost));
+      done.accept(new StorageMetrics(bytes, indexBytes, quarantined, lost, sstables));
     });
   }
 

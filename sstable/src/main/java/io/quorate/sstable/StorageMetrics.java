@@ -8,5 +8,7 @@ package io.quorate.sstable;
  *     block cache
  * @param quarantined number of damaged SSTables whose readable rows can still be recovered
  * @param lost number of token ranges whose rows are lost, because blocks could not be recovered
+ * @param sstables number of all SSTables
  */
-public record StorageMetrics(long tableBytes, long indexBytes, int quarantined, int lost) {}
+public record StorageMetrics(
+    long tableBytes, long indexBytes, int quarantined, int lost, int sstables) {}

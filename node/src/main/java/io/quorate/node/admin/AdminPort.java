@@ -6,17 +6,15 @@ import io.quorate.environment.Network;
 import io.quorate.environment.TlsMode;
 import io.quorate.node.backup.BackupParts;
 import io.quorate.node.clients.Clients;
+import io.quorate.node.config.MachineCheck.Inspection;
 import io.quorate.node.core.NodeCore;
 import io.quorate.node.history.NodeHistory;
 import io.quorate.node.monitor.FeedStatus;
 import io.quorate.node.monitor.NodeParts;
 import io.quorate.node.monitor.ProblemWatch;
 import io.quorate.node.ownership.OwnershipParts;
-import io.quorate.node.state.Problem;
 import java.io.IOException;
-import java.util.List;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,7 +34,7 @@ public final class AdminPort {
       NodeParts parts,
       ProblemWatch problems,
       NodeHistory history,
-      @Nullable Supplier<List<Problem>> machine,
+      @Nullable Inspection machine,
       Consumer<Runnable> drain) {
     NodeCore node = parts.core();
     Clients clients = parts.clients().server();

@@ -2,15 +2,13 @@ package io.quorate.node.admin;
 
 import io.quorate.node.admin.AdminServer.Reply;
 import io.quorate.node.api.CheckupAnswers.NodeCheckup;
+import io.quorate.node.config.MachineCheck.Inspection;
 import io.quorate.node.core.NodeCore;
 import io.quorate.node.monitor.Checklist;
 import io.quorate.node.monitor.ProblemWatch;
 import io.quorate.node.monitor.StorageWatch;
-import io.quorate.node.state.Problem;
-import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,13 +24,10 @@ final class CheckupApi {
   private final NodeCore node;
   private final StorageWatch watch;
   private final ProblemWatch problems;
-  private final @Nullable Supplier<List<Problem>> machine;
+  private final @Nullable Inspection machine;
 
   CheckupApi(
-      NodeCore node,
-      StorageWatch watch,
-      ProblemWatch problems,
-      @Nullable Supplier<List<Problem>> machine) {
+      NodeCore node, StorageWatch watch, ProblemWatch problems, @Nullable Inspection machine) {
     this.node = node;
     this.watch = watch;
     this.problems = problems;
@@ -66,6 +61,6 @@ final class CheckupApi {
   }
 
   private NodeCheckup checkNode() {
-    return Checklist.ofNode(node, watch, problems.all(), machine == null ? null : machine.get());
+    return Checklist.ofNode(node, watch, problems.all(), machine);
   }
 }

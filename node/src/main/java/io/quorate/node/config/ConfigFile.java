@@ -59,6 +59,7 @@ public final class ConfigFile {
                   "commitlog_sync",
                   "commitlog_sync_period_ms",
                   "commitlog_segment_bytes",
+                  "commitlog_total_bytes",
                   "commitlog_archive_interval",
                   "memtable_bytes",
                   "memtable_max_age_ms",
@@ -103,6 +104,7 @@ public final class ConfigFile {
                   "change_feed_retention",
                   "auto_snapshot_ttl",
                   "max_hint_window_ms",
+                  "max_hints_bytes",
                   "hint_throughput",
                   "stream_throughput",
                   "backup_directory",
@@ -162,7 +164,10 @@ public final class ConfigFile {
     ConfigValues values = new ConfigValues(source, given, directory, machine.variables());
     ConfigSource again =
         new ConfigSource(
-            given, values.defaults(), changed -> parse(INVALID, changed, directory, machine));
+            given,
+            values.defaults(),
+            machine,
+            changed -> parse(INVALID, changed, directory, machine));
     return new ConfigFile(values).read(machine, again);
   }
 
@@ -230,8 +235,9 @@ public final class ConfigFile {
   }
 
   private NodeConfig read(Machine machine, ConfigSource again) {
-    long heapBytes = machine.heapBytes();
-    int cores = machine.cores();
+    int shards = (int) values.number("shards", machine.shards(), 1, Machine.MAX_THREADS);
+    long memtableBytes =
+        values.number("memtable_bytes", machine.memtableBytes(), 1 << 20, Long.MAX_VALUE);
     String listen = values.name("listen_address", "127.0.0.1");
     String broadcast = values.name("broadcast_address", listen);
     if (isAnyAddress(broadcast)) {
@@ -279,18 +285,19 @@ public final class ConfigFile {
         (int) values.number("metadata_snapshot_entries", 10_000, 10, 1_000_000),
         isWitness,
         (int) values.number("num_tokens", 16, 1, 1024),
-        (int) values.number("shards", cores, 1, 256),
+        shards,
         sync(),
         values.number("commitlog_sync_period_ms", 1_000, 1, 600_000),
         segmentBytes(),
+        commitLogBytes(machine.commitLogBytes(memtableBytes)),
         archiveMillis(),
-        values.number("memtable_bytes", heapBytes / 4, 1 << 20, Long.MAX_VALUE),
+        memtableBytes,
         values.number("memtable_max_age_ms", 3_600_000, 1_000, 604_800_000),
         values.number("block_cache_bytes", machine.blockCacheBytes(), 1 << 20, Long.MAX_VALUE),
         RowSizes.DEFAULT,
         TransferSizes.DEFAULT,
-        compaction(cores),
-        requestLimits(heapBytes),
+        compaction(machine),
+        requestLimits(machine.requestLimits(shards)),
         values.number("read_request_timeout_ms", 5_000, 10, 3_600_000),
         values.number("range_request_timeout_ms", 10_000, 10, 3_600_000),
         values.number("write_request_timeout_ms", 2_000, 10, 3_600_000),
@@ -310,6 +317,7 @@ public final class ConfigFile {
         ownershipPolicy(),
         SecurityConfig.read(values, listen),
         values.number("hint_throughput", 32, 0, 1 << 30) << 20,
+        values.number("max_hints_bytes", machine.hintBytes(), 1 << 20, Long.MAX_VALUE),
         Diagnostics.read(values),
         again);
   }
@@ -319,8 +327,7 @@ public final class ConfigFile {
     return address.equals("0.0.0.0") || address.equals("::");
   }
 
-  private RequestLimits requestLimits(long heapBytes) {
-    RequestLimits usual = RequestLimits.ofHeap(heapBytes);
+  private RequestLimits requestLimits(RequestLimits usual) {
     return new RequestLimits(
         values.number("request_memory_bytes", usual.memoryBytes(), 1 << 20, Long.MAX_VALUE),
         (int)
@@ -442,9 +449,14 @@ public final class ConfigFile {
     return bytes;
   }
 
-  private CompactionOptions compaction(int cores) {
+  private long commitLogBytes(long usual) {
+    long least = 2L * segmentBytes();
+    return values.number("commitlog_total_bytes", Math.max(usual, least), least, 1L << 40);
+  }
+
+  private CompactionOptions compaction(Machine machine) {
     return new CompactionOptions(
-        (int) values.number("concurrent_compactors", Math.max(2, cores / 2), 1, 256),
+        (int) values.number("concurrent_compactors", machine.compactors(), 1, Machine.MAX_THREADS),
         values.number("compaction_throughput", 64, 0, 1 << 30) << 20,
         values.share("compaction_max_space_share", CompactionOptions.DEFAULT.maxSpaceShare()),
         CompactionOptions.DEFAULT.stepEntries(),

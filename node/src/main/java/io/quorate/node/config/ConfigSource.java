@@ -16,12 +16,14 @@ public final class ConfigSource {
       new ConfigSource(
           Map.of(),
           Map.of(),
+          null,
           changes -> {
             throw new ConfigException("this node was not configured by a file");
           });
 
   private final Map<String, Object> given;
   private final Map<String, String> defaults;
+  private final @Nullable Machine machine;
   private final Function<Map<String, Object>, NodeConfig> parser;
 
   /**
@@ -32,10 +34,17 @@ public final class ConfigSource {
   ConfigSource(
       Map<String, Object> given,
       Map<String, String> defaults,
+      @Nullable Machine machine,
       Function<Map<String, Object>, NodeConfig> parser) {
     this.given = given;
     this.defaults = defaults;
+    this.machine = machine;
     this.parser = parser;
+  }
+
+  /** Returns the machine from which the defaults follow; null for {@link #NONE}. */
+  public @Nullable Machine machine() {
+    return machine;
   }
 
   boolean isInFile(String key) {

@@ -1,6 +1,7 @@
 package io.quorate.node.config;
 
 import io.quorate.environment.Bucket;
+import io.quorate.environment.Messaging;
 import io.quorate.environment.encrypted.KeySource;
 import io.quorate.node.state.Problem;
 import java.nio.file.Path;
@@ -22,14 +23,25 @@ import org.jspecify.annotations.Nullable;
 public final class MachineCheck {
   private static final long LEAST_OPEN_FILES = 10_000;
 
-  /** For the code and the threads of the JVM, and for network buffers. */
+  /** For the code and the threads of the JVM. */
   private static final long PROCESS_BYTES = 128L << 20;
+
+  /** For the stacks and the pooled buffers of a shard, and of its part of the other threads. */
+  private static final long SHARD_BYTES = 8L << 20;
+
+  /** For jars, logs, hints, the admin port and the outputs of compactions. */
+  private static final long OTHER_FILES = 1_000;
 
   private static final long LEAST_FREE_BYTES = 2L << 30;
   private static final Set<String> IN_MEMORY = Set.of("tmpfs", "ramfs");
   private static final Set<String> REMOTE = Set.of("nfs", "nfs4", "cifs", "smb3");
   private static final Pattern HEAP_OPTION =
       Pattern.compile("^-(Xmx|XX:Max(HeapSize|RAMPercentage))");
+
+  /** Runs the checks on the real machine. Blocks. */
+  public interface Inspection {
+    List<Problem> problems(long neededFiles);
+  }
 
   private final NodeConfig config;
   private final Machine machine;
@@ -44,19 +56,45 @@ public final class MachineCheck {
     return isFound ? Optional.of(new Problem(name, false, what, next)) : Optional.empty();
   }
 
-  /** Checks the limit of open files, which also counts connections. */
-  public Optional<Problem> openFiles(long limit) {
-    return problemIf(
-        limit < LEAST_OPEN_FILES,
-        "open-files",
-        "the limit of open files is " + limit + ", and each connection and SSTable needs one",
-        "Raise it to 100000 (systemd: LimitNOFILE, shell: ulimit -n, Docker: --ulimit nofile).");
+  /** Returns the files and sockets that are open if all clients and all peers are connected. */
+  public long neededFiles(int peers, long sstables) {
+    // An event loop has three descriptors. Each direction has connections of its own.
+    long ofShard = 3 + 2L * peers * Messaging.Traffic.values().length;
+    return config.requestLimits().maxConnections()
+        + config.shards() * ofShard
+        + 2 * sstables
+        + OTHER_FILES;
   }
 
-  /** Checks that the heap and the block cache fit into the memory when both are full. */
+  /** Checks the limit of open files against {@link #neededFiles}. */
+  public Optional<Problem> openFiles(long limit, long needed) {
+    // Rounded, so that similar nodes report the same problem.
+    long least = Math.max(LEAST_OPEN_FILES, Math.ceilDiv(needed, 1_000) * 1_000);
+    return problemIf(
+        limit < least,
+        "open-files",
+        "the limit of open files is " + limit + ", and connections and SSTables may need " + least,
+        "Raise it to "
+            + Math.max(100_000, 2 * least)
+            + " (systemd: LimitNOFILE, shell: ulimit -n, Docker: --ulimit nofile).");
+  }
+
+  /** Estimates the memory outside the heap. Network buffers have budgets that follow the heap. */
+  private long processBytes() {
+    return PROCESS_BYTES + config.shards() * SHARD_BYTES + machine.heapBytes() / 4;
+  }
+
+  /** Estimates the memory of the process when the heap, the caches and the buffers are full. */
+  public long neededMemoryBytes() {
+    return machine.heapBytes()
+        + processBytes()
+        + Math.min(config.blockCacheBytes(), Long.MAX_VALUE / 2);
+  }
+
+  /** Checks that the machine has the {@link #neededMemoryBytes}. */
   public Optional<Problem> memory() {
     return problemIf(
-        machine.heapBytes() + PROCESS_BYTES > machine.memoryBytes() - config.blockCacheBytes(),
+        neededMemoryBytes() > machine.memoryBytes(),
         "memory",
         "the node may be killed for lack of memory: it has "
             + mebibytes(machine.memoryBytes())
@@ -65,9 +103,40 @@ public final class MachineCheck {
             + ", a block cache of "
             + mebibytes(config.blockCacheBytes())
             + " and "
-            + mebibytes(PROCESS_BYTES)
-            + " for the JVM",
+            + mebibytes(processBytes())
+            + " for the JVM and its buffers",
         "Lower QUORATE_HEAP or block_cache_bytes, or add memory.");
+  }
+
+  /** Checks that the heap is large enough for the shards. */
+  public Optional<Problem> heapForShards() {
+    long leastBytes = Machine.leastHeapBytes(config.shards());
+    return problemIf(
+        machine.heapBytes() < leastBytes,
+        "heap-size",
+        "a heap of "
+            + mebibytes(machine.heapBytes())
+            + " may be too small for "
+            + config.shards()
+            + " shards",
+        "Raise QUORATE_HEAP to " + (leastBytes >> 20) + "m or more, or lower 'shards'.");
+  }
+
+  /** Checks that the settings leave a quarter of the heap for all other work. */
+  public Optional<Problem> heapForBudgets() {
+    double bytes =
+        0.02 * config.blockCacheBytes()
+            + config.memtableBytes()
+            + config.requestLimits().memoryBytes()
+            + (double) config.requestLimits().maxConnections() * RequestLimits.SMALL_BYTES;
+    return problemIf(
+        bytes > 0.75 * machine.heapBytes(),
+        "heap-size",
+        "memtables, requests, connections and the block cache may take "
+            + mebibytes((long) bytes)
+            + " of a heap of "
+            + mebibytes(machine.heapBytes()),
+        "Raise QUORATE_HEAP, or lower memtable_bytes or the other limits (guide: sizing.md).");
   }
 
   /** Checks that somebody has chosen the size of the heap. */

@@ -29,6 +29,7 @@ import org.jspecify.annotations.Nullable;
  * @param commitLogSync when writes are acknowledged
  * @param commitLogArchiveMillis time between two uploads of the commit log; 0 if it is not archived
  * @param commitLogSegmentBytes size of a file of the commit log; limits mutations to half of it
+ * @param commitLogBytes size of the commit log above which memtables are flushed
  * @param memtableMaxAgeMillis age at which memtables are flushed, so that old segments can be
  *     deleted
  * @param rowSizes the sizes at which rows are split; not a setting, but small in simulations
@@ -45,6 +46,7 @@ import org.jspecify.annotations.Nullable;
  * @param replaceAcceptsDataLoss whether rows may be lost whose only replica was that node
  * @param nodeName a name that outlives the disk and the address of this node; empty for none
  * @param hintBytesPerSecond rate limit for the delivery of hints to each node; 0 for none
+ * @param hintBytes disk space for the hints of all nodes
  * @param source the file that these values come from, for {@link NodeSettings}
  */
 public record NodeConfig(
@@ -70,6 +72,7 @@ public record NodeConfig(
     SyncMode commitLogSync,
     long commitLogSyncPeriodMillis,
     int commitLogSegmentBytes,
+    long commitLogBytes,
     long commitLogArchiveMillis,
     long memtableBytes,
     long memtableMaxAgeMillis,
@@ -97,6 +100,7 @@ public record NodeConfig(
     OwnershipPolicy ownershipPolicy,
     SecurityConfig security,
     long hintBytesPerSecond,
+    long hintBytes,
     Diagnostics diagnostics,
     ConfigSource source) {
 

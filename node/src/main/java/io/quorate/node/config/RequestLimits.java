@@ -26,25 +26,4 @@ public record RequestLimits(
    * the heap.
    */
   public static final int SMALL_BYTES = 8 << 10;
-
-  /**
-   * The heap divided by this is the longest text. Its copies and values take about six times more.
-   */
-  private static final int TEXT_SHARE = 32;
-
-  /** The heap divided by this is the limit for memory of connections that no budget includes. */
-  private static final int UNCOUNTED_SHARE = 16;
-
-  /** Returns the defaults for a heap size. Only one long statement is parsed at a time. */
-  public static RequestLimits ofHeap(long heapBytes) {
-    long statementLength = Math.min(16 << 20, heapBytes / TEXT_SHARE);
-    long connections = Math.min(10_000, heapBytes / UNCOUNTED_SHARE / SMALL_BYTES);
-    return new RequestLimits(
-        heapBytes / 6,
-        16 << 20,
-        (int) statementLength,
-        (int) connections,
-        60_000,
-        Guardrails.DEFAULT);
-  }
 }

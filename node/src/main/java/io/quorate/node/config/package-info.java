@@ -14,7 +14,7 @@
  *   <li>{@code Diagnostics}: the settings for traces and for the log. {@code LogLevels} applies the
  *       latter.
  *   <li>{@code SecretSource}: the place where a secret is stored.
- *   <li>{@code Machine}: the processors and the memory, from which defaults are computed.
+ *   <li>{@code Machine}: the cores, the memory and the disk, from which defaults are computed.
  *   <li>{@code MachineCheck}: the warnings about the machine at the start.
  *   <li>{@code Spelling}: suggests the right name for a misspelt key or command.
  *   <li>{@code StartupException}: the reason why a node cannot start, in one line for the operator.

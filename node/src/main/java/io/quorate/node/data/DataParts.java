@@ -157,7 +157,7 @@ public record DataParts(
             files.withClock(node.checkedClock()),
             files.parallelism().shard(-1),
             node.config().dataDirectory().resolve("hints"),
-            HintConfig.DEFAULT,
+            HintConfig.DEFAULT.withMaxBytes(node.config().hintBytes()),
             delivery,
             target -> lacking.add(target, node.metadata().epoch()));
     HintDelivery.registerHandler(node.internode(), hints);

@@ -1,6 +1,7 @@
 package io.quorate.node.monitor;
 
 import io.quorate.environment.Endpoint;
+import io.quorate.environment.ProcessLimits;
 import io.quorate.environment.TlsMode;
 import io.quorate.metadata.BackupState;
 import io.quorate.metadata.ClusterMetadata;
@@ -10,7 +11,11 @@ import io.quorate.metadata.schema.KeyspaceMetadata;
 import io.quorate.metadata.schema.Replication;
 import io.quorate.node.api.CheckupAnswers.Checkup;
 import io.quorate.node.api.CheckupAnswers.NodeCheckup;
+import io.quorate.node.api.CheckupAnswers.NodeSizes;
 import io.quorate.node.api.OverviewAnswers.SeenProblem;
+import io.quorate.node.config.Machine;
+import io.quorate.node.config.MachineCheck;
+import io.quorate.node.config.MachineCheck.Inspection;
 import io.quorate.node.config.NodeConfig;
 import io.quorate.node.config.TlsConfig;
 import io.quorate.node.core.NodeCore;
@@ -28,6 +33,7 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -53,20 +59,53 @@ public final class Checklist {
    * Checks a node.
    *
    * @param alerts the problems that the node reports at present
-   * @param ofMachine the problems of its machine; null if they are unknown
+   * @param inspection finds the problems of its machine; null if the node cannot check it
    */
   public static NodeCheckup ofNode(
-      NodeCore node, StorageWatch watch, List<Problem> alerts, @Nullable List<Problem> ofMachine) {
+      NodeCore node, StorageWatch watch, List<Problem> alerts, @Nullable Inspection inspection) {
     Checklist list = new Checklist();
     list.problems.addAll(alerts);
-    list.problems.addAll(Objects.requireNonNullElse(ofMachine, List.of()));
     NodeConfig config = node.config();
+    int peers = Math.max(0, node.metadata().members().size() - 1);
+    NodeSizes sizes = sizes(config, peers, watch.metrics().sstables());
+    if (inspection != null && sizes != null) {
+      list.problems.addAll(inspection.problems(sizes.neededOpenFiles()));
+    }
     list.problems.addAll(
         ofSettings(config, watch.metrics().tableBytes(), watch.space().totalBytes()));
     return new NodeCheckup(
-        ofMachine != null,
+        inspection != null,
         config.seeds().stream().map(Endpoint::toString).distinct().sorted().toList(),
-        list.problems.stream().map(each -> SeenProblem.of(each, null, null)).toList());
+        list.problems.stream().map(each -> SeenProblem.of(each, null, null)).toList(),
+        sizes);
+  }
+
+  /** Returns null for a node that was not configured by a file. */
+  private static @Nullable NodeSizes sizes(NodeConfig config, int peers, long sstables) {
+    Machine machine = config.source().machine();
+    if (machine == null) {
+      return null;
+    }
+    MachineCheck check = new MachineCheck(config, machine);
+    ProcessLimits limits = new ProcessLimits(machine.heapBytes(), machine.cores(), config.shards());
+    return new NodeSizes(
+        config.internode().toString(),
+        machine.cores(),
+        machine.memoryBytes(),
+        machine.diskBytes(),
+        config.shards(),
+        config.compaction().threads(),
+        limits.poolThreads(),
+        machine.heapBytes(),
+        Machine.leastHeapBytes(config.shards()),
+        config.memtableBytes(),
+        config.requestLimits().memoryBytes(),
+        config.blockCacheBytes(),
+        check.neededMemoryBytes(),
+        config.commitLogBytes(),
+        config.hintBytes(),
+        config.requestLimits().maxConnections(),
+        check.neededFiles(peers, sstables));
   }
 
   /**
@@ -153,7 +192,8 @@ public final class Checklist {
         hosts.keySet().stream()
             .sorted(Comparator.comparing(Problem::isCritical).reversed())
             .map(each -> SeenProblem.of(each, hosts.get(each), null))
-            .toList());
+            .toList(),
+        answers.stream().flatMap(answer -> Stream.ofNullable(answer.sizes())).toList());
   }
 
   private static Problem problem(SeenProblem seen) {

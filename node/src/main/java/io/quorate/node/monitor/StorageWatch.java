@@ -31,7 +31,7 @@ public final class StorageWatch {
   private final Path directory;
   private int looks;
 
-  private volatile StorageMetrics metrics = new StorageMetrics(0, 0, 0, 0);
+  private volatile StorageMetrics metrics = new StorageMetrics(0, 0, 0, 0, 0);
   private volatile Space space = new Space(0, 0);
   private volatile double residentBytes = Double.NaN;
   private volatile long newestSnapshotMillis;

@@ -19,6 +19,7 @@ import io.quorate.environment.TlsMode;
 import io.quorate.environment.simulated.SimulatedNetwork;
 import io.quorate.environment.simulated.SimulatedWorld;
 import io.quorate.node.RawClient;
+import io.quorate.node.config.Machine;
 import io.quorate.node.config.RequestLimits;
 import io.quorate.protocol.Compression;
 import io.quorate.protocol.ConditionalMark;
@@ -274,7 +275,7 @@ class CqlConnectionTest {
   }
 
   private CqlServer listen(SimulatedWorld world, int maxConnections) throws IOException {
-    long startupMillis = RequestLimits.ofHeap(1 << 30).startupMillis();
+    long startupMillis = new Machine(1 << 30, 4L << 30, 2).requestLimits(2).startupMillis();
     CqlServer server =
         new CqlServer(
             world.addHost(ENDPOINT.host(), 1).boot(),

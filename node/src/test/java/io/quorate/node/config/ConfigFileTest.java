@@ -53,6 +53,8 @@ class ConfigFileTest {
       commitlog_sync_period_ms: 50
       commitlog_segment_bytes: 8388608
       commitlog_archive_interval: 5s
+      commitlog_total_bytes: 67108864
+      max_hints_bytes: 3145728
       memtable_bytes: 2097152
       memtable_max_age_ms: 60000
       block_cache_bytes: 4194304
@@ -166,6 +168,7 @@ class ConfigFileTest {
             SyncMode.GROUP,
             1_000,
             32 << 20,
+            512L << 20,
             0,
             128L << 20,
             3_600_000,
@@ -194,6 +197,7 @@ class ConfigFileTest {
             OwnershipPolicy.DEFAULT,
             SecurityConfig.OPEN,
             32L << 20,
+            8L << 30,
             Diagnostics.NONE,
             ConfigSource.NONE);
     assertThatValues(parse("")).isEqualTo(expected);
@@ -231,6 +235,7 @@ class ConfigFileTest {
                 SyncMode.BATCH,
                 50,
                 8 << 20,
+                64L << 20,
                 5_000,
                 2L << 20,
                 60_000,
@@ -303,6 +308,7 @@ class ConfigFileTest {
                         TlsMode.OPTIONAL),
                     new KeySource.InFile(Path.of("/run/keys"))),
                 5L << 20,
+                3L << 20,
                 new Diagnostics(
                     0.5, new TreeMap<>(Map.of("io.quorate.raft", "DEBUG", "ROOT", "WARN"))),
                 ConfigSource.NONE));

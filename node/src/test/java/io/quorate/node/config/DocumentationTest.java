@@ -25,6 +25,7 @@ class DocumentationTest {
   private static final Path ROOT = root();
   private static final long HEAP_BYTES = 4L << 30;
   private static final int CORES = 4;
+  private static final long DISK_BYTES = 1L << 40;
 
   /** The defaults that the page describes in words, as values for {@link #HEAP_BYTES} and so on. */
   private static final Map<String, String> IN_WORDS =
@@ -36,6 +37,9 @@ class DocumentationTest {
           Map.entry("as `native_transport_port`", "9042"),
           Map.entry("as `seeds`", "127.0.0.1"),
           Map.entry("the number of cores", "4"),
+          Map.entry("twice `memtable_bytes`", Long.toString(HEAP_BYTES / 2)),
+          Map.entry("a twentieth of the disk", Long.toString(DISK_BYTES / 20)),
+          Map.entry("1000 for each shard", "10000"),
           Map.entry("half of the cores but at least 2", "2"),
           Map.entry("a quarter of the heap", Long.toString(HEAP_BYTES / 4)),
           Map.entry("the size of the heap", Long.toString(HEAP_BYTES)),
@@ -60,6 +64,7 @@ class DocumentationTest {
           "and its schema and roles",
           "because the archived log of",
           "clients can connect without",
+          "sizes at all nodes",
           "state of the contacted node",
           "problems of the contacted node");
 
@@ -93,7 +98,10 @@ class DocumentationTest {
 
   private static NodeConfig parse(String yaml) {
     return ConfigFile.parse(
-        "configure.md", yaml, Path.of("/etc"), new Machine(HEAP_BYTES, 5 * HEAP_BYTES, CORES));
+        "configure.md",
+        yaml,
+        Path.of("/etc"),
+        new Machine(HEAP_BYTES, 5 * HEAP_BYTES, CORES).withDisk(DISK_BYTES));
   }
 
   @Test

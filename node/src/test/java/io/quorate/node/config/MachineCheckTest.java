@@ -17,7 +17,7 @@ class MachineCheckTest {
   void aSmallMachineWithTheDefaultsGetsNoWarning() {
     MachineCheck check = check("", 512, 1024);
     assertThat(check.memory()).isEmpty();
-    assertThat(check.openFiles(65_536)).isEmpty();
+    assertThat(check.openFiles(65_536, check.neededFiles(2, 100))).isEmpty();
     assertThat(check.freeSpace(10L << 30)).isEmpty();
     assertThat(check.fileSystem("ext4")).isEmpty();
   }
@@ -33,7 +33,8 @@ class MachineCheckTest {
   @Test
   void eachWarningSaysWhatToChange() {
     MachineCheck check = check("", 512, 1024);
-    assertThat(check.openFiles(4096).orElseThrow().toString()).contains("is 4096", "LimitNOFILE");
+    assertThat(check.openFiles(4096, 0).orElseThrow().toString())
+        .contains("is 4096", "LimitNOFILE");
     assertThat(check.freeSpace(100 << 20).orElseThrow().toString())
         .contains("/srv/data has only 100 MiB");
     assertThat(check.fileSystem("tmpfs").orElseThrow().toString())
@@ -55,5 +56,21 @@ class MachineCheckTest {
     assertThat(check.backupPlace(false)).isEmpty();
     assertThat(check.backupPlace(true)).isPresent();
     assertThat(check("backup_s3_url: s3://bucket/a", 512, 1024).backupPlace(true)).isEmpty();
+  }
+
+  @Test
+  void theHeapMustHoldTheShardsAndTheBudgets() {
+    assertThat(check("shards: 96", 2048, 8192).heapForShards()).isEmpty();
+    assertThat(check("shards: 96", 512, 8192).heapForShards().orElseThrow().toString())
+        .contains("for 96 shards", "to 2048m");
+    assertThat(check("memtable_bytes: 400000000", 512, 8192).heapForBudgets()).isPresent();
+  }
+
+  @Test
+  void theOpenFilesGrowWithTheShardsAndThePeers() {
+    MachineCheck check = check("shards: 96", 30 << 10, 768 << 10);
+    assertThat(check.openFiles(100_000, check.neededFiles(2, 100))).isEmpty();
+    assertThat(check.openFiles(100_000, check.neededFiles(199, 20_000)).orElseThrow().what())
+        .endsWith("may need 252000");
   }
 }

@@ -21,13 +21,14 @@ import io.quorate.node.RunningNode;
 import io.quorate.node.config.BackupConfig;
 import io.quorate.node.config.ConfigSource;
 import io.quorate.node.config.Diagnostics;
+import io.quorate.node.config.Machine;
 import io.quorate.node.config.NodeConfig;
 import io.quorate.node.config.OwnershipPolicy;
-import io.quorate.node.config.RequestLimits;
 import io.quorate.node.config.SecurityConfig;
 import io.quorate.node.config.VoterPolicy;
 import io.quorate.node.state.Lifecycle;
 import io.quorate.node.state.NodeState;
+import io.quorate.sstable.EngineOptions;
 import io.quorate.sstable.commitlog.SyncMode;
 import io.quorate.sstable.maintenance.CompactionOptions;
 import io.quorate.sstable.maintenance.StrongCompression;
@@ -466,6 +467,7 @@ public final class SimulatedCluster {
         SyncMode.GROUP,
         1_000,
         COMMIT_LOG_SEGMENT_BYTES,
+        EngineOptions.DEFAULT.commitLogBytes(),
         archiveMillis,
         memtableBytes,
         memtableMaxAgeMillis,
@@ -473,7 +475,7 @@ public final class SimulatedCluster {
         rowSizes,
         transferSizes,
         CompactionOptions.DEFAULT.with(strongCompression).withThreads(Math.max(1, shards / 2)),
-        RequestLimits.ofHeap(4 * BYTES),
+        new Machine(4 * BYTES, 8 * BYTES, shards).requestLimits(shards),
         2_000L * timeFactor,
         4_000L * timeFactor,
         1_000L * timeFactor,
@@ -493,6 +495,7 @@ public final class SimulatedCluster {
         ownershipPolicy,
         security.withEncryptionKeys(encryptionKeys),
         HintConfig.DEFAULT.bytesPerSecond(),
+        HintConfig.DEFAULT.maxBytes(),
         Diagnostics.NONE,
         ConfigSource.NONE);
   }

@@ -1,10 +1,15 @@
 package io.quorate.tools.nodetool;
 
+import static io.quorate.tools.cli.Amounts.bytes;
+
 import io.quorate.node.api.CheckupAnswers.Checkup;
+import io.quorate.node.api.CheckupAnswers.NodeSizes;
 import io.quorate.node.api.OverviewAnswers.SeenProblem;
 import io.quorate.node.monitor.SomeNames;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -18,6 +23,7 @@ import picocli.CommandLine.ParentCommand;
     name = "doctor",
     description = {
       "Checks all nodes against the production checklist, and says what to change.",
+      "Shows the sizes of their machines, and the limits that follow from them.",
       "Changes nothing. Exits with 1 if it finds a problem."
     })
 final class DoctorCommand implements Callable<Integer> {
@@ -48,19 +54,17 @@ final class DoctorCommand implements Callable<Integer> {
     List<SeenProblem> problems =
         all.problems().stream().filter(each -> !ignored.contains(each.problem())).toList();
     nodetool.print(
-        new Checkup(all.nodes(), all.checkedNodes(), all.checkedMachines(), problems),
+        new Checkup(all.nodes(), all.checkedNodes(), all.checkedMachines(), problems, all.sizes()),
         checkup -> report(checkup, allCount - problems.size()));
     return problems.isEmpty() ? ExitCode.OK : ExitCode.SOFTWARE;
   }
 
   private static String report(Checkup checkup, int ignoredCount) {
     StringBuilder text = new StringBuilder();
+    text.append(sizes(Objects.requireNonNullElse(checkup.sizes(), List.of()), checkup.nodes()));
     for (SeenProblem each : checkup.problems()) {
       List<String> hosts = Objects.requireNonNullElse(each.seenBy(), List.of());
-      String where =
-          hosts.isEmpty()
-              ? ""
-              : hosts.size() == checkup.nodes() ? " at all nodes" : " at " + SomeNames.of(hosts);
+      String where = where(hosts, checkup.nodes());
       text.append(Reports.wrapped(0, each.severity() + ": " + each.problem() + where))
           .append("\n  ")
           .append(Reports.wrapped(2, each.what()))
@@ -75,5 +79,58 @@ final class DoctorCommand implements Callable<Integer> {
             " · checked %d of %d nodes, and the machines of %d\n"
                 .formatted(checkup.checkedNodes(), checkup.nodes(), checkup.checkedMachines()));
     return text.append(Reports.wrapped(0, NOT_CHECKED)).append('\n').toString();
+  }
+
+  private static String where(List<String> hosts, int nodes) {
+    return hosts.isEmpty()
+        ? ""
+        : hosts.size() == nodes ? " at all nodes" : " at " + SomeNames.of(hosts);
+  }
+
+  /** Returns one paragraph for each kind of machine. */
+  private static String sizes(List<NodeSizes> all, int nodes) {
+    Map<String, List<NodeSizes>> kinds = new LinkedHashMap<>();
+    all.forEach(node -> kinds.computeIfAbsent(describe(node), _ -> new ArrayList<>()).add(node));
+    StringBuilder text = new StringBuilder();
+    kinds.forEach((lines, alike) -> {
+      List<String> hosts = alike.stream().map(NodeSizes::host).toList();
+      long files = alike.stream().mapToLong(NodeSizes::neededOpenFiles).max().orElseThrow();
+      text.append(Reports.wrapped(0, "sizes" + where(hosts, nodes)) + "\n" + lines)
+          .append(line("files", "up to %,d are open, with all connections".formatted(files)))
+          .append('\n');
+    });
+    return text.toString();
+  }
+
+  private static String describe(NodeSizes node) {
+    String disk = node.diskBytes() == 0 ? "unknown" : bytes(node.diskBytes());
+    return line(
+            "cores",
+            "%d: shards %d, compactions %d, disk threads %d"
+                .formatted(node.cores(), node.shards(), node.compactors(), node.diskThreads()))
+        + line(
+            "memory",
+            "%s: process up to %s, with block cache %s"
+                .formatted(
+                    bytes(node.memoryBytes()),
+                    bytes(node.neededMemoryBytes()),
+                    bytes(node.blockCacheBytes())))
+        + line(
+            "heap",
+            "%s: memtables %s, requests %s; least %s"
+                .formatted(
+                    bytes(node.heapBytes()),
+                    bytes(node.memtableBytes()),
+                    bytes(node.requestBytes()),
+                    bytes(node.leastHeapBytes())))
+        + line(
+            "disk",
+            "%s: commit log %s, hints %s"
+                .formatted(disk, bytes(node.commitLogBytes()), bytes(node.hintBytes())))
+        + line("clients", "up to %,d connections".formatted(node.clientConnections()));
+  }
+
+  private static String line(String name, String value) {
+    return "  %-9s%s\n".formatted(name, Reports.wrapped(11, value));
   }
 }

@@ -147,7 +147,9 @@ class DoctorTest {
     assertThat(report)
         .contains("client-tls at " + subnet.address(3) + ":7000\n", "Set 'client_tls: required'")
         .contains("keyspace two: with fewer than three", ", 1 ignored")
+        .contains("sizes at all nodes\n", "commit log 512 MiB", "up to 2,048 connections")
         .doesNotContain("seeds");
+    assertThat(run(1, "nodetool", "-o", "json", "doctor")).contains("least_heap_bytes");
     assertThat(report.lines()).allMatch(line -> line.length() <= 80);
 
     start(4, "datacenter: far").awaitReady();
