@@ -27,15 +27,15 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** If this fails, an operation never ends when all disks or all links are slow. */
 @Tag("soak")
 class SlowClusterTest {
-  /** Each snapshot has to flush twenty tables, which takes longer than the usual limit. */
+  /** Each snapshot has to flush 300 tables, which takes longer than the usual limit. */
   @Test
   void aBackupEndsAlthoughItsSnapshotsOutlastAPause() {
-    assertThat(backUpTwentyTables(200, 200).leftOut()).isZero();
+    assertThat(backUpBusyTables(300, 200, 200).leftOut()).isZero();
   }
 
   @Test
   void aBackupEndsWithoutASickNodeWhoseSnapshotIsLate() {
-    assertThat(backUpTwentyTables(0, 600).leftOut()).isOne();
+    assertThat(backUpBusyTables(100, 0, 600).leftOut()).isOne();
   }
 
   @Test
@@ -58,7 +58,7 @@ class SlowClusterTest {
     assertThat(cluster.metadata().table("ks", "t")).isNull();
   }
 
-  private static KeptBackup backUpTwentyTables(int syncMillis, int lastNodeSyncMillis) {
+  private static KeptBackup backUpBusyTables(int tables, int syncMillis, int lastNodeSyncMillis) {
     RegionsCluster regions =
         new RegionsCluster(
             2,
@@ -69,16 +69,16 @@ class SlowClusterTest {
             });
     SimulatedCluster cluster = regions.cluster;
     SimulatedHost first = regions.host(0, 0);
-    for (int i = 0; i < 20; i++) {
+    for (int i = 0; i < tables; i++) {
       regions.change("CREATE TABLE ks.t" + i + " (k int PRIMARY KEY, v int)");
     }
     regions.fill(2);
     regions.execute(first, RegionsCluster.transfer(0, 1), QUORUM);
     cluster.hosts().forEach(host -> host.slowSyncs(TimeUnit.MILLISECONDS.toNanos(syncMillis)));
     cluster.hosts().getLast().slowSyncs(TimeUnit.MILLISECONDS.toNanos(lastNodeSyncMillis));
-    for (int i = 0; i < 20; i++) {
+    for (int i = 0; i < tables; i++) {
       String insert = "INSERT INTO ks.t" + i + " (k, v) VALUES (%d, 0)";
-      regions.new Client(first, QUORUM, SERIAL, 1_000, insert::formatted);
+      regions.new Client(first, QUORUM, SERIAL, 4_000, insert::formatted);
     }
 
     BackupOrder order = new BackupOrder("first", "", "", false, false);

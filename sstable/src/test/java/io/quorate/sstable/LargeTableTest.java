@@ -89,6 +89,7 @@ class LargeTableTest {
       fixture.put("key" + row, Base64.getEncoder().encodeToString(value));
     }
     fixture.succeed(done -> fixture.engine.flush(TABLE, done));
+    fixture.world.runFor(10_000_000_000L); // compactions end
   }
 
   private long readsOfRows(int rows) {

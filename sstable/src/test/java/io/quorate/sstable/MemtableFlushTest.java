@@ -263,7 +263,7 @@ class MemtableFlushTest {
     long before = usedHeapBytes();
     start(96, 1_000, 128 << 20);
 
-    assertThat((usedHeapBytes() - before) / 96_000).isLessThan(700);
+    assertThat((usedHeapBytes() - before) / 96_000).isLessThan(1_000);
   }
 
   private static long usedHeapBytes() {

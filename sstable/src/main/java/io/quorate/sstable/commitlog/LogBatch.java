@@ -21,6 +21,7 @@ import java.util.UUID;
  */
 final class LogBatch {
   private static final int INITIAL_BYTES = 16 << 10;
+  private static final int INITIAL_CALLERS = 16;
 
   /** Size of a record's head: the length u32 and the checksum u32 of its payload. */
   static final int HEAD_BYTES = 8;
@@ -29,9 +30,9 @@ final class LogBatch {
   ByteWriter bytes = new ByteWriter(INITIAL_BYTES);
 
   /** The waiting callers, and the index of the shard on which each is called back. */
-  private final List<ApplyCallback> callers = new ArrayList<>();
+  private final List<ApplyCallback> callers = new ArrayList<>(INITIAL_CALLERS);
 
-  private int[] callerShards = new int[16];
+  private int[] callerShards = new int[INITIAL_CALLERS];
 
   /** The part of the node's memory for waiting records that this batch has taken. */
   long reservedBytes;

@@ -440,6 +440,7 @@ class KeptLogTest {
       throws IOException {
     engine.put("before", "1");
     engine.succeed(done -> engine.engine.flush(TABLE, done));
+    engine.world.runFor(1_000_000_000L); // the segment is deleted
     for (int i = 0; i < 200; i++) {
       engine.put("key", "x".repeat(valueBytes) + (1_000 + i));
     }

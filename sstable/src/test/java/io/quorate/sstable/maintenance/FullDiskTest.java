@@ -9,6 +9,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.environment.Answer;
 import io.quorate.sstable.EngineFixture;
+import io.quorate.sstable.EngineOptions;
+import io.quorate.sstable.ReadEffort;
 import io.quorate.sstable.block.BlockCompression;
 import io.quorate.sstable.commitlog.SyncMode;
 import io.quorate.sstable.compaction.CompactionSettings;
@@ -17,6 +19,7 @@ import io.quorate.sstable.row.ApplyOutcome;
 import io.quorate.sstable.row.FragmentWriter;
 import io.quorate.sstable.row.Mutation;
 import io.quorate.sstable.row.Purge;
+import io.quorate.sstable.row.RowSizes;
 import io.quorate.sstable.row.TokenRange;
 import io.quorate.sstable.table.PurgeRule;
 import io.quorate.sstable.table.TableSettings;
@@ -52,7 +55,21 @@ class FullDiskTest {
 
   private static final int FLUSHED_ROWS = ROWS / 100;
 
-  private final EngineFixture fixture = new EngineFixture(EngineFixture.SMALL, 1);
+  /** With this much memory, each flush of the tests writes one file. */
+  private static final EngineOptions OPTIONS =
+      new EngineOptions(
+          SyncMode.GROUP,
+          1_000,
+          16 << 10,
+          64 << 10,
+          16 << 20,
+          3_600_000,
+          1 << 20,
+          0,
+          ReadEffort.DEFAULT,
+          RowSizes.DEFAULT);
+
+  private final EngineFixture fixture = new EngineFixture(OPTIONS, 1);
   private final Maintenance maintenance = fixture.engine.maintenance();
   private final Random random = new Random(1);
   private long timestamp;
