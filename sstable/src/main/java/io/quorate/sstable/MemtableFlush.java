@@ -29,7 +29,6 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongConsumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -157,8 +156,10 @@ final class MemtableFlush implements FileTransfers.Flushes {
 
   @Override
   public void flushTable(UUID tableId, Answer<Done, IOException> answer) {
-    thread.execute(
-        () -> flush(Stream.ofNullable(queues.get(files.tables().get(tableId))).toList(), answer));
+    thread.execute(() -> {
+      TableFlush queue = queues.get(files.tables().get(tableId));
+      flush(queue == null ? List.of() : List.of(queue), answer);
+    });
   }
 
   /** Flushes some tables. Succeeds when all writes that they have now are in SSTables. */
