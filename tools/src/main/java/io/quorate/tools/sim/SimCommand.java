@@ -5,7 +5,9 @@ import ch.qos.logback.classic.Logger;
 import io.quorate.node.api.Json;
 import io.quorate.simulation.FaultReduction;
 import io.quorate.simulation.FaultSelection;
+import io.quorate.simulation.Recipe;
 import io.quorate.simulation.Scenario;
+import io.quorate.simulation.Setting;
 import io.quorate.simulation.Simulation;
 import io.quorate.simulation.Verdict;
 import io.quorate.simulation.Workload;
@@ -92,6 +94,11 @@ public final class SimCommand implements Callable<Integer> {
       paramLabel = "LIST",
       description = "let only these faults of the seed strike, such as SLOW_LINKS,CUTS:2 or NONE")
   private @Nullable String faults;
+
+  @Option(
+      names = "--many-shards",
+      description = "give each node 1 to 64 shards, and another number after each restart")
+  private boolean hasManyShards;
 
   @Option(
       names = "--reduce",
@@ -209,7 +216,9 @@ public final class SimCommand implements Callable<Integer> {
             threads,
             SimSearch.HANG,
             (each, number) -> {
-              Verdict verdict = Simulation.run(each.recipe(number).only(selection));
+              Recipe recipe = each.recipe(number).only(selection);
+              Verdict verdict =
+                  Simulation.run(hasManyShards ? recipe.with(Setting.MANY_SHARDS) : recipe);
               if (history != null) {
                 write(history, verdict.elleHistory().get());
               }
@@ -261,9 +270,10 @@ public final class SimCommand implements Callable<Integer> {
     }
   }
 
-  private static String options(Scenario of, FaultSelection selection) {
+  private String options(Scenario of, FaultSelection selection) {
     return "--scenario "
         + of
+        + (hasManyShards ? " --many-shards" : "")
         + (selection.equals(FaultSelection.ALL) ? "" : " --faults " + selection);
   }
 
@@ -301,10 +311,12 @@ public final class SimCommand implements Callable<Integer> {
   }
 
   private void measure(int count) {
-    if (Stream.of("--scenario", "--history", "--seconds", "--faults").anyMatch(this::isGiven)
+    if (Stream.of("--scenario", "--history", "--seconds", "--faults", "--many-shards")
+            .anyMatch(this::isGiven)
         || threads > 1) {
       throw new CommandFailed(
-          "--nodes cannot be combined with --scenario, --history, --seconds, --faults or --threads");
+          "--nodes cannot be combined with --scenario, --history, --seconds, --faults,"
+              + " --many-shards or --threads");
     }
     if (count < SizeSimulation.MIN_NODES) {
       throw new CommandFailed("--nodes must be at least " + SizeSimulation.MIN_NODES);
