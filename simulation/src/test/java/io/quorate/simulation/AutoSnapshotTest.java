@@ -219,7 +219,7 @@ class AutoSnapshotTest {
   @Tag("soak")
   void aRaftSnapshotDoesNotHideAnUnfinishedDrop() {
     story = new StoryCluster(1, cluster -> cluster.setSnapshotInterval(1)).withTable(1, "");
-    for (int table = 0; table < 20; table++) {
+    for (int table = 0; table < 160; table++) {
       story.run("CREATE TABLE k.more" + table + " (k int PRIMARY KEY)");
       story.run("INSERT INTO k.more" + table + " (k) VALUES (1)");
     }

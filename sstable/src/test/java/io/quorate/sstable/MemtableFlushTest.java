@@ -13,6 +13,9 @@ import io.quorate.sstable.index.SecondaryIndex;
 import io.quorate.sstable.row.ApplyOutcome;
 import io.quorate.sstable.row.RowSizes;
 import io.quorate.sstable.row.TokenRange;
+import io.quorate.sstable.snapshot.AutoSnapshots;
+import io.quorate.sstable.snapshot.SnapshotManifest;
+import io.quorate.sstable.snapshot.Snapshots;
 import io.quorate.sstable.table.TableSettings;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -20,6 +23,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -178,6 +182,31 @@ class MemtableFlushTest {
     node.world.runFor(100 * SECOND);
     all.value();
     assertThat(node.files(".sst")).hasSize(298);
+  }
+
+  @Test
+  void anAutoSnapshotWaitsOnlyForThoseOfItsTables() throws IOException {
+    start(2, 2, 64 << 20);
+    write(TABLE, 4, "value");
+    node.host.slowSyncs(SECOND);
+    SnapshotManifest.Origin origin =
+        new SnapshotManifest.Origin(
+            new UUID(5, 5), "test", 1, List.of(), List.of(), SnapshotManifest.Schema.NONE);
+    List<String> ended = new ArrayList<>();
+    for (String name : List.of("first", "second", "other")) {
+      UUID table = name.equals("other") ? tables.getLast() : TABLE;
+      AutoSnapshots.Contents contents =
+          new AutoSnapshots.Contents(
+              origin, Map.of(table, new Snapshots.Named("ks.t", List.of(TokenRange.ALL))));
+      node.engine
+          .autoSnapshots()
+          .create(
+              new AutoSnapshots.Request(name, "ks.t", 1, 0, false, Set.of(table), () -> contents),
+              () -> ended.add(name));
+    }
+    node.world.runFor(60 * SECOND);
+
+    assertThat(ended).containsExactly("other", "first", "second");
   }
 
   @Test
