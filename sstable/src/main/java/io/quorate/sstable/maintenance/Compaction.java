@@ -63,6 +63,9 @@ public final class Compaction {
   /** The time for which a table is left alone after a cancellation, or while there is no space. */
   private static final long REST_NANOS = 60_000_000_000L;
 
+  /** The reason of the merges that the {@link GarbageRule} plans. */
+  private static final String GARBAGE = "garbage";
+
   /** A shorter pause is not worth a timer. The next pause includes it. */
   private static final long SHORTEST_PAUSE_NANOS = 1_000_000;
 
@@ -109,6 +112,13 @@ public final class Compaction {
 
   /** The running jobs that are between two stages, and have no thread. */
   private final ArrayDeque<Running> parked = new ArrayDeque<>();
+
+  /**
+   * Merges of garbage that wait until a snapshot releases their inputs. Only the last stage frees
+   * the inputs that span all tokens, so a merge that began anew after each backup would never free
+   * them.
+   */
+  private final List<Running> suspended = new ArrayList<>();
 
   /** True if a parked job gets the next thread. Parked jobs and new ones take turns. */
   private boolean isTurnOfParked;
@@ -302,6 +312,7 @@ public final class Compaction {
     if (!stopped && !queue(table).isClosed()) {
       planCheck(table);
       planOwnRequests(table);
+      unsuspend(each -> each.job.table == table);
       considered.add(table);
       schedule();
       planCount(table);
@@ -402,6 +413,7 @@ public final class Compaction {
   void request(MaintenanceRequest request) {
     thread.execute(() -> {
       queue(request.table).waiting.add(request);
+      unsuspend(each -> each.job.table == request.table);
       beginWaiting(request.table);
       schedule();
     });
@@ -451,9 +463,16 @@ public final class Compaction {
 
   /** Ends the parked jobs that were cancelled, so that nothing waits for their turn. */
   private void endCancelled() {
+    unsuspend(each -> each.job.isCancelled());
     List<Running> cancelled = parked.stream().filter(each -> each.job.isCancelled()).toList();
     parked.removeAll(cancelled);
     cancelled.forEach(each -> ended(each, true));
+  }
+
+  /** Lets some suspended merges check their room again. */
+  private void unsuspend(Predicate<Running> chosen) {
+    suspended.stream().filter(chosen).forEach(parked::add);
+    suspended.removeAll(parked);
   }
 
   private void endStops() {
@@ -593,11 +612,9 @@ public final class Compaction {
       }
       boolean reclaims = reclaiming.contains(plan);
       CompactionJob job = merges.jobThatFits(plan, reclaims, task);
-      if (job != null && reclaims) {
-        queue(table).reclaiming = job;
-      }
+
       if (job != null) {
-        return new Due(reclaims ? "garbage" : why, job);
+        return new Due(reclaims ? GARBAGE : why, job);
       }
       postponed = plan;
     }
@@ -689,7 +706,7 @@ public final class Compaction {
       long free = files.space(table).freeBytes();
       long taken = 0;
       for (Running each : running) {
-        taken += each.job.spaceBytes();
+        taken += suspended.contains(each) ? 0 : each.job.spaceBytes();
       }
       return (long) (free * options.maxSpaceShare()) - taken;
     } catch (IOException e) {
@@ -736,6 +753,10 @@ public final class Compaction {
       ended(work, false);
     } else if (needed <= usable) {
       beginStage(work);
+    } else if (work.why.equals(GARBAGE) && !job.isCancelled() && job.pinnedBytes() > 0) {
+      suspended.add(work);
+      queue(job.table).suspended(job);
+      postpone(job.table, job.inputBytes());
     } else if (work.request == null) {
       postpone(job.table, job.inputBytes());
       job.endEarly("the disk has too little room");
@@ -765,6 +786,9 @@ public final class Compaction {
               describe(job, job.fileNumbers()) + " are set aside; 'nodetool info' says why"));
       ended(work, false);
       return;
+    }
+    if (work.why.equals(GARBAGE)) {
+      queue(job.table).reclaiming = job;
     }
     // Half of the free threads stay for the jobs that become due meanwhile.
     List<CompactionJob> shares =

@@ -244,4 +244,9 @@ abstract class CompactionJob {
   final boolean isCancelled() {
     return task.isCancelled();
   }
+
+  /** Returns the size of the inputs that are still to be replaced, and that snapshots keep. */
+  long pinnedBytes() {
+    return 0;
+  }
 }

@@ -53,7 +53,7 @@ final class CompactionQueue {
   final ArrayDeque<MaintenanceRequest> waiting = new ArrayDeque<>();
   @Nullable MaintenanceRequest current;
 
-  /** The running merge of garbage. A table has at most one. */
+  /** The running merge of garbage. No other one is planned meanwhile. */
   @Nullable CompactionJob reclaiming;
 
   /** Number of due compactions that waited at the last count, and the bytes that they read. */
@@ -281,5 +281,12 @@ final class CompactionQueue {
       }
     }
     return runs;
+  }
+
+  /** Lets the garbage of newer SSTables be merged while a job waits for a snapshot. */
+  void suspended(CompactionJob job) {
+    if (job.equals(reclaiming)) {
+      reclaiming = null;
+    }
   }
 }

@@ -53,7 +53,7 @@ final class GarbageRule {
   }
 
   /**
-   * Lets the next merge begin at a token. If backups often interrupt the merges of a large table,
+   * Lets the next merge begin at a token. If requests often interrupt the merges of a large table,
    * they would otherwise never reach its last tokens.
    */
   void resumeAt(long token) {

@@ -236,7 +236,8 @@ final class RewriteJob extends CompactionJob {
     return peak + (isUrgent() ? 0 : files.lastSpace().marginBytes(pinnedBytes()));
   }
 
-  private long pinnedBytes() {
+  @Override
+  long pinnedBytes() {
     return parts.stream().mapToLong(part -> files.pinned().bytesOf(part.stage.replaced())).sum();
   }
 

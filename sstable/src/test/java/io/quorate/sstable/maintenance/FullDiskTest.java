@@ -322,14 +322,18 @@ class FullDiskTest {
   void mergesThatBackupsInterruptReachAllTokens() {
     beginLongMerge();
     List<Path> old = fixture.files("/tables/");
-    for (int backup = 0; backup < 12; backup++) {
+    // At its rate, one merge of the table takes the time between about 40 backups.
+    for (int backup = 0; backup < 50; backup++) {
       fixture.snapshot("backup");
       fixture.world.runFor(10 * SECOND);
       fixture.<String>run(done -> fixture.engine.snapshots().clear("backup", done)).value();
-      flush(IntStream.range(0, FLUSHED_ROWS).mapToObj(_ -> row(random.nextInt(ROWS))).toList());
+      if (backup < 12) {
+        flush(IntStream.range(0, FLUSHED_ROWS).mapToObj(_ -> row(random.nextInt(ROWS))).toList());
+      }
       fixture.world.runFor(15 * SECOND);
     }
-    assertThat(fixture.events.begun).anyMatch(task -> ("" + task.outcome()).contains("stopped"));
+    assertThat(fixture.events.postponed).isNotEmpty();
+    assertThat((double) usedBytes() / diskBytes).as("garbage was freed").isLessThan(0.88);
     assertThat(fixture.files("/tables/")).filteredOn(old::contains).hasSizeLessThan(old.size() / 4);
     assertAllRows();
   }
