@@ -53,8 +53,8 @@ import org.slf4j.LoggerFactory;
  * report of the complete fetch may commit at any time, even after a restart of this node. The
  * {@link StreamingLog} of the change exists from the end of the removal on.
  *
- * <p>A node that has started without data removes nothing in its first join, and refuses nothing.
- * After a restart or a cancelled join it is like any other node.
+ * <p>A node that has started without data removes nothing in its first join, and this guard refuses
+ * nothing. After a restart or a cancelled join it is like any other node.
  *
  * <p>Owned by the first shard. The guard and {@link #troubles} are safe for concurrent use.
  */

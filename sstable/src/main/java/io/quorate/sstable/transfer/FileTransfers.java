@@ -124,7 +124,8 @@ public final class FileTransfers {
 
   /**
    * Prepares the next part of a table. Its files have all writes that this node has applied before
-   * the first request of the stream for this table. The receiver gets later writes as a replica.
+   * the first request of the stream for this table. Later writes reach a quorum of the new
+   * replicas.
    *
    * @param wanted at least one range
    * @param stream a random number that the receiver repeats in its requests, or {@link #NO_STREAM}
@@ -154,9 +155,12 @@ public final class FileTransfers {
     } else if (outgoing.size() >= maxOffers) {
       answer.failed(busy());
     } else {
+      // The receiver may have purged a tombstone by its age that is still in a memtable here.
+      Table table = files.tables().get(tableId);
+      boolean purgesByAge = table != null && table.settings().compaction().purgesByAge();
       streamFlushes.flush(
           tableId,
-          stream,
+          purgesByAge ? NO_STREAM : stream,
           Answer.of(
               done -> thread.execute(() -> offer(tableId, ranges, true, answer)),
               failure -> thread.execute(() -> offer(tableId, ranges, false, answer))));

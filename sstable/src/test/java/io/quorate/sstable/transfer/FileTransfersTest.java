@@ -9,6 +9,9 @@ import io.quorate.environment.CorruptFileException;
 import io.quorate.environment.Done;
 import io.quorate.environment.simulated.RecordedAnswer;
 import io.quorate.sstable.EngineFixture;
+import io.quorate.sstable.block.BlockCompression;
+import io.quorate.sstable.commitlog.SyncMode;
+import io.quorate.sstable.compaction.CompactionSettings;
 import io.quorate.sstable.row.FragmentWriter;
 import io.quorate.sstable.row.Mutation;
 import io.quorate.sstable.row.Purge;
@@ -401,5 +404,27 @@ class FileTransfersTest {
 
     assertThat(receiver.stats(TABLE).tableCount()).isLessThan(32);
     assertReceiverHas(ALL);
+  }
+
+  /** The receiver may have purged a tombstone that the source still has in its memtable. */
+  @Test
+  void aLateOfferFlushesATableThatPurgesByAge() {
+    stream = 7;
+    CompactionSettings byAge =
+        new CompactionSettings(
+            Map.of(
+                "class",
+                "SizeTieredCompactionStrategy",
+                "only_purge_repaired_tombstones",
+                "false"));
+    TableSettings settings =
+        new TableSettings(
+            0.01, BlockCompression.LZ4, false, 4096, 0, true, SyncMode.DEFAULT, byAge);
+    source.succeed(done -> source.engine.alterTable(TABLE, settings, done));
+    offer(ALL).value();
+    int files = source.files(".sst").size();
+    source.put("later", "value");
+    offer(ALL).value();
+    assertThat(source.files(".sst")).hasSize(files + 1);
   }
 }
