@@ -569,21 +569,24 @@ final class EngineShard {
   void handOver(long freeze, List<TableFlush> queues, Consumer<List<TableFlush.Frozen>> receiver) {
     lastFreeze = freeze;
     List<TableFlush.Frozen> frozen = new ArrayList<>();
+    List<TableShard> asked = new ArrayList<>();
     boolean awaitsLog = false;
     for (TableFlush queue : queues) {
       TableShard table = tables.get(queue.table.id());
       if (table != null && table.flush.equals(queue)) {
         // An SSTable must not make one mutation of a record durable before the others are.
         awaitsLog |= table.sharesRecord || table.awaitingLog > 0;
+        asked.add(table);
         for (Memtable memtable : table.handOver()) {
           frozen.add(new TableFlush.Frozen(this, table, memtable, table.generation));
         }
       }
     }
     if (awaitsLog) {
-      frozen.forEach(each -> each.owner().awaitingLog++);
+      // Also tables without a memtable here: this answer holds back those of the other shards.
+      asked.forEach(table -> table.awaitingLog++);
       log.drain(() -> {
-        frozen.forEach(each -> each.owner().awaitingLog--);
+        asked.forEach(table -> table.awaitingLog--);
         receiver.accept(frozen);
       });
     } else {

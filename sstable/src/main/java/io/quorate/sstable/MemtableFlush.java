@@ -63,7 +63,7 @@ final class MemtableFlush implements FileTransfers.Flushes {
   /** When memory is short, a job begins without the shards that are this late. */
   private static final long LATE_SHARD_NANOS = 100_000_000;
 
-  /** The least number of tables that are flushed at once. */
+  /** The number of tables that a small node can flush at once. */
   private static final int SMALL_JOBS = 16;
 
   /** A request for up to this number of tables is urgent. */
@@ -451,9 +451,8 @@ final class MemtableFlush implements FileTransfers.Flushes {
       }
       if (memory.usedShare() > 0.5) {
         thread.execute(this::collect);
-      } else {
-        schedule(LATE_SHARD_NANOS, Runnable::run, this::checkLateShards);
       }
+      schedule(LATE_SHARD_NANOS, Runnable::run, this::checkLateShards);
     }
 
     private void collect() {

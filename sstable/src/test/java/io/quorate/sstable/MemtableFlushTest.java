@@ -5,12 +5,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.environment.Answer;
 import io.quorate.environment.Done;
+import io.quorate.environment.Shard;
 import io.quorate.environment.simulated.RecordedAnswer;
 import io.quorate.sstable.block.BlockCompression;
 import io.quorate.sstable.commitlog.SyncMode;
+import io.quorate.sstable.commitlog.SyncStart;
 import io.quorate.sstable.compaction.CompactionSettings;
 import io.quorate.sstable.index.SecondaryIndex;
 import io.quorate.sstable.row.ApplyOutcome;
+import io.quorate.sstable.row.Mutation;
 import io.quorate.sstable.row.RowSizes;
 import io.quorate.sstable.row.TokenRange;
 import io.quorate.sstable.snapshot.AutoSnapshots;
@@ -28,6 +31,7 @@ import java.util.UUID;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -268,6 +272,55 @@ class MemtableFlushTest {
     for (int i = 0; i < 100; i++) {
       assertThat(node.value("key" + i)).isEqualTo("before");
     }
+  }
+
+  /**
+   * Begins a flush for which shard 0 is 150 ms late, while more than half of the memory is used.
+   */
+  private void beginLateFlush() {
+    writeOn(0, TABLE, 150);
+    node.world.runFor(MILLISECOND * 10);
+    node.host.pauseShard(0, 150 * MILLISECOND);
+    node.engine.flushAll(new RecordedAnswer<>());
+    node.world.runFor(MILLISECOND);
+    writeOn(2, tables.getLast(), 100);
+  }
+
+  private Stream<String> keysOf(int shard) {
+    return IntStream.range(0, 10_000)
+        .mapToObj(i -> "key" + i)
+        .filter(key -> node.ownerOf(key) == shard);
+  }
+
+  private void writeOn(int shard, UUID table, int rows) {
+    keysOf(shard)
+        .limit(rows)
+        .forEach(key -> node.send(node.mutation(table, key, "x".repeat(10_000))));
+  }
+
+  @Test
+  void aLateShardIsFlushedWhileAnotherIsPaused() throws IOException {
+    start(4, 2, 4 << 20);
+    node.host.pauseShard(3, 60 * SECOND);
+    beginLateFlush();
+    node.world.runFor(5 * SECOND);
+    assertThat(node.files(TABLE + "/")).anyMatch(file -> file.toString().endsWith(".sst"));
+  }
+
+  @Test
+  void aLateShardIsNotOvertakenByTheNextFlush() throws IOException {
+    start(4, 2, 4 << 20);
+    UUID logged = new UUID(9, 9);
+    node.createTable(logged, TableSettings.DEFAULT);
+    node.host.slowSyncs(SECOND);
+    List<Mutation> record = keysOf(1).limit(2).map(key -> node.mutation(logged, key, "v")).toList();
+    Shard syncing = node.environment.shards().get(1);
+    syncing.execute(
+        () -> node.engine.applyAtomically(record, 1, SyncStart.AT_ONCE, syncing, _ -> {}));
+    beginLateFlush();
+    node.world.runFor(160 * MILLISECOND);
+    flush(TABLE);
+    assertThat(node.files(TABLE + "/")).anyMatch(file -> file.toString().endsWith(".sst"));
   }
 
   /** 100 tables, syncs of 5 ms, and 20 MB/s from a writer that does not wait. */
