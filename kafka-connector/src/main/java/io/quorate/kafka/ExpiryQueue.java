@@ -42,9 +42,10 @@ import java.util.stream.IntStream;
  * key_values      the bytes of the partition, the bytes of the row, the values of the key
  * </pre>
  *
- * <p>Updates of a row do not add entries. A <i>pointer</i> has the second of the row's next entry,
- * and only the earlier of two entries stays. That is enough, because a due entry publishes the row
- * and writes the next entry. A pointer expires by itself. A wrong or missing one loses no expiry.
+ * <p>Updates of a row do not add lasting entries. A <i>pointer</i> has the second of the row's next
+ * entry, and only the earlier of two entries stays. That is enough, because a due entry publishes
+ * the row and writes the next entry. A pointer expires by itself. A wrong or missing one loses no
+ * expiry.
  *
  * <pre>
  * partition_key   the token (8), the hash of the key (16)
@@ -102,7 +103,7 @@ final class ExpiryQueue {
   private long nowSeconds() {
     long now = Instant.now().getEpochSecond();
     if (now < positionSeconds()) {
-      rewind(now); // the clock went back, and new entries must lie after the position
+      rewind(now); // the queue is new, or the clock went back: entries must lie after the position
     }
     return now;
   }

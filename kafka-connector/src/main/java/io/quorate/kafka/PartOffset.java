@@ -1,6 +1,5 @@
 package io.quorate.kafka;
 
-import java.time.Instant;
 import java.util.Base64;
 import java.util.HashMap;
 import java.util.Map;
@@ -28,6 +27,9 @@ record PartOffset(
     @Nullable String scan,
     long expirySeconds) {
 
+  /** No expiry was ever noted. The queue then begins at the time when it is switched on. */
+  private static final long NO_EXPIRY = Long.MAX_VALUE;
+
   static PartOffset first(ConnectorSettings settings, String table) {
     return new PartOffset(
         settings.copy(table),
@@ -35,7 +37,7 @@ record PartOffset(
         UUID.randomUUID().toString(),
         null,
         settings.startsNow(table) && settings.keysTable() != null ? "" : null,
-        Instant.now().getEpochSecond());
+        NO_EXPIRY);
   }
 
   /**
@@ -53,7 +55,7 @@ record PartOffset(
         (String) stored.get("id"),
         cursor,
         (String) stored.get("scan"),
-        ((Number) stored.getOrDefault("expiry", Instant.now().getEpochSecond())).longValue());
+        ((Number) stored.getOrDefault("expiry", NO_EXPIRY)).longValue());
   }
 
   Map<String, ?> toMap() {
