@@ -43,6 +43,10 @@ public record CompactionSettings(Map<String, String> options) {
     return "false".equalsIgnoreCase(options.get(ONLY_PURGE_REPAIRED));
   }
 
+  public boolean hasLevels() {
+    return strategy() instanceof Leveled;
+  }
+
   /** Returns whether the CQL option {@code compaction} chooses time windows. */
   public static boolean hasTimeWindows(Map<String, String> options) {
     return options.getOrDefault("class", "").endsWith("TimeWindowCompactionStrategy");

@@ -66,6 +66,9 @@ public final class Compaction {
   /** The reason of the merges that the {@link GarbageRule} plans. */
   private static final String GARBAGE = "garbage";
 
+  /** A snapshot that stays longer than this is probably not that of a backup. */
+  private static final long MAX_SUSPENDED_NANOS = TimeUnit.DAYS.toNanos(1);
+
   /** A shorter pause is not worth a timer. The next pause includes it. */
   private static final long SHORTEST_PAUSE_NANOS = 1_000_000;
 
@@ -380,7 +383,7 @@ public final class Compaction {
       }
     }
     long tableBytes = CompactionJob.bytes(table.version().tables());
-    if (queue.reclaiming != null && queue.garbage.isBehind(tableBytes, files.lastSpace())) {
+    if (!queue.reclaiming.isEmpty() && queue.garbage.isBehind(tableBytes, files.lastSpace())) {
       sstables += Throughput.URGENT_SSTABLES;
       bytes += tableBytes;
     }
@@ -471,8 +474,22 @@ public final class Compaction {
 
   /** Lets some suspended merges check their room again. */
   private void unsuspend(Predicate<Running> chosen) {
-    suspended.stream().filter(chosen).forEach(parked::add);
-    suspended.removeAll(parked);
+    for (Running each : suspended.stream().filter(chosen).toList()) {
+      suspended.remove(each);
+      queue(each.job.table).reclaiming.add(each.job);
+      parked.add(each);
+    }
+  }
+
+  /** The files of a suspended merge stay busy, which would stop all merges of a level. */
+  private boolean maySuspend(Running work) {
+    CompactionJob job = work.job;
+    return work.why.equals(GARBAGE)
+        && job.pinnedBytes() > 0
+        && !job.isCancelled()
+        && job.generation == job.table.generation()
+        && clock.nanos() - job.stageBeganNanos < MAX_SUSPENDED_NANOS
+        && !job.table.settings().compaction().hasLevels();
   }
 
   private void endStops() {
@@ -596,7 +613,7 @@ public final class Compaction {
     }
 
     List<CompactionPlan> reclaiming =
-        queue(table).reclaiming == null ? merges.reclaiming() : List.of();
+        queue(table).reclaiming.isEmpty() ? merges.reclaiming() : List.of();
     String why = "due";
     List<CompactionPlan> plans = settings.strategy().due(merges.candidates());
     if (plans.isEmpty()) {
@@ -613,6 +630,9 @@ public final class Compaction {
       boolean reclaims = reclaiming.contains(plan);
       CompactionJob job = merges.jobThatFits(plan, reclaims, task);
 
+      if (job != null && reclaims) {
+        queue(table).reclaiming.add(job);
+      }
       if (job != null) {
         return new Due(reclaims ? GARBAGE : why, job);
       }
@@ -753,9 +773,9 @@ public final class Compaction {
       ended(work, false);
     } else if (needed <= usable) {
       beginStage(work);
-    } else if (work.why.equals(GARBAGE) && !job.isCancelled() && job.pinnedBytes() > 0) {
+    } else if (maySuspend(work)) {
       suspended.add(work);
-      queue(job.table).suspended(job);
+      queue(job.table).reclaiming.remove(job);
       postpone(job.table, job.inputBytes());
     } else if (work.request == null) {
       postpone(job.table, job.inputBytes());
@@ -787,13 +807,12 @@ public final class Compaction {
       ended(work, false);
       return;
     }
-    if (work.why.equals(GARBAGE)) {
-      queue(job.table).reclaiming = job;
-    }
+
     // Half of the free threads stay for the jobs that become due meanwhile.
     List<CompactionJob> shares =
         job.divide(Math.clamp(freeThreads() / 2, 1, files.parallelism().threads()));
     List<Executor> workers = Stream.generate(idle::remove).limit(shares.size()).toList();
+    job.stageBeganNanos = clock.nanos();
     job.prepare();
     // The memtables first: data that is flushed in between is then seen twice, and never missed.
     AtomicLong leastMicros = new AtomicLong(Long.MAX_VALUE);

@@ -1,6 +1,7 @@
 package io.quorate.sstable.maintenance;
 
 import io.quorate.environment.Background;
+import io.quorate.environment.CorruptFileException;
 import io.quorate.sstable.file.SSTable;
 import io.quorate.sstable.table.StorageTask;
 import io.quorate.sstable.table.Table;
@@ -35,6 +36,9 @@ abstract class CompactionJob {
 
   /** The generation of the table when the job was made. */
   final int generation;
+
+  /** The start of the last stage. Owned by the compaction thread. */
+  long stageBeganNanos;
 
   /** The inputs that the present stage reads. */
   List<SSTable> reading;
@@ -189,8 +193,11 @@ abstract class CompactionJob {
     return null;
   }
 
-  final void fail(IOException reason) {
-    failure = reason;
+  /** Several subcompactions may fail. Damage wins, because its file has to be quarantined. */
+  final synchronized void fail(IOException reason) {
+    if (!(failure instanceof CorruptFileException)) {
+      failure = reason;
+    }
   }
 
   /** The reason why the job has failed; null while it has not. */

@@ -53,8 +53,8 @@ final class CompactionQueue {
   final ArrayDeque<MaintenanceRequest> waiting = new ArrayDeque<>();
   @Nullable MaintenanceRequest current;
 
-  /** The running merge of garbage. No other one is planned meanwhile. */
-  @Nullable CompactionJob reclaiming;
+  /** The merges of garbage that are not suspended. No other one is planned meanwhile. */
+  final Set<CompactionJob> reclaiming = new HashSet<>();
 
   /** Number of due compactions that waited at the last count, and the bytes that they read. */
   int due;
@@ -83,8 +83,7 @@ final class CompactionQueue {
   }
 
   void ended(CompactionJob job) {
-    if (job.equals(reclaiming)) {
-      reclaiming = null;
+    if (reclaiming.remove(job)) {
       garbage.resumeAt(job.firstTokenLeft());
     }
     running.remove(job);
@@ -281,12 +280,5 @@ final class CompactionQueue {
       }
     }
     return runs;
-  }
-
-  /** Lets the garbage of newer SSTables be merged while a job waits for a snapshot. */
-  void suspended(CompactionJob job) {
-    if (job.equals(reclaiming)) {
-      reclaiming = null;
-    }
   }
 }

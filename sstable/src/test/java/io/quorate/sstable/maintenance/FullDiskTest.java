@@ -315,6 +315,9 @@ class FullDiskTest {
     fixture.world.runFor(3_600 * SECOND);
     assertThat((usedBytes() - usedBefore) / LIVE_BYTES).isLessThan(0.08);
     assertThat(fixture.events.postponed).isNotEmpty();
+    assertThat(maintenance.stats().running()).isOne();
+    fixture.world.runFor(86_400 * SECOND);
+    assertThat(maintenance.stats().running()).as("the snapshot was forgotten").isZero();
     assertAllRows();
   }
 
