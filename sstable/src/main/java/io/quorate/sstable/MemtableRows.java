@@ -40,6 +40,18 @@ record MemtableRows(
     return new MemtableRows(all, end, visits, mayExpire);
   }
 
+  /** Returns the rows that were examined, without those of partitions behind a position. */
+  static long visitsBefore(List<MemtableRows> parts, RangePosition position) {
+    long visits = 0;
+    for (MemtableRows part : parts) {
+      visits += part.visits;
+      for (int i = part.before(position).size(); i < part.partitions.size(); i++) {
+        visits -= part.partitions.get(i).visits();
+      }
+    }
+    return visits;
+  }
+
   /** Returns the position of the part that ends first. */
   static int shortest(List<MemtableRows> parts) {
     int shortest = 0;

@@ -10,12 +10,13 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.UUID;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A read of a range of tokens, whose rows are in the memtables of many shards. Its cost must not
- * grow with the shards, so it takes three steps:
+ * A read of a range of tokens, whose rows are in the memtables of many shards. It reads the
+ * SSTables once, in the last of three steps:
  *
  * <ol>
  *   <li>All shards copy a <em>part</em> from their memtables, at the same time. A part is about
@@ -40,10 +41,13 @@ abstract class MultishardReader<P, R> {
   /** The factor by which a share grows when its part was too short. */
   private static final int GROWTH = 4;
 
-  /** The reads of a node that copy parts at one time. Each shard can have at least one. */
+  /** The shards share this number of turns. The share of each is rounded up. */
   private static final int MAX_COPYING = 32;
 
   private static final int MAX_WAITING = 4_096;
+
+  /** After this wait for a turn, the coordinator has probably given up. */
+  private static final long MAX_WAIT_NANOS = TimeUnit.SECONDS.toNanos(10);
 
   private static final ReadFailure TOO_MANY =
       new ReadFailure(ReadFailure.Reason.OVERLOADED, "too many reads wait for the shards");
@@ -59,6 +63,7 @@ abstract class MultishardReader<P, R> {
   private final long lastToken;
   private final List<Shard> owners;
   private final double[] shares;
+  private long queuedNanos;
 
   /**
    * The reads of one calling shard. Only a few copy parts at one time. Otherwise the parts would
@@ -118,7 +123,8 @@ abstract class MultishardReader<P, R> {
     if (turns.copying < Math.ceilDiv(MAX_COPYING, shards.threads().count())) {
       turns.copying++;
       askAll();
-    } else if (turns.waiting.size() < MAX_WAITING) {
+    } else if (turns.waiting.size() < home.shard().scaled(MAX_WAITING)) {
+      queuedNanos = home.clock().nanos();
       turns.waiting.add(this);
     } else {
       answer.failed(TOO_MANY);
@@ -191,6 +197,10 @@ abstract class MultishardReader<P, R> {
   private void endTurn() {
     Turns turns = home.multishardTurns();
     MultishardReader<?, ?> next = turns.waiting.poll();
+    while (next != null && home.clock().nanos() - next.queuedNanos > MAX_WAIT_NANOS) {
+      next.answer.on(home.shard()).failed(TOO_MANY);
+      next = turns.waiting.poll();
+    }
     if (next == null) {
       turns.copying--;
     } else {

@@ -118,16 +118,16 @@ final class RangeReader extends MultishardReader<MemtableRows, RangePage> {
     }
     long rows = 0;
     long bytes = 0;
-    long visits = 0;
     for (MemtableRows part : parts) {
-      visits += part.visits();
       for (PageAssembler.Partition each : part.before(end)) {
         rows += each.rows().liveRows();
         // A page that is full by its size still reads its last partition on.
         bytes += each.start().isInPartitionOf(end) ? 0 : each.sizeBytes();
       }
     }
-    return rows < rowsToCopy() && mayCopyMore(bytes, visits) ? shortest : NONE;
+    return rows < rowsToCopy() && mayCopyMore(bytes, MemtableRows.visitsBefore(parts, end))
+        ? shortest
+        : NONE;
   }
 
   private boolean mayCopyMore(long bytes, long visits) {

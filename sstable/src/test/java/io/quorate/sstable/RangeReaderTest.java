@@ -3,6 +3,7 @@ package io.quorate.sstable;
 import static io.quorate.sstable.EngineFixture.TABLE;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.environment.Answer;
 import io.quorate.environment.simulated.RecordedAnswer;
 import io.quorate.environment.simulated.Seeds;
 import io.quorate.sstable.maintenance.CompactionOptions;
@@ -88,6 +89,28 @@ class RangeReaderTest {
     assertThat(first.liveRows()).isOne();
     assertThat(fixture.host.disk().readCount() - before).isLessThan(5);
     assertThat(pages(fixture, ALL, ALL, 200)).filteredOn(line -> line.startsWith("k ")).hasSize(60);
+  }
+
+  @Test
+  void readsThatHaveWaitedLongForAPausedShardAreRefused() throws IOException {
+    EngineFixture fixture = engine(64, List.of(), 0);
+    fixture.host.pauseShard(9, 30_000_000_000L);
+    RangeCommand all =
+        new RangeCommand(
+            TABLE, RangePosition.startOf(0), Long.MAX_VALUE, ReadLimits.all(1), ALL, ALL);
+    List<Object> ends = new ArrayList<>();
+    for (int i = 0; i < 2; i++) {
+      fixture
+          .environment
+          .shards()
+          .get(0)
+          .execute(() ->
+              fixture.engine.readRange(
+                  all, Answer.of(page -> ends.add("page"), failure -> ends.add(failure.reason()))));
+    }
+    fixture.world.runFor(31_000_000_000L);
+    assertThat(ends).containsExactlyInAnyOrder("page", ReadFailure.Reason.OVERLOADED);
+    assertThat(pages(fixture, ALL, ALL, ALL)).containsExactly("end");
   }
 
   private static FragmentWriter row(long token, String key, int row) {

@@ -24,6 +24,7 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
@@ -203,12 +204,14 @@ final class TailRead {
       finish(upTo);
       return;
     }
-    lanes.forEach((lane, reached) -> {
-      if (reached == upTo && openReads < MAX_LANES_AT_ONCE) {
-        openReads++;
-        read(lane, upTo);
-      }
-    });
+    List<Map.Entry<Integer, Long>> behind =
+        lanes.entrySet().stream()
+            .filter(lane -> lane.getValue() != head)
+            .sorted(Map.Entry.comparingByValue())
+            .limit(Math.min(Math.ceilDiv(lanes.size(), 2), MAX_LANES_AT_ONCE))
+            .toList();
+    openReads = behind.size();
+    behind.forEach(lane -> read(lane.getKey(), lane.getValue()));
   }
 
   private void read(int lane, long upTo) {

@@ -37,10 +37,10 @@ import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 
 /**
- * Access to the data of this node from any shard. A request is forwarded to the shard that owns its
- * token, and the answer returns to the calling shard. {@link #read} answers before it returns if
- * the calling shard owns the token and the rows are available at once, even if earlier writes are
- * still queued.
+ * Access to the data of this node from any shard. A request for a partition is forwarded to the
+ * shard that owns its token, and the answer returns to the calling shard. {@link #read} answers
+ * before it returns if the calling shard owns the token and the rows are available at once, even if
+ * earlier writes are still queued.
  */
 public final class LocalReplica {
   /** Smaller answers are not counted against the memory budget, to save atomic operations. */
@@ -299,17 +299,21 @@ public final class LocalReplica {
 
     @Override
     public void failed(ReadFailure failure) {
-      boolean isOverload = failure.reason() == ReadFailure.Reason.OVERLOADED;
-      answer.failed(
-          new ReplicaRefusal(
-              isOverload ? ReplicaRefusal.Kind.OVERLOADED : ReplicaRefusal.Kind.FAILED,
-              failure.message()));
+      answer.failed(refusal(failure));
     }
   }
 
+  static ReplicaRefusal refusal(ReadFailure failure) {
+    boolean isOverload = failure.reason() == ReadFailure.Reason.OVERLOADED;
+    return new ReplicaRefusal(
+        isOverload ? ReplicaRefusal.Kind.OVERLOADED : ReplicaRefusal.Kind.FAILED,
+        failure.message());
+  }
+
   /**
-   * Runs a read on the shard that owns its rows. A shard may execute hundreds of reads before the
-   * calling shards process their results, so reads are delayed while too many bytes are in transit.
+   * Runs a read on the current shard, {@code owner}. A shard may execute hundreds of reads before
+   * the calling shards process their results, so reads are delayed while too many bytes are in
+   * transit.
    */
   void runWithinBudget(Shard owner, Runnable read) {
     if (memory.isFull()) {
@@ -441,10 +445,7 @@ public final class LocalReplica {
         back,
         () ->
             engine.search(
-                command,
-                Answer.of(
-                    back::succeeded,
-                    failure -> back.failed(new ReplicaRefusal(failure.message())))));
+                command, Answer.of(back::succeeded, failure -> back.failed(refusal(failure)))));
   }
 
   /** Searches a vector index in any part of the ring. */
@@ -548,7 +549,7 @@ public final class LocalReplica {
 
     @Override
     public void failed(ReadFailure failure) {
-      answer.failed(new ReplicaRefusal(failure.message()));
+      answer.failed(refusal(failure));
     }
 
     @Override

@@ -117,7 +117,7 @@ final class ReplicaSearch {
                       next = 0;
                       advance();
                     }),
-                failure -> home.execute(() -> fail(new ReplicaRefusal(failure.message())))));
+                failure -> home.execute(() -> fail(LocalReplica.refusal(failure)))));
   }
 
   private void advance() {

@@ -113,7 +113,7 @@ final class ViewWalk {
                   next = 0;
                   advance();
                 },
-                failure -> fail(new ReplicaRefusal(failure.message()))));
+                failure -> fail(LocalReplica.refusal(failure))));
   }
 
   /** Begins further reads of rows. Those of this shard may end at once. */

@@ -586,7 +586,7 @@ final class TcpMessaging implements Messaging {
       return MAX_QUEUED_BYTES - open.bytesBeforeUnwritable();
     }
 
-    /** The last message may exceed the limit, so that a message of any size can be sent. */
+    /** The last message may exceed the limit, so that a small limit blocks no large message. */
     private boolean hasMemory(long queuedBytes, ByteBuf message) {
       return queuedBytes + message.readableBytes() <= UNCOUNTED_BYTES
           || !(memory.isFull() || memory.isBudgetOverdrawn());

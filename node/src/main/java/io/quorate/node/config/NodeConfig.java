@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * @param metadataSnapshotEntries number of metadata changes between two snapshots; a tenth of them
  *     is kept after a snapshot, for members that are slightly behind
  * @param isWitness true if it votes in the metadata ring and stores no rows
- * @param shards number of event loops; each owns a slice of the token range
+ * @param shards number of event loops; each owns a share of the tokens
  * @param commitLogSync when writes are acknowledged
  * @param commitLogArchiveMillis time between two uploads of the commit log; 0 if it is not archived
  * @param commitLogSegmentBytes size of a file of the commit log; limits mutations to half of it
