@@ -69,7 +69,8 @@ class CoresOfJobsTest {
         fill(cluster, "b", 20_000, 900);
       }
       cluster.stop(1).forked("-Xmx512m", CORES).start(1, "shards: 64");
-      // With a limit, all builds are under way at the same time, however few cores there are.
+      cluster.awaitSettled();
+    // With a limit, all builds are under way at the same time, however few cores there are.
       cluster.tool(0, "settings", "set", "compaction_throughput", "64");
       buildIndexes(cluster, "a", "b");
     }
