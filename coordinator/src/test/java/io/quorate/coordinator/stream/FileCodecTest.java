@@ -13,7 +13,8 @@ import org.junit.jupiter.api.Test;
 /** If this breaks, a wrong offer makes a node skip tokens, or ask for the same ones for ever. */
 class FileCodecTest {
   private final FileCodec.Wanted wanted =
-      new FileCodec.Wanted(new UUID(0, 1), List.of(new TokenRange(10, 20), new TokenRange(30, 40)));
+      new FileCodec.Wanted(
+          new UUID(0, 1), List.of(new TokenRange(10, 20), new TokenRange(30, 40)), 0);
 
   private Offer offered(long lastToken) {
     return wanted.readOffer(FileCodec.writeOffer(Unpooled.buffer(), new Offer(1, lastToken, 5)));
