@@ -113,7 +113,9 @@ abstract class MultishardReader<P, R> {
   /** Returns a number of items that a random share of some items seldom exceeds. */
   static int ofShare(long items, double share) {
     double expected = items * share;
-    return (int) Math.ceil(expected + 3 * Math.sqrt(expected * (1 - share)) + 1 - share);
+    // The largest of n normal samples is about sqrt(2 ln n) deviations above the mean.
+    double deviations = Math.sqrt(2 * Math.log(1 / share)) + 0.5;
+    return (int) Math.ceil(expected + deviations * Math.sqrt(expected * (1 - share)) + 1 - share);
   }
 
   /** Begins the read, or begins it again. */

@@ -250,7 +250,7 @@ final class PageAssembler {
 
   private void endWithCopiedRows(RangePosition end) {
     resume = end;
-    lacksCopiedRows = !isFull();
+    lacksCopiedRows = !isFull() || end.isInsidePartition();
   }
 
   private void endIfFull(RangePosition partition) {

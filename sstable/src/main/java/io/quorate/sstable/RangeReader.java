@@ -27,7 +27,7 @@ import java.util.stream.Collectors;
  * shard merges it with the SSTables if few rows are wanted and their blocks are in memory.
  * Otherwise a pool thread does that.
  *
- * <p>Copied rows may turn out to be expired or deleted. Then the read begins again, and copies
+ * <p>Copied rows may turn out to be too few, or expired. Then the read begins again, and copies
  * more. So a page mostly ends at the same row on all replicas, and their digests agree.
  *
  * <p>A scan of a table that is larger than the block cache would replace the rows that are read
@@ -36,6 +36,8 @@ import java.util.stream.Collectors;
 final class RangeReader extends MultishardReader<MemtableRows, RangePage> {
   /** The factor by which more rows are copied when the read begins again. */
   private static final int GROWTH = 4;
+
+  private static final double LEAST_SHARE = 1.0 / 16;
 
   private static final int MAX_COPIED_PER_WANTED = 1 << 12;
 
@@ -59,9 +61,28 @@ final class RangeReader extends MultishardReader<MemtableRows, RangePage> {
   /** The number of rows that are copied for each wanted one. */
   private long copiedPerWanted = 1;
 
+  /**
+   * The share of a page that is copied. It is below 1 while SSTables are expected to fill the rest.
+   */
+  private double expectedShare;
+
   RangeReader(EngineShards shards, RangeCommand command, Answer<RangePage, ReadFailure> answer) {
     super(shards, command.tableId(), command.from().token(), command.endToken(), answer);
     this.command = command;
+    this.expectedShare = shareOfMemtables();
+  }
+
+  /** Returns twice the share of the table's entries that memtables have, judged by this shard. */
+  private double shareOfMemtables() {
+    TableShard ofHome = home.table(command.tableId());
+    if (ofHome == null || command.purge().hasValues()) {
+      return 1;
+    }
+    double inMemory =
+        shards.threads().count()
+            * (1.0 + ofHome.all().stream().mapToLong(Memtable::entryCount).sum());
+    return Math.clamp(
+        2 * inMemory / (inMemory + ofHome.table.version().entryCount()), LEAST_SHARE, 1);
   }
 
   @Override
@@ -102,11 +123,12 @@ final class RangeReader extends MultishardReader<MemtableRows, RangePage> {
         command.endToken(),
         command.limits().withLiveRows(ofShare(rowsToCopy(), share)).at(RowMerger.NEVER_SECONDS),
         (int) Math.min(copiedPerWanted * command.rowsPerPartition(), Integer.MAX_VALUE),
-        (int) Math.ceil(shareOfBytes * command.pageBytes()));
+        (int) Math.ceil(shareOfBytes * expectedShare * command.pageBytes()));
   }
 
   private long rowsToCopy() {
-    return copiedPerWanted * command.limits().liveRows();
+    int wanted = command.limits().liveRows();
+    return copiedPerWanted * Math.min(wanted, ofShare(wanted, expectedShare));
   }
 
   @Override
@@ -131,7 +153,7 @@ final class RangeReader extends MultishardReader<MemtableRows, RangePage> {
   }
 
   private boolean mayCopyMore(long bytes, long visits) {
-    return bytes < command.pageBytes() && visits < home.readEffort().rows() - 1;
+    return bytes < expectedShare * command.pageBytes() && visits < home.readEffort().rows() - 1;
   }
 
   @Override
@@ -229,8 +251,9 @@ final class RangeReader extends MultishardReader<MemtableRows, RangePage> {
         PageAssembler page =
             new PageAssembler(command, sources, copied, home.readEffort().rows(), home.rowSizes())
                 .read();
-        if (page.lacksCopiedRows() && canCopyMore()) {
-          copiedPerWanted *= GROWTH;
+        if (page.lacksCopiedRows() && (expectedShare < 1 || canCopyMore())) {
+          copiedPerWanted *= expectedShare < 1 ? 1 : GROWTH;
+          expectedShare = 1;
           home.shard().execute(RangeReader.this::start);
         } else {
           deliver(page.result(), page.deletedRows());

@@ -58,7 +58,11 @@ class RangeReaderTest {
     }
     EngineFixture flushed = engine(1, writes, writes.size());
     List<EngineFixture> others =
-        List.of(engine(2, writes, 0), engine(64, writes, 0), engine(7, writes, 500));
+        List.of(
+            engine(2, writes, 0),
+            engine(64, writes, 0),
+            engine(7, writes, 500),
+            engine(3, writes, 930));
     for (int rows : new int[] {7, 200, ALL}) {
       for (int perPartition : new int[] {1, 3, ALL}) {
         int bytes = rows == ALL && perPartition == ALL && !expires ? 5_000 : 1 << 20;

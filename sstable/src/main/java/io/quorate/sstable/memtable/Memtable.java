@@ -445,6 +445,10 @@ public final class Memtable {
     frozen = true;
   }
 
+  public long entryCount() {
+    return tree.entryCount();
+  }
+
   public boolean isEmpty() {
     return tree.entryCount() == 0 && rejected.isEmpty();
   }

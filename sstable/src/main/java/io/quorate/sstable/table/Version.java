@@ -22,6 +22,7 @@ public final class Version {
   private final List<TableManifest.Listed> quarantined;
   private final IntervalTree<SSTable> byToken;
   private final long fileBytes;
+  private final long entryCount;
 
   public Version(List<SSTable> tables, List<TableManifest.Listed> quarantined) {
     this.tables = List.copyOf(tables);
@@ -30,6 +31,7 @@ public final class Version {
         new IntervalTree<>(
             tables, table -> table.statistics().minToken(), table -> table.statistics().maxToken());
     this.fileBytes = tables.stream().mapToLong(SSTable::fileBytes).sum();
+    this.entryCount = tables.stream().mapToLong(table -> table.statistics().entryCount()).sum();
   }
 
   /** Returns the open SSTables, newest last. */
@@ -45,6 +47,10 @@ public final class Version {
   /** Returns the size of the open SSTables. */
   public long fileBytes() {
     return fileBytes;
+  }
+
+  public long entryCount() {
+    return entryCount;
   }
 
   /** Returns the SSTables whose tokens meet a range, in the order of their first tokens. */
