@@ -43,6 +43,7 @@ final class FlushJob {
 
   private final long dataBytes;
   private final int partCount;
+  private final long sortBytes;
   private final List<GuardedFlush> parts = new ArrayList<>();
 
   /** The subject of the open attempt to write indexes; null if there is none. */
@@ -52,13 +53,15 @@ final class FlushJob {
    * The limits of a node's flushes.
    *
    * @param threads the number of large parts that are written at once
+   * @param sortBytes the memory for the indexes of such a part. Too little lowers the recall of
+   *     vector searches
    */
-  record Limits(int threads, long partBytes) {
+  record Limits(int threads, long partBytes, long sortBytes) {
     /** Takes half of the cores, if the memory is enough for their buffers. */
     static Limits of(int shardCount, long memtableBytes) {
+      int threads = Math.clamp(memtableBytes >> 22, 2, Math.max(2, shardCount / 2));
       return new Limits(
-          Math.clamp(memtableBytes >> 22, 2, Math.max(2, shardCount / 2)),
-          Math.min(PART_BYTES, memtableBytes / 8));
+          threads, Math.min(PART_BYTES, memtableBytes / 8), memtableBytes / 4 / threads);
     }
   }
 
@@ -71,6 +74,7 @@ final class FlushJob {
     this.dataBytes = memtables.stream().mapToLong(Memtable::dataBytes).sum();
     this.partCount =
         Integer.highestOneBit(Math.clamp(dataBytes / limits.partBytes(), 1, limits.threads()));
+    this.sortBytes = Math.max(LEAST_SORT_BYTES, isLarge() ? limits.sortBytes() : 0);
   }
 
   /** Returns false if the job has one part, which needs little time on a core. */
@@ -93,12 +97,10 @@ final class FlushJob {
       attempt = subject;
       files.attempts().begin(subject);
     }
-    // So all flushes together sort in about a quarter of the memory that they will free.
-    long sortBytes = memtables.stream().mapToLong(Memtable::memoryBytes).sum() / 4 / partCount;
     Supplier<SSTableSeries> output =
         () -> {
           SSTableSeries out = files.newTables(table, 0, List.of(), Long.MAX_VALUE, nowSeconds);
-          out.sortWithin(Math.max(LEAST_SORT_BYTES, sortBytes));
+          out.sortWithin(sortBytes);
           if (omitsIndexes) {
             out.omitIndexes();
           }
