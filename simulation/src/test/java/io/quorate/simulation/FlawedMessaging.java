@@ -99,8 +99,9 @@ final class FlawedMessaging extends MessageTap {
         return;
       }
       if (flaw == Flaw.FETCHES_NOTHING && verb == OFFER_FILES) {
-        // All wanted tokens have to be fetched as rows. The request ends with the last of them.
-        long lastToken = message.getLong(message.writerIndex() - Long.BYTES);
+        // All wanted tokens have to be fetched as rows. The request ends with the last of them,
+        // and the number of its stream.
+        long lastToken = message.getLong(message.writerIndex() - 2 * Long.BYTES);
         answer(to, message, ByteBuffer.allocate(24).putLong(8, lastToken).array());
         message.release();
         return;
