@@ -9,6 +9,8 @@ import io.quorate.environment.Shard;
 import io.quorate.environment.Shards;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.environment.simulated.SimulatedWorld;
+import io.quorate.metadata.RepairRound;
+import io.quorate.metadata.RepairRounds;
 import io.quorate.protocol.BoundValues;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.Murmur3;
@@ -49,6 +51,11 @@ public final class ScalingSimulation {
 
   private static final int TOKENS = 16;
   private static final int KEYS_PER_SHARD = 48;
+
+  /**
+   * A read has few tasks. In a shorter run, periodic messages would decide on the busiest shard.
+   */
+  private static final int READS_PER_KEY = 4;
 
   /** A request that asks every shard needs no large sample. */
   private static final int SEARCHES_PER_NODE = 4;
@@ -125,13 +132,12 @@ public final class ScalingSimulation {
     ScalingSimulation simulation = new ScalingSimulation(nodes, shards);
     simulation.startNodes();
     simulation.createTables();
+    simulation.awaitRepairRounds();
     long[] keys = simulation.evenKeys();
     Map<Kind, Load> loads = new EnumMap<>(Kind.class);
     for (Kind kind : Kind.values()) {
       loads.put(kind, simulation.count(kind, keys));
     }
-    // A repair round may have flushed the rows.
-    simulation.count(Kind.WRITE, Arrays.copyOf(keys, nodes * shards));
     return new Counts(nodes, shards, loads, simulation.flush());
   }
 
@@ -171,6 +177,25 @@ public final class ScalingSimulation {
   }
 
   /**
+   * A new cluster has its first rounds at once, and then one an hour. They would distort the
+   * counts.
+   */
+  private void awaitRepairRounds() {
+    RepairRounds before;
+    do {
+      await(
+          "a repair round has not ended",
+          () -> rounds().compared() > 0 && rounds().newest().step() == RepairRound.Step.DONE);
+      before = rounds();
+      world.runFor(2 * SETTLE_NANOS);
+    } while (!rounds().equals(before));
+  }
+
+  private RepairRounds rounds() {
+    return cluster.metadata(cluster.hosts().getFirst()).repairRounds();
+  }
+
+  /**
    * Returns keys whose tokens are a stratified sample: one for each short part of the ring, and
    * each part of the lower bits. With random keys, chance would decide on the busiest shard.
    */
@@ -198,7 +223,10 @@ public final class ScalingSimulation {
 
   private Load count(Kind kind, long[] keys) {
     world.runFor(SETTLE_NANOS);
-    int requests = kind.isByKey() ? keys.length : SEARCHES_PER_NODE * nodes;
+    int requests =
+        kind.isByKey()
+            ? keys.length * (kind == Kind.READ ? READS_PER_KEY : 1)
+            : SEARCHES_PER_NODE * nodes;
     long[] before = tasks();
     long messagesBefore = messages();
     sent = 0;
@@ -222,7 +250,7 @@ public final class ScalingSimulation {
     if (sent == requests) {
       return;
     }
-    byte[] key = bytes(keys[sent++]);
+    byte[] key = bytes(keys[sent++ % keys.length]);
     long token = Murmur3.token(key);
     int shard = Shards.ownerIndex(token, shards);
     SimulatedHost host =

@@ -8,8 +8,10 @@ import java.util.EnumMap;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /** If this breaks, more machines or more cores do not serve more requests. */
+@Isolated("48 nodes take most of the heap")
 class ScalingSimulationTest {
   @Test
   void twiceTheNodesServeNearlyTwiceTheRequests() {
