@@ -36,6 +36,11 @@ final class ClockWatch {
   private long beforeJumpMicros;
   private Doubt lastOfOffset = new Doubt(0, 0);
 
+  /** The offset that a jump has just corrected. The other nodes may still report it for a while. */
+  private long correctedMicros;
+
+  private long correctedAtNanos;
+
   /**
    * @param offsetMicros tells how far the wall clock is ahead of those of the other nodes
    */
@@ -57,7 +62,11 @@ final class ClockWatch {
       jumped(jump, wall);
     }
     long offset = offsetMicros.getAsLong();
-    if (Math.abs(offset) > Doubt.TOLERANCE_MICROS) {
+    boolean isOutdated =
+        correctedMicros != 0
+            && Math.abs(offset - correctedMicros) <= Doubt.TOLERANCE_MICROS / 2
+            && (nanos - correctedAtNanos) / 1_000 < SPAN_MICROS / 2;
+    if (Math.abs(offset) > Doubt.TOLERANCE_MICROS && !isOutdated) {
       long from = Math.min(wall, wall - offset) - elapsed;
       long until = wall - offset + Math.clamp(offset, 0, MAX_MARGIN_MICROS);
       if (!lastOfOffset.contains(from) || !lastOfOffset.contains(until)) {
@@ -78,7 +87,10 @@ final class ClockWatch {
       long from = beforeJumpMicros - Math.clamp(micros, 0, MAX_MARGIN_MICROS);
       doubtInPieces(from, wall + Math.clamp(-micros, 0, MAX_MARGIN_MICROS));
       lastJumpMicros = 0;
+      correctedMicros = -micros;
+      correctedAtNanos = clock.nanos();
     } else {
+      correctedMicros = 0;
       lastJumpMicros = micros;
       beforeJumpMicros = lastWallMicros;
     }
