@@ -31,7 +31,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  */
 @Tag("soak")
 class AbsentNodesTest {
-  private static final int ROWS = 80;
+  private static final int ROWS = 160;
 
   @SuppressWarnings("ImmutableEnumChecker") // an edit is immutable
   enum Scenario {
@@ -151,6 +151,7 @@ class AbsentNodesTest {
             1,
             Flaw.NONE,
             cluster -> {
+              cluster.setTokensPerNode(32); // so that each order of the replicas has some rows
               cluster.setHintWindow(0);
               cluster.setOwnershipPolicy(new OwnershipPolicy(2_000, 0));
             });
