@@ -70,7 +70,7 @@ class CoresOfJobsTest {
       }
       cluster.stop(1).forked("-Xmx512m", CORES).start(1, "shards: 64");
       cluster.awaitSettled();
-    // With a limit, all builds are under way at the same time, however few cores there are.
+      // With a limit, all builds are under way at the same time, however few cores there are.
       cluster.tool(0, "settings", "set", "compaction_throughput", "64");
       buildIndexes(cluster, "a", "b");
     }
