@@ -171,7 +171,9 @@ class ManyShardsTest {
           if (failure == null) {
             succeeded.run();
           } else {
-            failed.incrementAndGet();
+            if (failed.incrementAndGet() <= 3) {
+              System.out.println("failed: " + failure);
+            }
           }
           inFlight.release();
         });
