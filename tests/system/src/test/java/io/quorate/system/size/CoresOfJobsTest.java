@@ -26,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
  * nodes believe that they have 64 cores. A job can use as many cores as its CPU time is a multiple
  * of that of its busiest thread.
  */
+@Tag("soak")
 class CoresOfJobsTest {
   private static final String CORES = "-XX:ActiveProcessorCount=64";
   private static final String OPTIMIZED = "-XX:TieredStopAtLevel=4";
@@ -60,7 +61,6 @@ class CoresOfJobsTest {
   }
 
   @Test
-  @Tag("soak")
   void indexBuildsFitIntoASmallHeap() throws Exception {
     try (TestCluster cluster =
         new TestCluster(directory).with(UNLIMITED).forked("-Xmx512m").startNodes(1)) {
