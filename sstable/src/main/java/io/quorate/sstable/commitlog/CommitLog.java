@@ -63,10 +63,17 @@ public final class CommitLog {
   /** Clients that have not written again after this time are no longer expected. */
   private static final long EXPECTED_NANOS = 2_000_000;
 
+  /** From this number on, a second thread wakes the shards: each one costs a system call. */
+  private static final int MANY_SHARDS = 16;
+
   private final Clock clock;
   private final CommitLogOptions options;
   private final CommitLogEvents events;
   private final Executor thread;
+
+  /** Wakes the shards after each round, in the order of the rounds. */
+  private final Executor answers;
+
   private final Shard timers;
   private final CommitLogSegments segments;
   private final CommitLogArchive archive;
@@ -162,6 +169,10 @@ public final class CommitLog {
     this.options = options;
     this.events = events;
     this.thread = environment.background().essential("commitlog");
+    this.answers =
+        environment.shards().count() < MANY_SHARDS
+            ? Runnable::run
+            : environment.background().essential("commitlog-answers");
     this.timers = environment.shards().get(0);
     this.segments = new CommitLogSegments(environment, beginning, options, events);
     this.archive = beginning.archive();
@@ -389,6 +400,11 @@ public final class CommitLog {
       expectedSinceNanos = clock.nanos();
       gatheringAfter.set(number);
     }
+    answers.execute(() -> answer(byShard, outcome, number, busy));
+  }
+
+  private void answer(
+      List<List<ApplyCallback>> byShard, ApplyOutcome outcome, long number, boolean busy) {
     for (Shard shard : shards.all()) {
       List<ApplyCallback> callers = byShard.get(shard.index());
       if (!callers.isEmpty() || (busy && appenders.get(shard.index()).hasHandedOver())) {
