@@ -493,7 +493,11 @@ public final class LocalReplica {
       ViewRequest request,
       long deadlineNanos,
       Answer<ViewAnswer, ReplicaRefusal> answer) {
-    new ViewWalk(this, shards.currentOrFirst(), keys, request, deadlineNanos, answer).start();
+    // All shards take part anyway. Another one leads, so that one connection can use two cores.
+    Shard caller = shards.currentOrFirst();
+    Shard walker = shards.get((caller.index() + 1) % shards.count());
+    Answer<ViewAnswer, ReplicaRefusal> back = new Back<>(caller, answer, ViewAnswer::sizeBytes);
+    walker.execute(new ViewWalk(this, walker, keys, request, deadlineNanos, back)::start);
   }
 
   /** One range read. It has two steps if a row is blocked. Owned by the calling shard. */
