@@ -21,7 +21,7 @@ public record Change(Kind kind, Row row, PrimaryKey key, PrimaryKey end, @Nullab
     ROW,
     /** Remove the row. */
     DELETE,
-    /** Remove all rows of a slice of one partition. The rows that still exist there follow. */
+    /** Remove all rows of a slice of one partition. */
     CLEAR,
     /** The row has changed, and one answer cannot hold it. */
     TOO_LARGE

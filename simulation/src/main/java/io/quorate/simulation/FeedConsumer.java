@@ -19,7 +19,6 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -188,7 +187,8 @@ final class FeedConsumer {
     // The cursor of a feed that was interrupted will fail, and says nothing about later writes.
     boolean isChecked = next.beginning.leastEpoch >= table.interruptedAt();
     if (isChecked) {
-      checkDelivered(asked, changes);
+      long now = clients.tick();
+      changes.forEach(change -> checkDelivered(asked, now, change));
     }
     if (asked.metadata.epoch() >= table.emptiedAt()
         && next.beginning.mostEpoch < table.emptiedAt()) {
@@ -323,12 +323,10 @@ final class FeedConsumer {
         && proof.datacenter().equals(datacenter);
   }
 
-  private void checkDelivered(Moment asked, List<Map<Cell, @Nullable Long>> changes) {
-    Map<Cell, @Nullable Long> delivered = new LinkedHashMap<>();
-    changes.forEach(delivered::putAll);
-    run.story.count("delivered_rows", changes.size());
-    long now = clients.tick();
-    delivered.forEach((cell, value) -> {
+  /** Checks one change on its own, because a consumer may crash after it. */
+  private void checkDelivered(Moment asked, long now, Map<Cell, @Nullable Long> change) {
+    run.story.count("delivered_rows");
+    change.forEach((cell, value) -> {
       CellVersions versions = table.versions(cell);
       long least = versions.proven(proof -> precedes(proof, asked));
       long version = versions.explain(value, least);

@@ -228,6 +228,11 @@ final class FeedMistakes {
               Fault.SLOW_LINKS,
               Fault.PAUSES,
               Fault.BROKEN_LINKS),
+          // F10
+          bySeeds(
+              "CLEAR_COVERS_ROWS",
+              "G2",
+              new Edit(EXECUTION, "uncleared.add(slice);", "changes.add(() -> addClear(slice));")),
           // Streams, clocks, large rows and other histories
           byFollowers(
               "DISTANT_FILES_UNNOTED",

@@ -1,6 +1,6 @@
 /**
  * The change feed. Each node notes the keys that it writes, and a consumer gets the present rows of
- * these keys. The rules F1 to F9 are in {@code docs/internals/change-feed.md}.
+ * these keys. The rules F1 to F10 are in {@code docs/internals/change-feed.md}.
  *
  * <p>On each node:
  *

@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * version may be old. If the merged row has such a key, then the replica with the newest value of
  * the key's column has it too, and returns the row.
  *
- * <p>Owned by the calling shard.
+ * <p>Owned by one shard.
  */
 final class ViewWalk {
   /** An answer ends after this number of postings, however many of them are outdated. */

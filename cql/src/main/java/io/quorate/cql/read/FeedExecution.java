@@ -46,7 +46,7 @@ import org.jspecify.annotations.Nullable;
  * <pre>
  * row         store this row. The static columns are a row of their own, without clustering values
  * delete      remove this row
- * clear       remove the rows of this slice. Those that still exist follow
+ * clear       remove the rows of this slice, which has none now
  * too large   this row has changed, and one answer cannot hold it
  * end         store this cursor
  * </pre>
@@ -72,6 +72,9 @@ final class FeedExecution {
 
   /** The changes of the current partition that are not written yet. */
   private final ArrayDeque<Runnable> changes = new ArrayDeque<>();
+
+  /** The cleared slices of the current partition that lie after its last written row. */
+  private final ArrayDeque<Slice> uncleared = new ArrayDeque<>();
 
   /** True if the time of the page may be far too early. */
   private final boolean isTimeUnknown;
@@ -181,7 +184,7 @@ final class FeedExecution {
     answer.accept(response);
   }
 
-  /** Lists the changes of a partition: its cleared slices, its rows, and then its deleted rows. */
+  /** Lists the changes of a partition: its rows and cleared slices, and then its deleted rows. */
   private void begin(ChangePage.Part part) {
     byte[] fragment = part.rows().fragment();
     source.beginPartition(part.rows().token(), part.rows().key(), fragment);
@@ -192,7 +195,7 @@ final class FeedExecution {
         absent.add(RowKey.onlyRow());
       } else {
         absent.subSet(slice.start(), slice.end()).clear();
-        changes.add(() -> addClear(slice));
+        uncleared.add(slice);
       }
     }
     FragmentReader stored = new FragmentReader().reset(fragment);
@@ -202,20 +205,44 @@ final class FeedExecution {
   private void addNextRow(FragmentReader stored, byte[] below, SortedSet<byte[]> absent) {
     FragmentReader.Entry entry = stored.next();
     if (entry == FragmentReader.Entry.END) {
+      uncleared.forEach(slice -> changes.add(() -> addClear(slice)));
+      uncleared.clear();
       absent.forEach(key -> changes.add(() -> addKey(DELETE, key)));
       return;
     }
-    changes.add(() -> addNextRow(stored, below, absent));
     if (entry == FragmentReader.Entry.ROW
         && RowKeys.compare(below, stored.bytes(), stored.keyOffset(), stored.keyLength()) > 0) {
       byte[] key = stored.rowKey();
-      if (!stored.isTooLarge() && source.showRow(stored)) {
+      boolean isShown = !stored.isTooLarge() && source.showRow(stored);
+      if (isShown) {
         checkTime(stored);
         add(ROW);
-        absent.remove(key);
       } else if (stored.knownBelow() != null) {
         addKey(TOO_LARGE, key);
+      }
+      if (isShown || stored.knownBelow() != null) {
         absent.remove(key);
+        clearUpTo(key);
+      }
+    }
+    changes.add(() -> addNextRow(stored, below, absent));
+  }
+
+  /**
+   * Lists the cleared slices before a row that exists, and cuts the row out of its slice (F10). A
+   * consumer may crash after a {@code clear}, and no later page need name the row again.
+   */
+  private void clearUpTo(byte[] rowKey) {
+    while (!uncleared.isEmpty()
+        && Arrays.compareUnsigned(uncleared.getFirst().start(), rowKey) <= 0) {
+      Slice slice = uncleared.removeFirst();
+      if (Arrays.compareUnsigned(slice.start(), rowKey) < 0) {
+        changes.add(() -> addClear(new Slice(slice.start(), RowKeys.lesser(slice.end(), rowKey))));
+      }
+      // Each bound that begins with the whole key lies directly after the row.
+      int differsAt = Arrays.mismatch(rowKey, slice.end());
+      if (Arrays.compareUnsigned(rowKey, slice.end()) < 0 && differsAt < rowKey.length) {
+        uncleared.addFirst(new Slice(RowKeys.after(rowKey), slice.end()));
       }
     }
   }

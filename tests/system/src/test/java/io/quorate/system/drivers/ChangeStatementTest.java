@@ -137,7 +137,8 @@ class ChangeStatementTest {
     run("INSERT INTO wide (k, a, b, s, v) VALUES (1, 5, 1, 'st', 9) USING TIMESTAMP 100");
     assertThat(feed.catchUp()).containsExactly("row 1 - - st -", "row 1 5 1 - 9");
     run("DELETE FROM wide USING TIMESTAMP 50 WHERE k = 1 AND a > 3 AND a <= 7");
-    assertThat(feed.catchUp()).containsExactly("clear 1 - - - - [7..3)", "row 1 5 1 - 9");
+    assertThat(feed.catchUp())
+        .containsExactly("row 1 5 1 - 9", "clear 1 - - - - [7..5,1)", "clear 1 - - - - (5,1..3)");
     run("DELETE FROM wide WHERE k = 1 AND a = 5 AND b > 0");
     assertThat(feed.catchUp()).containsExactly("clear 1 - - - - (5,0..5]");
     run("UPDATE wide SET v = null WHERE k = 1 AND a = 2 AND b = 2");
@@ -146,22 +147,29 @@ class ChangeStatementTest {
     assertThat(feed.catchUp()).containsExactly("clear 1 - - - - [..]", "delete 1 - - - -");
   }
 
+  /** A consumer that crashes after such a clear may never get the row again. */
   @Test
-  void aClearCoversOnlyTheRowsOfItsPage() {
+  void aClearCoversNoRowThatExists() {
     run("CREATE TABLE long (k int, c int, PRIMARY KEY (k, c)) WITH cdc = true");
     IntStream.range(0, 5).forEach(c -> run("INSERT INTO long (k, c) VALUES (1, " + c + ")"));
     Follower feed = Follower.fromNow("SELECT * FROM long", 2);
     run("DELETE FROM long USING TIMESTAMP 1 WHERE k = 1");
     assertThat(feed.catchUp())
         .containsExactly(
-            "clear 1 - [..1]",
             "row 1 0",
+            "clear 1 - [..0)",
             "row 1 1",
-            "clear 1 - (1..3]",
+            "clear 1 - (0..1)",
             "row 1 2",
+            "clear 1 - (1..2)",
             "row 1 3",
-            "clear 1 - (3..]",
-            "row 1 4");
+            "clear 1 - (2..3)",
+            "row 1 4",
+            "clear 1 - (3..4)",
+            "clear 1 - (4..]");
+    feed = Follower.fromNow("SELECT * FROM long", 100);
+    run("DELETE FROM long USING TIMESTAMP 2 WHERE k = 1 AND c >= 1 AND c <= 2");
+    assertThat(feed.catchUp()).containsExactly("row 1 1", "row 1 2", "clear 1 - (1..2)");
   }
 
   @Test
