@@ -61,6 +61,7 @@ public final class SimulatedFileSystem implements FileSystem {
   private long readCount;
   private Runnable onSync = () -> {};
   private IntConsumer onRead = bytes -> {};
+  private IntConsumer onTransfer = bytes -> {};
   private long writtenBytes;
   private Runnable powerLost = () -> {};
 
@@ -137,6 +138,11 @@ public final class SimulatedFileSystem implements FileSystem {
 
   void onRead(IntConsumer listener) {
     onRead = listener;
+  }
+
+  /** Sets the listener for the sizes of all reads and writes. */
+  void onTransfer(IntConsumer listener) {
+    onTransfer = listener;
   }
 
   void onSync(Runnable listener) {
@@ -548,6 +554,7 @@ public final class SimulatedFileSystem implements FileSystem {
       readCount++;
       int count = inode.current.read(target, position);
       onRead.accept(Math.max(0, count));
+      onTransfer.accept(Math.max(0, count));
       return count;
     }
 
@@ -575,6 +582,7 @@ public final class SimulatedFileSystem implements FileSystem {
       }
       source.get(bytes);
       writtenBytes += bytes.length;
+      onTransfer.accept(bytes.length);
       Write write = new Write(position, bytes);
       if (operationsUntilPowerLoss == 1) {
         // The power loss happens in the middle of this write, so a part may have reached the disk.

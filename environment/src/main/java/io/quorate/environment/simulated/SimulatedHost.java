@@ -175,6 +175,25 @@ public final class SimulatedHost {
     disk.onRead(bytes -> world.block(bytes * 1_000_000_000L / bytesPerSecond));
   }
 
+  /**
+   * Limits the bytes that all background threads together read and write. Shards read only from the
+   * page cache, which takes no time.
+   *
+   * @param bytesPerSecond 0 for no limit
+   */
+  public void limitBandwidth(long bytesPerSecond) {
+    DiskBandwidth bandwidth = new DiskBandwidth(bytesPerSecond);
+    disk.onTransfer(bytes -> {
+      SimulatedExecutor thread = world.current;
+      if (bytesPerSecond > 0
+          && thread != null
+          && thread.host == this
+          && !(thread instanceof Shard)) {
+        thread.block(bandwidth.transferNanos(bytes, world.nowNanos(), threadNanos()));
+      }
+    });
+  }
+
   /** Lets no sync end for some time from now on. */
   public void hangDisk(long durationNanos) {
     diskHangsUntilNanos = world.nowNanos() + durationNanos;
