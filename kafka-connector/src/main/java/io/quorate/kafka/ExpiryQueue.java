@@ -91,9 +91,10 @@ final class ExpiryQueue {
     return ByteBuffer.allocate(Long.BYTES).putLong(0, number);
   }
 
+  /** A new queue begins now, so that its first stored offset lies before all its entries. */
   void rewind(long seconds) {
-    position = bytes(seconds);
-    dueSeconds = seconds;
+    dueSeconds = Math.min(seconds, Instant.now().getEpochSecond());
+    position = bytes(dueSeconds);
   }
 
   long positionSeconds() {
@@ -103,7 +104,7 @@ final class ExpiryQueue {
   private long nowSeconds() {
     long now = Instant.now().getEpochSecond();
     if (now < positionSeconds()) {
-      rewind(now); // the queue is new, or the clock went back: entries must lie after the position
+      rewind(now); // the clock went back: entries must lie after the position
     }
     return now;
   }

@@ -131,13 +131,19 @@ final class PublishedKeys {
 
   private static boolean fits(TopicChange change) {
     return change.key().partition().remaining() <= MAX_KEY_BYTES
-        && change.key().row().remaining() <= MAX_KEY_BYTES
-        && change.end().remaining() <= MAX_KEY_BYTES;
+        && (change.kind() == Change.Kind.CLEAR || change.key().row().remaining() <= MAX_KEY_BYTES);
+  }
+
+  /** Returns a bound that fits into the table, and has the same noted keys below it. */
+  private static ByteBuffer shortened(ByteBuffer bound) {
+    return bound.slice(bound.position(), Math.min(bound.remaining(), MAX_KEY_BYTES + 1));
   }
 
   private Statement statement(TopicChange change) {
     TopicChange.Key key = change.key();
-    return change.isDeletion() ? select(key.partition(), key.row(), change.end()) : write(key);
+    return change.isDeletion()
+        ? select(key.partition(), shortened(key.row()), shortened(change.end()))
+        : write(key);
   }
 
   Statement select(ByteBuffer partition, ByteBuffer from, ByteBuffer end) {

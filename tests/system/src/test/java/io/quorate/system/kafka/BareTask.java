@@ -27,7 +27,7 @@ final class BareTask implements AutoCloseable {
   final Map<String, String> rows = new HashMap<>();
 
   final List<String> notices = new ArrayList<>();
-  private final Map<Object, Object> offsets = new HashMap<>();
+  final Map<Object, Object> offsets = new HashMap<>();
   private Object task;
 
   private static Class<?> load(String name) throws Exception {

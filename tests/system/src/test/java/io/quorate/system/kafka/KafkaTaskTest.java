@@ -3,6 +3,7 @@ package io.quorate.system.kafka;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.client.Session;
+import io.quorate.node.Patience;
 import io.quorate.system.Clients;
 import io.quorate.system.SharedNode;
 import java.io.IOException;
@@ -62,6 +63,38 @@ class KafkaTaskTest {
     assertThat(task.rows).hasSize(1);
     start(Map.of());
     task.pollUntil(task.rows::isEmpty);
+  }
+
+  @Test
+  void aRowOfTheFirstScanExpiresAfterARestartFromTheFirstOffset() throws Exception {
+    session.execute("ALTER TABLE store.t WITH cdc = false");
+    session.execute("UPDATE store.t USING TTL 15 SET v = 1 WHERE k = 1");
+    session.execute("ALTER TABLE store.t WITH cdc = true");
+    start(Map.of());
+    task.pollUntil(() -> !task.offsets.isEmpty());
+    Map<Object, Object> first = Map.copyOf(task.offsets);
+    task.pollUntil(() -> !task.rows.isEmpty());
+    session.execute("UPDATE store.t USING TTL 20 SET v = 2 WHERE k = 2"); // ends after the entry
+    Patience.await()
+        .until(() -> session.execute("SELECT k FROM store.t").stream().findAny().isEmpty());
+    task.offsets.putAll(first);
+    start(Map.of());
+    task.pollUntil(task.rows::isEmpty);
+  }
+
+  @Test
+  void aSurvivorWithAVeryLongKeyKeepsNoOtherRow() throws Exception {
+    session.execute("DROP TABLE store.t");
+    session.execute("CREATE TABLE store.t (k int, c text, PRIMARY KEY (k, c)) WITH cdc = true");
+    String insert = "INSERT INTO store.t (k, c) VALUES (1, ?) USING TIMESTAMP ?";
+    long now = System.currentTimeMillis() * 1_000;
+    session.execute(insert, "a", now);
+    session.execute(insert, "m".repeat(65_100), now + 2);
+    session.execute(insert, "z", now);
+    start(Map.of());
+    task.pollUntil(() -> task.rows.size() == 3);
+    session.execute("DELETE FROM store.t USING TIMESTAMP ? WHERE k = 1", now + 1);
+    task.pollUntil(() -> task.rows.size() == 1);
   }
 
   @Test
