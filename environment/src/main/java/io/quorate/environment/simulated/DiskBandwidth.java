@@ -6,8 +6,8 @@ import java.util.TreeMap;
  * The bandwidth of a simulated disk, which all threads of its host share. Each read and write books
  * its time in the first slots that have room.
  *
- * <p>A long task runs in one event, and so books far ahead. It gets only half of these slots. A
- * real disk, too, would serve other threads meanwhile.
+ * <p>A long task runs in one event, and so books far ahead. It gets only half of what is left
+ * there. A real disk, too, would serve other threads meanwhile.
  */
 final class DiskBandwidth {
   private static final long SLOT_NANOS = 1_000_000;
@@ -32,17 +32,18 @@ final class DiskBandwidth {
   long transferNanos(int bytes, long nowNanos, long beginNanos) {
     long present = Math.floorDiv(nowNanos, SLOT_NANOS);
     bookedNanos.headMap(present).clear();
-    long ownNanos = bytes * 1_000_000_000L / bytesPerSecond;
-    long endNanos = beginNanos + ownNanos;
-    long leftNanos = ownNanos;
+    long leftNanos = bytes * 1_000_000_000L / bytesPerSecond;
+    long endNanos = beginNanos + leftNanos;
     for (long slot = Math.floorDiv(beginNanos, SLOT_NANOS); leftNanos > 0; slot++) {
       long booked = bookedNanos.getOrDefault(slot, 0L);
-      long room = (slot - present < NEAR_SLOTS ? SLOT_NANOS : SLOT_NANOS / 2) - booked;
-      if (room > 0) {
-        long taken = Math.min(room, leftNanos);
+      boolean isNear = slot - present < NEAR_SLOTS;
+      long fromNanos = isNear ? booked : Math.max(0, beginNanos - slot * SLOT_NANOS);
+      double share = isNear ? 1 : (SLOT_NANOS - booked) / (2.0 * SLOT_NANOS);
+      long taken = Math.min(leftNanos, (long) ((SLOT_NANOS - fromNanos) * share));
+      if (taken > 0) {
         bookedNanos.put(slot, booked + taken);
         leftNanos -= taken;
-        endNanos = Math.max(endNanos, slot * SLOT_NANOS + booked + taken);
+        endNanos = Math.max(endNanos, slot * SLOT_NANOS + fromNanos + (long) (taken / share));
       }
     }
     return endNanos - beginNanos;

@@ -20,5 +20,6 @@ class DiskBandwidthTest {
   void aLongTaskLeavesRoomForOthers() {
     assertThat(disk.transferNanos(1_000_000, 0, 0)).isBetween(1_000_000_000L, 2_000_000_000L);
     assertThat(disk.transferNanos(1_000, 50_000_000, 50_000_000)).isEqualTo(2_000_000);
+    assertThat(disk.transferNanos(50_000, 60_000_000, 60_000_000)).isLessThan(200_000_000);
   }
 }
