@@ -39,6 +39,11 @@ public interface Background {
     // A simulation has no cores.
   }
 
+  /** Blocks the calling thread, which is no shard, for up to some time. */
+  default void sleep(long nanos) {
+    // It may return early.
+  }
+
   /**
    * The work of the threads with the same name.
    *

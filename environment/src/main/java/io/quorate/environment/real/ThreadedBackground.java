@@ -20,6 +20,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -78,6 +79,11 @@ final class ThreadedBackground implements Background {
   @SuppressWarnings("ThreadPriorityCheck") // only latency depends on it
   public void yieldCore() {
     Thread.yield();
+  }
+
+  @Override
+  public void sleep(long nanos) {
+    LockSupport.parkNanos(nanos);
   }
 
   private void executeInPool(Runnable task) {

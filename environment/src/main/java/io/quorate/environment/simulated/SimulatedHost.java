@@ -290,6 +290,11 @@ public final class SimulatedHost {
       return task -> serial("pool").execute(task);
     }
 
+    @Override
+    public void sleep(long nanos) {
+      world.block(nanos);
+    }
+
     /** The parts run one after the other, but their waits for the disk overlap. */
     @Override
     public void inParallel(String threadName, int threads, List<Part> parts) throws IOException {

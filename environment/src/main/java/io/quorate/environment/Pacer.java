@@ -1,0 +1,157 @@
+package io.quorate.environment;
+
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
+
+/**
+ * Sets the pace of all background work of a node, by shares of time. A job works for one step,
+ * reports how long that took, and gets its pause. Time includes the waits for a core and for the
+ * disk, so the pace fits any machine. A node without clients never pauses.
+ *
+ * <pre>
+ * class      work                                     share while clients send requests
+ * needed     flushes, due merges                      a quarter of each thread, up to all of it
+ * elastic    streaming, repair, hints, backups,       a quarter of the threads of one job,
+ *            index builds, cleanup                    for all jobs together
+ * optional   strong compression                       a twentieth of them
+ * </pre>
+ *
+ * <p>Safe for concurrent use.
+ */
+public final class Pacer {
+  private static final int NEEDED_PARTS = 4;
+  private static final int ELASTIC_PARTS = 4;
+  private static final int OPTIONAL_PARTS = 20;
+
+  /** A node has up to so many requests a second without clients, from canaries and monitoring. */
+  private static final double IDLE_REQUESTS = 10;
+
+  /** From so many requests a second on, the shares apply in full. */
+  private static final double BUSY_REQUESTS = 50;
+
+  private static final long MEASURED_NANOS = 250_000_000;
+
+  /** A longer step has waited for a slow sync or a distant node, which is no reason to pause. */
+  private static final long LONGEST_STEP_NANOS = 100_000_000;
+
+  /** A shorter pause is not worth a timer. The next pause of the class includes it. */
+  private static final long SHORTEST_PAUSE_NANOS = 1_000_000;
+
+  private final Clock clock;
+  private final Background background;
+  private final int threads;
+
+  /** The times until which the work so far uses up the share of each class. */
+  private final AtomicLong elasticPaidNanos = new AtomicLong(Long.MIN_VALUE);
+
+  private final AtomicLong optionalPaidNanos = new AtomicLong(Long.MIN_VALUE);
+  private final AtomicLong overlappingEndNanos = new AtomicLong(Long.MIN_VALUE);
+
+  private LongSupplier requests = () -> 0;
+  private long countedRequests;
+  private volatile long measuredNanos;
+
+  /** The degree to which background work yields, from 0 to 1. */
+  private volatile double yielding;
+
+  public Pacer(Environment environment) {
+    this.clock = environment.clock();
+    this.background = environment.background();
+    this.threads = environment.parallelism().threads();
+    this.measuredNanos = clock.nanos();
+  }
+
+  /**
+   * Sets the measure of the load. The CPU time of the shards would not do: it includes repairs and
+   * streams, and it leaves out the clients that wait for the disk.
+   *
+   * @param served returns the number of requests that this node has coordinated for clients, or has
+   *     answered for their coordinators
+   */
+  public synchronized void watch(LongSupplier served) {
+    requests = served;
+  }
+
+  /** Returns whether clients send requests. Then steps should be short. */
+  public boolean isYielding() {
+    return yielding() > 0;
+  }
+
+  private double yielding() {
+    if (clock.nanos() - measuredNanos >= MEASURED_NANOS) {
+      measure();
+    }
+    return yielding;
+  }
+
+  private synchronized void measure() {
+    long nanos = clock.nanos() - measuredNanos;
+    if (nanos >= MEASURED_NANOS) {
+      long count = requests.getAsLong();
+      double perSecond = (count - countedRequests) * 1e9 / nanos;
+      double now = (perSecond - IDLE_REQUESTS) / (BUSY_REQUESTS - IDLE_REQUESTS);
+      // It falls within two seconds, because clients that are stuck send nothing either.
+      yielding = Math.clamp(Math.max(now, yielding - nanos / 2e9), 0, 1);
+      countedRequests = count;
+      measuredNanos += nanos;
+    }
+  }
+
+  /**
+   * Returns the pause after a step of needed work.
+   *
+   * @param urgency 0 if the work keeps up with the writes. From 1 on, it does not pause
+   */
+  public long afterNeeded(long workedNanos, double urgency) {
+    return (long) (paidNanos(workedNanos) * (NEEDED_PARTS - 1) * Math.clamp(1 - urgency, 0, 1));
+  }
+
+  /**
+   * Returns the pause after a step of elastic work. Jobs take turns in the order of their calls.
+   */
+  public long afterElastic(long workedNanos) {
+    return pay(elasticPaidNanos, ELASTIC_PARTS, workedNanos);
+  }
+
+  /** The same for steps that mostly wait together, as writes do. Each moment counts only once. */
+  public long afterOverlapping(long beganNanos) {
+    long now = clock.nanos();
+    long countedUntil = overlappingEndNanos.getAndAccumulate(now, Math::max);
+    return afterElastic(now - Math.max(beganNanos, countedUntil));
+  }
+
+  /** Returns the pause after a step of optional work. */
+  public long afterOptional(long workedNanos) {
+    return pay(optionalPaidNanos, OPTIONAL_PARTS, workedNanos);
+  }
+
+  private long paidNanos(long workedNanos) {
+    return (long) (Math.clamp(workedNanos, 0, LONGEST_STEP_NANOS) * yielding());
+  }
+
+  private long pay(AtomicLong paidUntilNanos, int parts, long workedNanos) {
+    long costNanos = paidNanos(workedNanos) * parts / threads;
+    long now = clock.nanos();
+    long beganNanos = now - Math.max(0, workedNanos);
+    long pauseNanos =
+        paidUntilNanos.updateAndGet(paid -> Math.max(paid, beganNanos) + costNanos) - now;
+    return pauseNanos < SHORTEST_PAUSE_NANOS || yielding == 0
+        ? 0
+        : Math.min(pauseNanos, 2 * parts * LONGEST_STEP_NANOS);
+  }
+
+  /**
+   * Begins elastic work that keeps its thread, such as the check of a whole file. That thread calls
+   * the result after each small piece of work, and sleeps there. Not for shards.
+   */
+  public Runnable beginBlocking() {
+    AtomicLong beganNanos = new AtomicLong(clock.nanos());
+    return () -> {
+      long workedNanos = clock.nanos() - beganNanos.get();
+      if (workedNanos >= SHORTEST_PAUSE_NANOS) {
+        background.sleep(afterElastic(workedNanos));
+        beganNanos.set(clock.nanos());
+      }
+    };
+  }
+}
