@@ -319,6 +319,16 @@ groups:
           description: >-
             Read the exception in the log of the node, and report it as a bug. If the node has run
             out of memory, give it a larger heap. Then run 'nodetool scrub' to try the work again.
+      - alert: QuorateWritesSlowed
+        expr: quorate_problems{problem="QuorateWritesSlowed"} > 0
+        for: 30s
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} slows writes down, so that its disk can follow"
+          description: >-
+            Write less, or add nodes. If the disk has time left, remove the limit
+            compaction_throughput, or raise concurrent_compactors. If only one node is behind, check
+            its disk.
       - alert: QuorateCompactionBehind
         expr: quorate_compactions_pending > 0
         for: 1h
@@ -326,8 +336,8 @@ groups:
         annotations:
           summary: "Compaction on {{ $labels.instance }} does not keep up with writes"
           description: >-
-            Raise its limit with 'nodetool settings set compaction_throughput' if the disk has time left;
-            otherwise add nodes.
+            Check that the disk has free space, and that auto_compaction is on. Remove the limit
+            compaction_throughput if it is set; otherwise add nodes.
       - alert: QuorateArchiveLate
         expr: quorate_archive_lag_seconds > 120
         for: 1m

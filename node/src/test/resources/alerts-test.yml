@@ -32,6 +32,7 @@ tests:
       - {series: 'quorate_problems{instance="a", problem="QuorateCanaryLate"}', values: '0x10 1x120'}
       - {series: 'quorate_problems{instance="a", problem="QuorateTransactionBlocked"}', values: '0x10 1x120'}
       - {series: 'quorate_problems{instance="a", problem="QuorateTombstones"}', values: '0x10 1x120'}
+      - {series: 'quorate_problems{instance="a", problem="QuorateWritesSlowed"}', values: '0x10 1x120'}
       - {series: 'quorate_problems{instance="a", problem="QuorateNodeSick"}', values: '0x10 1x120'}
       - {series: 'quorate_problems{instance="a", problem="QuorateLinkSlow"}', values: '0x10 1x120'}
       - {series: 'quorate_problems{instance="a", problem="QuorateLinkBroken"}', values: '0x10 1x120'}
@@ -101,6 +102,7 @@ tests:
           - {labels: '{alertname="QuorateSchemaDisagreement"}', value: 1}
           - {labels: '{alertname="QuorateSnapshotOld"}', value: 1}
           - {labels: '{alertname="QuorateTombstones"}', value: 1}
+          - {labels: '{alertname="QuorateWritesSlowed"}', value: 1}
           - {labels: '{alertname="QuorateCursorExpires"}', value: 1}
           - {labels: '{alertname="QuorateLargeData"}', value: 1}
           - {labels: '{alertname="QuorateFutureTimestamps"}', value: 1}

@@ -8,6 +8,7 @@ import io.quorate.coordinator.paxos.SerialService;
 import io.quorate.coordinator.quorum.CausalRequest;
 import io.quorate.coordinator.quorum.CoordinationTrace;
 import io.quorate.coordinator.quorum.Replanning;
+import io.quorate.coordinator.quorum.ReplicaWaits.Written;
 import io.quorate.coordinator.quorum.Replicas;
 import io.quorate.coordinator.quorum.RequestQuorum;
 import io.quorate.coordinator.read.CandidateLookup;
@@ -43,6 +44,7 @@ import io.quorate.metadata.MetadataChange;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.protocol.ConsistencyLevel;
+import io.quorate.protocol.Murmur3;
 import io.quorate.protocol.WriteType;
 import io.quorate.sstable.index.Candidates;
 import io.quorate.sstable.index.SecondaryIndex;
@@ -54,7 +56,9 @@ import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.UUID;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * Coordinates the requests that arrive at this node: finds the replicas, checks that enough are
@@ -73,6 +77,7 @@ public final class RingCoordinator implements Coordinator {
   private final TransactionService transactions;
   private final CounterService counters;
   private final FeedService feeds;
+  private final LongAdder requests = new LongAdder();
 
   public RingCoordinator(
       Shards shards,
@@ -121,12 +126,51 @@ public final class RingCoordinator implements Coordinator {
       byte[] mutation,
       RequestContext context,
       Answer<Done, RequestFailure> answer) {
+    requests.increment();
     long lifetime = excessLifetime(table, mutation);
     if (lifetime > 0) {
       raiseLimit(table, lifetime, context, answer, () -> write(table, mutation, context, answer));
-    } else {
+    } else if (replicas.waits().isEmpty()) {
       write(table, mutation, WriteType.SIMPLE, context, answer);
+    } else {
+      List<Written> partition = List.of(new Written(table, Mutation.of(mutation).token()));
+      replicas
+          .waits()
+          .pace(
+              partition,
+              context.level(),
+              context,
+              answer,
+              paced -> write(table, mutation, WriteType.SIMPLE, context, paced));
     }
+  }
+
+  /** Starts a request at the pace of its replicas. */
+  private <T> void pace(
+      Supplier<List<Written>> partitions,
+      ConsistencyLevel level,
+      RequestContext context,
+      Answer<T, RequestFailure> answer,
+      Consumer<Answer<T, RequestFailure>> request) {
+    requests.increment();
+    if (replicas.waits().isEmpty()) {
+      request.accept(answer);
+    } else {
+      replicas.waits().pace(partitions.get(), level, context, answer, request);
+    }
+  }
+
+  private static List<Written> written(List<TableMutation> mutations) {
+    return mutations.stream()
+        .map(each -> new Written(each.table(), Mutation.of(each.mutation()).token()))
+        .toList();
+  }
+
+  private static List<Written> written(Transaction transaction) {
+    return transaction.parts().stream()
+        .filter(part -> part.writesStatic() || !part.written().isEmpty())
+        .map(part -> new Written(part.table(), Murmur3.token(part.key())))
+        .toList();
   }
 
   /** Returns the longest lifetime in a mutation if it is above the limit of its table; else 0. */
@@ -240,6 +284,19 @@ public final class RingCoordinator implements Coordinator {
         return;
       }
     }
+    pace(
+        () -> written(mutations),
+        context.level(),
+        context,
+        answer,
+        paced -> startBatch(mutations, logged, context, paced));
+  }
+
+  private void startBatch(
+      List<TableMutation> mutations,
+      boolean logged,
+      RequestContext context,
+      Answer<Done, RequestFailure> answer) {
     if (mutations.size() == 1) {
       // The mutation of one partition is atomic anyway.
       TableMutation only = mutations.getFirst();
@@ -289,6 +346,16 @@ public final class RingCoordinator implements Coordinator {
         return;
       }
     }
+    pace(
+        () -> written(mutations),
+        context.level(),
+        context,
+        answer,
+        paced -> startCounters(mutations, context, paced));
+  }
+
+  private void startCounters(
+      List<TableMutation> mutations, RequestContext context, Answer<Done, RequestFailure> answer) {
     AllOf all = new AllOf(mutations.size(), WriteType.COUNTER, answer);
     for (TableMutation mutation : mutations) {
       if (mutation.isIncrement()) {
@@ -378,7 +445,12 @@ public final class RingCoordinator implements Coordinator {
         return;
       }
     }
-    transactions.transact(id, isRepeatable, transaction, serialLevel, context, answer);
+    pace(
+        () -> written(transaction),
+        ConsistencyLevel.LOCAL_QUORUM,
+        context,
+        answer,
+        paced -> transactions.transact(id, isRepeatable, transaction, serialLevel, context, paced));
   }
 
   /** Records that tables may have intents from now on, so that backups and DROP wait for them. */
@@ -413,7 +485,13 @@ public final class RingCoordinator implements Coordinator {
       RequestContext context,
       Answer<SerialStatement.Outcome, RequestFailure> answer) {
     Runnable decide =
-        () -> serial.decide(id, isRepeatable, statement, serialLevel, context, answer);
+        () ->
+            pace(
+                () -> List.of(new Written(statement.table(), Murmur3.token(statement.key()))),
+                ConsistencyLevel.LOCAL_QUORUM,
+                context,
+                answer,
+                paced -> serial.decide(id, isRepeatable, statement, serialLevel, context, paced));
     long limit = ring.metadata().lifetimeLimitSeconds(statement.table());
     if (limit != Lifetime.UNLIMITED && statement.longestLifetimeSeconds() > limit) {
       raiseLimit(statement.table(), statement.longestLifetimeSeconds(), context, answer, decide);
@@ -425,6 +503,7 @@ public final class RingCoordinator implements Coordinator {
   @Override
   public void read(
       PartitionRead read, RequestContext context, Answer<ReadResult, RequestFailure> answer) {
+    requests.increment();
     if (read.table().isView()) {
       ViewRead.start(replicas, read, context, answer);
     } else if (context.level().isSerial()) {
@@ -442,6 +521,7 @@ public final class RingCoordinator implements Coordinator {
   @Override
   public void readRange(
       RangeRead read, RequestContext context, Answer<RangeRows, RequestFailure> answer) {
+    requests.increment();
     if (read.table().isView()) {
       ViewRead.start(replicas, read, context, answer);
     } else {
@@ -455,6 +535,7 @@ public final class RingCoordinator implements Coordinator {
       List<IndexCondition> conditions,
       RequestContext context,
       Answer<RangeRows, RequestFailure> answer) {
+    requests.increment();
     new IndexedRead(replicas, range, conditions, context, answer).start();
   }
 
@@ -470,6 +551,7 @@ public final class RingCoordinator implements Coordinator {
   @Override
   public void findNearest(
       NearestRead read, RequestContext context, Answer<Neighbours, RequestFailure> answer) {
+    requests.increment();
     VectorLookup.start(replicas, read, context, answer);
   }
 
@@ -541,6 +623,11 @@ public final class RingCoordinator implements Coordinator {
   @Override
   public UUID localHostId() {
     return replicas.localHostId();
+  }
+
+  /** Returns the number of reads and writes that this node has coordinated since the start. */
+  public long requests() {
+    return requests.sum();
   }
 
   /** Returns the number of reads whose replicas differed since the start. */

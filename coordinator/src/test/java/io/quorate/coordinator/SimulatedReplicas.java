@@ -263,7 +263,7 @@ public final class SimulatedReplicas {
               ring,
               info.hostId(),
               node -> true,
-              () -> 0);
+              () -> new ClusterClock.Disk(0, 0, false));
       replicas =
           new Replicas(
               info.hostId(),

@@ -25,14 +25,6 @@ public interface Shard extends Executor {
   void afterCurrentBatch(Runnable task);
 
   /**
-   * Returns the time for which this shard has worked since its start, without the time in which it
-   * has waited. Always 0 if the system does not measure it. May be called from any thread.
-   */
-  default long busyNanos() {
-    return 0;
-  }
-
-  /**
    * Returns the limit for a cache or a queue that each shard has. It is lower than the full limit
    * if many shards share a small heap ({@link ProcessLimits}), but at least 1.
    */

@@ -3,7 +3,6 @@ package io.quorate.node;
 import io.quorate.coordinator.feed.FeedState;
 import io.quorate.coordinator.internode.CheckedClock;
 import io.quorate.coordinator.replica.PurgeHorizon;
-import io.quorate.coordinator.stream.StreamPace;
 import io.quorate.environment.Environment;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.node.access.AccessParts;
@@ -128,9 +127,10 @@ final class Assembly {
 
     // Background work
     Downtime downtime = metadata.downtime();
-    StreamPace pace =
-        new StreamPace(core.clock(), () -> clients.server().requestMicros((kind, level) -> true));
-    OwnershipParts ownership = OwnershipParts.of(core, data, downtime, outdatedRows, pace, events);
+    core.engine()
+        .pacer()
+        .watch(() -> data.coordinator().requests() + core.internode().awaitedRequests());
+    OwnershipParts ownership = OwnershipParts.of(core, data, downtime, outdatedRows, events);
     RepairParts repair =
         RepairParts.of(
             core, data, downtime, ownership.fetches(), opened.lastRound(), events::refused);

@@ -292,7 +292,7 @@ final class DeletedRows implements Actor {
 
   /** Compares checksums of all bytes of the rows whose first replica is a node. */
   private void compareBytes(Simulation run, SimulatedHost host) {
-    TableRepair.Scope all = TableRepair.Scope.ofAll(TABLE_ID, true, () -> 0);
+    TableRepair.Scope all = TableRepair.Scope.ofAll(TABLE_ID, true);
     TableRepair.Report report =
         run.result(
             60,

@@ -132,7 +132,7 @@ class ExpiryDuringAbsenceTest {
         .repair()
         .tables()
         .add(
-            TableRepair.Scope.ofAll(table().id(), false, () -> 0),
+            TableRepair.Scope.ofAll(table().id(), false),
             false,
             () -> false,
             token -> {},

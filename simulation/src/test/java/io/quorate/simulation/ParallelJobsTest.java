@@ -107,7 +107,7 @@ class ParallelJobsTest {
       measure(
           "repair",
           () -> {
-            StorageTask task = node.parts().repair().tables().add(table, false, () -> 0, () -> {});
+            StorageTask task = node.parts().repair().tables().add(table, false, () -> {});
             await(() -> task.outcome() != null);
             assertThat(task.outcome()).isEqualTo("no differences");
             assertThat(task.doneBytes())

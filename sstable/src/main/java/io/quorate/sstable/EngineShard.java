@@ -51,9 +51,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class EngineShard {
 
-  /** The longest delay of an answer to a write, when the memory for memtables is nearly full. */
-  private static final long LONGEST_DELAY_NANOS = 1_000_000_000L;
-
   /** The age of memtables is checked this many times within the greatest allowed age. */
   private static final int LOOKS_AT_AGE = 8;
 
@@ -344,7 +341,7 @@ final class EngineShard {
       if (outcome instanceof ApplyOutcome.Applied) {
         put(table, mutation, settings.durableWrites(), true);
         SyncMode mode = settings.durableWrites() ? settings.syncMode().or(syncMode) : null;
-        acknowledge(mode, start, waiting, heldBack(waiting, callback, usedBytes));
+        acknowledge(mode, start, waiting, callback);
         return;
       }
     }
@@ -390,7 +387,7 @@ final class EngineShard {
       put(table, logged.mutation(), true, logged.equals(record.getFirst()));
     }
     unlogged.forEach(mutation -> put(known(mutation.tableId()), mutation, false, true));
-    acknowledge(mode, start, waiting, heldBack(waiting, callback, usedBytes));
+    acknowledge(mode, start, waiting, callback);
   }
 
   /**
@@ -492,30 +489,6 @@ final class EngineShard {
       return 1;
     }
     return sampler.isNext() ? PartitionSampler.EVERY : 0;
-  }
-
-  /**
-   * Delays the answer to a write when memtables fill faster than they are flushed. Clients that
-   * wait for each answer slow down to the speed of the disk, so that their writes need not be
-   * refused.
-   */
-  private ApplyCallback heldBack(Shard waiting, ApplyCallback callback, long usedBytes) {
-    long delayNanos = delayNanos(usedBytes, memory.limitBytes());
-    return delayNanos == 0
-        ? callback
-        : outcome -> {
-          if (outcome instanceof ApplyOutcome.Applied) {
-            waiting.schedule(delayNanos, () -> callback.applied(outcome));
-          } else {
-            callback.applied(outcome);
-          }
-        };
-  }
-
-  /** The delay begins when three quarters of the memory are used, and grows quadratically. */
-  static long delayNanos(long usedBytes, long limitBytes) {
-    double used = (usedBytes - 0.75 * limitBytes) / (0.25 * limitBytes);
-    return used <= 0 ? 0 : (long) (LONGEST_DELAY_NANOS * Math.min(1, used * used));
   }
 
   private void planAging() {

@@ -57,9 +57,6 @@ final class MemtableFlush implements FileTransfers.Flushes {
   /** A step ends after it has written this much. */
   private static final int STEP_BYTES = 1 << 20;
 
-  /** The longest pause between two steps. On a slow disk, steps take longer than this. */
-  private static final long LONGEST_PAUSE_NANOS = 10_000_000;
-
   /** When memory is short, a job begins without the shards that are this late. */
   private static final long LATE_SHARD_NANOS = 100_000_000;
 
@@ -599,24 +596,18 @@ final class MemtableFlush implements FileTransfers.Flushes {
     }
   }
 
+  /**
+   * A flush begins when half of the memory is used, and should end before writes are paced. If less
+   * is used, the flush has another reason, and somebody may wait for it.
+   */
   private void pause(long workedNanos, Executor worker, Runnable next) {
-    long nanos = awaited.get() > 0 ? 0 : (long) (flushPauses(memory.usedShare()) * workedNanos);
+    double urgency = (memory.usedShare() - 0.5) / (WritePacer.PACED_MEMORY - 0.5);
+    long nanos =
+        files.pacer().afterNeeded(workedNanos, urgency < 0 || awaited.get() > 0 ? 1 : urgency);
     if (nanos == 0) {
       worker.execute(next);
     } else {
-      schedule(Math.min(nanos, LONGEST_PAUSE_NANOS), worker, next);
+      schedule(nanos, worker, next);
     }
-  }
-
-  /**
-   * Returns how long a flush pauses, as a multiple of the time for which it works. A flush begins
-   * when half of the memory is used, and each part then takes a quarter of a core. From 70 % on it
-   * does not pause, so that it ends before answers are delayed. If less than half is used, the
-   * flush has another reason, and somebody may wait for it.
-   *
-   * @param used share of the memory that is used
-   */
-  static double flushPauses(double used) {
-    return used < 0.5 ? 0 : 3 * Math.max(0, (0.7 - used) / 0.2);
   }
 }

@@ -48,6 +48,11 @@ final class MemtableMemory {
   /** The share of one table, on all shards. */
   final class OfTable {
     private final AtomicLong ownDirtyBytes = new AtomicLong();
+    private final AtomicLong ownUsedBytes = new AtomicLong();
+
+    long usedBytes() {
+      return ownUsedBytes.get();
+    }
 
     long dirtyBytes() {
       return ownDirtyBytes.get();
@@ -58,6 +63,7 @@ final class MemtableMemory {
       usedBytes.addAndGet(bytes);
       dirtyBytes.addAndGet(bytes);
       ownDirtyBytes.addAndGet(bytes);
+      ownUsedBytes.addAndGet(bytes);
     }
 
     void handOver(Memtable frozen) {
@@ -67,6 +73,7 @@ final class MemtableMemory {
 
     void free(Memtable handedOver) {
       usedBytes.addAndGet(-bytesOf(handedOver));
+      ownUsedBytes.addAndGet(-bytesOf(handedOver));
     }
   }
 }

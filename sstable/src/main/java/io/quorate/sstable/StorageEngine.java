@@ -5,6 +5,7 @@ import io.quorate.environment.Done;
 import io.quorate.environment.Environment;
 import io.quorate.environment.FileSystem;
 import io.quorate.environment.Invariant;
+import io.quorate.environment.Pacer;
 import io.quorate.environment.Shard;
 import io.quorate.environment.Shards;
 import io.quorate.sstable.commitlog.CommitLog;
@@ -87,6 +88,7 @@ public final class StorageEngine {
   private final TableFiles files;
   private final EngineShards shards;
   private final Compaction compaction;
+  private final WritePacer writePacer;
   private final MemtableFlush flush;
   private final Snapshots snapshots;
   private final AutoSnapshots autoSnapshots;
@@ -125,6 +127,7 @@ public final class StorageEngine {
     flush =
         new MemtableFlush(environment, files, shards, compaction, events, options.memtableBytes());
 
+    writePacer = new WritePacer(environment.clock(), files, shards, compaction, flush.memory());
     transfers = new FileTransfers(environment, files, flush, compaction);
     autoSnapshots =
         new AutoSnapshots(
@@ -227,7 +230,17 @@ public final class StorageEngine {
     files.bugs().report(new SetAsideWork(null, null, what), bug);
   }
 
+  /** Returns the pace of all background work of the node. */
+  public Pacer pacer() {
+    return files.pacer();
+  }
+
   // ---- writes and reads ----
+
+  /** Returns the pace of writes. A caller of {@link #apply} pays there, and delays its answer. */
+  public WritePacer writePacer() {
+    return writePacer;
+  }
 
   /**
    * Applies a mutation. Must be called on the shard that owns its token.

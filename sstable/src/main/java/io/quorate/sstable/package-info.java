@@ -39,6 +39,7 @@
  *   <li>{@code GuardedFlush} and {@code GuardedIndex}: keep a bug on one partition from failing a
  *       flush or a write.
  *   <li>{@code VectorReader}: answers a {@code VectorCommand}.
+ *   <li>{@link io.quorate.sstable.WritePacer}: limits writes to what flushes and merges can follow.
  * </ul>
  *
  * <p>State for others:

@@ -2,7 +2,6 @@ package io.quorate.sstable;
 
 import static io.quorate.sstable.EngineFixture.TABLE;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.within;
 
 import io.quorate.environment.Answer;
 import io.quorate.environment.Shard;
@@ -72,7 +71,9 @@ class BackPressureTest {
                 refused++;
               }
               if (again && sent < lastKey) {
-                send(fixture, true);
+                long waitNanos =
+                    fixture.engine.writePacer().pay(TABLE, mutation.sizeBytes(), false);
+                shard.schedule(waitNanos, () -> send(fixture, true));
               }
             }));
   }
@@ -189,27 +190,6 @@ class BackPressureTest {
     assertThat(mostBytes).isBetween(MEMORY_BYTES / 2, MEMORY_BYTES + (64 << 10));
     fixture.world.runFor(10_000_000_000L);
     assertThat(fixture.put(TABLE, "afterwards", value)).isEqualTo(ApplyOutcome.APPLIED);
-  }
-
-  @Test
-  void answersAreDelayedMoreWhenLessMemoryIsFree() {
-    long before = 0;
-    for (long used = 0; used <= 1_200; used++) {
-      long delay = EngineShard.delayNanos(used, 1_000);
-      assertThat(delay).isGreaterThanOrEqualTo(before);
-      assertThat(delay == 0).as("used %d", used).isEqualTo(used <= 750);
-      before = delay;
-    }
-    assertThat(before).isEqualTo(1_000_000_000L);
-  }
-
-  @Test
-  void flushesPauseWhileThereIsTime() {
-    assertThat(MemtableFlush.flushPauses(0.49)).as("somebody asked for the flush").isZero();
-    assertThat(MemtableFlush.flushPauses(0.5)).isCloseTo(3, within(0.01));
-    assertThat(MemtableFlush.flushPauses(0.6)).isCloseTo(1.5, within(0.01));
-    assertThat(MemtableFlush.flushPauses(0.7)).isZero();
-    assertThat(MemtableFlush.flushPauses(1.01)).isZero();
   }
 
   private static List<Path> unfinished(EngineFixture fixture) {

@@ -16,8 +16,8 @@ import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import java.util.function.LongSupplier;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -32,7 +32,7 @@ import org.slf4j.LoggerFactory;
  *   CLOCK := cluster clock i64 | wall clock i64 | is sample u8 | is checked u8
  *          | is only an echo u8 | sent i64 | echo i64 | held i64 | is new u8     see LinkProbe
  *          | sync u32 | nearest u32                                              see LinkWatch
- *          | surplus u32, unless it is 0                                         see ClockLead
+ *          | surplus u32 | merge u32, unless both are 0                          see ClockLead
  * </pre>
  *
  * <p>Release 0.1.0 sends and reads only the first line, and 0.2.0 lacks the last one. So a node of
@@ -59,7 +59,7 @@ public final class ClusterClock {
   private final MetadataRing ring;
   private final UUID hostId;
   private final Predicate<UUID> alive;
-  private final LongSupplier syncNanos;
+  private final Supplier<Disk> disk;
   private final HybridClock timestamps;
 
   // Owned by the shard.
@@ -81,6 +81,13 @@ public final class ClusterClock {
   private volatile long offsetMicros;
 
   /**
+   * The figures by which a node compares its disk with those of its neighbours; 0 while unknown.
+   *
+   * @param isBehind whether compaction paces the writes of a table
+   */
+  public record Disk(long syncNanos, long mergedBytesPerSecond, boolean isBehind) {}
+
+  /**
    * @param stamp null if the sender has release 0.1.0
    */
   private record Message(
@@ -95,9 +102,12 @@ public final class ClusterClock {
       boolean isOnlyEcho = in.readBoolean();
       LinkProbe.Stamp stamp =
           new LinkProbe.Stamp(in.readLong(), in.readLong(), in.readLong(), in.readBoolean());
-      Condition condition = new Condition(in.readInt(), in.readInt());
-      return new Message(
-          in.isReadable() ? clocks.offering(in.readInt()) : clocks, isOnlyEcho, stamp, condition);
+      int syncMicros = in.readInt();
+      int nearestMicros = in.readInt();
+      boolean hasMore = in.isReadable();
+      Clocks offering = hasMore ? clocks.offering(in.readInt()) : clocks;
+      Condition condition = new Condition(syncMicros, nearestMicros, hasMore ? in.readInt() : 0);
+      return new Message(offering, isOnlyEcho, stamp, condition);
     }
   }
 
@@ -107,7 +117,7 @@ public final class ClusterClock {
    * @param checked gets the comparisons of the wall clocks
    * @param shard on which the exchange runs
    * @param alive returns whether a node is considered alive
-   * @param syncNanos returns the time that a sync of this node takes at present
+   * @param disk returns the present figures of this node's disk
    */
   public ClusterClock(
       CheckedClock checked,
@@ -116,8 +126,8 @@ public final class ClusterClock {
       MetadataRing ring,
       UUID hostId,
       Predicate<UUID> alive,
-      LongSupplier syncNanos) {
-    this.syncNanos = syncNanos;
+      Supplier<Disk> disk) {
+    this.disk = disk;
     this.checked = checked;
     this.clock = checked.unchecked();
     this.shard = shard;
@@ -169,12 +179,7 @@ public final class ClusterClock {
       return;
     }
     Map<UUID, Peers.Link> found =
-        links.tick(
-            self,
-            peers.all(),
-            syncNanos.getAsLong() / 1_000,
-            lead.isWrong(),
-            timestamps.monotonicMicros());
+        links.tick(self, peers.all(), disk.get(), lead.isWrong(), timestamps.monotonicMicros());
     internode.peers().publish(found);
     Peers.Trouble trouble = Objects.requireNonNull(found.get(hostId)).trouble();
     if (trouble != ownTrouble) {
@@ -210,8 +215,9 @@ public final class ClusterClock {
   private void send(NodeInfo node, boolean isSample, boolean isOnlyEcho) {
     long nowMicros = timestamps.monotonicMicros();
     long clusterMicros = lead.clusterMicros(nowMicros);
+    boolean hasMore = lead.surplusMicros() > 0 || links.condition().mergeMicros() > 0;
     ByteBuffer message =
-        ByteBuffer.allocate(Message.BYTES + (lead.surplusMicros() > 0 ? Integer.BYTES : 0))
+        ByteBuffer.allocate(Message.BYTES + (hasMore ? 2 * Integer.BYTES : 0))
             .putLong(clusterMicros)
             .putLong(wallMicrosAt(nowMicros))
             .put((byte) (isSample ? 1 : 0))
@@ -219,8 +225,8 @@ public final class ClusterClock {
             .put((byte) (isOnlyEcho ? 1 : 0));
     links.stamp(node, nowMicros).write(message);
     message.putInt(links.condition().syncMicros()).putInt(links.condition().nearestMicros());
-    if (message.hasRemaining()) {
-      message.putInt(lead.surplusMicros());
+    if (hasMore) {
+      message.putInt(lead.surplusMicros()).putInt(links.condition().mergeMicros());
     }
     internode.sendOneWay(node.internode(), Verb.CLOCK, message.array());
   }

@@ -28,6 +28,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
 import java.util.function.Predicate;
@@ -265,6 +266,7 @@ public final class Internode {
   private final List<Lane> lanes = new ArrayList<>();
   private final AtomicLong newestRefusalEpoch = new AtomicLong();
   private final RequestSenders senders = new RequestSenders();
+  private final LongAdder awaitedRequests = new LongAdder();
   private final LogLimit logLimit;
   private final Map<Verb, RequestRoute<?>> requestRoutes = new EnumMap<>(Verb.class);
   private final Map<Verb, OneWayRoute<?>> oneWayRoutes = new EnumMap<>(Verb.class);
@@ -397,6 +399,11 @@ public final class Internode {
    */
   public long newestRefusalEpoch() {
     return newestRefusalEpoch.get();
+  }
+
+  /** Returns the number of received requests for which clients of other nodes have waited. */
+  public long awaitedRequests() {
+    return awaitedRequests.sum();
   }
 
   /** Returns the addresses from which requests have arrived. */
@@ -781,6 +788,9 @@ public final class Internode {
       return;
     }
     senders.add(from);
+    if (traffic == Traffic.REQUESTS && verb != null && verb.servesClients()) {
+      awaitedRequests.increment();
+    }
     try {
       route.receive(from, senderEpoch, deadlineNanos, message, reply);
     } catch (MalformedPayload e) {
@@ -900,6 +910,11 @@ public final class Internode {
       this.to = to;
       this.id = id;
       this.requestBytes = requestBytes;
+    }
+
+    /** Returns whether the request is background work, on which no client waits. */
+    public boolean isBackground() {
+      return traffic == Traffic.BULK;
     }
 
     /** Returns the size of the request's payload. */

@@ -52,12 +52,13 @@ final class LinkWatch {
    *
    * @param syncMicros the time of a sync of its commit log
    * @param nearestMicros the round trip to the nearest node of its data centre
+   * @param mergeMicros the time in which its compaction merges one MiB
    */
-  record Condition(int syncMicros, int nearestMicros) {
-    static final Condition UNKNOWN = new Condition(0, 0);
+  record Condition(int syncMicros, int nearestMicros, int mergeMicros) {
+    static final Condition UNKNOWN = new Condition(0, 0, 0);
 
     Condition {
-      if (syncMicros < 0 || nearestMicros < 0) {
+      if (syncMicros < 0 || nearestMicros < 0 || mergeMicros < 0) {
         throw new IllegalArgumentException("a node reports negative times");
       }
     }
@@ -165,7 +166,7 @@ final class LinkWatch {
   Map<UUID, Link> tick(
       NodeInfo self,
       Collection<NodeInfo> regular,
-      long syncMicros,
+      ClusterClock.Disk disk,
       boolean isClockWrong,
       long nowMicros) {
     boolean wasPaused = nowMicros - tickMicros > BROKEN_MICROS - ECHO_MICROS;
@@ -185,8 +186,15 @@ final class LinkWatch {
       }
     }
     Long neighbour = nearest.get(self.datacenter());
-    condition = new Condition(bounded(syncMicros), neighbour == null ? 0 : bounded(neighbour + 1));
-    own.update(ownSymptom(self, isClockWrong), nowMicros);
+    long syncMicros = disk.syncNanos() / 1_000;
+    long mergeMicros =
+        disk.mergedBytesPerSecond() == 0 ? 0 : (1_000_000L << 20) / disk.mergedBytesPerSecond();
+    condition =
+        new Condition(
+            bounded(syncMicros),
+            neighbour == null ? 0 : bounded(neighbour + 1),
+            bounded(mergeMicros));
+    own.update(ownSymptom(self, disk.isBehind(), isClockWrong), nowMicros);
 
     Map<UUID, Link> links = new LinkedHashMap<>();
     links.put(self.hostId(), link(self, 0, syncMicros, own));
@@ -228,11 +236,12 @@ final class LinkWatch {
         : null;
   }
 
-  private @Nullable Trouble ownSymptom(NodeInfo self, boolean isClockWrong) {
+  private @Nullable Trouble ownSymptom(NodeInfo self, boolean isBehind, boolean isClockWrong) {
     if (exceedsNeighbours(self, Condition::nearestMicros, NETWORK_MARGIN_MICROS)) {
       return Trouble.SLOW_NODE;
     }
-    if (exceedsNeighbours(self, Condition::syncMicros, DISK_MARGIN_MICROS)) {
+    if (exceedsNeighbours(self, Condition::syncMicros, DISK_MARGIN_MICROS)
+        || (isBehind && exceedsNeighbours(self, Condition::mergeMicros, 0))) {
       return Trouble.SLOW_DISK;
     }
     return isClockWrong ? Trouble.WRONG_CLOCK : null;

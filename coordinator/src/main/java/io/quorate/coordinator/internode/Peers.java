@@ -32,7 +32,7 @@ public final class Peers {
 
   /** The reasons for which requests avoid a node that is up. */
   public enum Trouble {
-    /** Its syncs take much longer than those of its neighbours. */
+    /** Its syncs take much longer than those of its neighbours, or its merges do and are behind. */
     SLOW_DISK,
     /** All its messages are late, because of its network or its processor. */
     SLOW_NODE,

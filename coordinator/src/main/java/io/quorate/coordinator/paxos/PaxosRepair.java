@@ -3,6 +3,7 @@ package io.quorate.coordinator.paxos;
 import io.quorate.coordinator.internode.ReplicaRefusal;
 import io.quorate.coordinator.quorum.Replicas;
 import io.quorate.coordinator.quorum.RequestQuorum;
+import io.quorate.coordinator.replica.WriteClass;
 import io.quorate.coordinator.request.PartitionRead;
 import io.quorate.environment.Answer;
 import io.quorate.environment.Done;
@@ -71,6 +72,7 @@ final class PaxosRepair {
         missing,
         quorum.epoch(),
         deadlineNanos,
+        WriteClass.INTERACTIVE,
         Answer.of(done -> has(replica), refusal -> lacks(replica, refusal, rows)));
   }
 

@@ -9,6 +9,7 @@ import io.quorate.coordinator.replica.AwaitedUpdates;
 import io.quorate.coordinator.replica.LocalReplica;
 import io.quorate.coordinator.replica.ScanAnswer;
 import io.quorate.coordinator.replica.ScanRequest;
+import io.quorate.coordinator.replica.WriteClass;
 import io.quorate.coordinator.request.Coordinator.RangeRows;
 import io.quorate.coordinator.request.MetadataRing;
 import io.quorate.coordinator.request.PartitionRead;
@@ -72,6 +73,7 @@ public final class Replicas {
   private final Hints hints;
   private final Predicate<UUID> liveness;
   private final MemoryBudget.Account memory;
+  private final ReplicaWaits waits = new ReplicaWaits(this);
   private final LongAdder mismatches = new LongAdder();
   private final LongAdder repairs = new LongAdder();
 
@@ -140,6 +142,10 @@ public final class Replicas {
 
   public LocalReplica local() {
     return local;
+  }
+
+  public ReplicaWaits waits() {
+    return waits;
   }
 
   public Internode internode() {
@@ -308,6 +314,7 @@ public final class Replicas {
       byte[] missing,
       long epoch,
       long deadlineNanos,
+      WriteClass writer,
       Answer<Done, ReplicaRefusal> answer) {
     long latestSeconds = clock.confirmedSeconds() + HybridClock.MAX_LEAD_MICROS / 1_000_000;
     if (mayHaveExpiredAfter(latestSeconds, read.limits(), missing)) {
@@ -317,7 +324,7 @@ public final class Replicas {
     repairs.increment();
     Mutation whole = Mutation.of(read.table().id(), read.token(), read.key(), missing);
     int partBytes = RowCopies.partBytes(read.table(), whole, local.maxMutationBytes());
-    repair(replica, whole.split(partBytes).iterator(), epoch, deadlineNanos, answer);
+    repair(replica, whole.split(partBytes).iterator(), epoch, deadlineNanos, writer, answer);
   }
 
   /** Sends the parts of a repair one after the other. Most repairs have only one. */
@@ -326,28 +333,28 @@ public final class Replicas {
       Iterator<Mutation> parts,
       long epoch,
       long deadlineNanos,
+      WriteClass writer,
       Answer<Done, ReplicaRefusal> last) {
     Mutation mutation = parts.next();
     Answer<Done, ReplicaRefusal> answer =
         parts.hasNext()
-            ? Answer.of(done -> repair(replica, parts, epoch, deadlineNanos, last), last::failed)
+            ? Answer.of(
+                done -> repair(replica, parts, epoch, deadlineNanos, writer, last), last::failed)
             : last;
     if (isLocal(replica)) {
       if (isStale(epoch)) {
         answer.failed(STALE);
       } else {
-        local.write(mutation, epoch, answer);
+        local.write(mutation, epoch, writer, answer);
       }
       return;
     }
-    internode.ask(
-        replica.internode(),
-        Verb.MUTATION,
-        out -> out.writeBytes(mutation.bytes()),
-        epoch,
-        deadlineNanos,
-        Internode.EMPTY,
-        answer);
+    boolean isBackground = writer == WriteClass.BACKGROUND;
+    internode.relay(
+        List.of(replica.internode()),
+        new Internode.SharedRequest(
+            Verb.MUTATION, mutation.bytes(), epoch, deadlineNanos, isBackground),
+        List.of(Internode.pending(Internode.EMPTY, answer)));
   }
 
   /** Returns the number of reads whose replicas differed, since the start. */

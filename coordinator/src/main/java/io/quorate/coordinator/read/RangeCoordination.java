@@ -10,6 +10,7 @@ import io.quorate.coordinator.replica.ReadCodec;
 import io.quorate.coordinator.replica.Reconciliation;
 import io.quorate.coordinator.replica.ScanAnswer;
 import io.quorate.coordinator.replica.ScanRequest;
+import io.quorate.coordinator.replica.WriteClass;
 import io.quorate.coordinator.request.Coordinator.RangeRows;
 import io.quorate.coordinator.request.PartitionRead;
 import io.quorate.coordinator.request.RangeRead;
@@ -81,6 +82,7 @@ public final class RangeCoordination {
   /** True if replicas get the rows that they lack. */
   private final boolean sendsRepairs;
 
+  private final WriteClass repairer;
   private final Answer<RangeRows, RequestFailure> answer;
   private final List<PartitionRows> rows = new ArrayList<>();
   private final List<byte[]> summaries = new ArrayList<>();
@@ -113,6 +115,7 @@ public final class RangeCoordination {
     this.without = without;
     this.sendsRepairs = repairs != Repairs.BY_OPTION || read.table().options().repairsOnRead();
     this.awaitsSync = repairs == Repairs.SYNCED;
+    this.repairer = repairs == Repairs.ALWAYS ? WriteClass.BACKGROUND : WriteClass.INTERACTIVE;
     this.replicas = replicas;
     this.metadata = metadata;
     this.read = read;
@@ -450,6 +453,7 @@ public final class RangeCoordination {
               missing,
               metadata.epoch(),
               context.deadlineNanos(),
+              repairer,
               repairs.of(replica));
         }
       }

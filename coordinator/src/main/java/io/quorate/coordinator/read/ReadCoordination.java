@@ -18,6 +18,7 @@ import io.quorate.coordinator.replica.LocalReplica;
 import io.quorate.coordinator.replica.MemoryHold;
 import io.quorate.coordinator.replica.ReadCodec;
 import io.quorate.coordinator.replica.Reconciliation;
+import io.quorate.coordinator.replica.WriteClass;
 import io.quorate.coordinator.request.CausalSession;
 import io.quorate.coordinator.request.PartitionRead;
 import io.quorate.coordinator.request.RequestContext;
@@ -481,7 +482,13 @@ public final class ReadCoordination extends TimeoutWheel.Entry {
       if (missing != null && !replicas.isFromTheFuture(read.limits(), missing)) {
         trace.repairs(contact.replica, missing);
         replicas.repair(
-            contact.replica, read, missing, quorum.epoch(), deadlineNanos, repairs.of(contact));
+            contact.replica,
+            read,
+            missing,
+            quorum.epoch(),
+            deadlineNanos,
+            WriteClass.INTERACTIVE,
+            repairs.of(contact));
       }
     }
     repairs.allSent();

@@ -7,7 +7,6 @@ import io.quorate.sstable.row.TokenRange;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.BiConsumer;
-import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,14 +26,8 @@ final class DividedRepair {
   }
 
   void start(BiConsumer<Scope, Listener> repair) {
-    LongSupplier rate =
-        () -> Math.ceilDiv(scope.bytesPerSecond().getAsLong(), spans.size() - ended);
     for (Span span : spans) {
-      List<TokenRange> tokens = TokenRange.intersection(scope.tokens(), List.of(span.tokens));
-      repair.accept(
-          new Scope(
-              scope.table(), tokens, scope.onlyFirstReplica(), scope.kind(), scope.absent(), rate),
-          span);
+      repair.accept(scope.of(TokenRange.intersection(scope.tokens(), List.of(span.tokens))), span);
     }
   }
 

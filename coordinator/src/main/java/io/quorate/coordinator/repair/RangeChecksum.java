@@ -8,6 +8,7 @@ import io.quorate.coordinator.replica.ReadCodec;
 import io.quorate.coordinator.request.Coordinator.RangeRows;
 import io.quorate.environment.Answer;
 import io.quorate.environment.Clock;
+import io.quorate.environment.Pacer;
 import io.quorate.environment.Shard;
 import io.quorate.environment.Throttle;
 import io.quorate.sstable.RangeCommand;
@@ -24,7 +25,7 @@ import java.util.UUID;
 
 /**
  * Reads the rows of this node in a token range, and computes their checksums. Reads page by page,
- * within a rate limit, so that it does not slow down the requests of clients.
+ * with the pauses of the {@link Pacer}, so that it does not slow down the requests of clients.
  *
  * <p>Owned by the shard on which it was started. The thread that reads a page also hashes it.
  */
@@ -41,14 +42,12 @@ final class RangeChecksum implements Answer<RangeRows, ReplicaRefusal> {
    *     deleted
    * @param leftOut tombstones that some replicas may have purged, and data that is known to be the
    *     same on all replicas
-   * @param bytesPerSecond rate limit of each replica; 0 for none
    */
-  record Request(
-      UUID table, TokenRange range, long nowSeconds, Purge leftOut, long bytesPerSecond) {
+  record Request(UUID table, TokenRange range, long nowSeconds, Purge leftOut) {
 
     Request {
-      if (nowSeconds < 0 || leftOut.beforeSeconds() < 0 || bytesPerSecond < 0) {
-        throw new IllegalArgumentException("a negative time or rate");
+      if (nowSeconds < 0 || leftOut.beforeSeconds() < 0) {
+        throw new IllegalArgumentException("a negative time");
       }
     }
 
@@ -59,7 +58,7 @@ final class RangeChecksum implements Answer<RangeRows, ReplicaRefusal> {
       out.writeLong(leftOut.beforeSeconds());
       out.writeLong(leftOut.belowTimestampMicros());
       out.writeLong(leftOut.sinceMicros());
-      out.writeLong(bytesPerSecond);
+      out.writeLong(0); // release 0.2.0 reads a rate limit here
     }
 
     static Request read(ByteBuf in) {
@@ -67,7 +66,7 @@ final class RangeChecksum implements Answer<RangeRows, ReplicaRefusal> {
       TokenRange range = Wire.readRange(in);
       long nowSeconds = in.readLong();
       Purge leftOut = new Purge(in.readLong(), in.readLong(), in.readLong());
-      return new Request(table, range, nowSeconds, leftOut, in.readLong());
+      return new Request(table, range, nowSeconds, leftOut);
     }
   }
 
@@ -104,14 +103,15 @@ final class RangeChecksum implements Answer<RangeRows, ReplicaRefusal> {
   private final long deadlineNanos;
   private final Answer<Result, ReplicaRefusal> answer;
   private final RangeSums sums;
-  private final Throttle ofRequest;
+  private final Pacer pacer;
   private final Throttle ofNode;
   private RangePosition from;
   private long bytes;
+  private long pageBeganNanos;
 
   /**
    * @param shard the current one, which also gets the answer
-   * @param ofNode the budget of the node for all fetches and repairs
+   * @param ofNode the optional rate limit of the node for all fetches and repairs
    * @param deadlineNanos after this time nobody waits for the answer
    */
   RangeChecksum(
@@ -129,7 +129,7 @@ final class RangeChecksum implements Answer<RangeRows, ReplicaRefusal> {
     this.deadlineNanos = deadlineNanos;
     this.answer = answer;
     this.sums = new RangeSums(request.range, request.leftOut);
-    this.ofRequest = new Throttle(clock, request.bytesPerSecond);
+    this.pacer = local.engine().pacer();
     this.ofNode = ofNode;
     this.from = RangePosition.startOf(request.range.first());
   }
@@ -139,6 +139,7 @@ final class RangeChecksum implements Answer<RangeRows, ReplicaRefusal> {
   }
 
   private void readPage() {
+    pageBeganNanos = clock.nanos();
     local.readRange(
         new RangeCommand(
                 request.table,
@@ -146,7 +147,7 @@ final class RangeChecksum implements Answer<RangeRows, ReplicaRefusal> {
                 request.range.last(),
                 ReadLimits.allInParts(request.nowSeconds),
                 Integer.MAX_VALUE,
-                request.bytesPerSecond == 0 && ofNode.bytesPerSecond() == 0
+                !pacer.isYielding() && ofNode.bytesPerSecond() == 0
                     ? UNLIMITED_PAGE_BYTES
                     : PAGE_BYTES,
                 request.leftOut)
@@ -166,7 +167,9 @@ final class RangeChecksum implements Answer<RangeRows, ReplicaRefusal> {
     for (PartitionRows partition : rows.partitions()) {
       bytes += partition.fragment().length;
     }
-    long pause = Math.max(ofRequest.pauseNanos(bytes - before), ofNode.pauseNanos(bytes - before));
+    long pause =
+        Math.max(
+            pacer.afterElastic(clock.nanos() - pageBeganNanos), ofNode.pauseNanos(bytes - before));
     boolean isLate = clock.nanos() + pause - deadlineNanos >= 0;
     RangePosition next = rows.next();
     if (next == null) {

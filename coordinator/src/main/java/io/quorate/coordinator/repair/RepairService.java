@@ -34,7 +34,7 @@ public final class RepairService {
   /**
    * Registers a message handler, so it must be created before the messaging starts.
    *
-   * @param throttle the budget of the node for all fetches and repairs
+   * @param throttle the optional rate limit of the node for all fetches and repairs
    */
   public RepairService(
       Environment environment, Replicas replicas, ReplicaService requests, Throttle throttle) {
@@ -52,9 +52,8 @@ public final class RepairService {
 
   /** Starts the repair of a table. Called on the shard that runs it. */
   public void repair(TableRepair.Scope scope, TableRepair.Listener listener) {
-    long rate = scope.bytesPerSecond().getAsLong();
-    int threads = environment.parallelism().rangesAt(rate);
-    if (threads == 1 || scope.tokens().isEmpty()) {
+    int threads = environment.parallelism().rangesAt(throttle.bytesPerSecond());
+    if (threads == 1 || scope.kind() == TableRepair.Kind.CHECK || scope.tokens().isEmpty()) {
       start(scope, listener);
       return;
     }

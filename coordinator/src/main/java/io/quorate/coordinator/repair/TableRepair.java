@@ -15,6 +15,7 @@ import io.quorate.environment.Answer;
 import io.quorate.environment.Backoff;
 import io.quorate.environment.Clock;
 import io.quorate.environment.Environment;
+import io.quorate.environment.Pacer;
 import io.quorate.environment.Shard;
 import io.quorate.environment.Throttle;
 import io.quorate.metadata.ClusterMetadata;
@@ -36,7 +37,6 @@ import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -68,8 +68,13 @@ public final class TableRepair {
   /** The largest size that a piece should have on one replica. */
   private static final long PIECE_BYTES = 64 << 20;
 
+  /** Under load, replicas read a small piece at nearly the same time, so fewer writes interfere. */
+  private static final long BUSY_PIECE_BYTES = 8 << 20;
+
+  private static final long LEAST_PIECE_BYTES = 1 << 20;
+
   /** The longest time that reading a piece should take. It is well below the timeout. */
-  private static final long PIECE_SECONDS = 20;
+  private static final long PIECE_SECONDS = 5;
 
   /** The number of tokens in the first piece. The next one is larger if this one has few rows. */
   private static final double FIRST_WIDTH = 0x1p50;
@@ -78,6 +83,7 @@ public final class TableRepair {
   private static final double GROWTH = 256;
 
   private static final int MAX_ATTEMPTS = 4;
+  private static final int MAX_RECHECKS = 3;
 
   /** The time in which a write in progress reaches all replicas. */
   private static final long SETTLE_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -86,6 +92,10 @@ public final class TableRepair {
   private static final int MAX_BUSY = 1_000;
 
   private static final int PAGE_ROWS = 10_000;
+
+  /** A shard merges a page in one task, for which clients wait. */
+  private static final int BUSY_PAGE_ROWS = 500;
+
   static final int MAX_REASONS = 20;
 
   /** Receives the progress. Called on the shard. */
@@ -134,36 +144,23 @@ public final class TableRepair {
   }
 
   /**
-   * The rows to repair, and the rate limit.
+   * The rows to repair.
    *
    * @param tokens the ranges to repair, in order
    * @param onlyFirstReplica whether to repair only the rows whose first replica is this node
    * @param absent replicas that are left out, as if they were none
-   * @param bytesPerSecond returns the highest rate at which a replica reads for this repair, within
-   *     the budget of its node; 0 for no limit
    */
   public record Scope(
-      UUID table,
-      List<TokenRange> tokens,
-      boolean onlyFirstReplica,
-      Kind kind,
-      Set<UUID> absent,
-      LongSupplier bytesPerSecond) {
+      UUID table, List<TokenRange> tokens, boolean onlyFirstReplica, Kind kind, Set<UUID> absent) {
 
     /** A repair of all data. */
-    public static Scope ofAll(UUID table, boolean onlyFirstReplica, LongSupplier bytesPerSecond) {
-      return new Scope(
-          table,
-          List.of(TokenRange.ALL),
-          onlyFirstReplica,
-          Kind.COMPLETE,
-          Set.of(),
-          bytesPerSecond);
+    public static Scope ofAll(UUID table, boolean onlyFirstReplica) {
+      return new Scope(table, List.of(TokenRange.ALL), onlyFirstReplica, Kind.COMPLETE, Set.of());
     }
 
     /** Returns the same repair for other tokens. */
     public Scope of(List<TokenRange> others) {
-      return new Scope(table, others, onlyFirstReplica, kind, absent, bytesPerSecond);
+      return new Scope(table, others, onlyFirstReplica, kind, absent);
     }
 
     /** Returns whether only the data is compared that a replica may lack. */
@@ -174,7 +171,7 @@ public final class TableRepair {
 
   private final Clock clock;
   private final Backoff backoff;
-  private final Throttle ofScope;
+  private final Pacer pacer;
   private final Throttle ofNode;
   private final Shard shard;
 
@@ -189,6 +186,7 @@ public final class TableRepair {
   private final Set<String> problems = new LinkedHashSet<>();
   private final List<TokenRange> skipped = new ArrayList<>();
   private double width = FIRST_WIDTH;
+  private long mostPieceBytes = PIECE_BYTES;
   private long differences;
   private long oldDifferences;
   private long comparedBytes;
@@ -205,7 +203,7 @@ public final class TableRepair {
       Listener listener) {
     this.clock = environment.clock();
     this.backoff = Backoff.ofBackgroundWork(environment.random());
-    this.ofScope = new Throttle(clock, 0);
+    this.pacer = cluster.local().engine().pacer();
     this.ofNode = ofNode;
     this.messenger = messenger;
     this.shard = environment.shards().currentOrFirst();
@@ -393,6 +391,12 @@ public final class TableRepair {
     }
 
     void sum() {
+      sum(tokens, this::answered);
+    }
+
+    /** Asks all replicas for checksums. Afterwards there are {@link #results}, or a refusal. */
+    private void sum(TokenRange range, Runnable then) {
+      results.clear();
       long now = cluster.clock().confirmedSeconds();
       long since = comparesRecent() ? metadata.repairRounds().recentMicros() : sinceMicros;
       // A replica that is back may still have expired values that the others have dropped. They
@@ -401,8 +405,13 @@ public final class TableRepair {
       List<NodeInfo> catchingUp = scope.onlyLacking() ? replicas : List.of();
       Purge purged = PurgeHorizon.purged(metadata, table, tokens.first(), catchingUp, now);
       Purge leftOut = new Purge(purged.beforeSeconds(), purged.belowTimestampMicros(), since);
-      Request request =
-          new Request(scope.table, tokens, now, leftOut, scope.bytesPerSecond.getAsLong());
+      Request request = new Request(scope.table, range, now, leftOut);
+      Runnable answered =
+          () -> {
+            if (--open == 0) {
+              then.run();
+            }
+          };
       open = replicas.size();
       for (NodeInfo replica : replicas) {
         TableRepair.this.<Result, ReplicaRefusal>delegate(
@@ -410,11 +419,11 @@ public final class TableRepair {
             Answer.of(
                 result -> {
                   results.add(result);
-                  answered();
+                  answered.run();
                 },
                 why -> {
                   refused(new ReplicaRefusal(why.kind(), replica.internode() + ": " + why.why()));
-                  answered();
+                  answered.run();
                 }));
       }
     }
@@ -426,12 +435,8 @@ public final class TableRepair {
     }
 
     private void answered() {
-      if (--open > 0) {
-        return;
-      }
       if (refusal == null && comparesRecent()) {
         recent = differingParts();
-        results.clear();
         sum();
       } else if (refusal == null) {
         long bytes = results.stream().mapToLong(Result::bytes).max().orElse(0);
@@ -464,18 +469,42 @@ public final class TableRepair {
         old.andNot(recent);
         oldDifferences += old.cardinality();
       } else if (!found.isEmpty() && !scope.onlyLacking()) {
-        differing = found;
-        results.clear();
-        shard.schedule(SETTLE_NANOS, this::sum);
+        recheck(found, 0, bytes);
         return;
       }
       differences += found.cardinality();
       repair(found, 0, bytes);
     }
 
+    /**
+     * Compares the parts that differ one by one, for as long as they turn out to be equal. Under
+     * load, nearly each piece gets a write between the reads of two replicas, but few parts do.
+     */
+    private void recheck(BitSet parts, int failures, long bytes) {
+      int part = parts.nextSetBit(0);
+      if (part < 0) {
+        done(tokens, bytes);
+      } else if (failures == MAX_RECHECKS || !pacer.isYielding()) {
+        differing = parts;
+        shard.schedule(SETTLE_NANOS, this::sum);
+      } else {
+        sum(
+            new RangeSums(tokens, Purge.NONE).tokens(part),
+            () -> {
+              if (refusal != null) {
+                tryAgain(refusal);
+              } else {
+                parts.set(part, !differingParts().isEmpty());
+                recheck(parts, parts.get(part) ? failures + 1 : 0, bytes);
+              }
+            });
+      }
+    }
+
     private long pieceBytes() {
-      long rate = scope.bytesPerSecond.getAsLong();
-      return rate == 0 ? PIECE_BYTES : Math.min(PIECE_BYTES, PIECE_SECONDS * rate);
+      long rate = ofNode.bytesPerSecond();
+      long bytes = pacer.isYielding() ? Math.min(mostPieceBytes, BUSY_PIECE_BYTES) : mostPieceBytes;
+      return rate == 0 ? bytes : Math.min(bytes, PIECE_SECONDS * rate);
     }
 
     private void tryAgain(ReplicaRefusal why) {
@@ -485,6 +514,7 @@ public final class TableRepair {
         if (why.kind() == ReplicaRefusal.Kind.TIMEOUT) {
           double tokensHere = tokens.last() - (double) tokens.first();
           width = Math.max(1, Math.min(width, tokensHere) / GROWTH);
+          mostPieceBytes = Math.max(LEAST_PIECE_BYTES, pieceBytes() / 4);
         }
         shard.schedule(backoff.nextNanos(), () -> compareFrom(tokens.first()));
       } else if (why.kind() == ReplicaRefusal.Kind.TIMEOUT) {
@@ -539,18 +569,22 @@ public final class TableRepair {
         limitNanos =
             cluster.internode().backgroundPatienceNanos(replica, Verb.SUM_RANGE, limitNanos);
       }
-      RangeRead read = new RangeRead(table, from, last, all, PAGE_ROWS, sinceMicros);
-      long deadlineNanos = clock.nanos() + limitNanos;
+      RangeRead read =
+          new RangeRead(
+              table, from, last, all, pacer.isYielding() ? BUSY_PAGE_ROWS : PAGE_ROWS, sinceMicros);
+      long beganNanos = clock.nanos();
+      long deadlineNanos = beganNanos + limitNanos;
       TableRepair.this.<RangeRows, RequestFailure>delegate(
           answer -> RangeCoordination.startRepair(cluster, read, without(), deadlineNanos, answer),
           Answer.of(
               rows -> {
                 RangePosition next = rows.next();
                 Runnable following = next == null ? then : () -> read(next, last, then);
-                long bytes = rows.sizeBytes();
-                ofScope.limitTo(scope.bytesPerSecond.getAsLong());
                 shard.schedule(
-                    Math.max(ofScope.pauseNanos(bytes), ofNode.pauseNanos(bytes)), following);
+                    Math.max(
+                        pacer.afterElastic(clock.nanos() - beganNanos),
+                        ofNode.pauseNanos(rows.sizeBytes())),
+                    following);
               },
               failure -> leaveOut(refusal == null ? failure.message() : refusal.why())));
     }

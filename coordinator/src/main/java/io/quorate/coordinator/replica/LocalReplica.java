@@ -19,6 +19,7 @@ import io.quorate.sstable.RangeCommand;
 import io.quorate.sstable.RangePage;
 import io.quorate.sstable.ReadCommand;
 import io.quorate.sstable.StorageEngine;
+import io.quorate.sstable.WritePacer;
 import io.quorate.sstable.commitlog.SyncStart;
 import io.quorate.sstable.index.Candidates;
 import io.quorate.sstable.row.ApplyCallback;
@@ -30,6 +31,7 @@ import io.quorate.sstable.row.RangePosition;
 import io.quorate.sstable.row.ReadLimits;
 import io.quorate.sstable.row.ReadResult;
 import io.quorate.sstable.table.ReadFailure;
+import io.quorate.sstable.table.WriteThrottle;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
@@ -50,6 +52,16 @@ public final class LocalReplica {
   private static final long RETRY_NANOS = 1_000_000;
   private static final ReplicaRefusal OUTDATED =
       new ReplicaRefusal("it gains these rows, and has not yet removed their outdated copies");
+
+  private static final ReplicaRefusal NOT_CAUGHT_UP =
+      new ReplicaRefusal("it gains this row, and cannot keep old data before it has caught up");
+
+  /** Coordinators refuse at half of this wait, so a replica refuses only if it is the odd one. */
+  private static final long REFUSED_WAIT_NANOS = 2 * WriteThrottle.LONGEST_NANOS;
+
+  private static final ReplicaRefusal FAR_BEHIND =
+      new ReplicaRefusal(
+          ReplicaRefusal.Kind.OVERLOADED, "compaction is far behind the writes to this table");
 
   private static final ReplicaRefusal TOO_MANY_LARGE_READS =
       new ReplicaRefusal(
@@ -112,14 +124,21 @@ public final class LocalReplica {
   }
 
   /** Like {@link #apply}, for a mutation whose acknowledgement counts for a consistency level. */
-  public void write(Mutation mutation, long epoch, Answer<Done, ReplicaRefusal> answer) {
-    if (!guard.wouldLose(mutation)) {
-      apply(mutation, epoch, answer);
-      return;
+  public void write(
+      Mutation mutation, long epoch, WriteClass writer, Answer<Done, ReplicaRefusal> answer) {
+    if (guard.wouldLose(mutation)) {
+      shards.currentOrFirst().execute(() -> answer.failed(NOT_CAUGHT_UP));
+    } else if (writer != WriteClass.BACKGROUND
+        && waitNanos(mutation.tableId(), writer) > REFUSED_WAIT_NANOS) {
+      shards.currentOrFirst().execute(() -> answer.failed(FAR_BEHIND));
+    } else {
+      apply(mutation, epoch, writer, answer);
     }
-    ReplicaRefusal refusal =
-        new ReplicaRefusal("it gains this row, and cannot keep old data before it has caught up");
-    shards.currentOrFirst().execute(() -> answer.failed(refusal));
+  }
+
+  /** See {@link WritePacer#waitNanos}. */
+  public long waitNanos(UUID table, WriteClass writer) {
+    return engine.writePacer().waitNanos(table, writer != WriteClass.INTERACTIVE);
   }
 
   /** Applies a mutation to a table that only this node has. */
@@ -132,12 +151,50 @@ public final class LocalReplica {
    *     since, the mutation is refused
    */
   public void apply(Mutation mutation, long epoch, Answer<Done, ReplicaRefusal> answer) {
+    apply(mutation, epoch, WriteClass.INTERACTIVE, answer);
+  }
+
+  /** Like the method above. The answer is late if the table is behind, but no error is. */
+  public void apply(
+      Mutation mutation, long epoch, WriteClass writer, Answer<Done, ReplicaRefusal> last) {
+    Answer<Done, ReplicaRefusal> answer =
+        writer == WriteClass.BACKGROUND || engine.writePacer().isPacing()
+            ? paced(mutation, writer, last)
+            : last;
     // Queued even if this is the calling shard: requests to other nodes are sent first.
     Shard owner = shards.owner(mutation.token());
     Shard caller = shards.currentOrFirst();
     owner.execute(() ->
         applyOnOwner(
             mutation, epoch, SyncStart.AT_ONCE, caller, outcome -> applied(outcome, answer)));
+  }
+
+  private Answer<Done, ReplicaRefusal> paced(
+      Mutation mutation, WriteClass writer, Answer<Done, ReplicaRefusal> answer) {
+    Shard caller = shards.currentOrFirst();
+    long beganNanos = clock.nanos();
+    long waitNanos =
+        engine
+            .writePacer()
+            .pay(mutation.tableId(), mutation.sizeBytes(), writer != WriteClass.INTERACTIVE);
+    return Answer.of(
+        done -> {
+          long tookNanos = clock.nanos() - beganNanos;
+          long leftNanos =
+              writer == WriteClass.BACKGROUND
+                  ? Math.max(waitNanos - tookNanos, engine.pacer().afterOverlapping(beganNanos))
+                  : Math.min(waitNanos, WriteThrottle.LONGEST_NANOS) - tookNanos;
+          // Coordinators must learn at once that they have to refuse. They hold their clients back.
+          boolean isNews =
+              writer != WriteClass.BACKGROUND
+                  && waitNanos(mutation.tableId(), writer) > WriteThrottle.LONGEST_NANOS;
+          if (leftNanos > 0 && !isNews) {
+            caller.schedule(leftNanos, () -> answer.succeeded(done));
+          } else {
+            answer.succeeded(done);
+          }
+        },
+        answer::failed);
   }
 
   /**
@@ -158,13 +215,18 @@ public final class LocalReplica {
     }
   }
 
-  /** Like the method above, for several mutations of which all or none are applied. */
+  /**
+   * Like the method above, for several mutations of which all or none are applied. They count for
+   * the pace of their tables, but do not wait: Paxos holds locks. Its coordinator delays the
+   * client.
+   */
   public void applyOnOwner(
       List<Mutation> mutations, long epoch, SyncStart start, Shard caller, ApplyCallback callback) {
     // A record holds two of the largest mutations. The entries share half of what is left of it.
     int roomBytes = maxMutationBytes();
     for (Mutation mutation : mutations) {
       roomBytes -= mutation.sizeBytes() / 2;
+      engine.writePacer().pay(mutation.tableId(), mutation.sizeBytes(), false);
     }
     List<Mutation> record = mutations;
     for (Mutation mutation : mutations) {

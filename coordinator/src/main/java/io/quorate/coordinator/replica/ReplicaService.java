@@ -107,13 +107,21 @@ public final class ReplicaService {
             () -> handler.handle(from, epoch, deadline, request, reply));
   }
 
-  private void handleRequests() {
+  private void handleWrites(Verb verb, WriteClass client) {
     onOwned(
-        Verb.MUTATION,
+        verb,
         ReadCodec::readMutation,
         Target::of,
-        (from, epoch, deadline, mutation, reply) ->
-            local.write(mutation, epoch, new Written(reply, deadline)));
+        (from, epoch, deadline, mutation, reply) -> {
+          WriteClass writer = reply.isBackground() ? WriteClass.BACKGROUND : client;
+          local.write(
+              mutation, epoch, writer, new Written(mutation.tableId(), writer, reply, deadline));
+        });
+  }
+
+  private void handleRequests() {
+    handleWrites(Verb.MUTATION, WriteClass.INTERACTIVE);
+    handleWrites(Verb.BULK_MUTATION, WriteClass.BATCH);
     for (Verb verb : List.of(Verb.READ, Verb.READ_DIGEST)) {
       onOwned(
           verb,
@@ -321,18 +329,28 @@ public final class ReplicaService {
     }
   }
 
+  /** An acknowledgement is empty, or has the wait of the next write: microseconds u32. */
   private final class Written implements Answer<Done, ReplicaRefusal> {
+    private final UUID table;
+    private final WriteClass writer;
     private final Reply reply;
     private final long deadlineNanos;
 
-    Written(Reply reply, long deadlineNanos) {
+    Written(UUID table, WriteClass writer, Reply reply, long deadlineNanos) {
+      this.table = table;
+      this.writer = writer;
       this.reply = reply;
       this.deadlineNanos = deadlineNanos;
     }
 
     @Override
     public void succeeded(Done done) {
-      reply.ok();
+      int waitMicros = (int) (local.waitNanos(table, writer) / 1_000);
+      if (waitMicros == 0) {
+        reply.ok();
+      } else {
+        reply.send(reply.begin(Status.OK, Integer.BYTES).writeInt(waitMicros));
+      }
     }
 
     /**
@@ -347,7 +365,7 @@ public final class ReplicaService {
             deadlineNanos,
             () -> reply.refused(Status.STALE_EPOCH, refusal.why()));
       } else {
-        reply.failed(refusal.why());
+        reply.refused(refusal.isOverload() ? Status.OVERLOADED : Status.FAILED, refusal.why());
       }
     }
   }

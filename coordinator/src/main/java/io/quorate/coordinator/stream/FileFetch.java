@@ -32,9 +32,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Copies the next <em>part</em> of some token ranges from another node to this one, as SSTables
  * ({@code FileTransfers}). The source chooses where the part ends. Its chunks are requested one
- * after the other, each while the one before is written, and within the rate limits of both nodes.
- * From a distant source, a {@link CongestionWindow} of chunks is in flight. They are written in
- * order. A fetch that fails or is stopped leaves nothing behind.
+ * after the other, each while the one before is written, and at the pace of both nodes. From a
+ * distant source, a {@link CongestionWindow} of chunks is in flight. They are written in order. A
+ * fetch that fails or is stopped leaves nothing behind.
  *
  * <p>Owned by the shard on which it was started.
  */
@@ -243,7 +243,9 @@ public final class FileFetch {
     Chunk chunk = arrived.chunk();
     int bytes = chunk.sizeBytes();
     long pauseNanos =
-        Math.max(node.pauseNanos(bytes), Math.min(arrived.pauseNanos(), TIMEOUT_NANOS));
+        Math.max(node.throttle().pauseNanos(bytes), Math.min(arrived.pauseNanos(), TIMEOUT_NANOS));
+    long behindNanos = node.local().engine().writePacer().pay(wanted.table(), bytes, true);
+    long beganNanos = node.clock().nanos();
     // The last chunk is paid for, too. Otherwise many small parts would have no limit.
     Runnable written =
         chunk.endsPart() ? () -> node.after(pauseNanos, () -> end(part)) : this::written;
@@ -252,7 +254,8 @@ public final class FileFetch {
         Answer.of(
             done -> {
               message.release();
-              written.run();
+              long workedNanos = node.clock().nanos() - beganNanos;
+              node.after(Math.max(behindNanos, node.pacer().afterElastic(workedNanos)), written);
             },
             failure -> {
               message.release();

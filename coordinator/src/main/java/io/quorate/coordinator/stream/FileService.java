@@ -10,6 +10,7 @@ import io.quorate.coordinator.stream.FileCodec.Read;
 import io.quorate.coordinator.stream.FileCodec.Wanted;
 import io.quorate.environment.Answer;
 import io.quorate.environment.Clock;
+import io.quorate.environment.Pacer;
 import io.quorate.environment.Shards;
 import io.quorate.metadata.schema.InternalTable;
 import io.quorate.sstable.transfer.Chunk;
@@ -22,19 +23,19 @@ public final class FileService {
   private final Clock clock;
   private final Shards shards;
   private final FileTransfers transfers;
-  private final StreamPace pace;
+  private final Pacer pacer;
 
-  private FileService(Clock clock, Shards shards, FileTransfers transfers, StreamPace pace) {
+  private FileService(Clock clock, Shards shards, FileTransfers transfers, Pacer pacer) {
     this.clock = clock;
     this.shards = shards;
     this.transfers = transfers;
-    this.pace = pace;
+    this.pacer = pacer;
   }
 
   /** Registers the message handlers. To be called before the messaging starts. */
   public static void serve(Shards shards, RangeFetch.Services node, ReplicaService requests) {
     FileTransfers transfers = node.local().engine().transfers();
-    FileService service = new FileService(node.clock(), shards, transfers, node.pace());
+    FileService service = new FileService(node.clock(), shards, transfers, node.pacer());
     Internode internode = node.internode();
     internode.onRequest(
         Verb.OFFER_FILES,
@@ -73,8 +74,12 @@ public final class FileService {
 
   private void read(Read read, long deadlineNanos, Reply reply) {
     keepForNextRequest(read.id(), deadlineNanos);
+    long beganNanos = clock.nanos();
     transfers.read(
-        read.id(), read.number(), read.firstNeeded(), answer(reply, chunk -> encode(chunk, reply)));
+        read.id(),
+        read.number(),
+        read.firstNeeded(),
+        answer(reply, chunk -> encode(chunk, beganNanos, reply)));
   }
 
   /** On a slow link the answer may take until the deadline, and the next request as long again. */
@@ -82,10 +87,10 @@ public final class FileService {
     transfers.extendLease(id, 2 * (deadlineNanos - clock.nanos()));
   }
 
-  private ByteBuf encode(Chunk chunk, Reply reply) {
+  private ByteBuf encode(Chunk chunk, long beganNanos, Reply reply) {
     int bytes = chunk.sizeBytes();
     ByteBuf response = reply.begin(Status.OK, FileCodec.CHUNK_HEADER_BYTES + bytes);
-    return FileCodec.writeChunk(response, pace.pauseNanos(bytes), chunk);
+    return FileCodec.writeChunk(response, pacer.afterElastic(clock.nanos() - beganNanos), chunk);
   }
 
   /** Returns an answer that encodes its result at once, and sends it from the calling shard. */

@@ -13,11 +13,13 @@ import io.quorate.coordinator.replica.AwaitedUpdates;
 import io.quorate.coordinator.replica.LocalReplica;
 import io.quorate.coordinator.replica.ReadCodec;
 import io.quorate.coordinator.replica.Reconciliation;
+import io.quorate.coordinator.replica.WriteClass;
 import io.quorate.coordinator.request.Coordinator.RangeRows;
 import io.quorate.coordinator.request.MetadataRing;
 import io.quorate.environment.Answer;
 import io.quorate.environment.Backoff;
 import io.quorate.environment.Done;
+import io.quorate.environment.Pacer;
 import io.quorate.environment.Randomness;
 import io.quorate.environment.Shard;
 import io.quorate.environment.Throttle;
@@ -96,7 +98,7 @@ public final class RangeFetch {
   /**
    * The services of the node that a fetch uses.
    *
-   * @param throttle the budget of the node for all fetches and repairs
+   * @param throttle the optional rate limit of the node for all fetches and repairs
    */
   public record Services(
       CheckedClock clock,
@@ -106,11 +108,10 @@ public final class RangeFetch {
       Internode internode,
       LocalReplica local,
       Acceptor acceptor,
-      Throttle throttle,
-      StreamPace pace) {
+      Throttle throttle) {
     /** Returns these services for a fetch on another shard. */
     public Services on(Shard other) {
-      return new Services(clock, random, other, ring, internode, local, acceptor, throttle, pace);
+      return new Services(clock, random, other, ring, internode, local, acceptor, throttle);
     }
 
     /** Returns whether a source is so far away that several requests have to be in flight. */
@@ -119,9 +120,8 @@ public final class RangeFetch {
           && internode.peers().roundTripNanos(source) >= DISTANT_NANOS;
     }
 
-    /** Pays for fetched bytes. Returns the pause before the next request. */
-    long pauseNanos(long bytes) {
-      return Math.max(throttle.pauseNanos(bytes), pace.pauseNanos(bytes));
+    Pacer pacer() {
+      return local.engine().pacer();
     }
 
     /** Runs a task after a pause, or at once if there is none. */
@@ -334,6 +334,7 @@ public final class RangeFetch {
           node.local.apply(
               Mutation.of(table, partition.token(), partition.key(), partition.fragment()),
               epoch,
+              WriteClass.BACKGROUND,
               answer);
         }
       }
@@ -389,6 +390,7 @@ public final class RangeFetch {
                 node.local.apply(
                     Mutation.of(table, partition.token(), partition.key(), missing),
                     epoch,
+                    WriteClass.BACKGROUND,
                     applied);
               }
             },
@@ -400,7 +402,7 @@ public final class RangeFetch {
     RangePosition next = rows.next();
     listener.reached(next == null ? RangePosition.startOf(lastToken) : next, bytes);
     // The last page is paid for, too. Otherwise many small fetches would have no limit.
-    node.after(node.pauseNanos(bytes), next == null ? this::end : () -> start(next));
+    node.after(node.throttle.pauseNanos(bytes), next == null ? this::end : () -> start(next));
   }
 
   private void end() {

@@ -5,7 +5,6 @@
  *   <li>{@code FileFetch}: streams SSTables. {@code FileService} answers it on the other node, and
  *       {@code FileCodec} has their messages.
  *   <li>{@code RangeFetch}: streams row by row, where files do not serve.
- *   <li>{@code StreamPace}: slows both down while they delay clients.
  * </ul>
  *
  * <p>The module {@code node} decides what is streamed.

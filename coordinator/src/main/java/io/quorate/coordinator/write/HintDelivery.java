@@ -11,6 +11,7 @@ import io.quorate.coordinator.quorum.HintedMutation;
 import io.quorate.coordinator.quorum.Hints;
 import io.quorate.coordinator.replica.LocalReplica;
 import io.quorate.coordinator.replica.PurgeHorizon;
+import io.quorate.coordinator.replica.WriteClass;
 import io.quorate.coordinator.request.MetadataRing;
 import io.quorate.environment.Answer;
 import io.quorate.environment.Clock;
@@ -189,7 +190,7 @@ public final class HintDelivery {
             });
     for (NodeInfo recipient : recipients) {
       if (recipient.hostId().equals(hostId)) {
-        local.apply(mutation, epoch, all);
+        local.apply(mutation, epoch, WriteClass.BACKGROUND, all);
       } else if (recipient.hostId().equals(target) && mayShare(metadata, recipient)) {
         SharedHints.Key key = new SharedHints.Key(Digest.of(bytes), metadata.ownershipEpoch());
         if (!shared.take(target, key, all)) {

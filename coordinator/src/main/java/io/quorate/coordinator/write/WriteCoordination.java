@@ -12,6 +12,7 @@ import io.quorate.coordinator.quorum.Fanout;
 import io.quorate.coordinator.quorum.QuorumTracker;
 import io.quorate.coordinator.quorum.Replicas;
 import io.quorate.coordinator.quorum.RequestQuorum;
+import io.quorate.coordinator.replica.WriteClass;
 import io.quorate.coordinator.request.RequestContext;
 import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.environment.Answer;
@@ -50,6 +51,7 @@ public final class WriteCoordination extends TimeoutWheel.Entry {
   private final Mutation mutation;
   private final RequestQuorum quorum;
   private final WriteType kind;
+  private final WriteClass writer;
   private final long deadlineNanos;
 
   /**
@@ -60,6 +62,9 @@ public final class WriteCoordination extends TimeoutWheel.Entry {
 
   /** True once a replica has the write, may have it, or will get it by a hint. */
   private boolean exists;
+
+  /** True once a replica has refused for another reason than its load. */
+  private boolean hasOtherRefusal;
 
   private @Nullable Answer<Done, RequestFailure> waiting;
 
@@ -74,6 +79,7 @@ public final class WriteCoordination extends TimeoutWheel.Entry {
     this.mutation = mutation;
     this.quorum = quorum;
     this.kind = kind;
+    this.writer = replicas.waits().writer(context);
     this.deadlineNanos = context.deadlineNanos();
     this.trace = CoordinationTrace.of(context);
     this.waiting = answer;
@@ -112,11 +118,11 @@ public final class WriteCoordination extends TimeoutWheel.Entry {
       } else if (!replicas.canAnswer(replica, quorum)) {
         keepHint(replica);
         if (quorum.level() != ConsistencyLevel.ANY) {
-          countOut(replica, "a replica is down");
+          countOut(replica, false, "a replica is down");
         }
       } else if (replicas.isLocal(replica)) {
         trace.asksToStore(replica, mutation.sizeBytes());
-        replicas.local().write(mutation, quorum.epoch(), new OwnCopy(replica));
+        replicas.local().write(mutation, quorum.epoch(), writer, new OwnCopy(replica));
       } else if (isBehindCongestion(replica)) {
         keepHint(replica);
       } else if (Fanout.reaches(replicas, replica)) {
@@ -132,7 +138,7 @@ public final class WriteCoordination extends TimeoutWheel.Entry {
             internode
                 .request(
                     replica.internode(),
-                    Verb.MUTATION,
+                    verb(),
                     bytes.length,
                     new RemoteCopy(replica),
                     deadlineNanos,
@@ -151,13 +157,17 @@ public final class WriteCoordination extends TimeoutWheel.Entry {
    */
   private boolean isBehindCongestion(NodeInfo replica) {
     return quorum.weight(replica) == 0
-        && replicas.internode().isBacklogged(replica, Verb.MUTATION, BACKLOG_NANOS);
+        && replicas.internode().isBacklogged(replica, verb(), BACKLOG_NANOS);
+  }
+
+  private Verb verb() {
+    return writer == WriteClass.BATCH ? Verb.BULK_MUTATION : Verb.MUTATION;
   }
 
   private Fanout fanout() {
     return new Fanout(
         replicas,
-        new SharedRequest(Verb.MUTATION, mutation.bytes(), quorum.epoch(), deadlineNanos, false),
+        new SharedRequest(verb(), mutation.bytes(), quorum.epoch(), deadlineNanos, false),
         () -> waiting != null);
   }
 
@@ -188,7 +198,8 @@ public final class WriteCoordination extends TimeoutWheel.Entry {
     }
   }
 
-  private void refused(NodeInfo replica, String why) {
+  private void refused(NodeInfo replica, boolean isOverload, String why) {
+    hasOtherRefusal |= !isOverload;
     trace.refused(replica, why);
     if (quorum.level() == ConsistencyLevel.ANY) {
       keepHint(replica); // counts as an answer of the replica
@@ -202,24 +213,23 @@ public final class WriteCoordination extends TimeoutWheel.Entry {
       }
       refusing.add(replica);
     }
-    countOut(replica, why);
+    countOut(replica, !hasOtherRefusal, why);
   }
 
   /**
    * Records that a replica will not acknowledge. If the others are too few, the write fails at
    * once. So there is time to plan it again, if it was refused because of newer metadata.
+   *
+   * @param isOverload then the client gets a timeout, which it may retry. OVERLOADED would say that
+   *     no replica has the write
    */
-  private void countOut(NodeInfo replica, String why) {
+  private void countOut(NodeInfo replica, boolean isOverload, String why) {
     if (quorum.refused(replica)) {
       QuorumTracker tracker = quorum.unsatisfied();
-      fail(
+      RequestFailure failure =
           RequestFailure.writeFailure(
-              tracker.level(),
-              tracker.received(),
-              tracker.required(),
-              tracker.failed(),
-              kind,
-              why));
+              tracker.level(), tracker.received(), tracker.required(), tracker.failed(), kind, why);
+      fail(isOverload ? timeout().withMessage(failure.message()) : failure);
     }
   }
 
@@ -234,9 +244,13 @@ public final class WriteCoordination extends TimeoutWheel.Entry {
 
   @Override
   public void timedOut() {
+    fail(timeout());
+  }
+
+  private RequestFailure timeout() {
     QuorumTracker tracker = quorum.unsatisfied();
-    fail(
-        RequestFailure.writeTimeout(tracker.level(), tracker.received(), tracker.required(), kind));
+    return RequestFailure.writeTimeout(
+        tracker.level(), tracker.received(), tracker.required(), kind);
   }
 
   private final class OwnCopy implements Answer<Done, ReplicaRefusal> {
@@ -257,7 +271,7 @@ public final class WriteCoordination extends TimeoutWheel.Entry {
       if (refusal.isStale()) {
         replicas.internode().refusedAsStale(refusal.neededEpoch());
       }
-      refused(replica, refusal.why());
+      refused(replica, refusal.isOverload(), refusal.why());
     }
   }
 
@@ -271,12 +285,17 @@ public final class WriteCoordination extends TimeoutWheel.Entry {
     @Override
     public void responded(Status status, ByteBuf payload) {
       if (status == Status.OK) {
+        if (payload.readableBytes() >= Integer.BYTES) {
+          replicas
+              .waits()
+              .note(replica, mutation.tableId(), writer, 1_000 * payload.readUnsignedInt());
+        }
         trace.stored(replica);
         acknowledged(replica);
       } else {
         // Applies also if the replica no longer owns the row: the hint is sent to the current
         // owners.
-        refused(replica, Internode.text(payload));
+        refused(replica, status == Status.OVERLOADED, Internode.text(payload));
       }
     }
 

@@ -11,8 +11,6 @@ import io.quorate.coordinator.request.RequestContext;
 import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.coordinator.request.SerialStatement;
 import io.quorate.coordinator.stream.RangeFetch;
-import io.quorate.coordinator.stream.StreamPace;
-import io.quorate.environment.Histogram;
 import io.quorate.environment.Throttle;
 import io.quorate.environment.simulated.RecordedAnswer;
 import io.quorate.metadata.MetadataChange;
@@ -237,8 +235,7 @@ class ForgottenRegistersTest {
                     next.internode,
                     next.local,
                     next.serial.acceptor(),
-                    new Throttle(next.environment.clock(), 0),
-                    new StreamPace(next.environment.clock(), () -> Histogram.EMPTY)),
+                    new Throttle(next.environment.clock(), 0)),
                 old.info,
                 tables.getFirst(),
                 true,

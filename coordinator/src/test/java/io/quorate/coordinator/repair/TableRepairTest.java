@@ -24,8 +24,6 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 /** If this breaks, {@code nodetool repair} leaves replicas different, or reads far too much. */
 class TableRepairTest {
@@ -62,12 +60,7 @@ class TableRepairTest {
 
   private TableRepair.Scope scope(TokenRange... tokens) {
     return new TableRepair.Scope(
-        SimulatedReplicas.TABLE_ID,
-        List.of(tokens),
-        false,
-        TableRepair.Kind.COMPLETE,
-        Set.of(),
-        () -> 0);
+        SimulatedReplicas.TABLE_ID, List.of(tokens), false, TableRepair.Kind.COMPLETE, Set.of());
   }
 
   private TableRepair.Report repair(Peer at) {
@@ -191,8 +184,7 @@ class TableRepairTest {
             List.of(TokenRange.ALL),
             false,
             TableRepair.Kind.LACKING,
-            Set.of(),
-            () -> 0);
+            Set.of());
     first.onShard(() -> first.repairs.repair(lacking, progress));
     nodes.run(TimeUnit.SECONDS.toNanos(10));
     assertThat(progress.reports.getFirst().comparedBytes()).as("no replica lacks any").isZero();
@@ -241,9 +233,8 @@ class TableRepairTest {
   }
 
   /** A replica that waits for a rate limit beyond the deadline keeps no place for other nodes. */
-  @ParameterizedTest
-  @CsvSource({"1, 0", "0, 1"})
-  void aSumThatCannotEndInTimeIsGivenUpAtOnce(long rateOfRequest, long rateOfNode) {
+  @Test
+  void aSumThatCannotEndInTimeIsGivenUpAtOnce() {
     nodes.valueBytes = 60_000;
     for (int key = 0; key < 10; key++) {
       nodes.put(key, first);
@@ -251,13 +242,13 @@ class TableRepairTest {
     List<ReplicaRefusal> refusals = new ArrayList<>();
     RangeChecksum.Request slow =
         new RangeChecksum.Request(
-            SimulatedReplicas.TABLE_ID, TokenRange.ALL, 1_800_000_000L, Purge.NONE, rateOfRequest);
+            SimulatedReplicas.TABLE_ID, TokenRange.ALL, 1_800_000_000L, Purge.NONE);
     first.onShard(() ->
         new RangeChecksum(
                 first.environment.clock(),
                 first.firstShard(),
                 first.local,
-                new Throttle(first.environment.clock(), rateOfNode),
+                new Throttle(first.environment.clock(), 1),
                 slow,
                 first.environment.clock().nanos() + TimeUnit.MINUTES.toNanos(1),
                 Answer.of(result -> {}, refusals::add))

@@ -6,8 +6,6 @@ import io.netty.util.concurrent.FastThreadLocal;
 import io.netty.util.concurrent.ScheduledFuture;
 import io.quorate.environment.Shard;
 import io.quorate.environment.Timer;
-import java.lang.management.ManagementFactory;
-import java.lang.management.ThreadMXBean;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -44,18 +42,12 @@ final class NettyShard implements Shard {
   private final Runnable submitBatches = this::submitBatches;
   private boolean submitPlanned;
 
-  /** The thread of the loop; null until it has started. */
-  private volatile @Nullable Thread thread;
-
   NettyShard(int index, EventLoop loop, double scale, Consumer<Throwable> onFailure) {
     this.scale = scale;
     this.index = index;
     this.loop = loop;
     this.onFailure = onFailure;
-    loop.execute(() -> {
-      CURRENT.set(this);
-      thread = Thread.currentThread();
-    });
+    loop.execute(() -> CURRENT.set(this));
   }
 
   /** Returns the shard of the calling thread, of any node in this process. */
@@ -90,15 +82,6 @@ final class NettyShard implements Shard {
   @Override
   public boolean isCurrent() {
     return loop.inEventLoop();
-  }
-
-  @Override
-  public long busyNanos() {
-    Thread started = thread;
-    ThreadMXBean threads = ManagementFactory.getThreadMXBean();
-    return started == null || !threads.isThreadCpuTimeSupported()
-        ? 0
-        : Math.max(0, threads.getThreadCpuTime(started.threadId()));
   }
 
   @Override

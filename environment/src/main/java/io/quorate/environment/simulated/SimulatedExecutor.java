@@ -31,9 +31,6 @@ class SimulatedExecutor implements Executor {
   /** The time for which a pause of the host has delayed the next task, until it reads a clock. */
   private long pausedNanos;
 
-  /** The sum of the delays before tasks. They stand for the work, since a task takes no time. */
-  long dispatchedNanos;
-
   long finishedTasks;
 
   SimulatedExecutor(SimulatedHost host, int label, boolean touchesDisk) {
@@ -97,7 +94,6 @@ class SimulatedExecutor implements Executor {
     scheduled = true;
     long delay = host.world().random().nextInt(DISPATCH_NANOS);
     delay += touchesDisk ? 0 : host.taskNanos();
-    dispatchedNanos += delay;
     if (touchesDisk) {
       delay += host.diskDelayNanos();
     }

@@ -23,11 +23,6 @@ final class SimulatedShard extends SimulatedExecutor implements Shard {
   }
 
   @Override
-  public long busyNanos() {
-    return dispatchedNanos;
-  }
-
-  @Override
   public Timer schedule(long delayNanos, Runnable task) {
     Waiting waiting = new Waiting(task);
     host.world().after(delayNanos, index, () -> execute(waiting));

@@ -28,7 +28,6 @@ import java.util.Locale;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
-import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
@@ -98,9 +97,7 @@ final class MaintenanceApi {
 
   private void repair(Request request, Consumer<Reply> reply) {
     boolean onlyFirstReplica = request.isTrue("primary");
-    LongSupplier bytesPerSecond = () -> node.config().streamBytesPerSecond();
-    each((table, ended) -> repairs.add(table.id(), onlyFirstReplica, bytesPerSecond, ended))
-        .handle(request, reply);
+    each((table, ended) -> repairs.add(table.id(), onlyFirstReplica, ended)).handle(request, reply);
   }
 
   private Maintenance maintenance() {

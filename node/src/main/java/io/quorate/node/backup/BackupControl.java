@@ -381,9 +381,12 @@ public final class BackupControl {
 
     private void read(BackupCheck check) throws IOException {
       if (!check.isDone()) {
+        long beganNanos = node.clock().nanos();
+        long limitedNanos = throttle.pauseNanos(check.step());
+        long pacedNanos = node.engine().pacer().afterElastic(node.clock().nanos() - beganNanos);
         start(
             Procedure.steps()
-                .sleep(throttle.pauseNanos(check.step()))
+                .sleep(Math.max(limitedNanos, pacedNanos))
                 .run(() -> onThread(() -> read(check))));
       } else if (check.problems().isEmpty()
           || !folder.isOwnAndReadable(node.metadata().backups())) {

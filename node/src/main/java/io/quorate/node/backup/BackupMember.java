@@ -515,7 +515,12 @@ public final class BackupMember implements NodeService {
           throw new BackupFolder.Refusal("its upload was cancelled");
         }
         if (copier.findWork()) {
-          long pauseNanos = throttle.pauseNanos(copier.step());
+          long beganNanos = node.clock().nanos();
+          long limitedNanos = throttle.pauseNanos(copier.step());
+          long pauseNanos =
+              Math.max(
+                  limitedNanos,
+                  node.engine().pacer().afterElastic(node.clock().nanos() - beganNanos));
           silentSeconds.set(0);
           Runnable next = () -> on.execute(() -> copy(copier, on, progress, ended));
           if (pauseNanos == 0) {

@@ -25,7 +25,7 @@ public record BackupConfig(Path directory, @Nullable Bucket bucket, long bytesPe
 
   static BackupConfig read(ConfigValues values) {
     Path directory = values.path("backup_directory", "backups");
-    long bytesPerSecond = values.number("backup_throughput", 64, 0, 1 << 30) << 20;
+    long bytesPerSecond = values.number("backup_throughput", 0, 0, 1 << 30) << 20;
     String address = values.text("backup_s3_url", NONE);
     URI endpoint = endpoint(values);
     String region = values.name("backup_s3_region", NONE);

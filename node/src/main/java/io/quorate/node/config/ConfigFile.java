@@ -308,7 +308,7 @@ public final class ConfigFile {
         repairInterval(),
         feedRetention(),
         values.duration("auto_snapshot_ttl", "24h"),
-        values.number("stream_throughput", 64, 0, 1 << 30) << 20,
+        values.number("stream_throughput", 0, 0, 1 << 30) << 20,
         BackupConfig.read(values),
         adminHostNames(listen, broadcast),
         replaced,
@@ -316,7 +316,7 @@ public final class ConfigFile {
         nodeName(),
         ownershipPolicy(),
         SecurityConfig.read(values, listen),
-        values.number("hint_throughput", 32, 0, 1 << 30) << 20,
+        values.number("hint_throughput", 0, 0, 1 << 30) << 20,
         values.number("max_hints_bytes", machine.hintBytes(), 1 << 20, Long.MAX_VALUE),
         Diagnostics.read(values),
         again);
@@ -457,7 +457,7 @@ public final class ConfigFile {
   private CompactionOptions compaction(Machine machine) {
     return new CompactionOptions(
         (int) values.number("concurrent_compactors", machine.compactors(), 1, Machine.MAX_THREADS),
-        values.number("compaction_throughput", 64, 0, 1 << 30) << 20,
+        values.number("compaction_throughput", 0, 0, 1 << 30) << 20,
         values.share("compaction_max_space_share", CompactionOptions.DEFAULT.maxSpaceShare()),
         CompactionOptions.DEFAULT.stepEntries(),
         values.flag("auto_compaction", true),

@@ -135,7 +135,11 @@ public record DataParts(
             node.ring(),
             node.hostId(),
             node.membership()::isAlive,
-            node.engine().status()::recentSyncNanos);
+            () ->
+                new ClusterClock.Disk(
+                    node.engine().status().recentSyncNanos(),
+                    node.engine().writePacer().mergedBytesPerSecond(),
+                    node.engine().writePacer().isCompactionBehind()));
     clock.onOwnTrouble(trouble ->
         node.membership()
             .updateSelf(own -> own.withHealth(trouble == null ? Member.HEALTHY : trouble.name())));

@@ -16,14 +16,19 @@ import io.quorate.node.state.Problem;
 import io.quorate.raft.PeerId;
 import io.quorate.sstable.EngineStatus;
 import io.quorate.sstable.UsedPartitions;
+import io.quorate.sstable.WritePacer;
 import io.quorate.sstable.table.SetAsideWork;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
+import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -47,6 +52,9 @@ public final class ProblemWatch {
   private static final long FUTURE_MICROS = TimeUnit.HOURS.toMicros(1);
   private static final double LITTLE_SPACE = 0.1;
 
+  /** Writes count as slowed if their waits add up to this time between two looks. */
+  private static final long SLOWED_NANOS = TimeUnit.SECONDS.toNanos(5);
+
   /** More tables with one kind of problem would hide the other problems. */
   private static final int MAX_NAMED_TABLES = 10;
 
@@ -61,6 +69,7 @@ public final class ProblemWatch {
   private final PeerProblems peerProblems;
   private LoadTotals last;
   private Map<UUID, UUID> lastVersions = Map.of();
+  private Map<UUID, Long> lastWaitedNanos = Map.of();
   private long lastDiskErrors;
   private long noCompactionNanos;
   private final Map<String, Found> found = new TreeMap<>();
@@ -123,6 +132,7 @@ public final class ProblemWatch {
       seen.addAll(peerProblems.find());
     }
     addLongCompaction(seen, now);
+    addSlowedWrites(seen, totals.tables().keySet());
     addLargeData(seen, now);
     seen.addAll(new FeedStatus(parts).problems());
     parts.clients().backdatedWrites().retain(table -> node.metadata().table(table) != null);
@@ -171,6 +181,36 @@ public final class ProblemWatch {
       problems.add(
           Alert.COMPACTION_BEHIND.because("compactions have been waiting for more than an hour"));
     }
+  }
+
+  private void addSlowedWrites(List<Problem> problems, Set<UUID> tables) {
+    Map<UUID, Long> waitedNanos = new HashMap<>();
+    SortedSet<String> slowed = new TreeSet<>();
+    for (UUID id : tables) {
+      WritePacer.Status pace = node.engine().writePacer().status(id);
+      if (pace != null && pace.waitedNanos() > 0) {
+        waitedNanos.put(id, pace.waitedNanos());
+        if (pace.waitedNanos() - lastWaitedNanos.getOrDefault(id, 0L) >= SLOWED_NANOS) {
+          slowed.add(describe(pace));
+        }
+      }
+    }
+    lastWaitedNanos = waitedNanos;
+    slowed.stream()
+        .limit(MAX_NAMED_TABLES)
+        .map(Alert.WRITES_SLOWED::because)
+        .forEach(problems::add);
+  }
+
+  private String describe(WritePacer.Status pace) {
+    String cause =
+        switch (pace.cause()) {
+          case COMPACTION -> "compaction is behind";
+          case GARBAGE -> "overwritten rows fill the disk faster than compaction removes them";
+          case FLUSH -> "the memtables fill faster than they are flushed";
+        };
+    String table = Objects.toString(node.metadata().table(pace.tableId()), "an internal table");
+    return "writes to " + table + " are slowed down, because " + cause;
   }
 
   /** Updates the guardrails for stored data, and reports the first violation of each table. */

@@ -14,6 +14,7 @@ import io.quorate.environment.Histogram;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.node.core.NodeCore;
+import io.quorate.sstable.WritePacer;
 import io.quorate.sstable.row.Outlier;
 import io.quorate.sstable.table.TableHistograms;
 import io.quorate.sstable.table.TableUse;
@@ -58,7 +59,25 @@ final class TableMetrics implements MultiCollector {
             .name("quorate_table_write_duration_seconds")
             .help(
                 "Time in which this replica applies a write to a table, without the sync; sampled");
+    GaugeSnapshot.Builder backlogs =
+        GaugeSnapshot.builder()
+            .name("quorate_table_compaction_backlog")
+            .help("Sorted runs of a table that wait to be merged; above 8, its writes are paced");
+    CounterSnapshot.Builder delays =
+        CounterSnapshot.builder()
+            .name("quorate_table_write_delay_seconds")
+            .help("Time for which writes to a table have waited for flushes and compaction");
     for (Named table : tables) {
+      WritePacer.Status pace = node.engine().writePacer().status(table.use().tableId());
+      if (pace != null) {
+        backlogs.dataPoint(
+            GaugeDataPointSnapshot.builder().value(pace.backlog()).labels(table.labels()).build());
+        delays.dataPoint(
+            CounterDataPointSnapshot.builder()
+                .value(pace.waitedNanos() / 1e9)
+                .labels(table.labels())
+                .build());
+      }
       TableHistograms durations = node.engine().status().tableHistograms(table.use().tableId());
       if (durations != null) {
         add(reads, table, durations.readMicros());
@@ -72,6 +91,8 @@ final class TableMetrics implements MultiCollector {
     }
     return MetricSnapshots.of(
         sizes.build(),
+        backlogs.build(),
+        delays.build(),
         reads.build(),
         writes.build(),
         greatest(

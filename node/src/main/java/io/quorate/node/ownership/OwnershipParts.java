@@ -2,7 +2,6 @@ package io.quorate.node.ownership;
 
 import io.quorate.coordinator.stream.FileService;
 import io.quorate.coordinator.stream.RangeFetch;
-import io.quorate.coordinator.stream.StreamPace;
 import io.quorate.environment.Environment;
 import io.quorate.environment.Throttle;
 import io.quorate.node.config.NodeConfig;
@@ -26,15 +25,11 @@ public record OwnershipParts(
     List<NodeService> dataServices)
     implements NodeFeature {
 
-  /**
-   * @param pace slows streaming down while it delays clients
-   */
   public static OwnershipParts of(
       NodeCore node,
       DataParts data,
       Downtime downtime,
       OutdatedRows outdatedRows,
-      StreamPace pace,
       Transitions.Owner owner) {
     Environment environment = node.environment();
     Throttle throttle = new Throttle(node.clock(), node.config().streamBytesPerSecond());
@@ -48,8 +43,7 @@ public record OwnershipParts(
             node.internode(),
             data.replicas().local(),
             data.serial().acceptor(),
-            throttle,
-            pace);
+            throttle);
     FileService.serve(environment.shards(), fetches, data.requests());
     StreamingFactory streamings =
         new StreamingFactory(node, fetches, environment.background().serial("streaming"));

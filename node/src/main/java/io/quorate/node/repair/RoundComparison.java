@@ -21,7 +21,6 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.function.BooleanSupplier;
-import java.util.function.LongSupplier;
 
 /**
  * The second step of a repair round on one node: compares the rows whose first replica is this
@@ -29,8 +28,8 @@ import java.util.function.LongSupplier;
  *
  * <ul>
  *   <li>The data that a replica may lack. Normally there is none, and nothing is read.
- *   <li>1/512 of these rows, to find unexpected differences. They are read slowly, and only after
- *       the first part is complete: until then, differences are expected.
+ *   <li>1/512 of these rows, to find unexpected differences. They are read only after the first
+ *       part is complete: until then, differences are expected.
  * </ul>
  *
  * <p>Both parts skip the ranges that move, also if the move begins during the comparison.
@@ -44,9 +43,6 @@ import java.util.function.LongSupplier;
  */
 final class RoundComparison {
 
-  /** The rate at which each replica reads the rows of the second part. */
-  private static final long CHECK_BYTES_PER_SECOND = 4 << 20;
-
   private final RepairState storage;
   private final TableRepairs repairs;
   private final RepairCounters counters;
@@ -57,8 +53,6 @@ final class RoundComparison {
   private final Backoff backoff;
 
   /**
-   * @param bytesPerSecond returns the rate at which each replica reads the data of the first part;
-   *     0 for no limit
    * @param isObsolete returns whether the comparison is no longer needed
    */
   RoundComparison(
@@ -67,7 +61,6 @@ final class RoundComparison {
       TableRepairs repairs,
       RepairCounters counters,
       ComparisonLog progress,
-      LongSupplier bytesPerSecond,
       BooleanSupplier isObsolete) {
     this.storage = node.engine().repairState();
     this.repairs = repairs;
@@ -85,10 +78,9 @@ final class RoundComparison {
         UUID id = table.id();
         if (mayLack) {
           List<TokenRange> remaining = TokenRange.intersection(own, progress.remaining(id));
-          lacking.addFirst(new Scope(id, remaining, true, Kind.LACKING, absent, bytesPerSecond));
+          lacking.addFirst(new Scope(id, remaining, true, Kind.LACKING, absent));
         }
-        checks.addLast(
-            new Scope(id, checked, true, Kind.CHECK, absent, () -> CHECK_BYTES_PER_SECOND));
+        checks.addLast(new Scope(id, checked, true, Kind.CHECK, absent));
       }
     }
   }

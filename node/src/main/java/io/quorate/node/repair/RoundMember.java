@@ -28,7 +28,6 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -61,9 +60,6 @@ public final class RoundMember implements NodeService {
 
   /** An alert is raised when the replicas have not been compared for this number of intervals. */
   private static final int LATE_INTERVALS = 3;
-
-  /** The rate of comparisons is the streaming rate divided by this number. */
-  private static final int RATE_SHARE = 4;
 
   private final NodeCore node;
   private final RoundServices services;
@@ -300,7 +296,6 @@ public final class RoundMember implements NodeService {
   private Procedure compare(ClusterMetadata metadata) {
     RepairRound round = metadata.repairRounds().newest();
     BooleanSupplier isObsolete = () -> isStopped || newestRound().stepEpoch() != round.stepEpoch();
-    LongSupplier rate = () -> Math.ceilDiv(node.config().streamBytesPerSecond(), RATE_SHARE);
     return steps()
         .<ComparisonLog>receive(
             opened ->
@@ -309,7 +304,7 @@ public final class RoundMember implements NodeService {
                         ComparisonLog.open(
                             node.environment().files(), files, dataDirectory, round))),
             progress ->
-                new RoundComparison(node, metadata, repairs, counters, progress, rate, isObsolete)
+                new RoundComparison(node, metadata, repairs, counters, progress, isObsolete)
                     .compareAll())
         .then(
             node.proposeWhile(

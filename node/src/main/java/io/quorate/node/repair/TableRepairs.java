@@ -11,7 +11,6 @@ import java.util.UUID;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
-import java.util.function.LongSupplier;
 
 /**
  * Runs the repairs of this node, one table after the other ({@link TableRepair}). Safe for any
@@ -49,12 +48,10 @@ public final class TableRepairs {
    * be cancelled.
    *
    * @param onlyFirstReplica whether to repair only the rows whose first replica is this node
-   * @param bytesPerSecond returns the rate at which each replica reads; 0 for no limit
    * @param ended called on the shard when the task is over
    */
-  public StorageTask add(
-      UUID table, boolean onlyFirstReplica, LongSupplier bytesPerSecond, Runnable ended) {
-    Scope scope = Scope.ofAll(table, onlyFirstReplica, bytesPerSecond);
+  public StorageTask add(UUID table, boolean onlyFirstReplica, Runnable ended) {
+    Scope scope = Scope.ofAll(table, onlyFirstReplica);
     return add(scope, true, () -> false, token -> {}, report -> ended.run());
   }
 

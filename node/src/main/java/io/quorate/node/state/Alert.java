@@ -146,11 +146,14 @@ public enum Alert {
       true,
       "Read the exception in the log of the node, and report it as a bug. If the node has run out of"
           + " memory, give it a larger heap. Then run 'nodetool scrub' to try the work again."),
+  WRITES_SLOWED(
+      "QuorateWritesSlowed",
+      false,
+      "Write less, or add nodes. If the disk has time left, remove the limit compaction_throughput, or raise concurrent_compactors. If only one node is behind, check its disk."),
   COMPACTION_BEHIND(
       "QuorateCompactionBehind",
       false,
-      "Raise its limit with 'nodetool settings set compaction_throughput' if the disk has time left; otherwise"
-          + " add nodes."),
+      "Check that the disk has free space, and that auto_compaction is on. Remove the limit compaction_throughput if it is set; otherwise add nodes."),
   BACKUP_FAILED(
       "QuorateBackupFailed",
       false,

@@ -65,7 +65,7 @@ class NodeSettingsTest {
   void theNewestCommandCounts() {
     List<Long> followed = new ArrayList<>();
     settings.follow(config -> config.streamBytesPerSecond() >> 20, followed::add);
-    assertThat(shown("compaction_throughput")).isEqualTo("64 default");
+    assertThat(shown("compaction_throughput")).isEqualTo("0 default");
     assertThat(shown("stream_throughput")).isEqualTo("10 file");
     setForCluster("stream_throughput", "20");
     assertThat(shown("stream_throughput")).isEqualTo("20 cluster");

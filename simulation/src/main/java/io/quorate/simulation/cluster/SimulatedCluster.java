@@ -494,7 +494,7 @@ public final class SimulatedCluster {
         names.getOrDefault(address, ""),
         ownershipPolicy,
         security.withEncryptionKeys(encryptionKeys),
-        HintConfig.DEFAULT.bytesPerSecond(),
+        0,
         HintConfig.DEFAULT.maxBytes(),
         Diagnostics.NONE,
         ConfigSource.NONE);

@@ -33,14 +33,9 @@ public record CompactionPlan(
     return inputs.stream().mapToLong(CompactionCandidate::bytes).sum();
   }
 
-  /** Returns the number of sorted runs among the inputs. */
-  public int runs() {
-    return Run.of(inputs).size();
-  }
-
   /** Returns the greatest number of inputs that overlap at one token. */
   public int depth() {
-    return Overlap.find(inputs).stream().mapToInt(group -> group.deepest().size()).max().orElse(0);
+    return Overlap.depth(inputs);
   }
 
   /** Returns the plan without its largest run; null if it cannot be made smaller. */

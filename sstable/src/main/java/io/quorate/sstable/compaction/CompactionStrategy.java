@@ -15,6 +15,14 @@ public sealed interface CompactionStrategy permits SizeTiered, Leveled, TimeWind
   List<CompactionPlan> due(List<CompactionCandidate> tables);
 
   /**
+   * Returns the <i>backlog</i>: the number of sorted runs over one token, beyond those that this
+   * strategy leaves alone.
+   *
+   * @param tables none is marked as busy, because an input counts until its merge ends
+   */
+  int backlog(List<CompactionCandidate> tables);
+
+  /**
    * Plans that merge all SSTables that are not busy into as few as possible, on request of an
    * administrator.
    */

@@ -105,6 +105,18 @@ record Leveled(long tableBytes, int fanout) implements CompactionStrategy {
     return new CompactionPlan(inputs, level, List.of(), tableBytes, false);
   }
 
+  /** A level is one run. So each doubling beyond its size counts as a merge of flushed runs. */
+  @Override
+  public int backlog(List<CompactionCandidate> tables) {
+    double backlog = Overlap.depthAbove(FLUSHED_TABLES - 1, at(0, tables));
+    int deepest = tables.stream().mapToInt(CompactionCandidate::level).max().orElse(0);
+    for (int level = 1; level <= deepest; level++) {
+      double size = Math.max(1, bytes(at(level, tables)) / limitBytes(level));
+      backlog += FLUSHED_TABLES * Math.log(size) / Math.log(2);
+    }
+    return (int) backlog;
+  }
+
   @Override
   public List<CompactionPlan> all(List<CompactionCandidate> tables) {
     List<CompactionCandidate> free = tables.stream().filter(table -> !table.busy()).toList();

@@ -36,6 +36,16 @@ record Overlap(List<CompactionCandidate> tables, List<CompactionCandidate> deepe
     return found;
   }
 
+  /** Returns the greatest number of SSTables that overlap at one token. */
+  static int depth(List<CompactionCandidate> tables) {
+    return find(tables).stream().mapToInt(group -> group.deepest().size()).max().orElse(0);
+  }
+
+  /** Returns the depth beyond a number of SSTables, or 0. */
+  static int depthAbove(int allowed, List<CompactionCandidate> tables) {
+    return Math.max(0, depth(tables) - allowed);
+  }
+
   /** The SSTables that overlap one of {@link #deepest}, these included. */
   List<CompactionCandidate> nextToDeepest() {
     // All of them have a token in common, so their ranges together have no gap.

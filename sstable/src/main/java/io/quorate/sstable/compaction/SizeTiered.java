@@ -43,6 +43,13 @@ record SizeTiered(
   }
 
   @Override
+  public int backlog(List<CompactionCandidate> tables) {
+    return tiers(tables).stream()
+        .mapToInt(tier -> Overlap.depthAbove(minThreshold - 1, Run.first(tier.size(), tier)))
+        .sum();
+  }
+
+  @Override
   public List<CompactionPlan> all(List<CompactionCandidate> tables) {
     List<CompactionCandidate> free = tables.stream().filter(table -> !table.busy()).toList();
     return free.isEmpty() ? List.of() : List.of(CompactionPlan.intoOne(free));

@@ -55,6 +55,12 @@ record TimeWindow(long window, SizeTiered tiers) implements CompactionStrategy {
     return plans.reversed();
   }
 
+  /** The last merge of an old window has time, so it does not count. */
+  @Override
+  public int backlog(List<CompactionCandidate> tables) {
+    return windows(tables).values().stream().mapToInt(tiers::backlog).max().orElse(0);
+  }
+
   @Override
   public List<CompactionPlan> all(List<CompactionCandidate> tables) {
     return windows(tables).values().stream()

@@ -180,6 +180,17 @@ record Unified(
   }
 
   @Override
+  public int backlog(List<CompactionCandidate> tables) {
+    Map<Integer, List<CompactionCandidate>> levels = new TreeMap<>();
+    for (Run run : Run.of(tables)) {
+      levels.computeIfAbsent(level(density(run)), _ -> new ArrayList<>()).addAll(run.fragments());
+    }
+    return levels.entrySet().stream()
+        .mapToInt(level -> Overlap.depthAbove(threshold(level.getKey()) - 1, level.getValue()))
+        .sum();
+  }
+
+  @Override
   public List<CompactionPlan> all(List<CompactionCandidate> tables) {
     return Overlap.find(tables.stream().filter(table -> !table.busy()).toList()).stream()
         .map(overlap -> plan(overlap.tables()))

@@ -6,6 +6,8 @@ import io.quorate.environment.CorruptFileException;
 import io.quorate.environment.Done;
 import io.quorate.environment.Environment;
 import io.quorate.environment.Invariant;
+import io.quorate.environment.Pacer;
+import io.quorate.environment.Throttle;
 import io.quorate.sstable.compaction.CompactionCandidate;
 import io.quorate.sstable.compaction.CompactionPlan;
 import io.quorate.sstable.compaction.CompactionSettings;
@@ -15,6 +17,7 @@ import io.quorate.sstable.compaction.TombstoneRule;
 import io.quorate.sstable.file.SSTable;
 import io.quorate.sstable.row.Purge;
 import io.quorate.sstable.table.Attempts;
+import io.quorate.sstable.table.Backlog;
 import io.quorate.sstable.table.PurgeLimit;
 import io.quorate.sstable.table.PurgeRule;
 import io.quorate.sstable.table.SetAsideWork;
@@ -49,12 +52,15 @@ import org.jspecify.annotations.Nullable;
  * and on requests of administrators ({@link Maintenance}).
  *
  * <p>One thread decides, and others do the work. Each runs one job in steps of a few milliseconds.
- * Between two steps a job can be cancelled. It also waits when it has read faster than the {@link
- * Throughput} allows, which is less while a shard is busy with requests. A failed job changes
- * nothing, but the {@linkplain MergeStage stages} that it has completed stay. Its table is then
- * left alone for a time that doubles with each failure. If a job meets a bug, or the process ends
- * during it several times, its files are set aside ({@link Attempts}). They are still read, and
- * compactions of the other files keep the tombstones that may cover their data.
+ * Between two steps a job can be cancelled. It also gets a pause from the {@link Pacer}. If all
+ * threads are busy, a much smaller merge runs as a <i>guest</i> on one of them, and their steps
+ * take turns. Otherwise flushed runs would pile up behind a large merge, and stop the writes.
+ *
+ * <p>A failed job changes nothing, but the {@linkplain MergeStage stages} that it has completed
+ * stay. Its table is then left alone for a time that doubles with each failure. If a job meets a
+ * bug, or the process ends during it several times, its files are set aside ({@link Attempts}).
+ * They are still read, and compactions of the other files keep the tombstones that may cover their
+ * data.
  *
  * <p>All methods run on the deciding thread, except {@link #consider}, {@link #request} and {@link
  * #stop}, and those that say otherwise.
@@ -66,10 +72,16 @@ public final class Compaction {
   /** The reason of the merges that the {@link GarbageRule} plans. */
   private static final String GARBAGE = "garbage";
 
+  private static final String DUE = "due";
+  private static final String STRONG = "strong compression";
+
+  /** Enough for one merge on each of the upper levels. */
+  private static final int MOST_GUESTS = 3;
+
   /** A snapshot that stays longer than this is probably not that of a backup. */
   private static final long MAX_SUSPENDED_NANOS = TimeUnit.DAYS.toNanos(1);
 
-  /** A shorter pause is not worth a timer. The next pause includes it. */
+  /** A shorter pause is not worth a timer. */
   private static final long SHORTEST_PAUSE_NANOS = 1_000_000;
 
   /** The usual size of a thread's buffers, without the memory for sorting. */
@@ -82,8 +94,8 @@ public final class Compaction {
   private final Maintenance maintenance;
   private final StorageEvents events;
   private final Executor thread;
-  private final Throughput throughput;
-  private final ShardLoad load;
+  private final Throttle throttle;
+  private final MergeSpeed speed = new MergeSpeed();
   private volatile CompactionOptions options = CompactionOptions.DEFAULT;
   private final PurgeRule purgeRule;
   private volatile PurgeLimit purgeLimit = PurgeLimit.EVERYTHING;
@@ -92,10 +104,13 @@ public final class Compaction {
   /** The queue of a dropped table stays, closed, as long as a timer may ask for it. */
   private final Map<Table, CompactionQueue> queues = new WeakHashMap<>();
 
-  /** Idle worker threads. {@link #threads} is the number of all. */
+  /** The worker threads that have no job, or only guests. */
   private final ArrayDeque<Executor> idle = new ArrayDeque<>();
 
-  private int threads;
+  private final List<Executor> threads = new ArrayList<>();
+
+  /** The running jobs that share a thread in their present stage. */
+  private final List<Running> guests = new ArrayList<>();
 
   /** Requested jobs that wait for a thread. */
   private final ArrayDeque<Running> ready = new ArrayDeque<>();
@@ -103,13 +118,13 @@ public final class Compaction {
   /** Tables that may have due compactions, in the order in which they are checked. */
   private final Set<Table> considered = new LinkedHashSet<>();
 
-  /** Number of due compactions that wait, and the bytes that they will read. */
+  /** Number of due compactions that wait. */
   private int pendingDue;
 
-  private long pendingBytes;
+  private final AtomicInteger pacedTables = new AtomicInteger();
 
-  /** Number of sorted runs that the due compactions merge, running or waiting. */
-  private int dueSSTables;
+  /** True if other work waits for the running jobs. Then none of them is optional. */
+  private volatile boolean isRequestWaiting;
 
   private final List<Running> running = new ArrayList<>();
 
@@ -162,8 +177,7 @@ public final class Compaction {
     this.purgeRule = purgeRule;
     this.environment = environment;
     this.clock = environment.clock();
-    this.throughput = new Throughput(clock, CompactionOptions.DEFAULT.bytesPerSecond());
-    this.load = new ShardLoad(clock, environment.shards());
+    this.throttle = new Throttle(clock, 0);
     this.files = files;
     this.events = events;
     this.thread = environment.background().serial("compaction");
@@ -191,6 +205,16 @@ public final class Compaction {
         .strategy()
         .due(CompactionQueue.candidates(sstables, Set.of(), disk))
         .size();
+  }
+
+  /** Returns the number of tables whose backlog paces writes. May be called on any thread. */
+  public int pacedTables() {
+    return pacedTables.get();
+  }
+
+  /** See {@link MergeSpeed}. May be called on any thread. */
+  public long mergedBytesPerSecond() {
+    return speed.bytesPerSecond();
   }
 
   // ---- for jobs, on any thread ----
@@ -270,10 +294,13 @@ public final class Compaction {
 
   /** Changes the options. May be called on any thread. */
   void configure(CompactionOptions next) {
-    throughput.set(next.bytesPerSecond());
+    throttle.limitTo(next.bytesPerSecond());
     thread.execute(() -> {
+      if (next.isAutomatic() != options.isAutomatic()) {
+        files.tables().values().forEach(this::planCount);
+      }
       options = next;
-      files.shareSortMemory(mostThreads());
+      files.shareSortMemory(mostThreads() + mostGuests());
       if (!next.isAutomatic()) {
         // Paused jobs would keep their space, and block the requests for their tables.
         running.stream().filter(each -> each.request == null).forEach(each -> each.task.cancel());
@@ -367,34 +394,100 @@ public final class Compaction {
     }
   }
 
-  /** Counts the due compactions of a table that wait, and adapts the throughput. */
+  /** Counts the backlog of a table, and its due compactions that wait. One may begin as a guest. */
   private void countWaiting(Table table) {
     CompactionQueue queue = queue(table);
     long beginNanos = clock.nanos();
     List<CompactionPlan> waiting = waiting(table);
+    boolean hasNewGuest = beginGuest(table, waiting);
+    Backlog backlog = backlog(table);
+    pacedTables.addAndGet(Boolean.compare(backlog.pacesWrites(), table.backlog().pacesWrites()));
+    table.noteBacklog(backlog);
     queue.counted(clock.nanos() - beginNanos);
-    // Compactions that wait for disk space would not begin earlier with a higher throughput.
-    List<CompactionPlan> startable = queue.isOpen() && !queue.isShortOfSpace ? waiting : List.of();
-    int sstables = startable.stream().mapToInt(CompactionPlan::runs).sum();
-    long bytes = startable.stream().mapToLong(CompactionPlan::inputBytes).sum();
-    for (Running each : running) {
-      if (each.request == null && each.job.table == table) {
-        sstables += CompactionQueue.runCount(each.job.inputs, files.lastSpace());
+    pendingDue += waiting.size() - queue.due;
+    queue.due = waiting.size();
+    pendingCount = pendingDue + ready.size();
+    if (hasNewGuest) {
+      planCount(table);
+    }
+  }
+
+  private Backlog backlog(Table table) {
+    CompactionQueue queue = queue(table);
+    CompactionSettings settings = table.settings().compaction();
+    if (!settings.enabled() || queue.isClosed()) {
+      return Backlog.NONE;
+    }
+    DiskSpace disk = files.lastSpace();
+    List<SSTable> all = compactable(table);
+    Set<SSTable> held = queue.reserved();
+    suspended.forEach(each -> held.addAll(each.job.inputs));
+    List<SSTable> mergeable = all.stream().filter(each -> !held.contains(each)).toList();
+    int ofRuns = settings.strategy().backlog(CompactionQueue.candidates(mergeable, Set.of(), disk));
+    int ofGarbage =
+        queue.reclaiming.isEmpty() ? 0 : queue.garbage.backlog(CompactionJob.bytes(all), disk);
+    int runs = Math.max(ofRuns, ofGarbage);
+    boolean isBehind = runs > (table.backlog().pacesWrites() ? 0 : Backlog.PACED);
+    return new Backlog(runs, ofGarbage > ofRuns, isBehind && canBeMerged(table));
+  }
+
+  /** Returns whether a merge of a table runs, or waits only for a thread. */
+  private boolean canBeMerged(Table table) {
+    CompactionQueue queue = queue(table);
+    if (!options.isAutomatic() || (queue.isShortOfSpace && queue.reclaiming.isEmpty())) {
+      return false;
+    }
+    List<CompactionCandidate> candidates = queue.candidates(compactable(table), files.lastSpace());
+    return running.stream()
+            .anyMatch(each ->
+                each.job.table == table && each.request == null && !suspended.contains(each))
+        || (queue.isOpen() && !table.settings().compaction().strategy().due(candidates).isEmpty());
+  }
+
+  /**
+   * Begins or continues a merge of a table on a busy thread, if it is at most half as large as each
+   * merge that has a thread. Returns false if there is no such merge.
+   */
+  private boolean beginGuest(Table table, List<CompactionPlan> waiting) {
+    if (stopped
+        || threads.isEmpty()
+        || freeThreads() > 0
+        || guests.size() >= mostGuests()
+        || !options.isAutomatic()) {
+      return false;
+    }
+    long mostBytes =
+        running.stream()
+            .filter(each -> isNeeded(each) && !parked.contains(each) && !suspended.contains(each))
+            .mapToLong(each -> each.job.inputBytes() / 2)
+            .min()
+            .orElse(Long.MAX_VALUE);
+    for (Running each : List.copyOf(parked)) {
+      if (each.job.table == table && isNeeded(each) && each.job.inputBytes() <= mostBytes) {
+        parked.remove(each);
+        resume(each);
+        return true;
       }
     }
-    long tableBytes = CompactionJob.bytes(table.version().tables());
-    if (!queue.reclaiming.isEmpty() && queue.garbage.isBehind(tableBytes, files.lastSpace())) {
-      sstables += Throughput.URGENT_SSTABLES;
-      bytes += tableBytes;
+    if (!queue(table).isOpen()
+        || waiting.stream().allMatch(plan -> plan.inputBytes() > mostBytes)) {
+      return false;
     }
-    dueSSTables += sstables - queue.dueSSTables;
-    pendingDue += waiting.size() - queue.due;
-    pendingBytes += bytes - queue.dueBytes;
-    queue.due = waiting.size();
-    queue.dueSSTables = sstables;
-    queue.dueBytes = bytes;
-    pendingCount = pendingDue + ready.size();
-    throughput.setBacklog(dueSSTables, pendingBytes);
+    Merges merges = merges(table, compactable(table));
+    StorageTask task = new StorageTask(StorageTask.Kind.COMPACTION, table.id());
+    for (CompactionPlan plan : table.settings().compaction().strategy().due(merges.candidates())) {
+      boolean isSmall = plan.inputBytes() <= mostBytes && !plan.isMove();
+      CompactionJob job = isSmall ? merges.jobThatFits(plan, false, task) : null;
+      if (job != null) {
+        begin(announce(new Due(DUE, job)));
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private static boolean isNeeded(Running work) {
+    return work.request == null && !work.why.equals(STRONG);
   }
 
   /**
@@ -527,9 +620,9 @@ public final class Compaction {
 
   /** Starts jobs on idle threads. */
   private void schedule() {
-    while (threads < mostThreads()) {
-      idle.add(environment.background().serial("compaction-" + threads));
-      threads++;
+    while (threads.size() < mostThreads()) {
+      threads.add(environment.background().serial("compaction-" + threads.size()));
+      idle.add(threads.getLast());
     }
     while (!stopped && freeThreads() > 0) {
       Running next = mayBeginNew() ? nextNew() : null;
@@ -540,9 +633,12 @@ public final class Compaction {
       } else if (!parked.isEmpty()) {
         resume(parked.remove());
       } else {
-        return;
+        break;
       }
     }
+    isRequestWaiting =
+        !ready.isEmpty()
+            || running.stream().anyMatch(each -> !queue(each.job.table).waiting.isEmpty());
   }
 
   /**
@@ -557,14 +653,22 @@ public final class Compaction {
   }
 
   private int freeThreads() {
-    return mostThreads() - (threads - idle.size());
+    return mostThreads() - (threads.size() - idle.size());
+  }
+
+  private int mostGuests() {
+    return Math.clamp(files.parallelism().fitting(BUFFER_BYTES) - mostThreads(), 1, MOST_GUESTS);
   }
 
   /**
-   * The next requested job, or else a due one. A job waits while other jobs of its request use the
-   * space that it needs.
+   * The next requested job, or else a due one. Beside a running request, due jobs come first. A job
+   * waits while other jobs of its request use the space that it needs.
    */
   private @Nullable Running nextNew() {
+    Running due = running.stream().anyMatch(each -> each.request != null) ? nextDue() : null;
+    if (due != null) {
+      return due;
+    }
     Running asked = ready.peek();
     boolean begins =
         asked != null
@@ -585,12 +689,17 @@ public final class Compaction {
       Due due = due(table, task);
       if (due != null) {
         considered.add(table);
-        task.begin(due.job.inputBytes());
-        events.taskBegan(task);
-        return new Running(due.job, task, due.why, clock.nanos(), null);
+        return announce(due);
       }
     }
     return null;
+  }
+
+  private Running announce(Due due) {
+    StorageTask task = due.job.task;
+    task.begin(due.job.inputBytes());
+    events.taskBegan(task);
+    return new Running(due.job, task, due.why, clock.nanos(), null);
   }
 
   /** A due job and the reason for it. */
@@ -606,17 +715,19 @@ public final class Compaction {
       return null;
     }
     Merges merges = merges(table, tables);
-    List<SSTable> expired = queue(table).expired(tables, received(table));
+    boolean isBesideRequest = queue(table).current != null; // then only the backlog cannot wait
+    List<SSTable> expired =
+        isBesideRequest ? List.of() : queue(table).expired(tables, received(table));
     if (!expired.isEmpty()) {
       return new Due(
           "everything has expired", merges.jobInOneStage(rewriting(table, expired), task));
     }
 
     List<CompactionPlan> reclaiming =
-        queue(table).reclaiming.isEmpty() ? merges.reclaiming() : List.of();
-    String why = "due";
+        queue(table).reclaiming.isEmpty() && !isBesideRequest ? merges.reclaiming() : List.of();
+    String why = DUE;
     List<CompactionPlan> plans = settings.strategy().due(merges.candidates());
-    if (plans.isEmpty()) {
+    if (plans.isEmpty() && !isBesideRequest) {
       why = "tombstones";
       plans = alone(table, tables, settings.tombstones());
     }
@@ -648,7 +759,7 @@ public final class Compaction {
     for (CompactionPlan plan : toCompress(table, tables)) {
       CompactionJob job = merges.jobWithinRun(plan, task);
       if (job != null) {
-        return new Due("strong compression", job);
+        return new Due(STRONG, job);
       }
     }
     if (postponed != null) {
@@ -658,7 +769,8 @@ public final class Compaction {
   }
 
   Merges merges(Table table, List<SSTable> tables) {
-    return new Merges(this, events, table, tables, usableBytes(table));
+    return new Merges(
+        this, events, table, tables, usableBytes(table) - queue(table).reservedBytes());
   }
 
   /** Reports that a merge waits for disk space, and checks the table again after a while. */
@@ -699,7 +811,9 @@ public final class Compaction {
     boolean isHalfFull = files.lastSpace().isHalfFullWith(0);
     return tables.stream()
         .filter(sstable ->
-            queue(table).isIdle() && options.strong().isDue(sstable, table.settings(), now))
+            queue(table).isIdle()
+                && !table.backlog().pacesWrites()
+                && options.strong().isDue(sstable, table.settings(), now))
         .filter(sstable -> !(isHalfFull && files.pinned().contains(sstable)))
         .min(Comparator.comparingLong(SSTable::fileBytes))
         .map(sstable -> List.of(rewriting(table, List.of(sstable))))
@@ -768,7 +882,7 @@ public final class Compaction {
     job.nextStage();
     long needed = job.leastSpaceBytes();
     long usable = usableBytes(job.table) + job.spaceBytes();
-    if (work.request == null && !queue(job.table).waiting.isEmpty()) {
+    if (work.request == null && queue(job.table).isAwaited()) {
       job.endEarly("a request for its table waits");
       ended(work, false);
     } else if (needed <= usable) {
@@ -811,7 +925,7 @@ public final class Compaction {
     // Half of the free threads stay for the jobs that become due meanwhile.
     List<CompactionJob> shares =
         job.divide(Math.clamp(freeThreads() / 2, 1, files.parallelism().threads()));
-    List<Executor> workers = Stream.generate(idle::remove).limit(shares.size()).toList();
+    List<Executor> workers = takeThreads(work, shares.size());
     job.stageBeganNanos = clock.nanos();
     job.prepare();
     // The memtables first: data that is flushed in between is then seen twice, and never missed.
@@ -832,7 +946,7 @@ public final class Compaction {
                       if (new HashSet<>(retained).containsAll(job.reading)) {
                         job.begin(leastMicros.get(), retained);
                         runAll(
-                            job,
+                            work,
                             shares,
                             workers,
                             () -> {
@@ -846,9 +960,17 @@ public final class Compaction {
                     }));
   }
 
+  private List<Executor> takeThreads(Running work, int count) {
+    if (freeThreads() > 0) {
+      return Stream.generate(idle::remove).limit(count).toList();
+    }
+    guests.add(work);
+    return List.of(threads.get(guests.size() % mostThreads()));
+  }
+
   /** Called on the first worker. {@code then} runs on the worker that ends last. */
   private void runAll(
-      CompactionJob job, List<CompactionJob> shares, List<Executor> workers, Runnable then) {
+      Running work, List<CompactionJob> shares, List<Executor> workers, Runnable then) {
     AtomicInteger open = new AtomicInteger(shares.size());
     Runnable ended =
         () -> {
@@ -859,13 +981,15 @@ public final class Compaction {
     for (int i = 1; i < shares.size(); i++) {
       CompactionJob share = shares.get(i);
       Executor worker = workers.get(i);
-      worker.execute(() -> step(job, share, worker, ended));
+      worker.execute(() -> step(work, share, worker, ended));
     }
-    step(job, shares.getFirst(), workers.getFirst(), ended);
+    step(work, shares.getFirst(), workers.getFirst(), ended);
   }
 
   /** Runs one step of a job, or of one of its subcompactions. */
-  private void step(CompactionJob job, CompactionJob share, Executor worker, Runnable ended) {
+  private void step(Running work, CompactionJob share, Executor worker, Runnable ended) {
+    CompactionJob job = work.job;
+    long beganNanos = clock.nanos();
     boolean over;
     try {
       over = job.isCancelled() || job.failure() != null || stepOrSetAside(share);
@@ -877,12 +1001,35 @@ public final class Compaction {
     }
     long bytes = share.takeUnpaidBytes();
     readBytes.addAndGet(bytes);
+    long workedNanos = clock.nanos() - beganNanos;
+    long limitedNanos = job.isUrgent() || over ? 0 : throttle.pauseNanos(bytes);
+    if (isNeeded(work)) {
+      speed.addStep(bytes * job.expansion, beganNanos, beganNanos + workedNanos + limitedNanos);
+    }
+    long pauseNanos = Math.max(limitedNanos, pauseNanos(work, workedNanos));
+    Runnable next = () -> worker.execute(() -> step(work, share, worker, ended));
     if (over) {
       ended.run();
+    } else if (pauseNanos > SHORTEST_PAUSE_NANOS) {
+      environment.shards().get(0).schedule(pauseNanos, next);
     } else {
-      pauseBetweenSteps(
-          job.isUrgent() ? 0 : bytes, () -> worker.execute(() -> step(job, share, worker, ended)));
+      next.run();
     }
+  }
+
+  /** No job pauses while its table is behind, because the merges may wait for its files. */
+  private long pauseNanos(Running work, long workedNanos) {
+    double urgency = urgency(work.job);
+    if (isNeeded(work) || urgency >= 1) {
+      return files.pacer().afterNeeded(workedNanos, urgency);
+    }
+    return work.request != null || isRequestWaiting || pendingCount > 0
+        ? files.pacer().afterElastic(workedNanos)
+        : files.pacer().afterOptional(workedNanos);
+  }
+
+  private static double urgency(CompactionJob job) {
+    return job.isUrgent() ? 1 : job.table.backlog().urgency();
   }
 
   private void complete(Running work) {
@@ -908,8 +1055,7 @@ public final class Compaction {
 
   /** A step changes nothing but its job, so a bug in it need not end the node. */
   private boolean stepOrSetAside(CompactionJob job) throws IOException {
-    throughput.setLoad(load.busiest());
-    boolean yields = throughput.isYielding() && !job.isUrgent();
+    boolean yields = urgency(job) < 1 && files.pacer().isYielding();
     try {
       return job.step(options.stepEntries(), yields ? environment.background() : null);
     } catch (RuntimeException bug) {
@@ -923,16 +1069,6 @@ public final class Compaction {
 
   private static String describe(CompactionJob job, List<Long> fileNumbers) {
     return "the files " + fileNumbers + " of " + job.table.directory();
-  }
-
-  /** Waits so that the throughput is kept. Runs on the job's thread. */
-  private void pauseBetweenSteps(long bytes, Runnable then) {
-    long delay = throughput.pauseNanos(bytes);
-    if (delay > SHORTEST_PAUSE_NANOS) {
-      environment.shards().get(0).schedule(delay, then);
-    } else {
-      then.run();
-    }
   }
 
   /** Ends a job or one of its stages, on the job's thread. */
@@ -957,10 +1093,13 @@ public final class Compaction {
   }
 
   private void stageEnded(Running work, List<Executor> workers, boolean cancelled) {
-    idle.addAll(workers);
+    if (!guests.remove(work)) {
+      idle.addAll(workers);
+    }
     if (work.job.hasNextStage() && !work.job.isCancelled()) {
       parked.add(work);
       schedule();
+      planCount(work.job.table);
     } else {
       ended(work, cancelled || work.job.hasNextStage());
     }

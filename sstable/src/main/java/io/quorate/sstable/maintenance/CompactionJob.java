@@ -37,6 +37,9 @@ abstract class CompactionJob {
   /** The generation of the table when the job was made. */
   final int generation;
 
+  /** The uncompressed size of the inputs, as a multiple of their size on the disk. */
+  final double expansion;
+
   /** The start of the last stage. Owned by the compaction thread. */
   long stageBeganNanos;
 
@@ -66,6 +69,9 @@ abstract class CompactionJob {
     this.reading = inputs;
     this.generation = table.generation();
     this.task = task;
+    this.expansion =
+        inputs.stream().mapToDouble(input -> input.statistics().dataBytes()).sum()
+            / Math.max(1, bytes(inputs));
   }
 
   /**

@@ -4,8 +4,7 @@ package io.quorate.sstable.maintenance;
  * The resources that compaction may use on a node.
  *
  * @param threads the most threads of all compactions. A small heap allows fewer
- * @param bytesPerSecond limit for the reads of all of them; 0 for no limit. {@link Throughput}
- *     raises it while much work waits
+ * @param bytesPerSecond limit for the reads of all of them; 0 for no limit
  * @param maxSpaceShare share of the free disk space that all of them may use, above 0, up to 1
  * @param stepEntries number of entries after which a compaction pauses for other work
  * @param isAutomatic whether compactions begin when they are due. Requested work runs in any case
@@ -18,8 +17,7 @@ public record CompactionOptions(
     int stepEntries,
     boolean isAutomatic,
     StrongCompression strong) {
-  public static final CompactionOptions DEFAULT =
-      new CompactionOptions(1, 64L << 20, 0.8, 16 << 10);
+  public static final CompactionOptions DEFAULT = new CompactionOptions(1, 0, 0.8, 16 << 10);
 
   public CompactionOptions {
     if (threads < 1

@@ -22,8 +22,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The running and waiting compactions of one table. Either several due compactions run, or one
- * request of an administrator. Owned by the compaction thread.
+ * The running and waiting compactions of one table. Several due compactions may run, and one
+ * request of an administrator. A request begins when no job runs. Owned by the compaction thread.
  */
 final class CompactionQueue {
 
@@ -56,11 +56,8 @@ final class CompactionQueue {
   /** The merges of garbage that are not suspended. No other one is planned meanwhile. */
   final Set<CompactionJob> reclaiming = new HashSet<>();
 
-  /** Number of due compactions that waited at the last count, and the bytes that they read. */
+  /** Number of due compactions that waited at the last count. */
   int due;
-
-  int dueSSTables;
-  long dueBytes;
 
   /** The kinds of work that the node has requested by itself, until it may request them again. */
   final Set<StorageTask.Kind> requested = EnumSet.noneOf(StorageTask.Kind.class);
@@ -91,12 +88,37 @@ final class CompactionQueue {
 
   /** The inputs of the running jobs, and the fragments of the runs that they are writing. */
   private Set<SSTable> busy() {
-    Set<SSTable> busy = new HashSet<>();
+    Set<SSTable> busy = reserved();
     for (CompactionJob job : running) {
       busy.addAll(job.inputs);
       busy.addAll(job.outputs);
     }
     return busy;
+  }
+
+  /** Returns the SSTables that the present request has yet to read, as a new set. */
+  Set<SSTable> reserved() {
+    Set<SSTable> reserved = new HashSet<>();
+    if (current != null) {
+      current.open.forEach(job -> reserved.addAll(job.inputs));
+    }
+    return reserved;
+  }
+
+  /** Returns the disk space that merges have to leave for the next job of the present request. */
+  long reservedBytes() {
+    return current == null
+        ? 0
+        : current.open.stream()
+            .filter(job -> !running.contains(job))
+            .mapToLong(CompactionJob::spaceBytes)
+            .max()
+            .orElse(0);
+  }
+
+  /** Returns whether a request waits only for the due compactions. */
+  boolean isAwaited() {
+    return current == null && !waiting.isEmpty();
   }
 
   boolean isIdle() {
@@ -105,7 +127,7 @@ final class CompactionQueue {
 
   /** Returns whether a due compaction may begin. */
   boolean isOpen() {
-    return !closed && pauses == 0 && current == null && waiting.isEmpty();
+    return !closed && pauses == 0 && (current == null ? waiting.isEmpty() : current.allowsMerges());
   }
 
   void pause() {
@@ -241,11 +263,6 @@ final class CompactionQueue {
               busy.contains(table)));
     }
     return candidates;
-  }
-
-  static int runCount(List<SSTable> tables, DiskSpace disk) {
-    Map<SSTable, Long> runs = runs(tables, disk);
-    return tables.size() - runs.size() + new HashSet<>(runs.values()).size();
   }
 
   /**

@@ -4,6 +4,7 @@ import io.quorate.sstable.compaction.CompactionCandidate;
 import io.quorate.sstable.compaction.CompactionPlan;
 import io.quorate.sstable.compaction.CompactionStrategy;
 import io.quorate.sstable.compaction.DiskSpace;
+import io.quorate.sstable.table.Backlog;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -64,11 +65,16 @@ final class GarbageRule {
     return isOverwritten;
   }
 
-  /** Returns whether the garbage grows faster than it is removed, on a disk that is half full. */
-  boolean isBehind(long tableBytes, DiskSpace disk) {
-    return isExceeded(disk)
-        && disk.isHalfFullWith(0)
-        && tableBytes > liveBytes * (1 + BEHIND * disk.allowedGarbage());
+  /**
+   * Returns the backlog for which the garbage counts on a disk that is half full. It begins at the
+   * limit, and reaches {@link Backlog#PACED} when merges are behind.
+   */
+  int backlog(long tableBytes, DiskSpace disk) {
+    if (!isExceeded(disk) || !disk.isHalfFullWith(0)) {
+      return 0;
+    }
+    double excess = (tableBytes / liveBytes - 1) / disk.allowedGarbage() - 1;
+    return Math.clamp((long) (Backlog.PACED * excess / (BEHIND - 1)), 0, Backlog.REFUSED);
   }
 
   private boolean isExceeded(DiskSpace disk) {

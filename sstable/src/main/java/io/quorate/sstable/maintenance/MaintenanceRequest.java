@@ -6,7 +6,9 @@ import io.quorate.sstable.table.StorageTask;
 import io.quorate.sstable.table.Table;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -20,7 +22,10 @@ final class MaintenanceRequest {
   private final Supplier<List<CompactionJob>> jobs;
   private final Answer<Done, IOException> answer;
   private final List<String> findings = new ArrayList<>();
-  private int open;
+
+  /** The jobs that have not ended. */
+  final Set<CompactionJob> open = new LinkedHashSet<>();
+
   private boolean cancelled;
   private @Nullable IOException failure;
 
@@ -42,14 +47,26 @@ final class MaintenanceRequest {
   List<CompactionJob> begin() {
     List<CompactionJob> begun = task.isCancelled() ? List.of() : jobs.get();
     cancelled = task.isCancelled();
-    open = begun.size();
+    open.addAll(begun);
     task.begin(begun.stream().mapToLong(CompactionJob::inputBytes).sum());
     return begun;
   }
 
+  /**
+   * Returns whether the other SSTables of the table may be merged meanwhile. Such requests can take
+   * hours. Those that deal with damage need the whole table.
+   */
+  boolean allowsMerges() {
+    return switch (task.kind()) {
+      case INDEX_BUILD, CLEANUP, UPGRADE, ENCRYPTION, VERIFY -> true;
+      case MAJOR_COMPACTION -> !table.settings().compaction().hasLevels();
+      default -> false;
+    };
+  }
+
   /** Notes the end of a job. */
   void ended(CompactionJob job, boolean wasCancelled) {
-    open--;
+    open.remove(job);
     cancelled |= wasCancelled;
     String found = job.finding();
     if (found != null) {
@@ -63,7 +80,7 @@ final class MaintenanceRequest {
   }
 
   boolean isOver() {
-    return open == 0;
+    return open.isEmpty();
   }
 
   /** Ends the request before it has begun, because its table was dropped. */

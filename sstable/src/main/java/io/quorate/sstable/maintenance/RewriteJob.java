@@ -419,7 +419,12 @@ final class RewriteJob extends CompactionJob {
     long now = compaction.nowSeconds();
     StrongCompression rules = compaction.maintenance().options().strong();
     List<SSTable> sources = parts.element().stage.inputs();
-    if (isDictionaryChosen || isMajor || rules.suits(sources, now)) {
+    // The estimate of the disk space counts on strong inputs staying strong.
+    boolean isHurried =
+        table.backlog().pacesWrites()
+            && !files.lastSpace().isHalfFullWith(0)
+            && sources.stream().noneMatch(SSTable::isStrong);
+    if (isDictionaryChosen || isMajor || (rules.suits(sources, now) && !isHurried)) {
       long after = isMajor ? plannedSeconds : now - StrongCompression.REUSE_SECONDS;
       out.compressStrongly(() -> {
         synchronized (this) {

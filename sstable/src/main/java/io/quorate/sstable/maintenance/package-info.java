@@ -2,8 +2,8 @@
  * Background work on the SSTables of tables: compaction, and the requests of administrators.
  *
  * <ul>
- *   <li>{@code Compaction}: runs the compactions that are due, within its {@code Throughput}, which
- *       falls with the {@code ShardLoad}. Each table has a {@code CompactionQueue}. {@link
+ *   <li>{@code Compaction}: runs the compactions that are due, and measures their {@code
+ *       MergeSpeed}. Each table has a {@code CompactionQueue}. {@link
  *       io.quorate.sstable.maintenance.CompactionHistory} lists the last jobs.
  *   <li>{@link io.quorate.sstable.maintenance.Maintenance}: turns the request of an administrator
  *       into a {@code MaintenanceRequest} with jobs.

@@ -51,6 +51,8 @@ public final class Table {
   /** The reason why the damaged rows were not restored yet; null if none is known. */
   private volatile @Nullable String refillTrouble;
 
+  private volatile Backlog backlog = Backlog.NONE;
+  private final WriteThrottle throttle = new WriteThrottle();
   private final RequestSamples samples = new RequestSamples();
 
   /** The counters of each shard. */
@@ -113,6 +115,18 @@ public final class Table {
 
   public int generation() {
     return generation;
+  }
+
+  public Backlog backlog() {
+    return backlog;
+  }
+
+  public void noteBacklog(Backlog counted) {
+    backlog = counted;
+  }
+
+  public WriteThrottle throttle() {
+    return throttle;
   }
 
   /** Creates the counters of a shard. */

@@ -7,6 +7,7 @@ import io.quorate.environment.Done;
 import io.quorate.environment.Environment;
 import io.quorate.environment.FileSystem;
 import io.quorate.environment.ObjectStore;
+import io.quorate.environment.Pacer;
 import io.quorate.environment.Parallelism;
 import io.quorate.sstable.block.BlockCache;
 import io.quorate.sstable.compaction.DiskSpace;
@@ -53,6 +54,7 @@ public final class TableFiles {
   private final Truncations truncations;
   private final Arrivals arrivals;
   private final Executor adminThread;
+  private final Pacer pacer;
   private final Attempts attempts;
   private final BugReports bugs;
   private final Map<UUID, Table> tables = new ConcurrentSkipListMap<>();
@@ -106,9 +108,14 @@ public final class TableFiles {
     this.cache = new BlockCache(limits.blockCacheBytes());
     this.quarantine = new Quarantine(files, directory.resolve("quarantine"), cache, partitioner);
     this.adminThread = environment.background().serial("storage-admin");
+    this.pacer = new Pacer(environment);
     this.attempts = new Attempts(environment, directory, events);
     this.bugs = new BugReports(environment.clock(), adminThread);
     shareSortMemory(1);
+  }
+
+  public Pacer pacer() {
+    return pacer;
   }
 
   public Parallelism parallelism() {

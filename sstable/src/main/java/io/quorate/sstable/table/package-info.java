@@ -22,6 +22,8 @@
  *       {@code TableUse}, {@code TableStats} and {@code TableHistograms} are their sums.
  *   <li>{@link io.quorate.sstable.table.StorageEvents}: reports failures, and long work as a {@link
  *       io.quorate.sstable.table.StorageTask}.
+ *   <li>{@code Backlog}, {@code WriteThrottle}: how far the merges of a table are behind, and the
+ *       waits of its writes.
  * </ul>
  *
  * <p>Invariants:

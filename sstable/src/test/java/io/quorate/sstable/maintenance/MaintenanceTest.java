@@ -12,15 +12,11 @@ import io.quorate.environment.Done;
 import io.quorate.environment.FileSystem.Operation;
 import io.quorate.environment.simulated.RecordedAnswer;
 import io.quorate.sstable.EngineFixture;
-import io.quorate.sstable.EngineOptions;
-import io.quorate.sstable.ReadEffort;
-import io.quorate.sstable.commitlog.SyncMode;
 import io.quorate.sstable.compaction.CompactionSettings;
 import io.quorate.sstable.row.FragmentWriter;
 import io.quorate.sstable.row.Mutation;
 import io.quorate.sstable.row.Purge;
 import io.quorate.sstable.row.RandomFragments;
-import io.quorate.sstable.row.RowSizes;
 import io.quorate.sstable.row.TokenRange;
 import io.quorate.sstable.table.PurgeRule;
 import io.quorate.sstable.table.StorageTask;
@@ -32,7 +28,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -255,88 +250,6 @@ class MaintenanceTest {
     assertThat(fixture.engine.maintenance().stats().pending()).isEqualTo(1);
   }
 
-  /** Otherwise SSTables pile up without end, and each read searches all of them. */
-  @Test
-  @Tag("soak")
-  void compactionKeepsUpWithMoreWritesThanItsThroughputAllows() throws IOException {
-    assertThat(mostTablesDuringManyFlushes(tiered(), 1)).isLessThan(130);
-  }
-
-  @ParameterizedTest
-  @ValueSource(ints = {1, 2})
-  @Tag("soak")
-  void leveledCompactionKeepsUpWithMoreWritesThanItsThroughputAllows(int threads)
-      throws IOException {
-    EngineFixture fixture = fixture(Map.of("class", "LeveledCompactionStrategy"));
-    assertThat(mostTablesDuringManyFlushes(fixture, threads)).isLessThan(130);
-  }
-
-  /**
-   * Returns the most SSTables at any time. Their number rises during each compaction and falls at
-   * its end, between about 30 and 100. If compaction kept its usual throughput, it would pass 200.
-   */
-  private static int mostTablesDuringManyFlushes(EngineFixture fixture, int threads) {
-    flushTables(fixture, 1, 50);
-    // To read an SSTable takes twice the time between two flushes.
-    long bytesPerSecond = fixture.stats(TABLE).diskBytes() / 10;
-    fixture.engine.maintenance().configure(new CompactionOptions(threads, bytesPerSecond, 0.8, 10));
-    int most = 0;
-    for (int flush = 0; flush < 480; flush++) {
-      flushTables(fixture, 1, 50);
-      fixture.world.runFor(5 * SECOND);
-      most = Math.max(most, fixture.stats(TABLE).tableCount());
-    }
-    return most;
-  }
-
-  /** Otherwise a long compaction slows down requests although nothing waits for it. */
-  @Test
-  @Tag("soak")
-  void theThroughputIsNormalAgainWhenTheLastWaitingCompactionBegins() throws IOException {
-    EngineOptions large =
-        new EngineOptions(
-            SyncMode.GROUP,
-            1_000,
-            1 << 20,
-            64 << 20,
-            64 << 20,
-            3_600_000,
-            0,
-            0,
-            ReadEffort.DEFAULT,
-            RowSizes.DEFAULT);
-    EngineFixture fixture = new EngineFixture(large, 1);
-    CompactionSettings tiered =
-        new CompactionSettings(Map.of("class", "SizeTieredCompactionStrategy"));
-    fixture.createTable(TABLE, TableSettings.DEFAULT.withCompaction(tiered));
-    flushLargeTable(fixture);
-    // To read an SSTable takes 100 s.
-    long bytesPerSecond = fixture.stats(TABLE).diskBytes() / 100;
-    Maintenance maintenance = fixture.engine.maintenance();
-    maintenance.configure(new CompactionOptions(1, bytesPerSecond, 0.8, 100));
-    for (int flush = 0; flush < 9; flush++) {
-      flushLargeTable(fixture);
-      fixture.world.runFor(8 * SECOND);
-    }
-    assertThat(maintenance.stats().pending()).isEqualTo(1);
-    fixture.world.runUntil(() -> maintenance.stats().completed() == 1, 400 * SECOND);
-    fixture.world.runFor(SECOND);
-    assertThat(maintenance.stats().pending()).isZero();
-    fixture.world.runFor(400 * SECOND);
-    assertThat(maintenance.stats().running())
-        .as("of 7 SSTables, which takes 700 s at the normal throughput")
-        .isEqualTo(1);
-  }
-
-  /** Writes an SSTable of about 2 MB, which a compaction reads in several steps. */
-  private static void flushLargeTable(EngineFixture fixture) {
-    Random random = new Random(1);
-    for (int row = 0; row < 400; row++) {
-      fixture.put("key" + row, value(random, 5_000));
-    }
-    fixture.succeed(done -> fixture.engine.flush(TABLE, done));
-  }
-
   /** Otherwise the thread that begins compactions is busy with a table of many SSTables. */
   @Test
   void countingTheWaitingCompactionsTakesASmallShareOfTheTime() {
@@ -345,22 +258,6 @@ class MaintenanceTest {
     assertThat(queue.planCount()).as("planned already").isEqualTo(-1);
     queue.counted(SECOND);
     assertThat(queue.planCount()).isEqualTo(20 * SECOND);
-  }
-
-  @Test
-  void compactionDoesNotYieldWhenItIsBehind() throws IOException {
-    Throughput throughput = new Throughput(quiet().environment.clock(), 1_000);
-    assertThat(throughput.isYielding()).as("idle").isFalse();
-    throughput.setLoad(1);
-    assertThat(throughput.isYielding()).isTrue();
-    throughput.setBacklog(4, 1_000 * 60);
-    assertThat(throughput.isYielding()).as("a minute behind").isTrue();
-    throughput.setBacklog(4, 1_000 * 120);
-    assertThat(throughput.isYielding()).as("two minutes behind").isFalse();
-    throughput.setBacklog(32, 1_000);
-    assertThat(throughput.isYielding()).as("many small SSTables behind").isFalse();
-    throughput.setBacklog(0, 0);
-    assertThat(throughput.isYielding()).isTrue();
   }
 
   @Test

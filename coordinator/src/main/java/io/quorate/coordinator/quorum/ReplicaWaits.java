@@ -1,0 +1,156 @@
+package io.quorate.coordinator.quorum;
+
+import io.quorate.coordinator.internode.TimeoutWheel;
+import io.quorate.coordinator.replica.WriteClass;
+import io.quorate.coordinator.request.RequestContext;
+import io.quorate.coordinator.request.RequestFailure;
+import io.quorate.environment.Answer;
+import io.quorate.metadata.ClusterMetadata;
+import io.quorate.metadata.Feature;
+import io.quorate.metadata.NodeInfo;
+import io.quorate.metadata.schema.TableMetadata;
+import io.quorate.protocol.ConsistencyLevel;
+import io.quorate.sstable.table.WriteThrottle;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.function.ToLongFunction;
+
+/**
+ * The waits that replicas impose on writes while they are behind, as their last acknowledgements
+ * have named them. With these, a coordinator slows its clients down for all healthy replicas, and
+ * not only for the fastest quorum.
+ *
+ * <p>Example: C merges more slowly than A and B, and has named a wait of 40 ms. A and B acknowledge
+ * a write at QUORUM after 1 ms, and the client gets its answer after 40 ms. Nobody waits for the
+ * answer of C. If C pauses, its wait runs out, and is not renewed.
+ *
+ * <p>Safe for use from every shard.
+ */
+public final class ReplicaWaits {
+  /** Limits the effect of a wrong figure. */
+  private static final long MOST_NANOS = 4 * WriteThrottle.LONGEST_NANOS;
+
+  private final Replicas replicas;
+  private final Map<Key, Long> untilNanos = new ConcurrentHashMap<>();
+  private volatile long sweptNanos;
+
+  private record Key(UUID node, UUID table, WriteClass writer) {}
+
+  /** A partition that a request writes. */
+  public record Written(TableMetadata table, long token) {}
+
+  ReplicaWaits(Replicas replicas) {
+    this.replicas = replicas;
+  }
+
+  /** Returns the class of a request's writes. */
+  public WriteClass writer(RequestContext context) {
+    return false && replicas.has(Feature.BULK_MUTATIONS)
+        ? WriteClass.BATCH
+        : WriteClass.INTERACTIVE;
+  }
+
+  /** Records the wait that an acknowledgement names. */
+  public void note(NodeInfo replica, UUID table, WriteClass writer, long waitNanos) {
+    untilNanos.put(
+        new Key(replica.hostId(), table, writer),
+        replicas.nowNanos() + Math.min(waitNanos, MOST_NANOS));
+  }
+
+  /** Returns true in the usual case that no replica is behind. Allocates nothing. */
+  public boolean isEmpty() {
+    return untilNanos.isEmpty() && !replicas.local().engine().writePacer().isPacing();
+  }
+
+  /**
+   * Starts a request, and holds its success back until the waits of its replicas have passed.
+   * Refuses it instead if it needs a replica that is far behind. Each replica would refuse other
+   * writes, which would all come back as hints.
+   *
+   * @param level decides which replicas are needed
+   */
+  public <T> void pace(
+      List<Written> partitions,
+      ConsistencyLevel level,
+      RequestContext context,
+      Answer<T, RequestFailure> answer,
+      Consumer<Answer<T, RequestFailure>> request) {
+    long now = replicas.nowNanos();
+    if (Math.abs(now - sweptNanos) > MOST_NANOS) {
+      sweptNanos = now;
+      untilNanos.values().removeIf(until -> until - now <= 0);
+    }
+    ClusterMetadata metadata = replicas.ring().metadata();
+    long longestNanos = 0;
+    for (Written each : partitions) {
+      String keyspace = each.table.keyspace();
+      ToLongFunction<NodeInfo> waits =
+          node -> waitNanos(node, each.table.id(), writer(context), now);
+      RequestQuorum quorum =
+          RequestQuorum.ofWrite(metadata, keyspace, each.token, level, replicas.localDatacenter());
+      Predicate<NodeInfo> hasRoom = node -> waits.applyAsLong(node) <= WriteThrottle.LONGEST_NANOS;
+      if (quorum.unavailable(hasRoom.and(replicas::isAlive)).isPresent()
+          && quorum.unavailable(replicas::isAlive).isEmpty()) {
+        answer.failed(
+            RequestFailure.overloaded(
+                "Compaction cannot keep up with the writes to "
+                    + each.table
+                    + ": write more slowly, or add nodes"));
+        return;
+      }
+      for (NodeInfo replica : metadata.replicas(keyspace, each.token)) {
+        longestNanos = Math.max(longestNanos, setsPace(replica) ? waits.applyAsLong(replica) : 0);
+      }
+    }
+    long mostNanos = Math.min(WriteThrottle.LONGEST_NANOS, (context.deadlineNanos() - now) / 2);
+    request.accept(
+        longestNanos == 0 ? answer : new Held<>(now + Math.min(longestNanos, mostNanos), answer));
+  }
+
+  private long waitNanos(NodeInfo replica, UUID table, WriteClass writer, long nowNanos) {
+    return replicas.isLocal(replica)
+        ? replicas.local().waitNanos(table, writer)
+        : untilNanos.getOrDefault(new Key(replica.hostId(), table, writer), nowNanos) - nowNanos;
+  }
+
+  private boolean setsPace(NodeInfo replica) {
+    return replica.datacenter().equals(replicas.localDatacenter())
+        && !replicas.internode().peers().isSick(replica);
+  }
+
+  /** An answer that is given no earlier than some time, unless it is an error. */
+  private final class Held<T> extends TimeoutWheel.Entry implements Answer<T, RequestFailure> {
+    private final long dueNanos;
+    private final Answer<T, RequestFailure> answer;
+    private Runnable give = () -> {};
+
+    Held(long dueNanos, Answer<T, RequestFailure> answer) {
+      this.dueNanos = dueNanos;
+      this.answer = answer;
+    }
+
+    @Override
+    public void succeeded(T value) {
+      if (dueNanos - replicas.nowNanos() <= 0) {
+        answer.succeeded(value);
+      } else {
+        give = () -> answer.succeeded(value);
+        replicas.internode().speculations().enter(this, dueNanos);
+      }
+    }
+
+    @Override
+    public void timedOut() {
+      give.run();
+    }
+
+    @Override
+    public void failed(RequestFailure failure) {
+      answer.failed(failure);
+    }
+  }
+}

@@ -1,0 +1,11 @@
+package io.quorate.coordinator.replica;
+
+/** The writer that waits for a mutation. It decides how a replica that is behind slows it down. */
+public enum WriteClass {
+  /** An ordinary client. */
+  INTERACTIVE,
+  /** A client with a batch workload. It gets the rate that the ordinary clients leave. */
+  BATCH,
+  /** Hints, repair and streaming. They share that rate, may wait longer, and are elastic work. */
+  BACKGROUND
+}

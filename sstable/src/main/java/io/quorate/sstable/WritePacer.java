@@ -1,0 +1,148 @@
+package io.quorate.sstable;
+
+import io.quorate.environment.Clock;
+import io.quorate.sstable.maintenance.Compaction;
+import io.quorate.sstable.table.Backlog;
+import io.quorate.sstable.table.Table;
+import io.quorate.sstable.table.TableFiles;
+import io.quorate.sstable.table.WriteThrottle;
+import io.quorate.sstable.table.WriteThrottle.Cause;
+import io.quorate.sstable.table.WriteThrottle.Rate;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps writes from going faster than flushes and merges can follow. It gives each table a rate,
+ * for its {@link WriteThrottle}:
+ *
+ * <ul>
+ *   <li>With a {@link Backlog}: the measured speed of merges, halved for each four runs above
+ *       eight. The backlog then settles where the rate fits the disk and the write amplification,
+ *       although neither is known. CockroachDB's admission control has the same idea.
+ *   <li>With memtables that are 70 % full: the rate at which the free memory would last two
+ *       seconds. Each table gets the share that it has of the used memory.
+ * </ul>
+ *
+ * <p>Safe for concurrent use. While no table is paced, a write reads two volatile fields.
+ */
+public final class WritePacer {
+  /** From this share of the memory on, writes are paced, and flushes no longer pause. */
+  static final double PACED_MEMORY = 0.7;
+
+  private static final double FREE_MEMORY_SECONDS = 2;
+
+  /** A table with few writes has not filled the memory, and should not wait. */
+  private static final double LEAST_MEMORY_SHARE = 1.0 / 64;
+
+  /**
+   * Writes that take this long to fill the memtables cause no backlog. It then comes from requested
+   * flushes of a few rows, whose merges are slow in bytes.
+   */
+  private static final double HARMLESS_SECONDS = 1_000;
+
+  private static final double HARMLESS_BYTES_PER_SECOND = 32 << 10;
+
+  private final Clock clock;
+  private final TableFiles files;
+  private final EngineShards shards;
+  private final Compaction compaction;
+  private final MemtableMemory memory;
+  private final long pacedMemoryBytes;
+
+  /**
+   * The pace of a table.
+   *
+   * @param waitedNanos the sum of the waits of its writes, since the start of the node
+   * @param cause of the last wait
+   */
+  public record Status(UUID tableId, int backlog, long waitedNanos, Cause cause) {}
+
+  WritePacer(
+      Clock clock,
+      TableFiles files,
+      EngineShards shards,
+      Compaction compaction,
+      MemtableMemory memory) {
+    this.clock = clock;
+    this.files = files;
+    this.shards = shards;
+    this.compaction = compaction;
+    this.memory = memory;
+    this.pacedMemoryBytes = (long) (PACED_MEMORY * memory.limitBytes());
+  }
+
+  /** Returns whether any table has a rate. */
+  public boolean isPacing() {
+    return isCompactionBehind() || memory.usedBytes() > pacedMemoryBytes;
+  }
+
+  public boolean isCompactionBehind() {
+    return compaction.pacedTables() > 0;
+  }
+
+  /** Returns the uncompressed bytes that this node merges in a second; 0 while that is unknown. */
+  public long mergedBytesPerSecond() {
+    return compaction.mergedBytesPerSecond();
+  }
+
+  /** Pays for bytes that a table gets, and returns the wait of their writer. Called on a shard. */
+  public long pay(UUID tableId, long bytes, boolean isBatch) {
+    TableShard table =
+        isPacing() ? shards.get(shards.threads().currentOrFirst().index()).table(tableId) : null;
+    Rate rate = table == null ? null : rate(table);
+    return table == null || rate == null
+        ? 0
+        : table.table.throttle().pay(bytes, isBatch, rate, clock.nanos());
+  }
+
+  private @Nullable Rate rate(TableShard table) {
+    Backlog backlog = table.table.backlog();
+    double ofMerges = Double.POSITIVE_INFINITY;
+    if (backlog.pacesWrites() && mergedBytesPerSecond() > 0) {
+      double harmless = Math.max(HARMLESS_BYTES_PER_SECOND, memory.limitBytes() / HARMLESS_SECONDS);
+      ofMerges =
+          Math.max(harmless, mergedBytesPerSecond() * backlog.rateFactor())
+              / Math.max(1, compaction.pacedTables());
+    }
+    long usedBytes = memory.usedBytes();
+    if (usedBytes > pacedMemoryBytes) {
+      double share =
+          Math.max(LEAST_MEMORY_SHARE, (double) table.flush.memory.usedBytes() / usedBytes);
+      double ofMemory = Math.max(1, memory.limitBytes() - usedBytes) * share / FREE_MEMORY_SECONDS;
+      if (ofMemory < ofMerges) {
+        return new Rate(ofMemory, Cause.FLUSH, refuses(backlog));
+      }
+    }
+    Cause cause = backlog.isOfGarbage() ? Cause.GARBAGE : Cause.COMPACTION;
+    return Double.isInfinite(ofMerges) ? null : new Rate(ofMerges, cause, refuses(backlog));
+  }
+
+  private static boolean refuses(Backlog backlog) {
+    return backlog.pacesWrites() && backlog.runs() > Backlog.REFUSED;
+  }
+
+  /**
+   * Returns the wait of the next write to a table. It is above {@link WriteThrottle#LONGEST_NANOS}
+   * only if delays have not slowed the clients down, so that writes have to be refused.
+   */
+  public long waitNanos(UUID tableId, boolean isBatch) {
+    Table table = isPacing() ? files.tables().get(tableId) : null;
+    if (table == null) {
+      return 0;
+    }
+    long waitNanos = table.throttle().waitNanos(isBatch, clock.nanos());
+    return refuses(table.backlog()) ? waitNanos : Math.min(waitNanos, WriteThrottle.LONGEST_NANOS);
+  }
+
+  /** Returns the pace of a table; null if there is no such table. */
+  public @Nullable Status status(UUID tableId) {
+    Table table = files.tables().get(tableId);
+    return table == null
+        ? null
+        : new Status(
+            tableId,
+            table.backlog().runs(),
+            table.throttle().waitedNanos(),
+            table.throttle().cause());
+  }
+}
