@@ -27,7 +27,8 @@
  * later, with typed failures. {@link io.quorate.environment.PersistentMap} and {@link
  * io.quorate.environment.PersistentSet} are for immutable state that changes in small steps. All
  * retries pause by a {@link io.quorate.environment.Backoff}, and all limits of bytes a second are a
- * {@link io.quorate.environment.Throttle}. Background work over long distances keeps a {@link
+ * {@link io.quorate.environment.Throttle}. Background work gets its pauses from the {@link
+ * io.quorate.environment.Pacer}, and over long distances keeps a {@link
  * io.quorate.environment.CongestionWindow} of requests in flight.
  *
  * <p>There are two implementations, and the same node runs on both. {@code environment.real} uses

@@ -112,7 +112,8 @@ class StreamedFilesTest {
     run.join();
 
     assertThat(run.injected).containsExactly(crash);
-    assertThat(run.chunks).isBetween(undisturbed.chunks, undisturbed.chunks * 5 / 4);
+    // Four parts are on their way. A join that began anew would take 7/4 of the chunks.
+    assertThat(run.chunks).isBetween(undisturbed.chunks, undisturbed.chunks * 3 / 2);
   }
 
   /** Three nodes with two replicas of each row, and a fourth one that joins. */
