@@ -174,7 +174,15 @@ final class Cluster {
   }
 
   private NodePool pool(InetSocketAddress address) {
-    return pools.computeIfAbsent(address, node -> new NodePool(loops, node, config, observer));
+    return pools.computeIfAbsent(
+        address,
+        node -> {
+          NodePool pool = new NodePool(loops, node, config, observer);
+          if (routes.knowsRing()) {
+            pool.startSlowly();
+          }
+          return pool;
+        });
   }
 
   /**

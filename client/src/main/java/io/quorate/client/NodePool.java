@@ -30,6 +30,11 @@ final class NodePool {
   /** At most so many more connections are opened to reach all shards, for each shard. */
   private static final int MAX_TRIES = 3;
 
+  /** A node that has just started may have two requests in flight. That doubles in each step. */
+  private static final long SLOW_START_STEP_NANOS = TimeUnit.SECONDS.toNanos(3);
+
+  private static final int SLOW_START_STEPS = 10;
+
   /** Is told about the connections of all pools. Called on their event loops. */
   interface Observer {
     /** See {@link Connection.Listener#expectedCluster}. */
@@ -78,6 +83,11 @@ final class NodePool {
 
   /** The connections that were opened in addition to the wanted ones, to reach all shards. */
   private int tries;
+
+  /** True if the node has joined or returned during the session, until its slow start ends. */
+  private volatile boolean isCold;
+
+  private volatile long connectedNanos;
 
   NodePool(
       EventLoopGroup loops, InetSocketAddress address, SessionConfig config, Observer observer) {
@@ -153,6 +163,24 @@ final class NodePool {
   boolean isAvoided() {
     SilenceWatch last = silence;
     return (last != null && last.isSilent()) || health.isFailing();
+  }
+
+  /** Lets a slow start begin with the first connection. */
+  void startSlowly() {
+    isCold = true;
+  }
+
+  /** Returns whether the node has just started, and has not answered its earlier requests yet. */
+  boolean isColdAndBusy() {
+    if (!isCold || !isConnected()) {
+      return false;
+    }
+    long step = (System.nanoTime() - connectedNanos) / SLOW_START_STEP_NANOS;
+    if (step >= SLOW_START_STEPS) {
+      isCold = false;
+      return false;
+    }
+    return connections.all().stream().mapToInt(Connection::inFlight).sum() >= 2 << step;
   }
 
   /** Notes that a connection of the node is silent, as long as its watch says so. */
@@ -291,6 +319,9 @@ final class NodePool {
   }
 
   private synchronized void add(Connection connection) {
+    if (!isConnected()) {
+      connectedNanos = System.nanoTime();
+    }
     connections = connections.with(connection);
   }
 
@@ -298,6 +329,9 @@ final class NodePool {
   private synchronized boolean remove(Connection connection) {
     OpenConnections before = connections;
     connections = before.without(connection);
+    if (!isConnected()) {
+      startSlowly();
+    }
     return connections.all().size() < before.all().size();
   }
 

@@ -129,6 +129,10 @@ final class Routes {
     return new Route(NO_TOKEN, NOBODY, far, rotation);
   }
 
+  boolean knowsRing() {
+    return tokens.length > 0;
+  }
+
   /** Returns the nodes of the local data centre. */
   List<NodePool> localNodes() {
     return List.of(near);
@@ -166,6 +170,9 @@ final class Routes {
     /** Skipped nodes that are silent or fail most requests. Created when there is one. */
     private @Nullable Queue<NodePool> avoidedPools;
 
+    /** Skipped nodes of the present group that have just started. Created when there is one. */
+    private @Nullable Queue<NodePool> coldPools;
+
     /** Skipped nodes that are down. Created when there is one. */
     private @Nullable Queue<NodePool> downPools;
 
@@ -196,9 +203,14 @@ final class Routes {
             downPools = with(pool, downPools);
           } else if (pool.isAvoided()) {
             avoidedPools = with(pool, avoidedPools);
+          } else if (pool.isColdAndBusy()) {
+            coldPools = with(pool, coldPools);
           } else {
             return pool;
           }
+        }
+        if (coldPools != null && !coldPools.isEmpty()) {
+          return coldPools.poll();
         }
         // A level like LOCAL_QUORUM means another data centre when a node there gets the statement.
         if (group > 0 && avoidedPools != null && !avoidedPools.isEmpty()) {

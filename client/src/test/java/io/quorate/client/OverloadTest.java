@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.protocol.ErrorCode;
 import io.quorate.protocol.Response;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
@@ -24,6 +25,32 @@ class OverloadTest {
       }
       assertThat(cluster.node(1).asked()).isBetween(1, 110);
     }
+  }
+
+  @Test
+  void aNodeThatHasJustReturnedGetsNoMoreRequestsThanItAnswers() throws IOException {
+    try (ScriptedCluster cluster = new ScriptedCluster(3);
+        Session session = cluster.connect()) {
+      cluster.awaitConnections(session);
+      cluster.node(1).closeConnections();
+      Statement read = Statement.of("SELECT");
+      while (cluster.node(1).asked() == 0) {
+        session.execute(read);
+      }
+      cluster.node(1).answers(request -> null);
+      for (int i = 1; i <= 90; i++) {
+        int before = askedOfAll(cluster);
+        session.executeAsync(read);
+        while (askedOfAll(cluster) == before) {
+          Thread.onSpinWait();
+        }
+      }
+      assertThat(cluster.node(1).asked()).as("30 without a slow start").isLessThan(20);
+    }
+  }
+
+  private static int askedOfAll(ScriptedCluster cluster) {
+    return cluster.node(0).asked() + cluster.node(1).asked() + cluster.node(2).asked();
   }
 
   /** A node can seem silent because it is overloaded. */
