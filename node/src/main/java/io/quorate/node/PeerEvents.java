@@ -17,6 +17,7 @@ import java.util.Arrays;
  * sick. Owned by the shard of gossip.
  */
 final class PeerEvents implements Membership.Listener {
+  private final NodeCore node;
   private final RaftMetadataRing ring;
   private final Membership membership;
   private final HintedHandoff hints;
@@ -25,6 +26,7 @@ final class PeerEvents implements Membership.Listener {
   private final Clients clients;
 
   PeerEvents(NodeCore node, DataParts data, Clients clients) {
+    this.node = node;
     this.ring = node.ring();
     this.membership = node.membership();
     this.hints = data.hints();
@@ -37,6 +39,9 @@ final class PeerEvents implements Membership.Listener {
   public void onAlive(Member member) {
     hints.targetAlive(member.hostId());
     clock.nodeUp(member.hostId());
+    if (node.engine().pacer().isYielding()) {
+      peers.startSlowly(member.hostId(), node.clock().nanos());
+    }
     reportHealth(member);
     if (servesClients(member)) {
       clients.nodeUp(member);

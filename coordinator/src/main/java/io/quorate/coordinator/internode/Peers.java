@@ -30,6 +30,9 @@ public final class Peers {
   /** The {@link #distance} of a node in another rack of this data centre. */
   public static final int IN_DATACENTER = 2;
 
+  /** About the time that the JIT compiler and the caches of a node need under load. */
+  private static final long SLOW_START_NANOS = 30_000_000_000L;
+
   /** The reasons for which requests avoid a node that is up. */
   public enum Trouble {
     /** Its syncs take much longer than those of its neighbours, or its merges do and are behind. */
@@ -68,6 +71,7 @@ public final class Peers {
   private final UUID hostId;
   private final Supplier<ClusterMetadata> metadata;
   private final Map<UUID, Trouble> reported = new ConcurrentHashMap<>(); // never iterated
+  private final Map<UUID, Long> upSinceNanos = new ConcurrentHashMap<>(); // never iterated
   private volatile Predicate<UUID> alive = node -> true;
   private volatile Measures measures = new Measures(Map.of(), Map.of());
 
@@ -114,6 +118,26 @@ public final class Peers {
     } else {
       reported.put(node, trouble);
     }
+  }
+
+  /** Begins the slow start of a node that has come up while the cluster is busy. */
+  public void startSlowly(UUID node, long nowNanos) {
+    upSinceNanos.put(node, nowNanos);
+  }
+
+  /**
+   * Returns whether a read should prefer other replicas, because a node is still cold. The share of
+   * such reads falls from all to none, as with the slow start of a load balancer.
+   */
+  public boolean isSpared(NodeInfo node, long nowNanos) {
+    Long sinceNanos = upSinceNanos.get(node.hostId());
+    if (sinceNanos == null) {
+      return false;
+    } else if (nowNanos - sinceNanos >= SLOW_START_NANOS) {
+      upSinceNanos.remove(node.hostId(), sinceNanos);
+    }
+    long scatteredNanos = Math.floorMod(nowNanos * 0x9E3779B97F4A7C15L, SLOW_START_NANOS);
+    return scatteredNanos > nowNanos - sinceNanos;
   }
 
   /** Returns the trouble that a node reports about itself; null if it reports none. */

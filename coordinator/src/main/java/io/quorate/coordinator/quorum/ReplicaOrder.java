@@ -22,9 +22,9 @@ public final class ReplicaOrder {
 
   /**
    * Returns the replicas for a read: this node, its rack, its data centre, and then the nearest
-   * other ones. In each data centre, {@link SlowReplicas} come last. Sick nodes follow all others.
-   * Nodes whose answers count in several sets come first unless they are slow. While ownership
-   * changes, these are both old and new owners.
+   * other ones. In each data centre, {@link SlowReplicas} and cold nodes come last. Sick nodes
+   * follow all others. Nodes whose answers count in several sets come first unless they are slow.
+   * While ownership changes, these are both old and new owners.
    */
   public static List<NodeInfo> forRead(Replicas replicas, RequestQuorum quorum) {
     Peers peers = replicas.internode().peers();
@@ -39,7 +39,7 @@ public final class ReplicaOrder {
             int distance = peers.distance(replica);
             rank += PER_DISTANCE * Math.max(distance, Peers.IN_DATACENTER);
             rank += distance == Peers.IN_RACK ? 0 : 1;
-            rank += slow.contains(replica, now) ? SLOW : 0;
+            rank += slow.contains(replica, now) || peers.isSpared(replica, now) ? SLOW : 0;
             rank += peers.isSick(replica) ? SICK : 0;
           }
           boolean isFastInSeveralSets = quorum.weight(replica) > 1 && (rank & (SLOW | SICK)) == 0;
