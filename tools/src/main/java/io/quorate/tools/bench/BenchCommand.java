@@ -37,6 +37,7 @@ import picocli.CommandLine.Spec;
     name = "bench",
     subcommands = {
       SuiteCommand.class,
+      LastingCommand.class,
       VectorsCommand.class,
       FootprintCommand.class,
       FeedBenchCommand.class,

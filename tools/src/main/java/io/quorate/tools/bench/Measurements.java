@@ -68,9 +68,7 @@ record Measurements(
             latencyMicros.getValueAtPercentile(99),
             latencyMicros.getValueAtPercentile(99.9),
             latencyMicros.getMaxValue()));
-    StringJoiner kinds = new StringJoiner(" · ").setEmptyValue("none");
-    errors.forEach((kind, count) -> kinds.add(kind + " " + Amounts.count(count)));
-    line(out, "errors", kinds.toString());
+    line(out, "errors", errorsText(errors));
     line(
         out,
         "client CPU",
@@ -104,7 +102,13 @@ record Measurements(
     return out.toString();
   }
 
-  private static void line(StringBuilder out, String name, String value) {
+  static String errorsText(Map<String, Long> errors) {
+    StringJoiner kinds = new StringJoiner(" · ").setEmptyValue("none");
+    errors.forEach((kind, count) -> kinds.add(kind + " " + Amounts.count(count)));
+    return kinds.toString();
+  }
+
+  static void line(StringBuilder out, String name, String value) {
     out.append(String.format(Locale.ROOT, "  %-15s%s%n", name, value));
   }
 

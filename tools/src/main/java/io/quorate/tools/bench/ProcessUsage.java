@@ -1,6 +1,7 @@
 package io.quorate.tools.bench;
 
 import io.quorate.tools.cli.CommandFailed;
+import io.quorate.tools.cli.Pause;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -30,6 +31,22 @@ record ProcessUsage(long cpuMicros, long residentBytes) {
       }
     }
     return new ProcessUsage(cpuMicros, residentBytes);
+  }
+
+  /**
+   * Waits until the processes have used at most a share of a core each, for {@code quietNanos}.
+   * Returns false if that has not happened within the limit.
+   */
+  static boolean awaitIdle(List<Long> pids, double share, long quietNanos, long limitNanos) {
+    long deadline = System.nanoTime() + limitNanos;
+    while (!pids.isEmpty() && deadline - System.nanoTime() >= quietNanos) {
+      ProcessUsage before = of(pids);
+      Pause.untilNanos(System.nanoTime() + quietNanos);
+      if (of(pids).since(before).cpuMicros() * 1e3 <= share * quietNanos * pids.size()) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /** Returns the CPU time since an earlier reading, and the current memory. */

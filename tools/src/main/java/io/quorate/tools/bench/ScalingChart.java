@@ -78,7 +78,7 @@ final class ScalingChart {
   private void axes(Kind kind) {
     svg.add("<text y='-8' font-weight='bold'>%s</text>", name(kind));
     for (int gain = 1; gain <= highest; gain *= 4) {
-      svg.add("<path d='M0 %.1fH%d' stroke='#ddd'/>", y(gain), PLOT_WIDTH);
+      svg.add("<path d='M0 %.1fH%d' stroke='#8885'/>", y(gain), PLOT_WIDTH);
       svg.text(-10, (int) y(gain) + 4, "end", Integer.toString(gain));
     }
     runs.stream()

@@ -38,7 +38,7 @@ final class SuiteChart {
     for (int row = 0; row < report.lines().size(); row++) {
       if (row % 2 == 0) {
         svg.add(
-            "<rect y='%d' width='%d' height='%d' fill='#f4f4f4'/>",
+            "<rect y='%d' width='%d' height='%d' fill='#88888818'/>",
             TOP + row * ROW_HEIGHT, WIDTH, ROW_HEIGHT);
       }
       svg.text(10, middle(row) + 4, "start", report.lines().get(row).label());
@@ -65,7 +65,7 @@ final class SuiteChart {
         new Axis(left, (int) Math.floor(powers.getMin()), (int) Math.floor(powers.getMax()) + 1);
     for (int power = axis.lowest(); power <= axis.highest(); power++) {
       double value = Math.pow(10, power);
-      svg.add("<path d='M%.1f %dV%d' stroke='#ccc'/>", axis.x(value), TOP, bottom());
+      svg.add("<path d='M%.1f %dV%d' stroke='#8887'/>", axis.x(value), TOP, bottom());
       svg.text(axis.x(value), TOP - 6, "middle", tick(power));
     }
     int right = left + PANEL_WIDTH - 22;

@@ -28,8 +28,8 @@ final class SuiteServer implements AutoCloseable {
   private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
   private static final long QUIET_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
-  /** A process that uses at most this CPU time within {@link #QUIET_NANOS} is idle. */
-  private static final long QUIET_CPU_MICROS = 20_000;
+  /** A process that uses at most this share of a core for {@link #QUIET_NANOS} is idle. */
+  private static final double QUIET_SHARE = 0.1;
 
   /**
    * The settings that both servers share.
@@ -318,14 +318,7 @@ final class SuiteServer implements AutoCloseable {
    * would be missing from this server's CPU time, and would slow the other server down.
    */
   private void settle(long limitNanos) {
-    long deadline = System.nanoTime() + limitNanos;
-    while (!pids.isEmpty() && deadline - System.nanoTime() >= QUIET_NANOS) {
-      ProcessUsage before = ProcessUsage.of(pids);
-      Pause.untilNanos(System.nanoTime() + QUIET_NANOS);
-      if (ProcessUsage.of(pids).since(before).cpuMicros() <= QUIET_CPU_MICROS * pids.size()) {
-        return;
-      }
-    }
+    ProcessUsage.awaitIdle(pids, QUIET_SHARE, QUIET_NANOS, limitNanos);
   }
 
   private static String failures(LoadGenerator generator) {

@@ -16,7 +16,9 @@ final class Svg {
         "<svg xmlns='http://www.w3.org/2000/svg' width='%d' height='%d' viewBox='0 0 %1$d %2$d'"
             + " font-family='sans-serif' font-size='12' fill='#222'>",
         width, height);
-    add("<rect width='%d' height='%d' fill='#fff'/>", width, height);
+    add(
+        "<style>@media (prefers-color-scheme: dark) { text { fill: #e6edf3 } .paper { fill: #161b22 } }</style>");
+    add("<rect class='paper' width='%d' height='%d' fill='#fff'/>", width, height);
   }
 
   static String colour(int series) {

@@ -32,6 +32,9 @@
  *       {@link io.quorate.tools.bench.SuiteChart}: the figures, their table and their chart.
  * </ul>
  *
+ * <p>{@code bench lasting} is {@code LastingCommand}. A {@code LastingTimeline} samples the {@code
+ * LastingLoad}. A {@code LastingChart} draws one {@code LastingResult}, or several.
+ *
  * <p>{@code bench scaling} is {@code ScalingCommand}. It draws simulated clusters in a {@code
  * ScalingChart}, and reads the {@code ThreadTimes} of real nodes. All charts use {@code Svg}.
  *

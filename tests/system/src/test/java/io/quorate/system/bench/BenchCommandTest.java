@@ -82,6 +82,19 @@ class BenchCommandTest {
         .endsWith("process " + paused.pid() + " paused for 100 ms each second");
   }
 
+  @Test
+  void aLastingRunIsSavedAndDrawnAlsoIfAnOperationFails() {
+    Path json = directory.resolve("lasting.json");
+    Path chart = directory.resolve("lasting.svg");
+    String options =
+        "bench lasting --host %s --keys 50 --prepare --rate 100 --warmup 0 --seconds 1 --calm 1 --json %s"
+            + " --operation good=true --operation bad=false";
+    Clients.run(1, options.formatted(ADDRESS, json).split(" "));
+    assertThat(json).content().contains("\"errors\":{}").containsOnlyOnce("exit code 1");
+    Clients.run(1, "bench", "lasting", "--from", json + "," + json, "--chart", chart.toString());
+    assertThat(chart).content().contains(">good<", ">bad (failed)<");
+  }
+
   private static long operations(Map<?, ?> results) {
     return ((Number) Objects.requireNonNull(results.get("operations"))).longValue();
   }
