@@ -334,6 +334,9 @@ final class Connection {
     if (config.compression()) {
       options.put(Request.Startup.COMPRESSION, Compression.NAME);
     }
+    if (config.batchWorkload()) {
+      options.put(Request.Startup.WORKLOAD, Request.Startup.BATCH);
+    }
     scheduleSweep();
     sendOnLoop(
         new Request.Startup(options),

@@ -45,6 +45,7 @@ public final class SessionBuilder {
   private boolean remoteFailover;
   private boolean clientTimestamps;
   private boolean compression;
+  private boolean batchWorkload;
   private @Nullable PasswordLogin login;
   private @Nullable SessionTls encryption;
   private @Nullable StatementObserver observer;
@@ -184,6 +185,15 @@ public final class SessionBuilder {
     return this;
   }
 
+  /**
+   * Marks all requests as batch work, such as an import. They get a small share of a node while
+   * other clients need it, and an overloaded node refuses them first. Cassandra ignores this.
+   */
+  public SessionBuilder batchWorkload() {
+    batchWorkload = true;
+    return this;
+  }
+
   /** Compresses requests and results with LZ4. That helps if the network is slow. */
   public SessionBuilder compression() {
     compression = true;
@@ -242,6 +252,7 @@ public final class SessionBuilder {
     copy.remoteFailover = remoteFailover;
     copy.clientTimestamps = clientTimestamps;
     copy.compression = compression;
+    copy.batchWorkload = batchWorkload;
     copy.login = login;
     copy.encryption = encryption;
     copy.observer = observer;
@@ -279,6 +290,7 @@ public final class SessionBuilder {
         remoteFailover,
         clientTimestamps,
         compression,
+        batchWorkload,
         login,
         encryption,
         observer);

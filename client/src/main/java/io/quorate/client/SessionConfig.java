@@ -22,6 +22,7 @@ record SessionConfig(
     boolean remoteFailover,
     boolean clientTimestamps,
     boolean compression,
+    boolean batchWorkload,
     @Nullable PasswordLogin login,
     @Nullable SessionTls encryption,
     @Nullable StatementObserver observer) {

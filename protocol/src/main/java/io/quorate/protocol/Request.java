@@ -23,6 +23,11 @@ public sealed interface Request {
     public static final String DRIVER_NAME = "DRIVER_NAME";
     public static final String DRIVER_VERSION = "DRIVER_VERSION";
 
+    /** With the value {@link #BATCH}, the connection is batch work. Other servers ignore it. */
+    public static final String WORKLOAD = "QUORATE_WORKLOAD";
+
+    public static final String BATCH = "batch";
+
     public Startup {
       options = Collections.unmodifiableMap(new LinkedHashMap<>(options));
     }

@@ -179,7 +179,11 @@ final class MigrateOptions {
   private static ClusterLink connect(
       String side, ClientCredentials login, boolean hasCertificate, List<InetSocketAddress> nodes) {
     SessionBuilder builder =
-        login.session().requestTimeout(REQUEST_TIMEOUT).connectTimeout(CONNECT_TIMEOUT);
+        login
+            .session()
+            .batchWorkload()
+            .requestTimeout(REQUEST_TIMEOUT)
+            .connectTimeout(CONNECT_TIMEOUT);
     nodes.forEach(builder::contactPoint);
     try {
       return new ClusterLink(side, builder.build(), login, hasCertificate);

@@ -424,24 +424,38 @@ final class Interpreter implements AutoCloseable {
         command.isImport() && file == null && following == null && !isInputFree
             ? typedRows()
             : following;
-    CtrlC.interrupts(
-        !screen.isInteractive(),
-        () -> {
-          if (!command.isImport()) {
-            new CopyTo(command, session, settings.consistency(), screen).run();
-          } else if (rows != null) {
-            InputStream in = new ByteArrayInputStream(rows.getBytes(StandardCharsets.UTF_8));
-            copyFrom(command).run(in, StandardCharsets.UTF_8);
-          } else if (file == null) {
-            copyFrom(command).run(System.in, command.charset());
-          } else {
-            FileName.expand(file).forEach(one -> copyFrom(command.withFile(one)).run());
-          }
-        });
+    try (Session batch = batchSession()) {
+      Session used = batch == null ? session : batch;
+      CtrlC.interrupts(!screen.isInteractive(), () -> copy(command, rows, used));
+    }
   }
 
-  private CopyFrom copyFrom(CopyCommand command) {
-    return new CopyFrom(command, session, settings.consistency(), screen);
+  /** Returns null if a second session is refused, for example after a change of the password. */
+  private @Nullable Session batchSession() {
+    try {
+      return builder.copy().batchWorkload().build();
+    } catch (RequestError | ConnectionError e) {
+      new CopyProgress(screen).note("not as batch work: " + ErrorText.describe(e));
+      return null;
+    }
+  }
+
+  private void copy(CopyCommand command, @Nullable String rows, Session used) {
+    String file = command.file();
+    if (!command.isImport()) {
+      new CopyTo(command, used, settings.consistency(), screen).run();
+    } else if (rows != null) {
+      InputStream in = new ByteArrayInputStream(rows.getBytes(StandardCharsets.UTF_8));
+      copyFrom(command, used).run(in, StandardCharsets.UTF_8);
+    } else if (file == null) {
+      copyFrom(command, used).run(System.in, command.charset());
+    } else {
+      FileName.expand(file).forEach(one -> copyFrom(command.withFile(one), used).run());
+    }
+  }
+
+  private CopyFrom copyFrom(CopyCommand command, Session used) {
+    return new CopyFrom(command, used, settings.consistency(), screen);
   }
 
   private String typedRows() {
