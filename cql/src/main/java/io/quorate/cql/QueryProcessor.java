@@ -11,6 +11,7 @@ import io.quorate.cql.read.Explanation;
 import io.quorate.cql.read.Reads;
 import io.quorate.cql.request.BackdatedWrites;
 import io.quorate.cql.request.ClientState;
+import io.quorate.cql.request.Computations;
 import io.quorate.cql.request.Errors;
 import io.quorate.cql.request.ExecutionContext;
 import io.quorate.cql.request.Guardrails;
@@ -33,10 +34,12 @@ import io.quorate.cql.write.ModificationPlan;
 import io.quorate.cql.write.Writes;
 import io.quorate.environment.Answer;
 import io.quorate.environment.Clock;
+import io.quorate.environment.FairThreads;
 import io.quorate.environment.MemoryBudget;
 import io.quorate.environment.Randomness;
 import io.quorate.environment.Shard;
 import io.quorate.environment.Shards;
+import io.quorate.environment.WorkloadId;
 import io.quorate.metadata.roles.Access;
 import io.quorate.metadata.roles.Permission;
 import io.quorate.metadata.schema.TableMetadata;
@@ -75,7 +78,7 @@ public final class QueryProcessor {
   private final Coordinator coordinator;
   private final SystemTables system;
   private final Shards shards;
-  private final Executor largeRequests;
+  private final FairThreads largeRequests;
   private final int maxStatementLength;
   private final Supplier<Timeouts> timeouts;
   private final ExecutionContext.NodeServices services;
@@ -88,12 +91,12 @@ public final class QueryProcessor {
   private final ConditionalUpdates conditionalUpdates;
 
   /** For statements of other nodes, whose answers are small. */
-  private final MemoryBudget.Account forwarded = new MemoryBudget(1 << 20).open();
+  private final ClientState forwarded = new ClientState(new MemoryBudget(1 << 20).open(), null);
 
   /**
    * Creates the query processor of a node.
    *
-   * @param largeRequests a thread for work that would block a shard for too long
+   * @param largeRequests the thread that plans long statements
    * @param maxStatementLength the largest total length of the statements in a request, in
    *     characters
    * @param timeouts returns the present values, like {@code guardrails}. Called for each request
@@ -103,6 +106,7 @@ public final class QueryProcessor {
       SystemTables system,
       Shards shards,
       Executor largeRequests,
+      Computations computations,
       Passwords passwords,
       Clock clock,
       Randomness random,
@@ -113,7 +117,7 @@ public final class QueryProcessor {
     this.coordinator = coordinator;
     this.system = system;
     this.shards = shards;
-    this.largeRequests = largeRequests;
+    this.largeRequests = new FairThreads(largeRequests, _ -> 1);
     this.maxStatementLength = maxStatementLength;
     this.timeouts = timeouts;
     this.reads = new Reads(shards, timeouts);
@@ -126,7 +130,8 @@ public final class QueryProcessor {
             new TimeUuids(clock, random),
             guardrails,
             largeData,
-            new BackdatedWrites(clock));
+            new BackdatedWrites(clock),
+            computations);
     this.schemaChanges = new SchemaChanges(coordinator, clock, random);
     this.roleChanges = new RoleChanges(coordinator, passwords, clock, random);
     this.prepared = new PreparedStatements(coordinator, system);
@@ -165,11 +170,21 @@ public final class QueryProcessor {
     }
   }
 
+  /**
+   * Ends the reads and computations of a connection that is closed. They are answered with an
+   * error. Writes that were sent to replicas go on. Called on the shard of the connection.
+   */
+  public void abandon(ClientState client) {
+    client.close();
+    reads.dropAbandoned();
+  }
+
   /** Answers a QUERY request exactly once. */
   public void query(Request.Query request, ClientState client, ResponseReceiver answer) {
     String keyspace = keyspace(request.parameters().keyspace(), client);
     plan(
         request.query().length(),
+        client,
         answer,
         size -> unprepared.plan(request.query(), schema(keyspace), size),
         statement -> run(statement, request.parameters(), null, client, answer));
@@ -181,6 +196,7 @@ public final class QueryProcessor {
     boolean isExact = client.acceptsNewIds();
     plan(
         request.query().length(),
+        client,
         answer,
         size -> prepared.prepare(request.query(), keyspace, isExact, size),
         statement -> {
@@ -235,6 +251,7 @@ public final class QueryProcessor {
     String keyspace = keyspace(request.parameters().keyspace(), client);
     plan(
         textLength(request),
+        client,
         answer,
         size -> statements(request, keyspace, size),
         statements -> batch(request, statements, client, answer));
@@ -317,7 +334,11 @@ public final class QueryProcessor {
    * @param length the length of the statements in characters
    */
   private <T> void plan(
-      long length, ResponseReceiver answer, Function<PlanSize, T> planning, Consumer<T> then) {
+      long length,
+      ClientState client,
+      ResponseReceiver answer,
+      Function<PlanSize, T> planning,
+      Consumer<T> then) {
     if (length <= SHORT_TEXT_LENGTH) {
       Errors.guarded(answer, () -> then.accept(planning.apply(new PlanSize())));
     } else if (length > maxStatementLength) {
@@ -332,22 +353,26 @@ public final class QueryProcessor {
     } else {
       Shard shard = shards.currentOrFirst();
       Consumer<Response> back = response -> shard.execute(() -> answer.accept(response));
-      largeRequests.execute(() ->
-          Errors.answering(
-              back,
-              () -> {
-                PlanSize size =
-                    new PlanSize(new ParserMemory((long) PARSER_BYTES * maxStatementLength));
-                T planned = planning.apply(size);
-                Runnable execute =
-                    () -> {
-                      if (!answer.mayHold(length + size.bytes())) {
-                        throw RequestException.noMemory();
-                      }
-                      then.accept(planned);
-                    };
-                shard.execute(() -> Errors.answering(answer, execute));
-              }));
+      WorkloadId workload = shards.workload();
+      largeRequests.execute(
+          workload,
+          () ->
+              Errors.answering(
+                  back,
+                  () -> {
+                    client.requireOpen();
+                    PlanSize size =
+                        new PlanSize(new ParserMemory((long) PARSER_BYTES * maxStatementLength));
+                    T planned = planning.apply(size);
+                    Runnable execute =
+                        () -> {
+                          if (!answer.mayHold(length + size.bytes())) {
+                            throw RequestException.noMemory();
+                          }
+                          then.accept(planned);
+                        };
+                    shards.turns(shard).submit(workload, () -> Errors.answering(answer, execute));
+                  }));
     }
   }
 
@@ -379,7 +404,7 @@ public final class QueryProcessor {
   private ExecutionContext context(
       QueryParameters parameters, ClientState client, ResponseReceiver answer) {
     Access access = client.access(coordinator.metadata().roles());
-    return new ExecutionContext(services, client.memory(), access, parameters, answer);
+    return new ExecutionContext(services, client, access, parameters, answer);
   }
 
   private void run(
@@ -410,9 +435,10 @@ public final class QueryProcessor {
       return;
     }
     switch (statement.plan()) {
-      case Plan.Read read -> reads.read(read.select(), context, knownMetadata, client);
+      case Plan.Read read -> reads.read(read.select(), context, knownMetadata);
       case Plan.ReadVirtual virtual -> reads.read(virtual.select(), virtual.table(), context);
-      case Plan.Explained explained -> answer.accept(Explanation.of(explained.select(), context));
+      case Plan.Explained explained ->
+          context.compute(() -> Explanation.of(explained.select(), context), answer, answer);
       case Plan.Write write -> writes.write(write.modification(), context);
       case Plan.WriteBatch batch -> {
         List<BoundModification> parts =
@@ -465,6 +491,7 @@ public final class QueryProcessor {
     QueryParameters parameters = received.batch().parameters();
     plan(
         textLength(received.batch()),
+        forwarded,
         refusal ->
             answer.failed(
                 RequestFailure.invalid(
@@ -508,6 +535,16 @@ public final class QueryProcessor {
     return statements;
   }
 
+  /** For a rare statement whose work grows with the metadata. */
+  private static void answerOffShard(Supplier<Response> computation, ExecutionContext context) {
+    context.offShard(
+        () -> {
+          Response response = computation.get();
+          return () -> context.receiver().accept(response);
+        },
+        e -> Errors.answer(context.receiver(), e));
+  }
+
   private void direct(
       ParsedStatement statement,
       Schema schema,
@@ -532,7 +569,7 @@ public final class QueryProcessor {
         writes.truncate(table, context);
       }
       case ParsedStatement.Describe describe ->
-          answer.accept(Descriptions.describe(describe, schema, context));
+          answerOffShard(() -> Descriptions.describe(describe, schema, context), context);
       case ParsedStatement.SchemaStatement change ->
           schemaChanges.run(
               change,
@@ -544,7 +581,7 @@ public final class QueryProcessor {
           roleChanges.run(
               change, schema, client, context.deadlineNanos(timeouts.get().schemaMillis()), answer);
       case ParsedStatement.RoleListing listing ->
-          answer.accept(new RoleListings(schema, context.access()).list(listing));
+          answerOffShard(() -> new RoleListings(schema, context.access()).list(listing), context);
       case ParsedStatement.Select _,
           ParsedStatement.Explain _,
           ParsedStatement.Modification _,

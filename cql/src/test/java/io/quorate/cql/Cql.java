@@ -3,6 +3,7 @@ package io.quorate.cql;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.cql.request.ClientState;
+import io.quorate.cql.request.Computations;
 import io.quorate.cql.request.ExecutedStatement;
 import io.quorate.cql.request.Guardrails;
 import io.quorate.cql.request.LargeData;
@@ -125,6 +126,7 @@ public final class Cql {
             activity),
         shards.shards(),
         Runnable::run,
+        new Computations(shards.shards(), clock, shards::offShard, () -> {}),
         new Passwords(shards.shards(), Runnable::run, randomness),
         clock,
         randomness,

@@ -55,6 +55,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -105,6 +106,10 @@ final class FakeCoordinator implements Coordinator, Traces {
 
   UnaryOperator<byte[]> changesSummary = UnaryOperator.identity();
 
+  /** Gets the answers to reads of ranges, and may keep them for later. */
+  Consumer<Runnable> deliversRanges = Runnable::run;
+
+  boolean wasLastWriteBatch;
   int reads;
   Runnable onRead = () -> {};
   Runnable onWrite = () -> {};
@@ -338,6 +343,7 @@ final class FakeCoordinator implements Coordinator, Traces {
       RequestContext context,
       Answer<Done, RequestFailure> answer) {
     if (!fails(answer)) {
+      wasLastWriteBatch = context.isBatch();
       apply(mutation);
       answer.succeeded(Done.DONE);
     }
@@ -443,6 +449,10 @@ final class FakeCoordinator implements Coordinator, Traces {
   @Override
   public void readRange(
       RangeRead read, RequestContext context, Answer<RangeRows, RequestFailure> answer) {
+    deliversRanges.accept(() -> readRange(read, answer));
+  }
+
+  private void readRange(RangeRead read, Answer<RangeRows, RequestFailure> answer) {
     if (fails(answer)) {
       return;
     }

@@ -1,10 +1,11 @@
 package io.quorate.cql;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
+import com.sun.management.ThreadMXBean;
 import io.quorate.environment.Shard;
 import io.quorate.environment.Shards;
 import io.quorate.environment.Timer;
+import io.quorate.environment.simulated.SimulatedWorld;
+import java.lang.management.ManagementFactory;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -12,11 +13,18 @@ import java.util.Queue;
 
 /** Shards whose tasks run one after the other on the thread of the test, when the test says so. */
 final class TestShards {
+  static final int NO_SHARD = -1;
+
   private record Task(int shard, Runnable work) {}
 
   private final List<TestShard> all = new ArrayList<>();
   private final Queue<Task> tasks = new ArrayDeque<>();
+  private final Shards shards;
   private int current;
+  int tasksOffShard;
+
+  /** The bytes that those tasks have allocated, as a measure of their work. */
+  long bytesOffShard;
 
   /** The number of times that a request has let others run. */
   int pauses;
@@ -25,10 +33,28 @@ final class TestShards {
     for (int i = 0; i < count; i++) {
       all.add(new TestShard(i));
     }
+    shards = new Shards(all, new SimulatedWorld(1).addHost("node", 1).boot().clock());
   }
 
   Shards shards() {
-    return new Shards(all);
+    return shards;
+  }
+
+  /** Runs a task on a thread that is no shard. */
+  void offShard(Runnable task) {
+    tasksOffShard++;
+    tasks.add(
+        new Task(
+            NO_SHARD,
+            () -> {
+              long before = allocatedBytes();
+              task.run();
+              bytesOffShard += allocatedBytes() - before;
+            }));
+  }
+
+  static long allocatedBytes() {
+    return ((ThreadMXBean) ManagementFactory.getThreadMXBean()).getCurrentThreadAllocatedBytes();
   }
 
   /**
@@ -75,7 +101,9 @@ final class TestShards {
 
     @Override
     public Timer schedule(long delayNanos, Runnable task) {
-      assertThat(delayNanos).as("the language only pauses").isZero();
+      if (delayNanos > 0) {
+        return () -> {}; // no time passes
+      }
       pauses++;
       tasks.add(new Task(index, task));
       return () -> {};

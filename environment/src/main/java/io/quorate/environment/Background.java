@@ -31,6 +31,11 @@ public interface Background {
   /** The shared pool for short disk reads. Tasks run in any order and in parallel. */
   Executor pool();
 
+  /** The pool for long computations of requests, which must not take the threads of reads. */
+  default Executor computing() {
+    return pool();
+  }
+
   /**
    * Lets threads that wait for the core of the calling thread run first. Returns at once if there
    * are none. Without such calls, long work can keep a shard from its core for milliseconds.
@@ -42,6 +47,14 @@ public interface Background {
   /** Blocks the calling thread, which is no shard, for up to some time. */
   default void sleep(long nanos) {
     // It may return early.
+  }
+
+  /**
+   * Like {@link #yieldCore}, for work on which a client waits. After the thread has lost its core
+   * for some time, it keeps the core for as long. So busy shards do not starve it.
+   */
+  default void shareCore() {
+    // A simulation has no cores.
   }
 
   /**

@@ -25,6 +25,14 @@ public interface Shard extends Executor {
   void afterCurrentBatch(Runnable task);
 
   /**
+   * Runs {@code task} when this shard has read its sockets again, and has run the tasks that follow
+   * from that. Must be called on the shard itself.
+   */
+  default void whenIdle(Runnable task) {
+    schedule(0, task);
+  }
+
+  /**
    * Returns the limit for a cache or a queue that each shard has. It is lower than the full limit
    * if many shards share a small heap ({@link ProcessLimits}), but at least 1.
    */

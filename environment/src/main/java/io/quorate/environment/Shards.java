@@ -31,21 +31,39 @@ public final class Shards {
 
   private final List<Shard> shards;
   private final Supplier<@Nullable Shard> running;
+  private final ShardTurns.Contention contention = new ShardTurns.Contention();
+  private final List<ShardTurns> turns;
 
   /** Creates shards that are asked one by one which of them runs. */
-  public Shards(List<? extends Shard> shards) {
-    this(shards, () -> shards.stream().filter(Shard::isCurrent).findFirst().orElse(null));
+  public Shards(List<? extends Shard> shards, Clock clock) {
+    this(shards, clock, () -> shards.stream().filter(Shard::isCurrent).findFirst().orElse(null));
   }
 
   /**
    * @param running returns the shard of the calling thread, which may belong to another node
    */
-  public Shards(List<? extends Shard> shards, Supplier<@Nullable Shard> running) {
+  public Shards(List<? extends Shard> shards, Clock clock, Supplier<@Nullable Shard> running) {
     if (shards.isEmpty()) {
       throw new IllegalArgumentException("a node has at least one shard");
     }
     this.shards = List.copyOf(shards);
     this.running = running;
+    this.turns = shards.stream().map(shard -> new ShardTurns(shard, clock, contention)).toList();
+  }
+
+  public ShardTurns turns(Shard shard) {
+    return turns.get(shard.index());
+  }
+
+  /** Returns the workload of the running task; that of the node if the thread is not a shard. */
+  public WorkloadId workload() {
+    Shard shard = currentOrFirst();
+    return shard.isCurrent() ? turns(shard).current() : WorkloadId.NODE;
+  }
+
+  /** Returns whether this node has had requests of several workloads within about a second. */
+  public boolean isContended() {
+    return contention.exists();
   }
 
   public int count() {

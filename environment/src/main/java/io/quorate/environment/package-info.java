@@ -7,6 +7,9 @@
  *   <li>{@link io.quorate.environment.Clock}: monotonic and wall time.
  *   <li>{@link io.quorate.environment.Shard}, {@link io.quorate.environment.Shards}: the event
  *       loops, which own slices of the token range, and their timers.
+ *   <li>{@link io.quorate.environment.WorkloadId}: the requests of one role. {@link
+ *       io.quorate.environment.ShardTurns} gives it a share of a shard, and {@link
+ *       io.quorate.environment.FairThreads} a share of other threads.
  *   <li>{@link io.quorate.environment.ShardCounters}: counters of a shard that any thread may read.
  *   <li>{@link io.quorate.environment.ProcessLimits}: threads and buffers, as shares of the heap.
  *       {@link io.quorate.environment.Histogram}: the number of values of each size.

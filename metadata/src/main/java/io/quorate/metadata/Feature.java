@@ -74,6 +74,9 @@ public final class Feature {
   /** A request for files names its stream, so that the source flushes a table once for it. */
   public static final String NAMED_STREAMS = "named-streams";
 
+  /** Roles can be batch work, and a request to a replica names its workload. */
+  public static final String WORKLOADS = "workloads";
+
   /** The features that this build supports. */
   public static final SortedSet<String> KNOWN =
       Collections.unmodifiableSortedSet(
@@ -89,6 +92,7 @@ public final class Feature {
                   REPLICA_SCANS,
                   VECTOR_SEARCH,
                   VIEWS,
+                  WORKLOADS,
                   AUTO_SNAPSHOTS,
                   TRANSACTIONS,
                   REGIONS,

@@ -43,7 +43,8 @@ class RolesTest {
                   List.of(Cidr.parse("10.1.0.0/17"), Cidr.parse("2001:db8::/32")),
                   1_000,
                   2,
-                  3))
+                  3,
+                  true))
           .withMembership("staff", true)
           .withPermissionsOn(Resource.ALL_NODES, Set.of(Permission.SELECT));
 

@@ -121,8 +121,10 @@ final class FlawedMessaging extends MessageTap {
     if (!isFlawed || metadata == null || steps(metadata).size() != 1) {
       return true;
     }
-    byte[] bytes = new byte[message.readableBytes() - REQUEST_HEADER_BYTES];
-    message.getBytes(REQUEST_HEADER_BYTES, bytes);
+    boolean hasWorkload = message.getInt(REQUEST_HEADER_BYTES - Integer.BYTES) < 0;
+    int headerBytes = REQUEST_HEADER_BYTES + (hasWorkload ? Integer.BYTES : 0);
+    byte[] bytes = new byte[message.readableBytes() - headerBytes];
+    message.getBytes(headerBytes, bytes);
     Mutation mutation = Mutation.of(bytes);
     TableMetadata table = metadata.table(mutation.tableId());
     if (table == null) {

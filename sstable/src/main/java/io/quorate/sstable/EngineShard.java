@@ -6,6 +6,7 @@ import io.quorate.environment.CorruptFileException;
 import io.quorate.environment.Environment;
 import io.quorate.environment.Invariant;
 import io.quorate.environment.Shard;
+import io.quorate.environment.WorkloadId;
 import io.quorate.sstable.block.BlockBuffers;
 import io.quorate.sstable.commitlog.CommitLog;
 import io.quorate.sstable.commitlog.LogAppender;
@@ -29,6 +30,7 @@ import io.quorate.sstable.table.TableFiles;
 import io.quorate.sstable.table.TableSettings;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -77,7 +79,7 @@ final class EngineShard {
   private final Shard shard;
   private final TableFiles files;
   private final MemtableFlush flush;
-  private final Executor pool;
+  private final ReadPool pool;
   private final LogAppender log;
   private final Runnable releaseSegments;
   private final SyncMode syncMode;
@@ -111,7 +113,7 @@ final class EngineShard {
   private final AtomicLong waitingReadBytes = new AtomicLong();
 
   private final RowScans rowScans = new RowScans(this);
-  private final MultishardReader.Turns multishardTurns = new MultishardReader.Turns();
+  private final Map<WorkloadId, MultishardReader.Turns> multishardTurns = new HashMap<>();
 
   /** The size of the results that the pool has sent to this shard. Also changed by the pool. */
   private final AtomicLong undeliveredBytes = new AtomicLong();
@@ -122,12 +124,13 @@ final class EngineShard {
       TableFiles files,
       MemtableFlush flush,
       CommitLog log,
+      ReadPool pool,
       EngineOptions o) {
     int shards = environment.shards().count();
     this.shard = shard;
     this.files = files;
     this.flush = flush;
-    this.pool = environment.background().pool();
+    this.pool = pool;
     this.log = log.appender(shard.index());
     this.releaseSegments = log::release;
     this.syncMode = o.syncMode();
@@ -160,6 +163,7 @@ final class EngineShard {
   void readOnPool(
       List<SSTable> tables, long copiedBytes, Answer<?, ReadFailure> answer, Runnable read) {
     readInSteps(
+        false,
         tables,
         copiedBytes,
         answer,
@@ -170,12 +174,17 @@ final class EngineShard {
   }
 
   /**
-   * Like {@link #readOnPool}, for a long read. Other reads get their turn between its steps.
+   * Like {@link #readOnPool}, in steps. Other reads get their turn between the steps.
    *
+   * @param isLong whether the read computes for milliseconds
    * @param step returns true if it was the last one
    */
   void readInSteps(
-      List<SSTable> tables, long heldBytes, Answer<?, ReadFailure> answer, BooleanSupplier step) {
+      boolean isLong,
+      List<SSTable> tables,
+      long heldBytes,
+      Answer<?, ReadFailure> answer,
+      BooleanSupplier step) {
     if (waitingReadBytes.get()
         >= Math.max(shard.scaled(LEAST_WAITING_BYTES), memoryLimitBytes / 4)) {
       answer.failed(TOO_MANY_READS);
@@ -184,7 +193,7 @@ final class EngineShard {
     long bytes = WAITING_READ_BYTES + heldBytes;
     waitingReadBytes.addAndGet(bytes);
     tables.forEach(SSTable::retain);
-    executeStep(tables, bytes, step);
+    executeStep(pool.threads(isLong), tables, bytes, step);
   }
 
   /** Returns the memory of the reads that the pool has not completed. Safe for any thread. */
@@ -192,30 +201,33 @@ final class EngineShard {
     return waitingReadBytes.get();
   }
 
-  private void executeStep(List<SSTable> tables, long bytes, BooleanSupplier step) {
-    executeOnPool(() -> {
-      boolean isLast = true;
-      try {
-        isLast = step.getAsBoolean();
-      } finally {
-        if (isLast) {
-          waitingReadBytes.addAndGet(-bytes);
-          files.release(tables);
-        }
-      }
-      if (!isLast) {
-        executeStep(tables, bytes, step);
-      }
-    });
+  private void executeStep(
+      Executor threads, List<SSTable> tables, long bytes, BooleanSupplier step) {
+    executeOnPool(
+        threads,
+        () -> {
+          boolean isLast = true;
+          try {
+            isLast = step.getAsBoolean();
+          } finally {
+            if (isLast) {
+              waitingReadBytes.addAndGet(-bytes);
+              files.release(tables);
+            }
+          }
+          if (!isLast) {
+            executeStep(threads, tables, bytes, step);
+          }
+        });
   }
 
   /** A shard that gets no processor must not come back to a heap full of results. */
-  private void executeOnPool(Runnable read) {
-    pool.execute(() -> {
+  private void executeOnPool(Executor threads, Runnable read) {
+    threads.execute(() -> {
       if (undeliveredBytes.get() < shard.scaled(MAX_UNDELIVERED_BYTES)) {
         read.run();
       } else {
-        shard.execute(() -> executeOnPool(read)); // behind the results in the queue
+        shard.execute(() -> executeOnPool(threads, read)); // behind the results in the queue
       }
     });
   }
@@ -676,7 +688,11 @@ final class EngineShard {
     return rowScans;
   }
 
-  MultishardReader.Turns multishardTurns() {
+  ReadPool pool() {
+    return pool;
+  }
+
+  Map<WorkloadId, MultishardReader.Turns> multishardTurns() {
     return multishardTurns;
   }
 

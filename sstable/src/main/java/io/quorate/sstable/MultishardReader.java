@@ -3,6 +3,8 @@ package io.quorate.sstable;
 import io.quorate.environment.Answer;
 import io.quorate.environment.Invariant;
 import io.quorate.environment.Shard;
+import io.quorate.environment.ShardTurns;
+import io.quorate.environment.WorkloadId;
 import io.quorate.sstable.table.ReadFailure;
 import java.io.IOException;
 import java.util.ArrayDeque;
@@ -58,6 +60,7 @@ abstract class MultishardReader<P, R> {
   final EngineShard home;
 
   final Answer<R, ReadFailure> answer;
+  final WorkloadId workload;
   private final UUID tableId;
   private final long firstToken;
   private final long lastToken;
@@ -66,8 +69,8 @@ abstract class MultishardReader<P, R> {
   private long queuedNanos;
 
   /**
-   * The reads of one calling shard. Only a few copy parts at one time. Otherwise the parts would
-   * fill the heap while one shard is slow. Owned by the shard.
+   * The reads of one workload on one calling shard. Only a few copy parts at one time. Otherwise
+   * the parts would fill the heap while one shard is slow. Owned by the shard.
    */
   static final class Turns {
     private final ArrayDeque<MultishardReader<?, ?>> waiting = new ArrayDeque<>();
@@ -82,6 +85,7 @@ abstract class MultishardReader<P, R> {
       Answer<R, ReadFailure> answer) {
     this.shards = shards;
     this.home = shards.current();
+    this.workload = shards.threads().workload();
     this.tableId = tableId;
     this.firstToken = firstToken;
     this.lastToken = lastToken;
@@ -97,6 +101,11 @@ abstract class MultishardReader<P, R> {
    * @return null if the memtables lack the wanted index
    */
   abstract @Nullable P copy(TableShard memtables, double share) throws IOException;
+
+  /** Returns whether {@link #copy} has used up its turn, and must be called again for the rest. */
+  boolean hasPausedOn(Shard owner) {
+    return false;
+  }
 
   /** Returns the position of a part that ends too early for a full answer, or {@link #NONE}. */
   int tooShort(List<P> parts) {
@@ -121,7 +130,7 @@ abstract class MultishardReader<P, R> {
   /** Begins the read, or begins it again. */
   final void start() {
     Invariant.check(home.shard().isCurrent(), "a read begins on a shard");
-    Turns turns = home.multishardTurns();
+    Turns turns = turns();
     if (turns.copying < Math.ceilDiv(MAX_COPYING, shards.threads().count())) {
       turns.copying++;
       askAll();
@@ -131,6 +140,14 @@ abstract class MultishardReader<P, R> {
     } else {
       answer.failed(TOO_MANY);
     }
+  }
+
+  private Turns turns() {
+    return home.multishardTurns().computeIfAbsent(workload, _ -> new Turns());
+  }
+
+  final ShardTurns turnsOf(Shard shard) {
+    return shards.threads().turns(shard);
   }
 
   private void askAll() {
@@ -143,9 +160,11 @@ abstract class MultishardReader<P, R> {
         .threads()
         .<P, ReadFailure>askEach(
             asked,
-            (shard, part) -> copyOn(shards.get(shard.index()), share, part),
+            (shard, part) ->
+                turnsOf(shard)
+                    .execute(workload, () -> copyOn(shards.get(shard.index()), share, part)),
             Answer.of(
-                then,
+                parts -> turnsOf(home.shard()).execute(workload, () -> then.accept(parts)),
                 failure -> {
                   endTurn();
                   answer.failed(failure);
@@ -167,7 +186,9 @@ abstract class MultishardReader<P, R> {
       owner.readFailed(memtables.table, null, firstToken, bug, reply);
       return;
     }
-    if (part == null) {
+    if (hasPausedOn(owner.shard())) {
+      turnsOf(owner.shard()).later(workload, () -> copyOn(owner, share, reply));
+    } else if (part == null) {
       reply.failed(new ReadFailure(ReadFailure.Reason.UNKNOWN_INDEX, "the index was dropped"));
     } else {
       reply.succeeded(part);
@@ -197,16 +218,16 @@ abstract class MultishardReader<P, R> {
   }
 
   private void endTurn() {
-    Turns turns = home.multishardTurns();
+    Turns turns = turns();
     MultishardReader<?, ?> next = turns.waiting.poll();
     while (next != null && home.clock().nanos() - next.queuedNanos > MAX_WAIT_NANOS) {
       next.answer.on(home.shard()).failed(TOO_MANY);
       next = turns.waiting.poll();
     }
-    if (next == null) {
-      turns.copying--;
-    } else {
+    if (next != null) {
       next.askAll();
+    } else if (--turns.copying == 0) {
+      home.multishardTurns().remove(workload);
     }
   }
 }

@@ -183,7 +183,7 @@ final class OrderedReader extends MultishardReader<OrderedReader.Part, OrderedSe
     Iterator<SSTable> left = tables.iterator();
     BlockBuffers buffers = new BlockBuffers();
     Answer<OrderedSearch.Found, ReadFailure> back = answer.on(home.shard());
-    home.readInSteps(tables, 0, answer, () -> searchNext(table, left, buffers, back));
+    home.readInSteps(false, tables, 0, answer, () -> searchNext(table, left, buffers, back));
   }
 
   /** Searches one SSTable, on a pool thread. Returns true when the search has ended. */

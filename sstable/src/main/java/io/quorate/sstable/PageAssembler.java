@@ -16,6 +16,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,9 +29,11 @@ final class PageAssembler {
   /** The token and the two lengths, with which a partition is sent to another node. */
   private static final int PARTITION_HEAD_BYTES = Long.BYTES + Short.BYTES + Integer.BYTES;
 
+  /** The clock is read, or the core is offered, after this number of partitions. */
+  private static final int STEP_PARTITIONS = 64;
+
   private final RangeCommand command;
   private final RowSizes rowSizes;
-  private final PartitionWalk walk;
   private final MemtableRows copied;
   private final int mostVisits;
   private final FragmentRows copiedRows = new FragmentRows();
@@ -43,9 +46,16 @@ final class PageAssembler {
   /** The size that the page would have without its mapper. */
   private long readBytes;
 
+  private PartitionWalk walk;
+
+  /** The partition with which the next call of {@link #copy} begins. */
+  private RangePosition uncopied;
+
   private int liveRows;
   private int deletedRows;
   private int visits;
+  private int steps;
+  private Runnable afterStep = () -> {};
   private @Nullable RangePosition resume;
   private boolean lacksCopiedRows;
 
@@ -71,17 +81,57 @@ final class PageAssembler {
       RowSizes rowSizes) {
     this.command = command;
     this.walk = new PartitionWalk(sources);
+    this.uncopied = command.from();
     this.copied = copied;
     this.mostVisits = mostVisits;
     this.rowSizes = rowSizes;
   }
 
-  PageAssembler read() throws IOException {
-    RangePosition from = command.from();
+  /** Makes the assembler run a task after every few partitions. */
+  PageAssembler offering(Runnable core) {
+    afterStep = core;
+    return this;
+  }
+
+  private void countPartition() {
+    if (++steps % STEP_PARTITIONS == 0) {
+      afterStep.run();
+    }
+  }
+
+  /**
+   * Like {@link #read} without copied rows, but may pause between two partitions.
+   *
+   * @return false after a pause. Then call {@link #continueWith}, and this method again
+   */
+  boolean copy(BooleanSupplier pauses) throws IOException {
+    seek(uncopied);
+    int count = 0;
+    for (RangePosition walked = nextWalked(); walked != null; walked = nextWalked()) {
+      if (++count % STEP_PARTITIONS == 0 && pauses.getAsBoolean()) {
+        uncopied = walked;
+        return false;
+      }
+      merge(walked, true, null);
+    }
+    return true;
+  }
+
+  /** Replaces the cursors, whose memtables may have changed during a pause. */
+  PageAssembler continueWith(List<EntryCursor> sources) {
+    walk = new PartitionWalk(sources);
+    return this;
+  }
+
+  private void seek(RangePosition from) throws IOException {
     walk.seek(
         from.key().length == 0
             ? StoreKey.firstOf(from.token())
             : StoreKey.partition(from.token(), from.key()));
+  }
+
+  PageAssembler read() throws IOException {
+    seek(command.from());
     RangePosition walked = nextWalked();
     for (int i = 0; resume == null && i < copied.partitions().size(); i++) {
       Partition next = copied.partitions().get(i);
@@ -125,6 +175,7 @@ final class PageAssembler {
   RangePage result() {
     List<PartitionRows> mapped = new ArrayList<>();
     for (Partition each : partitions) {
+      countPartition();
       RangePosition at = each.start();
       byte[] fragment = command.mapper().map(at.token(), at.key(), each.rows());
       if (fragment != null && fragment.length > 1) {
@@ -218,6 +269,7 @@ final class PageAssembler {
   }
 
   private void add(Partition partition) {
+    countPartition();
     visits += partition.visits();
     deletedRows += partition.deletedRows();
     liveRows += partition.rows().liveRows();

@@ -1,6 +1,7 @@
 package io.quorate.sstable;
 
 import io.quorate.environment.Answer;
+import io.quorate.environment.Shard;
 import io.quorate.sstable.block.BlockBuffers;
 import io.quorate.sstable.block.BlockNotResident;
 import io.quorate.sstable.file.SSTable;
@@ -21,6 +22,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reads one page of a range of tokens. The shards copy a page from their memtables. The calling
@@ -56,7 +58,15 @@ final class RangeReader extends MultishardReader<MemtableRows, RangePage> {
   /** A page reads ahead in at most so many SSTables. All scans of a node share few buffers. */
   private static final int MOST_SCANNED_TABLES = 16;
 
+  /** A client's page with more bytes from memtables is filtered on the pool. */
+  private static final int MOST_SHARD_BYTES = 64 << 10;
+
   private final RangeCommand command;
+
+  /** The copies that wait for their next turn, by shard. Each shard uses only its own element. */
+  private final @Nullable PausedCopy[] paused;
+
+  private record PausedCopy(PageAssembler page, boolean mayExpire) {}
 
   /** The number of rows that are copied for each wanted one. */
   private long copiedPerWanted = 1;
@@ -69,6 +79,7 @@ final class RangeReader extends MultishardReader<MemtableRows, RangePage> {
   RangeReader(EngineShards shards, RangeCommand command, Answer<RangePage, ReadFailure> answer) {
     super(shards, command.tableId(), command.from().token(), command.endToken(), answer);
     this.command = command;
+    this.paused = new PausedCopy[shards.threads().count()];
     this.expectedShare = shareOfMemtables();
   }
 
@@ -88,22 +99,30 @@ final class RangeReader extends MultishardReader<MemtableRows, RangePage> {
   @Override
   MemtableRows copy(TableShard memtables, double share) throws IOException {
     List<EntryCursor> sources = new ArrayList<>();
-    boolean mayExpire = false;
+    Shard here = shards.current().shard();
+    PausedCopy begun = paused[here.index()];
+    paused[here.index()] = null;
+    boolean mayExpire = begun != null && begun.mayExpire();
     for (Memtable memtable : memtables.all()) {
       if (!memtable.isEmpty() && memtable.maxTimestampMicros() >= command.purge().sinceMicros()) {
         sources.add(memtable.cursor());
         mayExpire |= memtable.hasExpiringValues();
       }
     }
-    if (sources.isEmpty()) {
+    if (sources.isEmpty() && begun == null) {
       return MemtableRows.NONE;
     }
     RangeCommand part = part(share);
     int mostVisits = ofShare(home.readEffort().rows(), share);
-    MemtableRows copied =
-        new PageAssembler(part, sources, MemtableRows.NONE, mostVisits, home.rowSizes())
-            .read()
-            .asCopy(mayExpire);
+    PageAssembler page =
+        begun == null
+            ? new PageAssembler(part, sources, MemtableRows.NONE, mostVisits, home.rowSizes())
+            : begun.page().continueWith(sources);
+    if (!page.copy(turnsOf(here)::isOver)) {
+      paused[here.index()] = new PausedCopy(page, mayExpire);
+      return MemtableRows.NONE;
+    }
+    MemtableRows copied = page.asCopy(mayExpire);
     if (share < 1 && !copied.partitions().isEmpty()) {
       // One large row of each shard would be many pages. It is asked for when its turn comes.
       PageAssembler.Partition last = copied.partitions().getLast();
@@ -113,6 +132,11 @@ final class RangeReader extends MultishardReader<MemtableRows, RangePage> {
       }
     }
     return copied;
+  }
+
+  @Override
+  boolean hasPausedOn(Shard owner) {
+    return paused[owner.index()] != null;
   }
 
   private RangeCommand part(double share) {
@@ -221,15 +245,20 @@ final class RangeReader extends MultishardReader<MemtableRows, RangePage> {
 
     void start() {
       boolean isForShard =
-          tables.isEmpty()
+          (tables.isEmpty() && !isMuchToFilter())
               || (command.limits().liveRows() <= MOST_SHARD_ROWS
                   && tables.size() <= MOST_SHARD_TABLES);
       if (isForShard) {
         BlockBuffers buffers = home.blockBuffers().reuse();
-        read(table -> table.residentCursor(buffers));
+        read(table -> table.residentCursor(buffers), () -> {});
       } else {
         readOnPool();
       }
+    }
+
+    private boolean isMuchToFilter() {
+      return !workload.isNode()
+          && (copied.visits() > MOST_SHARD_ROWS || copied.sizeBytes() > MOST_SHARD_BYTES);
     }
 
     private void readOnPool() {
@@ -241,15 +270,24 @@ final class RangeReader extends MultishardReader<MemtableRows, RangePage> {
               isScan
                   ? table.rangeCursor(buffers, readAhead.contains(table))
                   : table.cursor(buffers);
-      home.readOnPool(tables, copied.memoryBytes(), answer, () -> read(open));
+      home.readInSteps(
+          command.limits().liveRows() > MOST_SHARD_ROWS,
+          tables,
+          copied.memoryBytes(),
+          answer,
+          () -> {
+            read(open, workload.isNode() ? () -> {} : home.pool()::offerCore);
+            return true;
+          });
     }
 
     /** Runs on the calling shard or on the pool. */
-    private void read(Function<SSTable, EntryCursor> open) {
+    private void read(Function<SSTable, EntryCursor> open, Runnable offerCore) {
       try {
         List<EntryCursor> sources = tables.stream().map(open).toList();
         PageAssembler page =
             new PageAssembler(command, sources, copied, home.readEffort().rows(), home.rowSizes())
+                .offering(offerCore)
                 .read();
         if (page.lacksCopiedRows() && (expectedShare < 1 || canCopyMore())) {
           copiedPerWanted *= expectedShare < 1 ? 1 : GROWTH;

@@ -158,8 +158,10 @@ public final class StorageEngine {
             events);
     status = new EngineStatus(files, shards, commitLog, flush, recovered.replayed());
     List<TableFlush> queues = flush.add(files.tables().values());
+    ReadPool readPool = new ReadPool(environment);
     for (Shard shard : environment.shards().all()) {
-      EngineShard owned = new EngineShard(environment, shard, files, flush, commitLog, options);
+      EngineShard owned =
+          new EngineShard(environment, shard, files, flush, commitLog, readPool, options);
       queues.forEach(queue -> owned.addTable(queue, files.truncations().epochOf(queue.table.id())));
       recovered.writes().handOver(owned);
       shards.add(owned);

@@ -74,11 +74,12 @@ final class VectorReader extends MultishardReader<Consumer<CodeSearch>, CodeSear
     BlockBuffers lists = new BlockBuffers();
     tables.forEach(each -> each.addTo(search, lists));
     long rows = tables.stream().mapToLong(each -> each.statistics().entryCount()).sum();
-    home.readInSteps(tables, search.mostBytes(rows), answer, () -> step(table));
+    home.readInSteps(true, tables, search.mostBytes(rows), answer, () -> step(table));
   }
 
   /** Runs on a pool thread. Returns true when the search has ended. */
   private boolean step(Table table) {
+    home.pool().offerCore();
     try {
       if (home.clock().nanos() - deadlineNanos > 0) {
         answer.failed(new ReadFailure(ReadFailure.Reason.OVERLOADED, "the search has timed out"));

@@ -30,6 +30,7 @@
  *       io.quorate.sstable.PartitionMapper} reduces the partitions of a range.
  *   <li>{@code MultishardReader}: the steps of all scans and searches. For a scan, each shard
  *       copies {@code MemtableRows}, and a {@code PageAssembler} merges them with the SSTables.
+ *   <li>{@code ReadPool}: the threads for reads from the disk, and their shares for roles.
  *   <li>{@code IndexReader}: a search in a secondary index.
  *   <li>{@code OrderedReader}: a search for an {@code OrderedCommand}, in the order of the terms.
  *       {@code RowScans} computes the postings that SSTables lack.

@@ -38,6 +38,7 @@ import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** An engine on a simulated machine, with short methods for tests. */
@@ -75,10 +76,18 @@ public final class EngineFixture {
   private long truncations;
 
   public EngineFixture(EngineOptions options, int shardCount) throws IOException {
+    this(options, shardCount, UnaryOperator.identity());
+  }
+
+  /**
+   * @param change applies to the environment of the first start
+   */
+  EngineFixture(EngineOptions options, int shardCount, UnaryOperator<Environment> change)
+      throws IOException {
     this.options = options;
     this.world = new SimulatedWorld(1);
     this.host = world.addHost("node", shardCount);
-    this.environment = host.boot();
+    this.environment = change.apply(host.boot());
     this.engine =
         StorageEngine.open(environment, DIRECTORY, this::tokenOf, options, this::horizon, events);
   }

@@ -4,6 +4,11 @@ import static io.quorate.sstable.EngineFixture.TABLE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.environment.Answer;
+import io.quorate.environment.Clock;
+import io.quorate.environment.Environment;
+import io.quorate.environment.ShardTurns;
+import io.quorate.environment.Shards;
+import io.quorate.environment.WorkloadId;
 import io.quorate.environment.simulated.RecordedAnswer;
 import io.quorate.environment.simulated.Seeds;
 import io.quorate.sstable.maintenance.CompactionOptions;
@@ -22,10 +27,12 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * If this breaks, replicas with equal rows end their pages at different rows. Their digests then
@@ -74,6 +81,72 @@ class RangeReaderTest {
         }
       }
     }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aCopyThatPausesForAnotherRoleGivesTheSamePage(boolean flushesMeanwhile) throws IOException {
+    EngineFixture fixture =
+        new EngineFixture(EngineOptions.DEFAULT, 2, RangeReaderTest::withShortTurns);
+    fixture.createTable(TABLE, TableSettings.DEFAULT);
+    List<Mutation> writes = new ArrayList<>();
+    for (int i = 0; i < 4_000; i++) {
+      FragmentWriter row = row(EngineFixture.token("k" + i), "k" + i, 1);
+      writes.add(Mutation.of(row.cell(1, null, 1, new byte[1]).endRow().finish()));
+    }
+    apply(fixture, writes);
+    RangePosition start = RangePosition.startOf(Long.MIN_VALUE);
+    RangePage expected = page(fixture, start, 3_000, ALL, ALL);
+
+    Shards shards = fixture.environment.shards();
+    RecordedAnswer<RangePage, ReadFailure> answer = new RecordedAnswer<>();
+    ReadLimits limits = ReadLimits.all(NOW_SECONDS).withLiveRows(3_000);
+    RangeCommand command = new RangeCommand(TABLE, start, Long.MAX_VALUE, limits, ALL, ALL);
+    ShardTurns turns = shards.turns(shards.get(0));
+    turns.submit(WorkloadId.ANONYMOUS.asBatch(), () -> {});
+    turns.submit(WorkloadId.ANONYMOUS, () -> fixture.engine.readRange(command, answer));
+    for (int i = 0; i < 10; i++) {
+      AtomicBoolean hasRun = new AtomicBoolean();
+      shards.get(0).execute(() -> hasRun.set(true));
+      fixture.world.runUntil(hasRun::get, 1_000_000_000);
+    }
+    assertThat(answer.isOpen() && fixture.engine.status().backgroundReadBytes() == 0)
+        .as("it still copies")
+        .isTrue();
+    if (flushesMeanwhile) {
+      fixture.succeed(fixture.engine::flushAll);
+    }
+    fixture.world.runUntil(() -> !answer.isOpen(), 60_000_000_000L);
+    assertThat(answer.value().resume()).isEqualTo(expected.resume());
+    assertThat(answer.value().partitions().stream().map(PartitionRows::token).toList())
+        .hasSize(3_000)
+        .isEqualTo(expected.partitions().stream().map(PartitionRows::token).toList());
+  }
+
+  /** Each turn is over when its task first looks at the clock. */
+  private static Environment withShortTurns(Environment host) {
+    Clock fast =
+        new Clock() {
+          private long nanos;
+
+          @Override
+          public long nanos() {
+            return nanos += 300_000;
+          }
+
+          @Override
+          public long wallMicros() {
+            return 0;
+          }
+        };
+    return new Environment(
+        host.clock(),
+        new Shards(host.shards().all(), fast),
+        host.background(),
+        host.messaging(),
+        host.network(),
+        host.files(),
+        host.random());
   }
 
   @Test

@@ -284,7 +284,8 @@ final class NamedRows {
           new ReadLimits(slices, withStatic, false, maxRows(), all.nowSeconds(), all.cells());
       PartitionRead read = new PartitionRead(page.table(), partition.token, partition.key, limits);
       RequestContext own =
-          new RequestContext(context.level(), deadlineNanos, context.trace(), null);
+          new RequestContext(
+              context.level(), deadlineNanos, context.trace(), null, context.isBatch());
       readFrom(
           replicas, read, partition.namers, awaitsNamers, own, Answer.of(this::succeeded, failed));
     }

@@ -91,7 +91,8 @@ final class PageCoordination implements NamedRows.Listener {
     this.read = read;
     this.cursor = cursor;
     this.context =
-        new RequestContext(coverage.level(), context.deadlineNanos(), context.trace(), null);
+        new RequestContext(
+            coverage.level(), context.deadlineNanos(), context.trace(), null, context.isBatch());
     this.answer = answer;
     this.held = new MemoryHold(replicas.memory());
     this.lost = new TreeSet<>(cursor.lost());

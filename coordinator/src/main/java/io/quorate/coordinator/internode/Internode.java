@@ -15,7 +15,9 @@ import io.quorate.environment.Messaging;
 import io.quorate.environment.Messaging.Traffic;
 import io.quorate.environment.Randomness;
 import io.quorate.environment.Shard;
+import io.quorate.environment.ShardTurns;
 import io.quorate.environment.Shards;
+import io.quorate.environment.WorkloadId;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.Feature;
 import io.quorate.metadata.NodeInfo;
@@ -42,13 +44,18 @@ import org.slf4j.LoggerFactory;
  * Requests and responses between nodes, on top of unreliable messaging.
  *
  * <pre>
- *   request  := 1 u8 | verb u8   | request id i64 | epoch i64 | milliseconds left u32 | payload
+ *   request  := 1 u8 | verb u8   | request id i64 | epoch i64 | milliseconds left u32
+ *             | [workload i32] | payload
  *   response := 2 u8 | status u8 | request id i64 | epoch i64 | payload
  *   one way  := 3 u8 | verb u8   | payload
  *   to relay := 4 u8 | as a request up to its payload | count u8 | address* | payload
  *   relayed  := 5 u8 | as a request up to its payload | address of the first sender | payload
  *   address  := length u8 | host | port u16
  * </pre>
+ *
+ * <p>The highest bit of the milliseconds says that a {@link WorkloadId} follows ({@link
+ * Feature#WORKLOADS}). It is that of the task which sends the request. The receiver serves the
+ * request in a turn of this workload.
  *
  * <p>A request to several nodes of another data centre crosses the link once ({@link #relay}). One
  * of them passes it on, and all answer the first sender. Large messages to other data centres are
@@ -82,6 +89,13 @@ public final class Internode {
   private static final int USUAL_PAYLOAD_BYTES = 448;
   private static final int SHARD_BITS = 8;
   private static final long BACKGROUND_BIT = Long.MIN_VALUE;
+  private static final int WORKLOAD_BIT = Integer.MIN_VALUE;
+
+  /** Beyond this memory of a shard, requests do not wait for a turn. That slows their senders. */
+  private static final int MAX_DEFERRED_BYTES = 8 << 20;
+
+  /** The memory of a decoded request, besides its payload. */
+  private static final int DEFERRED_BYTES = 1 << 10;
 
   /** The most nodes that get one relayed request. */
   public static final int MAX_RELAYED = 16;
@@ -127,6 +141,7 @@ public final class Internode {
     private @Nullable Lane lane;
     private @Nullable Endpoint to;
     private @Nullable RequestTimes times;
+    private WorkloadId workload = WorkloadId.NODE;
     private long id;
     private long sentNanos;
 
@@ -195,10 +210,11 @@ public final class Internode {
   }
 
   private record RequestRoute<T>(Decoder<T> decoder, RequestHandler<T> handler) {
-    void receive(Endpoint from, long epoch, long deadlineNanos, ByteBuf payload, Reply reply)
+    /** Decodes a request, and returns the task that serves it. */
+    Runnable receive(Endpoint from, long epoch, long deadlineNanos, ByteBuf payload, Reply reply)
         throws MalformedPayload {
       T request = Internode.decode(payload, decoder);
-      handler.handle(from, epoch, deadlineNanos, request, reply);
+      return () -> handler.handle(from, epoch, deadlineNanos, request, reply);
     }
   }
 
@@ -221,6 +237,10 @@ public final class Internode {
     final int shard;
     final Clock clock;
     final Peers peers;
+    final ShardTurns turns;
+
+    /** The memory that is left for requests which wait for a turn. */
+    private long roomBytes;
 
     /** For each node, by verb: first for the requests of clients, then for background work. */
     private final Map<Endpoint, @Nullable RequestTimes[]> times = new HashMap<>();
@@ -235,6 +255,23 @@ public final class Internode {
       this.shard = shard.index();
       this.clock = environment.clock();
       this.nextId = environment.random().nextLong();
+      this.turns = environment.shards().turns(shard);
+      this.roomBytes = shard.scaled(MAX_DEFERRED_BYTES);
+    }
+
+    void serve(WorkloadId workload, int payloadBytes, Runnable request) {
+      long bytes = (long) DEFERRED_BYTES + payloadBytes;
+      if (turns.mayRun(workload) || bytes > roomBytes) {
+        turns.run(workload, request);
+        return;
+      }
+      roomBytes -= bytes;
+      turns.later(
+          workload,
+          () -> {
+            roomBytes += bytes;
+            request.run();
+          });
     }
 
     @SuppressWarnings("EnumOrdinal")
@@ -430,7 +467,14 @@ public final class Internode {
       long plannedEpoch) {
     long id = register(to, verb, pending, deadlineNanos, false);
     return header(
-        REQUEST, verb.code(), id, plannedEpoch, deadlineNanos, pending.sentNanos, payloadBytes);
+        REQUEST,
+        verb.code(),
+        id,
+        pending.workload,
+        plannedEpoch,
+        deadlineNanos,
+        pending.sentNanos,
+        payloadBytes);
   }
 
   /** Makes a request wait for its answer, and returns its ID. */
@@ -443,6 +487,7 @@ public final class Internode {
     pending.lane = lane;
     pending.to = to;
     pending.id = id;
+    pending.workload = verb.takesTurns() && !isBackground ? lane.turns.current() : WorkloadId.NODE;
     lane.timeouts.enter(pending, deadlineNanos);
     pending.sentNanos = clock.nanos();
     RequestTimes times = lane.times(to, verb, isBackground);
@@ -451,22 +496,30 @@ public final class Internode {
     return id;
   }
 
-  private static ByteBuf header(
+  private ByteBuf header(
       int kind,
       int verb,
       long id,
+      WorkloadId workload,
       long epoch,
       long deadlineNanos,
       long nowNanos,
       int payloadBytes) {
     long millisLeft = Math.clamp((deadlineNanos - nowNanos) / 1_000_000, 1, Integer.MAX_VALUE);
-    return PooledByteBufAllocator.DEFAULT
-        .ioBuffer(REQUEST_HEADER_BYTES + payloadBytes)
-        .writeByte(kind)
-        .writeByte(verb)
-        .writeLong(id)
-        .writeLong(epoch)
-        .writeInt((int) millisLeft);
+    ByteBuf head =
+        PooledByteBufAllocator.DEFAULT
+            .ioBuffer(REQUEST_HEADER_BYTES + Integer.BYTES + payloadBytes)
+            .writeByte(kind)
+            .writeByte(verb)
+            .writeLong(id)
+            .writeLong(epoch);
+    return workload.isNode() || !namesWorkloads()
+        ? head.writeInt((int) millisLeft)
+        : head.writeInt((int) millisLeft | WORKLOAD_BIT).writeInt(workload.code());
+  }
+
+  private boolean namesWorkloads() {
+    return metadata.get().features().contains(Feature.WORKLOADS);
   }
 
   /** Sends a request that was begun with {@link #request}. */
@@ -523,7 +576,7 @@ public final class Internode {
       repeat(request, first);
       return;
     }
-    ByteBuf message = header(TO_RELAY, request, first.id).writeByte(nodes.size() - 1);
+    ByteBuf message = header(TO_RELAY, request, first).writeByte(nodes.size() - 1);
     nodes.subList(1, nodes.size()).forEach(node -> writeAddress(message, node));
     send(
         nodes.getFirst(),
@@ -536,14 +589,15 @@ public final class Internode {
     send(
         Objects.requireNonNull(answer.to),
         traffic(request.verb(), request.isBackground()),
-        header(REQUEST, request, answer.id).writeBytes(request.payload()));
+        header(REQUEST, request, answer).writeBytes(request.payload()));
   }
 
-  private ByteBuf header(int kind, SharedRequest request, long id) {
+  private ByteBuf header(int kind, SharedRequest request, Pending answer) {
     return header(
         kind,
         request.verb().code(),
-        id,
+        answer.id,
+        answer.workload,
         request.plannedEpoch(),
         request.deadlineNanos(),
         clock.nanos(),
@@ -625,6 +679,7 @@ public final class Internode {
             REQUEST,
             verb.code(),
             id,
+            pending.workload,
             plannedEpoch,
             deadlineNanos,
             pending.sentNanos,
@@ -754,7 +809,12 @@ public final class Internode {
     int code = message.readByte();
     long id = message.readLong();
     long senderEpoch = message.readLong();
-    long millisLeft = Math.min(message.readUnsignedInt(), MAX_MILLIS_LEFT);
+    int limit = message.readInt();
+    long millisLeft = Math.min(limit & ~WORKLOAD_BIT, MAX_MILLIS_LEFT);
+    WorkloadId workload =
+        (limit & WORKLOAD_BIT) == 0
+            ? WorkloadId.NODE
+            : decode(message, in -> new WorkloadId(in.readInt()));
     long nowNanos = clock.nanos();
     long deadlineNanos = nowNanos + millisLeft * 1_000_000;
     Verb verb = Verb.of(code);
@@ -775,7 +835,8 @@ public final class Internode {
             place -> {
               long laterId = laterId(id, place);
               ByteBuf head =
-                  header(RELAYED, code, laterId, senderEpoch, deadlineNanos, nowNanos, 32);
+                  header(
+                      RELAYED, code, laterId, workload, senderEpoch, deadlineNanos, nowNanos, 32);
               writeAddress(head, from);
               return head;
             });
@@ -792,7 +853,8 @@ public final class Internode {
       awaitedRequests.increment();
     }
     try {
-      route.receive(from, senderEpoch, deadlineNanos, message, reply);
+      Runnable request = route.receive(from, senderEpoch, deadlineNanos, message, reply);
+      lane().serve(workload, reply.requestBytes(), request);
     } catch (MalformedPayload e) {
       if (logLimit.permits()) {
         log.warn("refusing a request from {}: {}", from, e.getMessage());
@@ -865,10 +927,13 @@ public final class Internode {
       if (status == Status.OK) { // a refusal is quick, however slow the work is
         Objects.requireNonNull(pending.times).answered(pending.sentNanos, clock.nanos());
       }
+      WorkloadId outer = lane.turns.switchTo(pending.workload);
       try {
         pending.responded(status, payload);
       } catch (MalformedPayload e) {
         refuse(pending, String.valueOf(e.getMessage()));
+      } finally {
+        lane.turns.switchTo(outer);
       }
     }
   }

@@ -83,6 +83,23 @@ public enum Verb {
     return this == MUTATION || this == BULK_MUTATION || this == PAXOS;
   }
 
+  /** Returns whether such a request names its workload, and may wait for a turn of it. */
+  boolean takesTurns() {
+    return switch (this) {
+      case MUTATION,
+          READ,
+          READ_DIGEST,
+          READ_RANGE,
+          SCAN,
+          SEARCH_INDEX,
+          SEARCH_VECTORS,
+          READ_VIEW,
+          READ_FEED ->
+          true;
+      default -> false;
+    };
+  }
+
   int code() {
     return code;
   }

@@ -10,7 +10,9 @@ import io.quorate.environment.Clock;
 import io.quorate.environment.Done;
 import io.quorate.environment.MemoryBudget;
 import io.quorate.environment.Shard;
+import io.quorate.environment.ShardTurns;
 import io.quorate.environment.Shards;
+import io.quorate.environment.WorkloadId;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.metadata.schema.ViewKeys;
@@ -107,6 +109,10 @@ public final class LocalReplica {
 
   public StorageEngine engine() {
     return engine;
+  }
+
+  Shards shards() {
+    return shards;
   }
 
   public GainGuard guard() {
@@ -279,7 +285,11 @@ public final class LocalReplica {
     }
     Shard caller = shards.currentOrFirst();
     Answer<ReadResult, ReplicaRefusal> back = new Back<>(caller, answer, ReadResult::sizeBytes);
-    owner.execute(() -> runWithinBudget(owner, () -> readHere(command, updates, back)));
+    shards
+        .turns(owner)
+        .submit(
+            shards.workload(),
+            () -> runWithinBudget(owner, () -> readHere(command, updates, back)));
   }
 
   private void readHere(
@@ -303,7 +313,10 @@ public final class LocalReplica {
       ReadCommand command, boolean isSynced, Answer<ReadResult, ReplicaRefusal> answer) {
     ReadTurns ofShard = turns.get(shards.owner(command.token()).index());
     if (ofShard.mustWait(command.token())) {
-      if (!ofShard.await(command.token(), () -> readEngine(command, isSynced, answer))) {
+      ShardTurns here = shards.turns(shards.owner(command.token()));
+      WorkloadId workload = here.current();
+      Runnable again = () -> readEngine(command, isSynced, answer);
+      if (!ofShard.await(command.token(), () -> here.execute(workload, again))) {
         answer.failed(TOO_MANY_LARGE_READS);
       }
       return;
@@ -379,7 +392,10 @@ public final class LocalReplica {
    */
   void runWithinBudget(Shard owner, Runnable read) {
     if (memory.isFull()) {
-      owner.schedule(RETRY_NANOS, () -> runWithinBudget(owner, read));
+      WorkloadId workload = shards.workload();
+      owner.schedule(
+          RETRY_NANOS,
+          () -> shards.turns(owner).execute(workload, () -> runWithinBudget(owner, read)));
     } else {
       read.run();
     }
@@ -387,6 +403,7 @@ public final class LocalReplica {
 
   /** Returns rows to the calling shard, and accounts for large ones while they are in transit. */
   private final class Back<T> implements Answer<T, ReplicaRefusal> {
+    private final WorkloadId workload = shards.workload();
     private final Shard caller;
     private final Answer<T, ReplicaRefusal> answer;
     private final ToLongFunction<T> sizeBytes;
@@ -401,14 +418,19 @@ public final class LocalReplica {
     public void succeeded(T rows) {
       long bytes = sizeBytes.applyAsLong(rows);
       if (bytes < LARGE_BYTES) {
-        caller.execute(() -> answer.succeeded(rows));
+        caller.execute(() -> take(rows));
         return;
       }
       memory.change(bytes);
       caller.execute(() -> {
         memory.change(-bytes);
-        answer.succeeded(rows);
+        take(rows);
       });
+    }
+
+    /** Does not wait for a turn, because all workloads share the memory of rows in transit. */
+    private void take(T rows) {
+      shards.turns(caller).run(workload, () -> answer.succeeded(rows));
     }
 
     @Override
@@ -534,10 +556,11 @@ public final class LocalReplica {
    */
   void awaitUpdates(AwaitedRange range, Answer<?, ReplicaRefusal> answer, Runnable read) {
     Shard caller = shards.currentOrFirst();
+    WorkloadId workload = shards.workload();
     shards.<Done, ReplicaRefusal>askEach(
         unclearShards(range),
         (_, passed) -> barrier.await(range, passed, () -> passed.succeeded(Done.DONE)),
-        Answer.of(_ -> caller.execute(read), answer::failed));
+        Answer.of(_ -> shards.turns(caller).submit(workload, read), answer::failed));
   }
 
   private List<Shard> unclearShards(AwaitedRange range) {
@@ -559,11 +582,16 @@ public final class LocalReplica {
     Shard caller = shards.currentOrFirst();
     Shard walker = shards.get((caller.index() + 1) % shards.count());
     Answer<ViewAnswer, ReplicaRefusal> back = new Back<>(caller, answer, ViewAnswer::sizeBytes);
-    walker.execute(new ViewWalk(this, walker, keys, request, deadlineNanos, back)::start);
+    shards
+        .turns(walker)
+        .submit(
+            shards.workload(),
+            new ViewWalk(this, walker, keys, request, deadlineNanos, back)::start);
   }
 
   /** One range read. It has two steps if a row is blocked. Owned by the calling shard. */
   private final class RangeWalk implements Answer<RangePage, ReadFailure> {
+    private final WorkloadId workload = shards.workload();
     private final RangeCommand whole;
     private final AwaitedUpdates updates;
     private final Answer<RangeRows, ReplicaRefusal> answer;
@@ -595,8 +623,11 @@ public final class LocalReplica {
 
     private void readUpTo(long lastToken) {
       end = lastToken;
+      Shard here = shards.currentOrFirst();
       awaitUpdates(
-          awaited(end), answer, () -> runWithinBudget(shards.currentOrFirst(), this::readPage));
+          awaited(end),
+          answer,
+          () -> shards.turns(here).run(workload, () -> runWithinBudget(here, this::readPage)));
     }
 
     private AwaitedRange awaited(long lastToken) {

@@ -6,6 +6,7 @@ import io.quorate.coordinator.request.Neighbours.Neighbour;
 import io.quorate.environment.Answer;
 import io.quorate.environment.Clock;
 import io.quorate.environment.Shard;
+import io.quorate.environment.WorkloadId;
 import io.quorate.sstable.ReadCommand;
 import io.quorate.sstable.VectorCommand;
 import io.quorate.sstable.index.CodeSearch;
@@ -55,6 +56,7 @@ final class ReplicaSearch {
   private static final int MAX_KEY_BYTES = 8 << 20;
 
   private final LocalReplica local;
+  private final WorkloadId workload;
   private final Clock clock;
   private final Shard home;
   private final VectorRequest request;
@@ -80,6 +82,7 @@ final class ReplicaSearch {
       long deadlineNanos,
       Answer<Neighbours, ReplicaRefusal> answer) {
     this.local = local;
+    this.workload = local.shards().workload();
     this.clock = clock;
     this.home = home;
     this.request = request;
@@ -200,7 +203,7 @@ final class ReplicaSearch {
     if (read.size() < MAX_READS) {
       advance();
     } else {
-      home.schedule(0, this::advance); // the shard reads its sockets before it runs a timer
+      local.shards().turns(home).later(workload, this::advance);
     }
   }
 

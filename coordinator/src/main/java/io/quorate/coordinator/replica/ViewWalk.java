@@ -4,6 +4,7 @@ import io.quorate.coordinator.index.ViewIndex;
 import io.quorate.coordinator.internode.ReplicaRefusal;
 import io.quorate.environment.Answer;
 import io.quorate.environment.Shard;
+import io.quorate.environment.WorkloadId;
 import io.quorate.metadata.schema.ViewKeys;
 import io.quorate.sstable.OrderedCommand;
 import io.quorate.sstable.ReadCommand;
@@ -42,6 +43,7 @@ final class ViewWalk {
   private static final int WINDOW = 16;
 
   private final LocalReplica local;
+  private final WorkloadId workload;
   private final Shard shard;
   private final ViewKeys keys;
   private final ViewRequest request;
@@ -77,6 +79,7 @@ final class ViewWalk {
       long deadlineNanos,
       Answer<ViewAnswer, ReplicaRefusal> answer) {
     this.local = local;
+    this.workload = local.shards().workload();
     this.shard = shard;
     this.keys = keys;
     this.request = request;
@@ -111,7 +114,7 @@ final class ViewWalk {
                 result -> {
                   batch = result;
                   next = 0;
-                  advance();
+                  local.shards().turns(shard).run(workload, this::advance);
                 },
                 failure -> fail(LocalReplica.refusal(failure))));
   }
@@ -123,7 +126,8 @@ final class ViewWalk {
     }
     isAdvancing = true;
     while (!done && openReads < WINDOW && wantsNext()) {
-      if (++rowsSincePause > ROWS_AT_ONCE) {
+      if (++rowsSincePause > ROWS_AT_ONCE
+          || (rowsSincePause > 1 && local.shards().turns(shard).isOver())) {
         pause(this::advance);
         return;
       }
@@ -138,14 +142,16 @@ final class ViewWalk {
 
   private void pause(Runnable then) {
     isAdvancing = true;
-    // The shard reads its sockets before it runs a timer, but not before it runs a task.
-    shard.schedule(
-        0,
-        () -> {
-          rowsSincePause = 0;
-          isAdvancing = false;
-          then.run();
-        });
+    local
+        .shards()
+        .turns(shard)
+        .later(
+            workload,
+            () -> {
+              rowsSincePause = 0;
+              isAdvancing = false;
+              then.run();
+            });
   }
 
   /** An answer must not end between two postings of the same key. */

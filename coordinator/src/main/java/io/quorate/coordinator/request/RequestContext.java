@@ -12,12 +12,23 @@ import org.jspecify.annotations.Nullable;
  * @param session the causal context of the client; null if it has none. Reads of one partition and
  *     writes support it. Such a read returns nothing older than the client has read or written
  *     before
+ * @param isBatch whether the role or the connection of the client is batch work
  */
 public record RequestContext(
     ConsistencyLevel level,
     long deadlineNanos,
     @Nullable Trace trace,
-    @Nullable CausalSession session) {
+    @Nullable CausalSession session,
+    boolean isBatch) {
+  /** Creates the context of a request that is not batch work. */
+  public RequestContext(
+      ConsistencyLevel level,
+      long deadlineNanos,
+      @Nullable Trace trace,
+      @Nullable CausalSession session) {
+    this(level, deadlineNanos, trace, session, false);
+  }
+
   /** Creates the context of a request without a trace and without a causal context. */
   public RequestContext(ConsistencyLevel level, long deadlineNanos) {
     this(level, deadlineNanos, null, null);

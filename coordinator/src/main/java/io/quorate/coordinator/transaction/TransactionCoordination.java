@@ -200,7 +200,8 @@ final class TransactionCoordination extends TimeoutWheel.Entry {
     ReadCoordination.start(
         replicas,
         new PartitionRead(of.part().table(), of.participant().token(), of.part().key(), rows),
-        new RequestContext(level, context.deadlineNanos(), context.trace(), null),
+        new RequestContext(
+            level, context.deadlineNanos(), context.trace(), null, context.isBatch()),
         Answer.of(then, failure -> refuse(hasStaged ? timeout() : failure)));
   }
 

@@ -5,12 +5,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
+import io.quorate.environment.Answer;
 import io.quorate.environment.Endpoint;
 import io.quorate.environment.Environment;
 import io.quorate.environment.Messaging;
 import io.quorate.environment.Messaging.Traffic;
+import io.quorate.environment.ShardTurns;
+import io.quorate.environment.WorkloadId;
 import io.quorate.environment.simulated.SimulatedWorld;
+import io.quorate.metadata.ChangeOutcome;
 import io.quorate.metadata.ClusterMetadata;
+import io.quorate.metadata.Feature;
+import io.quorate.metadata.MetadataChange;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -33,7 +39,9 @@ class InternodeTest {
 
   private final List<Sent> sent = new ArrayList<>();
   private final List<Internode.Reply> handled = new ArrayList<>();
+  private final Environment host = new SimulatedWorld(1).addHost("n", 1).boot();
   private final Internode internode;
+  private ClusterMetadata metadata = ClusterMetadata.EMPTY;
 
   private record Sent(Endpoint to, Traffic traffic, ByteBuf message) {}
 
@@ -56,7 +64,6 @@ class InternodeTest {
   }
 
   InternodeTest() {
-    Environment host = new SimulatedWorld(1).addHost("n", 1).boot();
     internode =
         new Internode(
             new Environment(
@@ -68,7 +75,7 @@ class InternodeTest {
                 host.files(),
                 host.random()),
             new UUID(1, 1),
-            () -> ClusterMetadata.EMPTY,
+            () -> metadata,
             address -> true,
             address -> !address.equals(STRANGER));
     for (Verb verb : List.of(Verb.MUTATION, Verb.READ)) {
@@ -153,5 +160,40 @@ class InternodeTest {
     handled.getFirst().ok();
 
     assertThat(sent).extracting(Sent::traffic).containsExactly(Traffic.REQUESTS);
+  }
+
+  @Test
+  void aRequestNamesItsWorkloadOnlyAfterTheUpgrade() {
+    ShardTurns turns = host.shards().turns(host.shards().get(0));
+    WorkloadId batch = WorkloadId.ofRole(new UUID(5, 6)).asBatch();
+    List<WorkloadId> served = new ArrayList<>();
+    internode.onRequest(
+        Verb.SCAN,
+        ByteBuf::readInt,
+        (from, epoch, deadline, payload, reply) -> {
+          assertThat(payload).isEqualTo(7);
+          assertThat(deadline - host.clock().nanos()).isEqualTo(1_000_000_000);
+          served.add(turns.current());
+        });
+    long deadline = host.clock().nanos() + 1_000_000_000;
+    Runnable scan =
+        () ->
+            internode.ask(
+                MEMBER,
+                Verb.SCAN,
+                out -> out.writeInt(7),
+                0,
+                deadline,
+                Internode.EMPTY,
+                Answer.ended(() -> {}));
+
+    turns.run(batch, scan);
+    ChangeOutcome upgrade = metadata.apply(new MetadataChange.EnableFeatures(Feature.KNOWN));
+    metadata = ((ChangeOutcome.Applied) upgrade).metadata();
+    turns.run(batch, scan);
+
+    assertThat(sent).extracting(each -> each.message().readableBytes()).containsExactly(26, 30);
+    sent.forEach(each -> receive(MEMBER, each.message()));
+    assertThat(served).containsExactly(WorkloadId.NODE, batch);
   }
 }

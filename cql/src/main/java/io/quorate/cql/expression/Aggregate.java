@@ -87,6 +87,9 @@ public record Aggregate(
 
     private void add(RowBuffer row) {
       byte[] value = argument == null ? null : argument.bytes(row);
+      if (argument != null) {
+        row.work().expects(argument.type(), value);
+      }
       largestBytes = Math.max(largestBytes, value == null ? 0 : value.length);
       accumulator.add(value);
     }

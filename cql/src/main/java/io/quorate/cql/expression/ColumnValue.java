@@ -130,6 +130,7 @@ public interface ColumnValue {
         out.append(": ");
         ColumnValue column = columns.get(i);
         byte[] value = column.bytes(row);
+        row.work().expects(column.type(), value);
         boolean isEmpty = value != null && value.length == 0 && column.type() != Scalar.BLOB;
         if (isEmpty) {
           out.append("\"\"");

@@ -4,6 +4,7 @@ import io.quorate.cql.functions.FunctionFailure;
 import io.quorate.cql.functions.ScalarFunction;
 import io.quorate.cql.request.ExecutionContext;
 import io.quorate.cql.request.RequestException;
+import io.quorate.cql.request.Work;
 import io.quorate.protocol.ErrorCode;
 import io.quorate.protocol.ErrorDetails;
 import io.quorate.protocol.types.CqlType;
@@ -19,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class ComputedValues {
   private static final int MAX_BYTES = 16 << 20;
+  private static final int CALL_STEPS = 64;
 
   private final List<byte @Nullable []> values = new ArrayList<>();
   private long bytes;
@@ -36,6 +38,7 @@ final class ComputedValues {
 
   /** Returns the value of a type that has these parts. */
   byte[] join(CqlType type, ExecutionContext context) {
+    context.work().expects(Work.steps(type, bytes));
     byte[] value = Parts.join(type, values);
     context.work().computed(value.length);
     return value;
@@ -44,6 +47,10 @@ final class ComputedValues {
   /** Returns the result of a function with these arguments. */
   byte @Nullable [] passTo(ScalarFunction function, ExecutionContext context) {
     try {
+      context.work().expects(CALL_STEPS);
+      for (int i = 0; i < values.size(); i++) {
+        context.work().expects(function.parameters().get(i), values.get(i));
+      }
       context.work().examined(bytes);
       byte[] result = function.body().apply(context, values);
       context.work().computed(result == null ? 0 : result.length);

@@ -4,6 +4,7 @@ import io.quorate.cql.functions.ScalarFunction;
 import io.quorate.cql.request.ExecutionContext;
 import io.quorate.cql.request.RequestException;
 import io.quorate.cql.request.ValueSlot;
+import io.quorate.cql.request.Work;
 import io.quorate.protocol.BoundValues;
 import io.quorate.protocol.types.BigEndian;
 import io.quorate.protocol.types.CqlType;
@@ -88,6 +89,7 @@ public sealed interface Expression {
     @Override
     public void evaluate(ExecutionContext context, ValueSlot out) {
       out.set(encoded());
+      context.work().expects(Work.stepsToStore(type, Math.max(0, out.length)));
       context.work().computed(Math.max(0, out.length));
     }
   }
@@ -108,6 +110,7 @@ public sealed interface Expression {
       int length = values.length(index);
       out.set(values.bytes(), values.offset(index), length);
       if (length >= 0) {
+        context.work().expects(Work.stepsToStore(type, length));
         try {
           ValueCheck.check(type, values.bytes(), values.offset(index), length);
           if (isNormalised

@@ -20,12 +20,15 @@ import org.jspecify.annotations.Nullable;
  */
 public record JsonRow(TableMetadata table, Expression text, boolean keepsOmitted)
     implements ExecutionContext.EncodedRow {
+  private static final int STEPS_PER_BYTE = 4;
 
   @Override
   public Map<String, byte @Nullable []> decode(ExecutionContext context) {
     JsonDecoder decoder = new JsonDecoder(context);
     Map<String, byte @Nullable []> values = new HashMap<>();
-    for (Map.Entry<?, ?> member : members(decoder, text.bytes(context)).entrySet()) {
+    byte[] json = text.bytes(context);
+    context.work().expects(json == null ? 0 : (long) STEPS_PER_BYTE * json.length);
+    for (Map.Entry<?, ?> member : members(decoder, json).entrySet()) {
       String name = JsonDecoder.name((String) member.getKey());
       ColumnMetadata column = table.column(name);
       if (column == null) {

@@ -69,6 +69,10 @@ public final class RowBuffer {
     return Objects.requireNonNull(context);
   }
 
+  public Work work() {
+    return work;
+  }
+
   void set(int slot, byte[] source, int offset, int length) {
     bytes[slot] = source;
     offsets[slot] = offset;

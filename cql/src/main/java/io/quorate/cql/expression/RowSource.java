@@ -3,6 +3,7 @@ package io.quorate.cql.expression;
 import io.quorate.cql.request.PartitionKeyFormat;
 import io.quorate.cql.request.RequestException;
 import io.quorate.cql.request.ValueSlot;
+import io.quorate.cql.request.Work;
 import io.quorate.cql.system.OutlierText;
 import io.quorate.metadata.schema.ColumnMetadata;
 import io.quorate.metadata.schema.TableMetadata;
@@ -33,6 +34,11 @@ import org.jspecify.annotations.Nullable;
  * Owned by its execution; reused for all partitions.
  */
 public final class RowSource {
+  private static final long CELL_STEPS = 8;
+
+  /** A long key may be a decimal, whose digits are slow to decode. */
+  private static final long KEY_STEPS_PER_BYTE = 16;
+
   private final RowBuffer row;
   private final ColumnSlots slots;
   private final List<ColumnMetadata> columns;
@@ -300,6 +306,7 @@ public final class RowSource {
   }
 
   private void fillClustering() {
+    row.work().expects(KEY_STEPS_PER_BYTE * positions[current * 4 + 1]);
     clusteringValues.clear();
     if (body.hasOriginalKey()) {
       RowKey.decodeOriginal(
@@ -421,6 +428,7 @@ public final class RowSource {
     }
 
     void add() {
+      row.work().expects(CELL_STEPS + Work.steps(type, body.pathLength()));
       switch (type) {
         case ListType list -> value();
         case SetType set -> key();

@@ -34,6 +34,7 @@ sealed interface ValuePart extends ColumnValue {
     if (whole == null) {
       return null;
     }
+    row.work().expects(whole.length);
     row.context().work().examined(whole.length);
     List<byte @Nullable []> parts = Parts.split(type, whole);
     Span span = span(parts, row.context());

@@ -81,6 +81,7 @@ final class CollectionFunctions {
           Accumulator accumulator = aggregate.accumulator().get();
           for (byte[] part : parts) {
             context.computed(0); // the sum so far can be a decimal with 10,000 digits
+            context.expects(element, part);
             accumulator.add(part);
           }
           return accumulator.result();

@@ -77,18 +77,19 @@ final class MathFunctions {
       return function(name, type, number -> inexact.applyAsDouble(number.doubleValue()));
     }
     return function(
-        name,
-        type,
-        number -> {
-          BigDecimal value = ExactNumbers.checked(Casts.decimal(number));
-          if (value.precision() > MAX_DIGITS || Math.abs((long) value.scale()) > MAX_SCALE) {
-            throw new ArithmeticException(
-                "The argument may have at most %d digits, and a scale of at most %d"
-                    .formatted(MAX_DIGITS, MAX_SCALE));
-          }
-          int digits = Math.max(MIN_DIGITS, value.precision());
-          return exact.apply(value, new MathContext(digits, RoundingMode.HALF_EVEN));
-        });
+            name,
+            type,
+            number -> {
+              BigDecimal value = ExactNumbers.checked(Casts.decimal(number));
+              if (value.precision() > MAX_DIGITS || Math.abs((long) value.scale()) > MAX_SCALE) {
+                throw new ArithmeticException(
+                    "The argument may have at most %d digits, and a scale of at most %d"
+                        .formatted(MAX_DIGITS, MAX_SCALE));
+              }
+              int digits = Math.max(MIN_DIGITS, value.precision());
+              return exact.apply(value, new MathContext(digits, RoundingMode.HALF_EVEN));
+            })
+        .takingLong();
   }
 
   private static BigDecimal exp(BigDecimal exponent, MathContext precision) {

@@ -3,6 +3,7 @@ package io.quorate.cql.functions;
 import io.quorate.environment.Clock;
 import io.quorate.environment.Randomness;
 import io.quorate.protocol.types.CqlType;
+import io.quorate.protocol.types.ExactNumbers;
 import io.quorate.protocol.types.JavaValues;
 import java.time.DateTimeException;
 import java.util.List;
@@ -31,6 +32,12 @@ public record ScalarFunction(String name, List<CqlType> parameters, CqlType resu
 
     /** Reports one step of a long calculation. Throws if the request has computed too much. */
     void computed(long bytes);
+
+    /** Announces work on a value. Throws if the request has to continue on another thread. */
+    void expects(CqlType type, byte @Nullable [] value);
+
+    /** Like {@link #expects}, for a calculation that may take milliseconds. */
+    void expectsLongCalculation();
   }
 
   /** An implementation on the objects of {@link JavaValues}. */
@@ -54,11 +61,35 @@ public record ScalarFunction(String name, List<CqlType> parameters, CqlType resu
             }
             objects[i] = object;
           }
+          if (hasManyDigits(objects)) {
+            context.expectsLongCalculation();
+          }
           try {
             return JavaValues.encode(result, body.apply(objects));
           } catch (ArithmeticException | DateTimeException e) {
             throw FunctionFailure.of(name, parameters, e);
           }
+        });
+  }
+
+  private static boolean hasManyDigits(Object[] arguments) {
+    for (Object argument : arguments) {
+      if (ExactNumbers.hasManyDigits(argument)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /** Returns the same function, of which each call counts as a long calculation. */
+  ScalarFunction takingLong() {
+    return new ScalarFunction(
+        name,
+        parameters,
+        result,
+        (context, arguments) -> {
+          context.expectsLongCalculation();
+          return body.apply(context, arguments);
         });
   }
 

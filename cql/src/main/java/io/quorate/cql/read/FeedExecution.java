@@ -13,7 +13,6 @@ import io.quorate.cql.request.RequestException;
 import io.quorate.cql.request.ValueSlot;
 import io.quorate.cql.request.Work;
 import io.quorate.environment.Answer;
-import io.quorate.environment.Shard;
 import io.quorate.metadata.schema.ColumnMetadata;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.ErrorCode;
@@ -37,6 +36,7 @@ import java.util.Objects;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -51,21 +51,20 @@ import org.jspecify.annotations.Nullable;
  * end         store this cursor
  * </pre>
  *
- * <p>Owned by the shard that runs it. It pauses when its time slice is over ({@link Work}).
+ * <p>Owned by one thread. A large page is written off the shard ({@link Work}).
  */
 final class FeedExecution {
   private static final int DEFAULT_ROWS = 1_000;
+  private static final int CHANGE_STEPS = 64;
   private static final byte[] ROW = text("row");
   private static final byte[] DELETE = text("delete");
   private static final byte[] CLEAR = text("clear");
   private static final byte[] TOO_LARGE = text("too large");
   private static final byte[] END = text("end");
 
-  private final Shard shard;
   private final SelectPlan plan;
   private final ExecutionContext context;
   private final @Nullable Md5 knownMetadata;
-  private final Consumer<Response> answer;
   private final SelectedRows rows;
   private final RowBuffer row;
   private final RowSource source;
@@ -82,22 +81,15 @@ final class FeedExecution {
   private int nextPart;
 
   private FeedExecution(
-      Shard shard,
       SelectPlan plan,
       ExecutionContext context,
       @Nullable Md5 knownMetadata,
-      Consumer<Response> answer) {
-    this.shard = shard;
+      boolean isTimeUnknown) {
     this.plan = plan;
     this.context = context;
     this.knownMetadata = knownMetadata;
-    this.isTimeUnknown = context.nowSeconds() == 0 || context.coordinator().isTimeDisputed();
+    this.isTimeUnknown = isTimeUnknown;
     this.rows = new SelectedRows(plan, context, false);
-    this.answer =
-        response -> {
-          rows.release();
-          answer.accept(response);
-        };
     this.row = new RowBuffer(plan.columns().size() + Added.values().length, context);
     this.source = new RowSource(plan.slots(), row);
     Arrays.stream(Added.values()).forEach(column -> set(column, null));
@@ -105,28 +97,33 @@ final class FeedExecution {
 
   /** Reads a page and answers exactly once, also in case of an error. */
   static void start(
-      Shard shard,
       SelectPlan plan,
       ExecutionContext context,
       long deadlineNanos,
       @Nullable Md5 knownMetadata,
       Consumer<Response> answer) {
-    FeedExecution execution;
-    ChangeRead read;
-    try {
-      // A consumer keeps a deletion for good, so no single clock may let a value expire.
-      execution = new FeedExecution(shard, plan, context.atConfirmedTime(), knownMetadata, answer);
-      read = execution.request(Objects.requireNonNull(plan.changes()));
-    } catch (RuntimeException e) {
-      Errors.answer(answer, e);
-      return;
-    }
-    context
-        .coordinator()
-        .readChanges(
-            read,
-            context.request(ConsistencyLevel.LOCAL_QUORUM, deadlineNanos),
-            Answer.of(execution::write, failure -> answer.accept(failure.response())));
+    // A consumer keeps a deletion for good, so no single clock may let a value expire.
+    ExecutionContext confirmed = context.atConfirmedTime();
+    boolean isTimeUnknown = confirmed.nowSeconds() == 0 || context.coordinator().isTimeDisputed();
+    Supplier<FeedExecution> fresh =
+        () -> new FeedExecution(plan, confirmed, knownMetadata, isTimeUnknown);
+    Consumer<ChangePage> write =
+        page ->
+            Errors.answering(
+                answer, () -> confirmed.compute(() -> fresh.get().write(page), answer, answer));
+    Consumer<ChangeRead> read =
+        wanted ->
+            context
+                .coordinator()
+                .readChanges(
+                    wanted,
+                    context.request(ConsistencyLevel.LOCAL_QUORUM, deadlineNanos),
+                    Answer.of(write, failure -> answer.accept(failure.response())));
+    Errors.answering(
+        answer,
+        () ->
+            confirmed.compute(
+                () -> fresh.get().request(Objects.requireNonNull(plan.changes())), read, answer));
   }
 
   private ChangeRead request(FeedQuery query) {
@@ -157,31 +154,25 @@ final class FeedExecution {
     return new ChangeRead(plan.table(), tokens, cursor.copy(), query.cursor() != null, limits);
   }
 
-  /** Writes the changes of a page until the time slice is over, and then continues later. */
-  private void write(ChangePage page) {
-    Response response;
+  private Response write(ChangePage page) {
     try {
       Work work = context.work();
-      work.resetTimeSlice();
       while (!changes.isEmpty() || nextPart < page.parts().size()) {
+        work.resetTimeSlice();
         work.beginRow();
+        work.expects(CHANGE_STEPS);
         work.examined(0);
-        if (work.isTimeSliceOver()) {
-          shard.schedule(0, () -> write(page));
-          return;
-        } else if (changes.isEmpty()) {
+        if (changes.isEmpty()) {
           begin(page.parts().get(nextPart++));
         } else {
           changes.remove().run();
         }
       }
       addEnd(page);
-      response = rows.response(knownMetadata, null);
-    } catch (RuntimeException e) {
-      Errors.answer(answer, e);
-      return;
+      return rows.response(knownMetadata, null);
+    } finally {
+      rows.release();
     }
-    answer.accept(response);
   }
 
   /** Lists the changes of a partition: its rows and cleared slices, and then its deleted rows. */

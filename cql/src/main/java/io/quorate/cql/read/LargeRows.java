@@ -94,7 +94,7 @@ final class LargeRows {
   private void read(RowCompletion row) {
     Answer<ReadResult, RequestFailure> answer =
         Answer.of(part -> add(row, part), execution::failed);
-    execution.pause(
+    execution.pauseOnShard(
         row.sizeBytes(),
         () -> context.coordinator().read(row.nextPart(), execution.request(), answer));
   }

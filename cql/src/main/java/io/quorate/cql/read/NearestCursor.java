@@ -311,11 +311,10 @@ final class NearestCursor extends SelectCursor {
       PartitionRows rows = partitions.get(i);
       if (!addPartition(rows.token(), rows.key(), rows.fragment(), null, false)) {
         int current = i;
-        execution.pause(
-            sizeBytes(partitions), () -> continueWith(() -> addFrom(partitions, current, next)));
+        execution.pause(sizeBytes(partitions), () -> addFrom(partitions, current, next));
         return;
       }
     }
-    next.run();
+    continueWith(next);
   }
 }

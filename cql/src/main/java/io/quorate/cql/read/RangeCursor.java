@@ -102,8 +102,7 @@ final class RangeCursor extends SelectCursor implements Answer<RangeRows, Reques
   void read() {
     RangePosition start = from;
     if (selectsNothing() || start == null || budget.isSpent()) {
-      endGroup();
-      execution.finish(null);
+      finish();
       return;
     }
     boolean countsRows = !hasFilter() && (plan.grouping() == null || plan.distinct());
@@ -125,6 +124,15 @@ final class RangeCursor extends SelectCursor implements Answer<RangeRows, Reques
       context.coordinator().readRange(read, execution.request(), this);
     } else {
       readAhead.read(read, this);
+    }
+  }
+
+  private void finish() {
+    if (execution.mustLeaveShard()) {
+      execution.pause(0, this::finish);
+    } else {
+      endGroup();
+      execution.finish(null);
     }
   }
 
@@ -166,6 +174,10 @@ final class RangeCursor extends SelectCursor implements Answer<RangeRows, Reques
 
   /** Adds partitions to the page. Returns false if the page has ended, or pauses. */
   private boolean add(RangeRows result, int firstPartition) {
+    if (execution.mustLeaveShard()) {
+      execution.pause(result.sizeBytes(), () -> continueWith(result, firstPartition));
+      return false;
+    }
     skipsHiddenRows = false;
     List<PartitionRows> partitions = result.partitions();
     for (int i = firstPartition; i < partitions.size(); i++) {

@@ -133,6 +133,10 @@ final class ReadAhead {
 
     @Override
     public void succeeded(RangeRows result) {
+      execution.whenOnShard(() -> take(result));
+    }
+
+    private void take(RangeRows result) {
       if (execution.isDone()) {
         return;
       }

@@ -1,7 +1,6 @@
 package io.quorate.cql.read;
 
 import io.quorate.coordinator.tracing.Trace;
-import io.quorate.cql.request.ClientState;
 import io.quorate.cql.request.ExecutionContext;
 import io.quorate.cql.request.RequestException;
 import io.quorate.cql.request.RequestKind;
@@ -48,11 +47,14 @@ public final class Reads {
     // One long scan must not keep all others of its shard waiting.
     this.scans =
         shards.all().stream()
-            .map(shard -> new ScanQueue(shard, Math.max(2, shard.scaled(SCANS_PER_SHARD))))
+            .map(shard ->
+                new ScanQueue(
+                    shard, shards.turns(shard), Math.max(2, shard.scaled(SCANS_PER_SHARD))))
             .toList();
     this.searches =
         shards.all().stream()
-            .map(shard -> new ScanQueue(shard, shard.scaled(SEARCHES_PER_SHARD)))
+            .map(shard ->
+                new ScanQueue(shard, shards.turns(shard), shard.scaled(SEARCHES_PER_SHARD)))
             .toList();
   }
 
@@ -63,8 +65,7 @@ public final class Reads {
    *
    * @param knownMetadata the metadata id that the client knows, or null if it needs the metadata
    */
-  public void read(
-      SelectPlan plan, ExecutionContext context, @Nullable Md5 knownMetadata, ClientState client) {
+  public void read(SelectPlan plan, ExecutionContext context, @Nullable Md5 knownMetadata) {
     ResponseReceiver answer = context.receiver();
     ConsistencyLevel level =
         plan.changes() == null ? context.parameters().consistency() : ConsistencyLevel.LOCAL_QUORUM;
@@ -72,9 +73,23 @@ public final class Reads {
     if (level == ConsistencyLevel.ANY) {
       throw RequestException.invalid("ANY ConsistencyLevel is only supported for writes");
     }
-    plan.checkLimits(context);
+    context.<List<PartitionKey>>compute(
+        () -> {
+          plan.checkLimits(context);
+          return plan.isByKey() ? PartitionKey.all(plan, context) : List.of();
+        },
+        keys -> read(plan, keys, level, context, knownMetadata),
+        answer);
+  }
+
+  private void read(
+      SelectPlan plan,
+      List<PartitionKey> keys,
+      ConsistencyLevel level,
+      ExecutionContext context,
+      @Nullable Md5 knownMetadata) {
+    ResponseReceiver answer = context.receiver();
     plan.checkGuardrails(context);
-    List<PartitionKey> keys = plan.isByKey() ? PartitionKey.all(plan, context) : List.of();
     if (level.isSerial()) {
       checkSerialRead(context, plan.isByKey() && keys.size() <= 1);
     }
@@ -82,7 +97,7 @@ public final class Reads {
       checkViewRead(context, level);
     }
     if (!plan.isByKey()) {
-      scan(plan, context, knownMetadata, client);
+      scan(plan, context, knownMetadata);
       return;
     }
     if (keys.size() == 1 && context.shedsLoad(plan.table(), keys.getFirst().token(), 0)) {
@@ -92,7 +107,7 @@ public final class Reads {
     Shard here = shards.currentOrFirst();
     if (keys.size() != 1
         || !context.coordinator().answersAlone(plan.table(), keys.getFirst().token(), level)) {
-      SelectExecution.start(here, plan, keys, context, deadlineNanos, knownMetadata, answer);
+      SelectExecution.start(plan, keys, context, deadlineNanos, knownMetadata, answer);
       return;
     }
     Shard owner = shards.owner(keys.getFirst().token());
@@ -101,19 +116,28 @@ public final class Reads {
             ? answer
             : response -> handOver(response, here, answer, context.memory());
     // The task is also queued if the owner is this shard. Tasks for other shards are sent first.
-    owner.execute(() ->
-        SelectExecution.start(owner, plan, keys, context, deadlineNanos, knownMetadata, back));
+    shards
+        .turns(owner)
+        .submit(
+            context.client().workload(),
+            () -> SelectExecution.start(plan, keys, context, deadlineNanos, knownMetadata, back));
   }
 
   /** Executes a SELECT on a system table. */
   public void read(SelectPlan plan, VirtualTable table, ExecutionContext context) {
-    plan.checkLimits(context);
     VirtualExecution.start(
         plan,
         table,
         context,
         context.deadlineNanos(timeouts.get().readMillis()),
         context.receiver());
+  }
+
+  /** Ends the scans that a closed connection has waiting. Called on its shard. */
+  public void dropAbandoned() {
+    int shard = shards.currentOrFirst().index();
+    scans.get(shard).dropAbandoned();
+    searches.get(shard).dropAbandoned();
   }
 
   private static void checkSerialRead(ExecutionContext context, boolean isOfOnePartition) {
@@ -135,8 +159,7 @@ public final class Reads {
   }
 
   /** Reads rows of all partitions. */
-  private void scan(
-      SelectPlan plan, ExecutionContext context, @Nullable Md5 knownMetadata, ClientState client) {
+  private void scan(SelectPlan plan, ExecutionContext context, @Nullable Md5 knownMetadata) {
     ResponseReceiver answer = context.receiver();
     context.refuseCausality("A read without a partition key");
     long deadlineNanos = context.deadlineNanos(timeouts.get().rangeMillis());
@@ -144,21 +167,21 @@ public final class Reads {
     (plan.usesIndex() || plan.changes() != null ? searches : scans)
         .get(here.index())
         .add(
+            context.client(),
             last -> {
               Trace trace = answer.trace();
               if (trace != null) {
                 trace.add("the scan begins; each shard runs a few at the same time");
               }
               if (plan.changes() == null) {
-                SelectExecution.start(
-                    here, plan, List.of(), context, deadlineNanos, knownMetadata, last);
+                SelectExecution.start(plan, List.of(), context, deadlineNanos, knownMetadata, last);
               } else {
-                FeedExecution.start(here, plan, context, deadlineNanos, knownMetadata, last);
+                FeedExecution.start(plan, context, deadlineNanos, knownMetadata, last);
               }
             },
             context.parameters().consistency(),
             deadlineNanos - context.clock().nanos(),
-            client.admitScan(answer));
+            context.client().admitScan(answer));
   }
 
   /** Passes a result to another shard. Its size is counted while it waits there. */

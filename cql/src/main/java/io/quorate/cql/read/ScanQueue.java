@@ -1,25 +1,36 @@
 package io.quorate.cql.read;
 
 import io.quorate.coordinator.request.RequestFailure;
+import io.quorate.cql.request.ClientState;
+import io.quorate.cql.request.RequestException;
 import io.quorate.environment.Shard;
+import io.quorate.environment.ShardTurns;
 import io.quorate.environment.Timer;
+import io.quorate.environment.WorkloadId;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.Response;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Limits the number of scans that run at the same time. A scan is a read without a partition key.
  * It uses the shards for milliseconds again and again, and a request for one row must not wait for
- * thousands of scans. Belongs to one shard.
+ * thousands of scans.
+ *
+ * <p>The workloads that have scans divide the places equally, and batch work gets fewer. Each has
+ * at least one place. It does not wait for the places that another one took while it was alone, so
+ * the limit can be exceeded until those scans end. Belongs to one shard.
  */
 final class ScanQueue {
   private final int maxRunning;
 
   private final Shard shard;
-  private final LinkedHashSet<Waiting> waiting = new LinkedHashSet<>();
-  private int running;
+  private final ShardTurns turns;
+  private final Map<WorkloadId, Places> byWorkload = new LinkedHashMap<>();
   private boolean starting;
 
   /** A scan that has not started. */
@@ -34,19 +45,34 @@ final class ScanQueue {
     void start(Consumer<Response> answer);
   }
 
+  /** The scans of one workload. */
+  private static final class Places {
+    final WorkloadId workload;
+    final LinkedHashSet<Waiting> waiting = new LinkedHashSet<>();
+    int running;
+
+    Places(WorkloadId workload) {
+      this.workload = workload;
+    }
+  }
+
   private static final class Waiting {
+    final ClientState client;
     final Scan scan;
     final Consumer<Response> answer;
-    @Nullable Timer timeout;
+    Timer timeout = () -> {};
+    boolean hasEnded;
 
-    Waiting(Scan scan, Consumer<Response> answer) {
+    Waiting(ClientState client, Scan scan, Consumer<Response> answer) {
+      this.client = client;
       this.scan = scan;
       this.answer = answer;
     }
   }
 
-  ScanQueue(Shard shard, int maxRunning) {
+  ScanQueue(Shard shard, ShardTurns turns, int maxRunning) {
     this.shard = shard;
+    this.turns = turns;
     this.maxRunning = maxRunning;
   }
 
@@ -55,20 +81,60 @@ final class ScanQueue {
    *
    * @param level the level of the scan, for the error if it cannot start in time
    */
-  void add(Scan scan, ConsistencyLevel level, long leftNanos, Consumer<Response> answer) {
-    Waiting added = new Waiting(scan, answer);
-    waiting.add(added);
-    if (running == maxRunning) {
+  void add(
+      ClientState client,
+      Scan scan,
+      ConsistencyLevel level,
+      long leftNanos,
+      Consumer<Response> answer) {
+    Places places = byWorkload.computeIfAbsent(client.workload(), Places::new);
+    Waiting added = new Waiting(client, scan, answer);
+    places.waiting.add(added);
+    if (places.running + places.waiting.size() > share(places)) {
       added.timeout =
           shard.schedule(
               Math.max(0, leftNanos),
-              () -> {
-                if (waiting.remove(added)) {
-                  answer.accept(RequestFailure.readTimeout(level, 0, 1, false).response());
-                }
-              });
+              () ->
+                  refuse(places, added, RequestFailure.readTimeout(level, 0, 1, false).response()));
     }
     startWaiting();
+  }
+
+  /** Ends the waiting scans whose connections are closed. */
+  void dropAbandoned() {
+    for (Places places : List.copyOf(byWorkload.values())) {
+      for (Waiting scan : places.waiting.stream().filter(each -> each.client.isClosed()).toList()) {
+        refuse(places, scan, RequestException.abandoned().response());
+      }
+    }
+  }
+
+  private static void refuse(Places places, Waiting scan, Response why) {
+    if (places.waiting.remove(scan)) {
+      scan.timeout.cancel();
+      scan.answer.accept(why);
+    }
+  }
+
+  private int share(Places places) {
+    int ordinary = 0;
+    for (WorkloadId each : byWorkload.keySet()) {
+      ordinary += each.isBatch() ? 0 : 1;
+    }
+    return ordinary == 0
+        ? Math.max(1, maxRunning / byWorkload.size())
+        : places.workload.shareOf(maxRunning / ordinary);
+  }
+
+  /** Returns a workload that may start a scan. */
+  private @Nullable Places nextToStart() {
+    byWorkload.values().removeIf(places -> places.running == 0 && places.waiting.isEmpty());
+    for (Places places : byWorkload.values()) {
+      if (!places.waiting.isEmpty() && places.running < share(places)) {
+        return places;
+      }
+    }
+    return null;
   }
 
   private void startWaiting() {
@@ -77,18 +143,9 @@ final class ScanQueue {
     }
     starting = true;
     RuntimeException bug = null;
-    while (running < maxRunning && !waiting.isEmpty()) {
-      Waiting next = waiting.removeFirst();
-      if (next.timeout != null) {
-        next.timeout.cancel();
-      }
-      running++;
+    for (Places places = nextToStart(); places != null; places = nextToStart()) {
       try {
-        next.scan.start(response -> {
-          running--;
-          next.answer.accept(response);
-          startWaiting();
-        });
+        startFirst(places);
       } catch (RuntimeException e) {
         bug = e; // this scan has been answered; start the others before rethrowing
       }
@@ -97,5 +154,21 @@ final class ScanQueue {
     if (bug != null) {
       throw bug;
     }
+  }
+
+  private void startFirst(Places places) {
+    Waiting next = places.waiting.removeFirst();
+    next.timeout.cancel();
+    places.running++;
+    Consumer<Response> end =
+        response -> {
+          if (!next.hasEnded) { // a bug after the answer gives a second one
+            next.hasEnded = true;
+            places.running--;
+            next.answer.accept(response);
+            startWaiting();
+          }
+        };
+    turns.execute(places.workload, () -> next.scan.start(end));
   }
 }

@@ -1,6 +1,7 @@
 package io.quorate.cql.read;
 
 import io.quorate.coordinator.index.IndexCondition;
+import io.quorate.cql.expression.ColumnValue;
 import io.quorate.cql.expression.RowBuffer;
 import io.quorate.cql.expression.RowSource;
 import io.quorate.cql.expression.SelectedCells;
@@ -9,6 +10,7 @@ import io.quorate.cql.request.ExecutionContext;
 import io.quorate.cql.request.RequestException;
 import io.quorate.cql.where.ClusteringSlices;
 import io.quorate.cql.where.RowFilter;
+import io.quorate.metadata.schema.ColumnMetadata;
 import io.quorate.protocol.ErrorCode;
 import io.quorate.protocol.types.InvalidValueException;
 import io.quorate.sstable.row.CellSelection;
@@ -27,6 +29,9 @@ import org.jspecify.annotations.Nullable;
 abstract class SelectCursor {
   /** The number of rows to request when it is unknown how many of them the page will contain. */
   static final int CHUNK_ROWS = 1_000;
+
+  /** A larger partition may have heavy rows. Finding that out would cost a second read of it. */
+  private static final int LARGE_PARTITION_BYTES = 64 << 10;
 
   final SelectExecution execution;
   final SelectPlan plan;
@@ -154,6 +159,12 @@ abstract class SelectCursor {
    */
   final boolean addPartition(
       long token, byte[] key, byte[] fragment, byte @Nullable [] reached, boolean isLimited) {
+    if (fragment.length > LARGE_PARTITION_BYTES && computes()) {
+      execution.becomeHeavy();
+    }
+    if (execution.mustLeaveShard()) {
+      return false;
+    }
     if (!isPaused) {
       stoppedInside = false;
       if (!Arrays.equals(key, partitionKey)) {
@@ -201,8 +212,15 @@ abstract class SelectCursor {
     }
   }
 
+  /** Returns whether the values of a row are more than copied into the page. */
+  private boolean computes() {
+    return !everyRowCounts()
+        || plan.columns().stream().anyMatch(ColumnMetadata::isMultiCell)
+        || !plan.selection().columns().stream().allMatch(ColumnValue.Plain.class::isInstance);
+  }
+
   private boolean pauses() {
-    isPaused = context.work().isTimeSliceOver();
+    isPaused = context.work().pauses();
     return isPaused;
   }
 

@@ -6,10 +6,10 @@ import io.quorate.cql.request.Errors;
 import io.quorate.cql.request.ExecutionContext;
 import io.quorate.cql.request.RequestException;
 import io.quorate.cql.request.Work;
-import io.quorate.environment.Shard;
 import io.quorate.metadata.Feature;
 import io.quorate.protocol.Md5;
 import io.quorate.protocol.Response;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
@@ -23,6 +23,10 @@ import org.jspecify.annotations.Nullable;
  * {@link #advance} time slices this recursion into a loop, so that a million partitions do not need
  * a million stack frames. The execution {@linkplain #pause pauses} when its time slice is over
  * ({@link Work}).
+ *
+ * <p>An execution is <em>heavy</em> if single rows are too much work for a shard. It still reads on
+ * its shard, but another thread adds the rows to the page. That thread owns the execution until it
+ * advances, pauses or answers. If this shows only within a row, the page begins again.
  */
 final class SelectExecution {
   /** Each slice of a read counts as this number of bytes of {@link Work}. */
@@ -37,23 +41,31 @@ final class SelectExecution {
   final @Nullable NearestRows nearest;
 
   private final List<PartitionKey> keys;
-  private final Shard shard;
   private final @Nullable Md5 knownMetadata;
   private final Consumer<Response> answer;
+
+  /** The memory of the keys, slices and filters. */
+  private final long boundBytes;
+
   private SelectCursor cursor;
   private boolean running;
   private boolean again;
   private boolean done;
+  private boolean isHeavy;
+
+  /** The task with which the shard continues. Set by the other thread. */
+  private @Nullable Runnable onReturn;
+
+  /** The answers that arrive while the other thread works; otherwise null. Owned by the shard. */
+  private @Nullable List<Runnable> postponed;
 
   /**
    * Reads a page and answers exactly once, also in case of an error.
    *
-   * @param shard the calling shard
    * @param keys the result of {@link PartitionKey#all}; empty if the plan is not by key
    * @param knownMetadata the metadata id that the client knows, or null if it needs the metadata
    */
   static void start(
-      Shard shard,
       SelectPlan plan,
       List<PartitionKey> keys,
       ExecutionContext context,
@@ -63,8 +75,11 @@ final class SelectExecution {
     SelectExecution execution;
     try {
       context.work().resetTimeSlice();
-      execution =
-          new SelectExecution(shard, plan, keys, context, deadlineNanos, knownMetadata, answer);
+      context.work().setMovable(true);
+      execution = new SelectExecution(plan, keys, context, deadlineNanos, knownMetadata, answer);
+    } catch (Work.TooLong e) {
+      startHeavy(plan, keys, context, deadlineNanos, knownMetadata, answer);
+      return;
     } catch (RuntimeException e) {
       Errors.answer(answer, e);
       return;
@@ -72,15 +87,30 @@ final class SelectExecution {
     execution.advance();
   }
 
-  private SelectExecution(
-      Shard shard,
+  private static void startHeavy(
       SelectPlan plan,
       List<PartitionKey> keys,
       ExecutionContext context,
       long deadlineNanos,
       @Nullable Md5 knownMetadata,
       Consumer<Response> answer) {
-    this.shard = shard;
+    context.offShard(
+        () -> {
+          SelectExecution execution =
+              new SelectExecution(plan, keys, context, deadlineNanos, knownMetadata, answer);
+          execution.isHeavy = true;
+          return execution::advance;
+        },
+        e -> Errors.answer(answer, e));
+  }
+
+  private SelectExecution(
+      SelectPlan plan,
+      List<PartitionKey> keys,
+      ExecutionContext context,
+      long deadlineNanos,
+      @Nullable Md5 knownMetadata,
+      Consumer<Response> answer) {
     this.plan = plan;
     this.context = context;
     this.deadlineNanos = deadlineNanos;
@@ -106,7 +136,8 @@ final class SelectExecution {
               + " for this query");
     }
     // The keys, slices and filters stay in memory while the execution waits for replicas.
-    rows.hold(context.work().computedBytes());
+    this.boundBytes = context.work().computedBytes();
+    rows.hold(boundBytes);
   }
 
   private SelectCursor cursor(@Nullable PagingState last) {
@@ -136,6 +167,10 @@ final class SelectExecution {
 
   /** Starts the execution, or continues it after a read. */
   void advance() {
+    if (context.work().isOffShard()) {
+      onReturn = this::advance;
+      return;
+    }
     if (running) {
       again = true;
       return;
@@ -144,10 +179,11 @@ final class SelectExecution {
     do {
       again = false;
       try {
+        context.client().requireOpen();
         // The time slice goes on during a read, because the read may run on this shard.
         context.work().examined(SLICE_BYTES * cursor.slices.size());
-        if (context.work().isTimeSliceOver()) {
-          pause(0, this::advance);
+        if (context.work().pauses()) {
+          pauseOnShard(0, this::advance);
         } else {
           cursor.read();
         }
@@ -163,25 +199,79 @@ final class SelectExecution {
     return context.request(context.parameters().consistency(), deadlineNanos);
   }
 
+  /** Lets another thread add all further rows. */
+  void becomeHeavy() {
+    isHeavy = true;
+  }
+
+  /** Returns whether the execution has to {@link #pause} before it computes anything. */
+  boolean mustLeaveShard() {
+    return isHeavy && !context.work().isOffShard();
+  }
+
   /**
-   * Lets the shard serve other requests, and then continues unless the request has timed out.
+   * Lets the shard serve other requests, and then continues unless the request has ended.
    *
    * @param heldBytes the size of the rows that were read, but not yet added to the page
+   * @param rest runs on another thread if the execution is heavy, so it must not read
    */
   void pause(long heldBytes, Runnable rest) {
     rows.hold(heldBytes);
-    // The shard reads its sockets before it runs a timer, but not before it runs a task.
-    shard.schedule(
-        0,
+    Runnable resume = () -> resume(heldBytes, rest);
+    if (context.work().isOffShard()) {
+      onReturn = () -> leaveShard(resume);
+    } else {
+      context.later(isHeavy ? () -> leaveShard(resume) : resume);
+    }
+  }
+
+  /** Like {@link #pause}, for a step that reads. */
+  void pauseOnShard(long heldBytes, Runnable rest) {
+    rows.hold(heldBytes);
+    context.later(() -> resume(heldBytes, rest));
+  }
+
+  private void resume(long heldBytes, Runnable rest) {
+    if (context.clock().nanos() - deadlineNanos > 0) {
+      failed(RequestFailure.readTimeout(context.parameters().consistency(), 0, 1, false));
+      return;
+    }
+    try {
+      context.client().requireOpen();
+      rows.hold(-heldBytes);
+      context.work().resetTimeSlice();
+      rest.run();
+    } catch (RuntimeException e) {
+      failed(e);
+    }
+  }
+
+  private void leaveShard(Runnable step) {
+    postponed = new ArrayList<>();
+    onReturn = null;
+    context.offShard(
         () -> {
-          if (context.clock().nanos() - deadlineNanos > 0) {
-            failed(RequestFailure.readTimeout(context.parameters().consistency(), 0, 1, false));
-          } else {
-            rows.hold(-heldBytes);
-            context.work().resetTimeSlice();
-            rest.run();
-          }
-        });
+          step.run();
+          Runnable next = Objects.requireNonNull(onReturn);
+          return () -> returnToShard(next);
+        },
+        e -> returnToShard(() -> failed(e)));
+  }
+
+  private void returnToShard(Runnable next) {
+    List<Runnable> answers = Objects.requireNonNull(postponed);
+    postponed = null;
+    answers.forEach(Runnable::run);
+    next.run();
+  }
+
+  /** Takes the answer to an early read, as soon as the shard owns the execution. */
+  void whenOnShard(Runnable take) {
+    if (postponed == null) {
+      take.run();
+    } else {
+      postponed.add(take);
+    }
   }
 
   /**
@@ -190,6 +280,11 @@ final class SelectExecution {
    * @param nextPage the state with which the next page begins; null if there are no more rows
    */
   void finish(@Nullable PagingState nextPage) {
+    isHeavy |= rows.hasMuchToSort();
+    if (mustLeaveShard()) {
+      pause(0, () -> finish(nextPage));
+      return;
+    }
     PagingState next = nearest == null ? nextPage : nearest.fillPage();
     answer(rows.response(knownMetadata, next));
   }
@@ -203,12 +298,26 @@ final class SelectExecution {
   }
 
   void failed(RuntimeException e) {
-    Errors.answer(this::answer, e);
+    if (context.work().isOffShard()) {
+      onReturn = () -> failed(e);
+    } else if (!(e instanceof Work.TooLong)) {
+      Errors.answer(this::answer, e);
+    } else if (!done) {
+      done = true;
+      rows.release();
+      context.work().beginAgain(boundBytes);
+      // In a later task, because the callers of this method still use the context.
+      context.later(() -> startHeavy(plan, keys, context, deadlineNanos, knownMetadata, answer));
+    }
   }
 
   private void answer(Response response) {
     if (done) {
       return; // a bug after the answer
+    }
+    if (context.work().isOffShard()) {
+      onReturn = () -> answer(response);
+      return;
     }
     done = true;
     rows.release();

@@ -27,6 +27,8 @@ final class SelectedRows extends ResultRows {
   /** The estimated size of a value in {@link #toSort} without its bytes. */
   private static final int VALUE_BYTES = 24;
 
+  private static final int MOST_SORTED_ON_SHARD = 1_000;
+
   private final SelectPlan plan;
   private final ExecutionContext context;
   private final List<Aggregate.State> aggregates;
@@ -59,6 +61,11 @@ final class SelectedRows extends ResultRows {
 
   boolean isSorted() {
     return isSorted;
+  }
+
+  /** Returns whether sorting the rows would hold a shard. */
+  boolean hasMuchToSort() {
+    return toSort.size() > MOST_SORTED_ON_SHARD;
   }
 
   /** Returns whether each row that is added is a row of the page. */

@@ -5,6 +5,7 @@ import io.quorate.cql.request.Errors;
 import io.quorate.cql.request.ExecutionContext;
 import io.quorate.cql.request.PartitionKeyFormat;
 import io.quorate.cql.request.RequestException;
+import io.quorate.cql.request.Work;
 import io.quorate.cql.system.VirtualTable;
 import io.quorate.cql.where.ClusteringSlices;
 import io.quorate.cql.where.RowFilter;
@@ -27,10 +28,14 @@ import java.util.Objects;
 import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import java.util.function.LongPredicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Executes a SELECT on a virtual table. All rows are computed again for each page. */
 final class VirtualExecution {
+  /** The steps of {@link Work} for computing a row, or for sorting it. */
+  private static final int ROW_STEPS = 512;
+
   private final SelectPlan plan;
   private final ExecutionContext context;
   private final RowFilter filter;
@@ -58,6 +63,10 @@ final class VirtualExecution {
   @SuppressWarnings("ArrayRecordComponent") // never compared
   private record Keyed(long token, byte[] key, byte[] rowKey, VirtualTable.Row row) {}
 
+  /** The rows that a statement names. */
+  @SuppressWarnings("ArrayRecordComponent") // never compared
+  private record Named(byte @Nullable [] key, BiPredicate<String, String> wanted) {}
+
   private VirtualExecution(SelectPlan plan, ExecutionContext context) {
     this.plan = plan;
     this.context = context;
@@ -84,14 +93,39 @@ final class VirtualExecution {
     if (plan.orderedColumns() > 0 && plan.restrictions().hasPartitionKeyIn()) {
       throw RequestException.notYet("ORDER BY over several partitions of a system table");
     }
-    byte[] key = key(plan, context);
-    Consumer<List<VirtualTable.Row>> select =
-        rows -> Errors.answering(answer, () -> answer.accept(run(plan, rows, context)));
-    if (key == null || !table.isSpread()) {
-      table.rows(wanted(key, plan, context), select);
-      return;
+    context.compute(
+        () -> {
+          plan.checkLimits(context);
+          byte[] key = key(plan, context);
+          return new Named(key, wanted(key, plan, context));
+        },
+        named -> read(named, plan, table, context, deadlineNanos, answer),
+        answer);
+  }
+
+  private static void read(
+      Named named,
+      SelectPlan plan,
+      VirtualTable table,
+      ExecutionContext context,
+      long deadlineNanos,
+      Consumer<Response> answer) {
+    Consumer<Supplier<List<VirtualTable.Row>>> select =
+        rows ->
+            Errors.answering(
+                answer,
+                () ->
+                    context.compute(() -> run(plan, rows.get(), context), answer::accept, answer));
+    byte[] key = named.key();
+    if (key != null && table.isSpread()) {
+      table.find(
+          key,
+          deadlineNanos,
+          Answer.of(
+              rows -> select.accept(() -> rows), failure -> answer.accept(failure.response())));
+    } else {
+      table.rows(named.wanted(), () -> context.work().expects(ROW_STEPS), select);
     }
-    table.find(key, deadlineNanos, Answer.of(select, failure -> answer.accept(failure.response())));
   }
 
   /** Returns the only partition key of the statement; null if it has none, or several. */
@@ -126,6 +160,7 @@ final class VirtualExecution {
   private static Response.Rows run(
       SelectPlan plan, List<VirtualTable.Row> virtualRows, ExecutionContext context) {
     context.work().resetTimeSlice();
+    context.work().expects((long) ROW_STEPS * virtualRows.size());
     VirtualExecution execution = new VirtualExecution(plan, context);
     try {
       execution.partitions(virtualRows).forEach(execution::addPartition);

@@ -28,4 +28,8 @@ public final class ChangeSize {
           "The changes of this request have more than " + MAX_BYTES + " bytes");
     }
   }
+
+  void clear() {
+    finishedBytes = 0;
+  }
 }

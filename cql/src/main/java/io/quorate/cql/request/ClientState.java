@@ -2,6 +2,7 @@ package io.quorate.cql.request;
 
 import io.quorate.environment.Clock;
 import io.quorate.environment.MemoryBudget;
+import io.quorate.environment.WorkloadId;
 import io.quorate.metadata.roles.Access;
 import io.quorate.metadata.roles.Login;
 import io.quorate.metadata.roles.RoleUsage;
@@ -10,7 +11,10 @@ import io.quorate.protocol.Response;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** The CQL state of a client connection. Owned by the connection's shard; not thread-safe. */
+/**
+ * The CQL state of a client connection. Owned by the connection's shard. Any thread may ask for its
+ * memory and its workload, and whether it is open.
+ */
 public final class ClientState {
   private @Nullable String keyspace;
   private long executions;
@@ -24,6 +28,9 @@ public final class ClientState {
   private @Nullable Roles checkedRoles;
 
   private Access access = Access.ANONYMOUS;
+  private boolean hasDeclaredBatch;
+  private volatile WorkloadId workload;
+  private volatile boolean isClosed;
 
   /**
    * Creates the state of a new connection.
@@ -34,6 +41,43 @@ public final class ClientState {
   public ClientState(MemoryBudget.Account memory, @Nullable Login login) {
     this.memory = memory;
     this.login = login;
+    this.workload = workload(login, login != null && login.role().limits().isBatch());
+  }
+
+  private static WorkloadId workload(@Nullable Login login, boolean isBatch) {
+    WorkloadId ofRole = login == null ? WorkloadId.ANONYMOUS : WorkloadId.ofRole(login.role().id());
+    return isBatch ? ofRole.asBatch() : ofRole;
+  }
+
+  /** Returns the workload of the client, by the roles of its last request. */
+  public WorkloadId workload() {
+    return workload;
+  }
+
+  /** Makes the connection batch work, whatever its role is. */
+  public void declareBatch() {
+    hasDeclaredBatch = true;
+    workload = workload(login, true);
+  }
+
+  /** Notes that the connection has ended. Its reads and computations stop at their next step. */
+  public void close() {
+    isClosed = true;
+  }
+
+  public boolean isClosed() {
+    return isClosed;
+  }
+
+  /**
+   * Ends a request whose answer nobody will read.
+   *
+   * @throws RequestException if the connection has ended
+   */
+  public void requireOpen() {
+    if (isClosed) {
+      throw RequestException.abandoned();
+    }
   }
 
   /**
@@ -48,6 +92,7 @@ public final class ClientState {
         throw RequestException.unauthorized(refusal);
       }
       access = login.access(roles);
+      workload = workload(login, hasDeclaredBatch || access.limits().isBatch());
       checkedRoles = roles;
     }
     return access;

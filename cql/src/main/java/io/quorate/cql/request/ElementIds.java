@@ -44,6 +44,11 @@ public abstract class ElementIds {
     appendsNewLists = true;
   }
 
+  /** Numbers the elements of new lists from the start, because the request is computed again. */
+  final void restart() {
+    newListCount = 0;
+  }
+
   /** Returns the identifiers for a request that is not conditional. */
   static ElementIds of(TimeUuids clock) {
     return new ElementIds() {

@@ -15,20 +15,23 @@ import io.quorate.protocol.BoundValues;
 import io.quorate.protocol.CausalContext;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.QueryParameters;
+import io.quorate.protocol.Response;
+import io.quorate.protocol.types.CqlType;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The context of one execution of a statement: bound values, time, and the services for functions.
- * Owned by one shard at a time. It may be passed to another shard that executes the statement.
+ * Owned by one thread at a time. It may be passed to another shard that executes the statement.
  */
 public final class ExecutionContext implements ScalarFunction.Context {
   private final NodeServices node;
   private final @Nullable CausalSession session;
-  private final MemoryBudget.Account memory;
+  private final ClientState client;
   private final Access access;
   private final QueryParameters parameters;
   private final BoundValues values;
@@ -64,25 +67,25 @@ public final class ExecutionContext implements ScalarFunction.Context {
       TimeUuids timeUuids,
       Supplier<Guardrails> guardrails,
       LargeData largeData,
-      BackdatedWrites backdatedWrites) {}
+      BackdatedWrites backdatedWrites,
+      Computations computations) {}
 
   /**
    * Creates the context of a request.
    *
-   * @param memory the memory account for the rows of the result
    * @param access the permissions of the client
    * @param receiver the receiver of the response
    */
   public ExecutionContext(
       NodeServices node,
-      MemoryBudget.Account memory,
+      ClientState client,
       Access access,
       QueryParameters parameters,
       ResponseReceiver receiver) {
     this(
         node,
         session(parameters.causalContext(), receiver),
-        memory,
+        client,
         access,
         parameters,
         parameters.values(),
@@ -90,7 +93,7 @@ public final class ExecutionContext implements ScalarFunction.Context {
         expirySeconds(parameters.nowSeconds(), node.clock().wallSeconds()),
         ElementIds.of(node.timeUuids()),
         new ChangeSize(),
-        new Work(node.clock()),
+        new Work(node.clock(), client, node.computations()),
         receiver);
   }
 
@@ -121,7 +124,7 @@ public final class ExecutionContext implements ScalarFunction.Context {
   private ExecutionContext(
       NodeServices node,
       @Nullable CausalSession session,
-      MemoryBudget.Account memory,
+      ClientState client,
       Access access,
       QueryParameters parameters,
       BoundValues values,
@@ -133,7 +136,7 @@ public final class ExecutionContext implements ScalarFunction.Context {
       ResponseReceiver receiver) {
     this.node = node;
     this.session = session;
-    this.memory = memory;
+    this.client = client;
     this.access = access;
     this.parameters = parameters;
     this.values = values;
@@ -150,7 +153,7 @@ public final class ExecutionContext implements ScalarFunction.Context {
     return new ExecutionContext(
         node,
         session,
-        memory,
+        client,
         access,
         parameters,
         others,
@@ -173,7 +176,7 @@ public final class ExecutionContext implements ScalarFunction.Context {
     return new ExecutionContext(
         node,
         session,
-        memory,
+        client,
         access,
         parameters,
         values,
@@ -196,7 +199,7 @@ public final class ExecutionContext implements ScalarFunction.Context {
         new ExecutionContext(
             node,
             session,
-            memory,
+            client,
             viewer,
             parameters,
             values,
@@ -216,7 +219,59 @@ public final class ExecutionContext implements ScalarFunction.Context {
   }
 
   public MemoryBudget.Account memory() {
-    return memory;
+    return client.memory();
+  }
+
+  public ClientState client() {
+    return client;
+  }
+
+  /** Continues the request on this shard, after other requests have had their turn. */
+  public void later(Runnable rest) {
+    node.computations().turns().later(client.workload(), rest);
+  }
+
+  /**
+   * Computes a value, and passes it on. If that is too much for a shard, the computation begins
+   * again on another thread. So it must have no effect outside this context.
+   *
+   * @param then called on this shard, mostly before this method returns
+   * @param answer gets the errors after a move. The other errors are thrown
+   */
+  public <T> void compute(Supplier<T> computation, Consumer<T> then, Consumer<Response> answer) {
+    T value;
+    work.setMovable(true);
+    try {
+      value = computation.get();
+    } catch (Work.TooLong e) {
+      computeAgain(computation, then, answer);
+      return;
+    }
+    work.setMovable(false);
+    then.accept(value);
+  }
+
+  private <T> void computeAgain(
+      Supplier<T> computation, Consumer<T> then, Consumer<Response> answer) {
+    work.beginAgain(0);
+    changeSize.clear();
+    elementIds.restart();
+    offShard(
+        () -> {
+          T value = computation.get();
+          return () -> Errors.answering(answer, () -> then.accept(value));
+        },
+        e -> Errors.answer(answer, e));
+  }
+
+  /**
+   * Runs a step on another thread, which owns this context meanwhile.
+   *
+   * @param step returns the task with which this shard continues
+   * @param failed gets the exception of the step, or the reason why it has not run, on this shard
+   */
+  public void offShard(Supplier<Runnable> step, Consumer<RuntimeException> failed) {
+    node.computations().run(client, work, step, failed);
   }
 
   public Access access() {
@@ -322,7 +377,8 @@ public final class ExecutionContext implements ScalarFunction.Context {
 
   /** Returns the context for a request of this execution to the coordinator. */
   public RequestContext request(ConsistencyLevel level, long deadlineNanos) {
-    return new RequestContext(level, deadlineNanos, receiver.trace(), session);
+    return new RequestContext(
+        level, deadlineNanos, receiver.trace(), session, client.workload().isBatch());
   }
 
   /**
@@ -403,6 +459,16 @@ public final class ExecutionContext implements ScalarFunction.Context {
   @Override
   public void computed(long bytes) {
     work.computed(bytes);
+  }
+
+  @Override
+  public void expects(CqlType type, byte @Nullable [] value) {
+    work.expects(type, value);
+  }
+
+  @Override
+  public void expectsLongCalculation() {
+    work.expectsLongCalculation();
   }
 
   /** Returns the identifiers for elements that the request writes to lists. */

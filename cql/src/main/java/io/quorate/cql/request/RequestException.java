@@ -73,4 +73,9 @@ public final class RequestException extends RuntimeException {
   public Response.Failure response() {
     return new Response.Failure(code, String.valueOf(getMessage()), details);
   }
+
+  /** Returns the end of a request whose connection is closed. Only logs and metrics show it. */
+  public static RequestException abandoned() {
+    return new RequestException(ErrorCode.OVERLOADED, "The connection of this request is closed");
+  }
 }

@@ -1,6 +1,9 @@
 package io.quorate.cql.request;
 
 import io.quorate.environment.Clock;
+import io.quorate.protocol.types.BigEndian;
+import io.quorate.protocol.types.CqlType;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The work of one request on its shard. Each part of a statement is limited, but the limits
@@ -11,11 +14,16 @@ import io.quorate.environment.Clock;
  * write.
  *
  * <p>Time is limited by <em>time slices</em>. A time slice begins at the first reading of the
- * clock, and is over after 10 ms. A SELECT then pauses before its next row, so that other requests
- * can run. A request that cannot pause is refused one second later. Most requests are too small to
- * read the clock.
+ * clock. It is over after 10 ms, or with the turn of the role. A SELECT then pauses before its next
+ * row, so that other requests can run. A request that cannot pause is refused one second later.
+ * Most requests are too small to read the clock.
  *
- * <p>Owned by one shard at a time.
+ * <p>A single operation cannot pause. So code announces it by {@link #expects}, in <em>steps</em>
+ * of a few nanoseconds. If one row or write needs too many, {@link TooLong} is thrown, and the
+ * request repeats this part on another thread ({@link Computations}). Steps are counted and not
+ * timed, so a pause of the JVM moves no request.
+ *
+ * <p>Owned by one thread at a time.
  */
 public final class Work {
   private static final long MAX_BYTES = 128 << 20;
@@ -28,6 +36,31 @@ public final class Work {
   /** Each report counts as at least this number of bytes, since {@code exp} of 5 bytes is slow. */
   private static final int STEP_BYTES = 64;
 
+  /** The most steps on a shard without a chance to pause. */
+  private static final int MAX_STEPS = 64 << 10;
+
+  private static final int STEPS_PER_REPORT = 16;
+
+  /** The limit of long calculations for work that cannot leave its shard. */
+  private static final int MAX_PINNED_CALCULATIONS = 16;
+
+  /** Thrown instead of doing too much on a shard. Nothing has left the request yet. */
+  public static final class TooLong extends RuntimeException {
+    private static final long serialVersionUID = 1;
+
+    private TooLong() {
+      super(null, null, false, false);
+    }
+  }
+
+  private enum Place {
+    /** On a shard, which it cannot leave. */
+    PINNED,
+    /** On a shard, until it gets {@link TooLong}. */
+    MOVABLE,
+    OFF_SHARD
+  }
+
   private enum TimeSlice {
     UNTIMED,
     RUNNING,
@@ -35,6 +68,11 @@ public final class Work {
   }
 
   private final Clock clock;
+  private final @Nullable ClientState client;
+  private final @Nullable Computations computations;
+  private Place place = Place.PINNED;
+  private long steps;
+  private int pinnedCalculations;
   private long computedBytes;
   private long uncheckedBytes;
   private TimeSlice slice = TimeSlice.UNTIMED;
@@ -42,8 +80,95 @@ public final class Work {
   /** The end of the time slice, or of the overtime if the time slice is over. */
   private long endNanos;
 
+  /** Creates work that neither pauses nor ends with a connection. */
   public Work(Clock clock) {
+    this(clock, null, null);
+  }
+
+  Work(Clock clock, @Nullable ClientState client, @Nullable Computations computations) {
     this.clock = clock;
+    this.client = client;
+    this.computations = computations;
+  }
+
+  /** Says whether the caller handles {@link TooLong} from now on. */
+  public void setMovable(boolean isMovable) {
+    place = isMovable ? Place.MOVABLE : Place.PINNED;
+    steps = 0;
+  }
+
+  void leaveShard() {
+    place = Place.OFF_SHARD;
+    resetTimeSlice();
+  }
+
+  void returnToShard() {
+    place = Place.PINNED;
+    resetTimeSlice();
+  }
+
+  public boolean isOffShard() {
+    return place == Place.OFF_SHARD;
+  }
+
+  /**
+   * Announces an operation.
+   *
+   * @throws TooLong if the operation should not run on this shard
+   */
+  public void expects(long operationSteps) {
+    steps += operationSteps;
+    if (steps > MAX_STEPS && place == Place.MOVABLE) {
+      throw new TooLong();
+    }
+  }
+
+  /** Announces that a value is decoded, compared or converted. */
+  public void expects(CqlType type, byte @Nullable [] value) {
+    if (value == null) {
+      return;
+    }
+    long length = value.length;
+    if (type == CqlType.Scalar.DECIMAL && length > Integer.BYTES) {
+      // A sum writes out the zeros of the exponent.
+      length += Math.abs((long) BigEndian.readInt(value, 0)) / 2;
+    }
+    expects(steps(type, length));
+  }
+
+  /** Returns the steps for decoding a value. The digits of a number take quadratic time. */
+  public static long steps(CqlType type, long length) {
+    return length > 128 && hasExactNumbers(type)
+        ? length * (type instanceof CqlType.Scalar ? 256 : 32)
+        : length;
+  }
+
+  /**
+   * Returns the steps for checking and storing a value. Texts and blobs are little more than
+   * copied.
+   */
+  public static long stepsToStore(CqlType type, long length) {
+    return type instanceof CqlType.Scalar && !hasExactNumbers(type)
+        ? length / 16
+        : steps(type, length);
+  }
+
+  private static boolean hasExactNumbers(CqlType type) {
+    return type instanceof CqlType.Scalar
+        ? type == CqlType.Scalar.DECIMAL || type == CqlType.Scalar.VARINT
+        : type.parts().stream().anyMatch(Work::hasExactNumbers);
+  }
+
+  /** Announces a calculation that may take milliseconds, although its arguments are small. */
+  void expectsLongCalculation() {
+    expects(MAX_STEPS + 1L);
+    if (place == Place.PINNED && ++pinnedCalculations > MAX_PINNED_CALCULATIONS) {
+      throw RequestException.invalid(
+          "A write that reads rows, or a transaction, can have at most "
+              + MAX_PINNED_CALCULATIONS
+              + " long calculations with decimals and varints");
+    }
+    checkTime();
   }
 
   /**
@@ -66,6 +191,7 @@ public final class Work {
    * @throws RequestException if the time slice has been over for too long
    */
   public void examined(long bytes) {
+    expects(STEPS_PER_REPORT);
     uncheckedBytes += STEP_BYTES + bytes;
     if (uncheckedBytes >= CHECK_BYTES) {
       uncheckedBytes = 0;
@@ -74,11 +200,17 @@ public final class Work {
   }
 
   private void checkTime() {
+    if (client != null && place != Place.PINNED) {
+      client.requireOpen();
+    }
+    if (computations != null && isOffShard()) {
+      computations.offerCore();
+    }
     long nowNanos = clock.nanos();
     if (slice == TimeSlice.UNTIMED) {
       slice = TimeSlice.RUNNING;
       endNanos = nowNanos + TIME_SLICE_NANOS;
-    } else if (nowNanos - endNanos > 0) {
+    } else if (nowNanos - endNanos > 0 || (slice == TimeSlice.RUNNING && isTurnOver())) {
       if (slice == TimeSlice.OVER) {
         throw RequestException.invalid(
             "The statement computes for more than a second for one row or one write");
@@ -86,6 +218,10 @@ public final class Work {
       slice = TimeSlice.OVER;
       endNanos = nowNanos + MAX_OVERTIME_NANOS;
     }
+  }
+
+  private boolean isTurnOver() {
+    return place == Place.MOVABLE && computations != null && computations.turns().isOver();
   }
 
   /** Returns the bytes that were computed since the last {@link #beginRow}. */
@@ -100,7 +236,14 @@ public final class Work {
     computedBytes = 0;
   }
 
-  public boolean isTimeSliceOver() {
+  /** Forgets what an attempt has computed, except for some bytes that stay in memory. */
+  public void beginAgain(long keptBytes) {
+    computedBytes = keptBytes;
+  }
+
+  /** Called wherever the request can pause. Returns whether it should. */
+  public boolean pauses() {
+    steps = 0;
     return slice == TimeSlice.OVER;
   }
 

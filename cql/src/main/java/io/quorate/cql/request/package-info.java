@@ -7,7 +7,7 @@
  *   <li>{@code Schema}: finds keyspaces, tables and columns by name.
  *   <li>{@code ExecutionContext}: the bound values and the time of one execution. It also has the
  *       {@code ChangeSize} and the {@code ElementIds} of the request. {@code Work} limits its time
- *       and memory.
+ *       and memory. {@code Computations} runs its long steps on other threads.
  *   <li>{@code ResponseReceiver}: gets the response. For statistics and logs, it also gets the
  *       {@code RequestKind} and the {@code ExecutedStatement}.
  *   <li>{@code RequestException}: a refusal. {@code Errors} converts exceptions to responses.
@@ -18,7 +18,7 @@
  * </ul>
  *
  * <p>Threading: a {@code ClientState} belongs to the shard of its connection. An {@code
- * ExecutionContext} belongs to one shard at a time.
+ * ExecutionContext} belongs to one thread at a time.
  */
 @NullMarked
 package io.quorate.cql.request;

@@ -6,6 +6,7 @@ import io.quorate.cql.parser.ParsedStatement.Password;
 import io.quorate.cql.parser.ParsedStatement.RoleOptions;
 import io.quorate.cql.request.RequestException;
 import io.quorate.metadata.ClusterMetadata;
+import io.quorate.metadata.Feature;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.metadata.roles.Cidr;
 import io.quorate.metadata.roles.Credentials;
@@ -16,13 +17,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /** Validates the options of CREATE ROLE and ALTER ROLE, and applies them to a role. Stateless. */
 final class RoleSettings {
   private static final String REQUESTS = "requests_per_second";
   private static final String CONNECTIONS = "connections";
   private static final String SCANS = "concurrent_scans";
-  private static final List<String> LIMITS = List.of(REQUESTS, CONNECTIONS, SCANS);
+  private static final String WORKLOAD = "workload";
+  private static final String BATCH = "batch";
+  private static final List<String> LIMITS = List.of(REQUESTS, CONNECTIONS, SCANS, WORKLOAD);
   private static final int MAX_NETWORKS = 256;
 
   private RoleSettings() {}
@@ -78,7 +82,24 @@ final class RoleSettings {
         options.networks() == null ? old.networks() : networks(options.networks()),
         number(numbers, REQUESTS, old.requestsPerSecond()),
         number(numbers, CONNECTIONS, old.connections()),
-        number(numbers, SCANS, old.concurrentScans()));
+        number(numbers, SCANS, old.concurrentScans()),
+        isBatch(numbers.get(WORKLOAD), old.isBatch(), metadata));
+  }
+
+  private static boolean isBatch(
+      @Nullable String text, boolean otherwise, ClusterMetadata metadata) {
+    if (BATCH.equals(text) && !metadata.features().contains(Feature.WORKLOADS)) {
+      throw RequestException.invalid(
+          "A role can be batch work only when the upgrade of all nodes is finalized");
+    }
+    return switch (text) {
+      case null -> otherwise;
+      case BATCH -> true;
+      case "interactive" -> false;
+      default ->
+          throw RequestException.invalid(
+              WORKLOAD + " is '" + text + "'; 'batch' or 'interactive' is expected");
+    };
   }
 
   private static int number(Map<String, String> numbers, String key, int otherwise) {
@@ -127,6 +148,9 @@ final class RoleSettings {
     options.put(CONNECTIONS, Integer.toString(limits.connections()));
     options.put(SCANS, Integer.toString(limits.concurrentScans()));
     options.values().removeIf("0"::equals);
+    if (limits.isBatch()) {
+      options.put(WORKLOAD, BATCH);
+    }
     if (!limits.networks().isEmpty()) {
       options.put(
           "cidrs", String.join(", ", limits.networks().stream().map(Cidr::toString).toList()));

@@ -21,14 +21,18 @@ import java.util.function.BiConsumer;
 import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** A table whose rows are computed for each query. Immutable, safe for concurrent use. */
 public final class VirtualTable {
   private final TableMetadata metadata;
 
-  /** Adds the rows, and then runs its second argument on the same shard. */
+  /** Adds the rows, and then runs its second argument. */
   private final BiConsumer<Rows, Runnable> fill;
+
+  /** True if {@link #fill} needs a shard. Otherwise it ends at once, on any thread. */
+  private final boolean isGathered;
 
   /** Null if every node can compute all rows. */
   private final @Nullable Finder finder;
@@ -117,6 +121,7 @@ public final class VirtualTable {
     private final List<Row> rows = new ArrayList<>();
 
     private final BiPredicate<String, String> isWanted;
+    private Runnable beforeRow = () -> {};
 
     private Rows(TableMetadata table, BiPredicate<String, String> isWanted) {
       this.table = table;
@@ -132,6 +137,7 @@ public final class VirtualTable {
     }
 
     Row begin() {
+      beforeRow.run();
       Row row = new Row(table);
       rows.add(row);
       return row;
@@ -139,7 +145,11 @@ public final class VirtualTable {
   }
 
   private VirtualTable(
-      TableMetadata metadata, BiConsumer<Rows, Runnable> fill, @Nullable Finder finder) {
+      TableMetadata metadata,
+      BiConsumer<Rows, Runnable> fill,
+      boolean isGathered,
+      @Nullable Finder finder) {
+    this.isGathered = isGathered;
     this.metadata = metadata;
     this.fill = fill;
     this.finder = finder;
@@ -150,7 +160,7 @@ public final class VirtualTable {
    *
    * @param columns name and type of each column, with PK or CK for key columns, separated by
    *     commas: {@code "key text PK, tokens set<text>"}
-   * @param fill called for each query to add the rows
+   * @param fill called for each query to add the rows, on any thread
    */
   static VirtualTable of(String keyspace, String name, String columns, Consumer<Rows> fill) {
     return of(keyspace, name, columns, fill, null);
@@ -169,7 +179,7 @@ public final class VirtualTable {
           fill.accept(rows);
           done.run();
         };
-    return new VirtualTable(metadata(keyspace, name, columns), atOnce, finder);
+    return new VirtualTable(metadata(keyspace, name, columns), atOnce, false, finder);
   }
 
   /**
@@ -179,7 +189,7 @@ public final class VirtualTable {
    */
   static VirtualTable gathered(
       String keyspace, String name, String columns, BiConsumer<Rows, Runnable> fill) {
-    return new VirtualTable(metadata(keyspace, name, columns), fill, null);
+    return new VirtualTable(metadata(keyspace, name, columns), fill, true, null);
   }
 
   private static TableMetadata metadata(String keyspace, String name, String columns) {
@@ -213,11 +223,25 @@ public final class VirtualTable {
    *
    * @param isWanted tests the values of the first two columns, if they are texts. Rows that fail
    *     this test may be left out
-   * @param answer called on this shard, usually before the call returns
+   * @param beforeRow called before the supplier computes a row. It may throw an exception
+   * @param answer called on this shard, usually before the call returns. Its supplier may be called
+   *     several times, on any thread
    */
-  public void rows(BiPredicate<String, String> isWanted, Consumer<List<Row>> answer) {
-    Rows rows = new Rows(metadata, isWanted);
-    fill.accept(rows, () -> answer.accept(rows.rows));
+  public void rows(
+      BiPredicate<String, String> isWanted,
+      Runnable beforeRow,
+      Consumer<Supplier<List<Row>>> answer) {
+    if (isGathered) {
+      Rows rows = new Rows(metadata, isWanted);
+      fill.accept(rows, () -> answer.accept(() -> rows.rows));
+      return;
+    }
+    answer.accept(() -> {
+      Rows rows = new Rows(metadata, isWanted);
+      rows.beforeRow = beforeRow;
+      fill.accept(rows, () -> {});
+      return rows.rows;
+    });
   }
 
   /** Returns whether each node has other rows, so that {@link #find} can find more than these. */

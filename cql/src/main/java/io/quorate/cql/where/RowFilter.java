@@ -40,6 +40,8 @@ import org.jspecify.annotations.Nullable;
 public final class RowFilter {
   private static final RowFilter NONE = new RowFilter(List.of());
 
+  private static final long PATTERN_STEPS_PER_BYTE = 16;
+
   /** Further conditions are only checked: each search takes a round trip. */
   private static final int MAX_SEARCHES = 4;
 
@@ -388,6 +390,10 @@ public final class RowFilter {
   public boolean accepts(RowBuffer row) {
     for (Condition condition : conditions) {
       byte[] value = row.copy(condition.slot());
+      row.work().expects(condition.column().type(), value);
+      if (value != null && condition.pattern() != null) {
+        row.work().expects(PATTERN_STEPS_PER_BYTE * value.length);
+      }
       if (value == null || !holds(condition, value)) {
         return false;
       }

@@ -45,6 +45,7 @@ final class Constraints {
       if (value.length == 0 && column.type() instanceof Scalar type && !type.isEmptyMeaningful()) {
         throw violation(column, " as it is empty.");
       }
+      work.expects(column.type(), value);
       work.examined(value.length);
       switch (constraint) {
         case ColumnConstraint.NotNull _ -> {}
@@ -94,6 +95,7 @@ final class Constraints {
       throw violation(
           column, ". Its regular expression can check values of at most " + maxBytes + " bytes");
     }
+    work.expects(4L * stepsPerByte * value.length);
     work.examined((long) stepsPerByte * value.length);
     if (wanted.regexp().matches(value) != wanted.isWanted()) {
       throw RequestException.invalid(

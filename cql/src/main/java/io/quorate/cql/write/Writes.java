@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * Each method answers through the receiver of its context. Immutable.
  */
 public final class Writes {
-  /** Each shard reuses one buffer, so that a large value does not need a new one. */
+  /** Each thread reuses one buffer, so that a large value does not need a new one. */
   private static final ThreadLocal<FragmentWriter> WRITER =
       ThreadLocal.withInitial(FragmentWriter::new);
 
@@ -42,30 +42,48 @@ public final class Writes {
           parts,
           context.deadlineNanos(timeouts.get().writeMillis()),
           context.receiver(),
-          mutations -> send(mutations, false, context));
+          mutations -> send(Changes.of(mutations), false, context));
     } else {
       checkLevel(plan.table(), context);
-      send(mutations(parts, context), false, context);
+      context.compute(
+          () -> Changes.of(mutations(parts, context)),
+          changes -> send(changes, false, context),
+          context.receiver());
     }
   }
 
   /** Executes the statements of a batch. */
   public void writeBatch(List<BoundModification> parts, boolean logged, ExecutionContext context) {
-    Consumer<List<TableMutation>> write =
-        mutations -> {
-          context.guardrails().checkBatch(mutations, logged, context);
+    Consumer<Changes> write =
+        changes -> {
+          context.guardrails().checkBatch(changes.all(), logged, context);
           checkLevel(parts.isEmpty() ? null : parts.getFirst().plan().table(), context);
-          send(mutations, logged, context);
+          send(changes, logged, context);
         };
     if (parts.size() > 1 && parts.stream().anyMatch(part -> part.plan().changesListElements())) {
       context.elementIds().appendNewLists();
     }
     if (parts.stream().anyMatch(part -> part.plan().readsRows())) {
       ReadBeforeWrite.start(
-          parts, context.deadlineNanos(timeouts.get().writeMillis()), context.receiver(), write);
+          parts,
+          context.deadlineNanos(timeouts.get().writeMillis()),
+          context.receiver(),
+          mutations -> write.accept(Changes.of(mutations)));
       return;
     }
-    write.accept(mutations(parts, context));
+    context.compute(() -> Changes.of(mutations(parts, context)), write, context.receiver());
+  }
+
+  /**
+   * The mutations of a request.
+   *
+   * @param merged one for each partition. Those of counters are not merged
+   */
+  private record Changes(List<TableMutation> all, List<TableMutation> merged) {
+    static Changes of(List<TableMutation> all) {
+      boolean areCounters = !all.isEmpty() && all.getFirst().table().isCounter();
+      return new Changes(all, areCounters ? all : BatchMerge.byPartition(all));
+    }
   }
 
   private static List<TableMutation> mutations(
@@ -106,7 +124,8 @@ public final class Writes {
     context.coordinator().truncate(table, deadlineNanos, new WriteAnswer(context.receiver()));
   }
 
-  private void send(List<TableMutation> mutations, boolean logged, ExecutionContext context) {
+  private void send(Changes changes, boolean logged, ExecutionContext context) {
+    List<TableMutation> mutations = changes.all();
     ResponseReceiver answer = context.receiver();
     ConsistencyLevel level = context.parameters().consistency();
     for (int i = 0; i < mutations.size(); i++) {
@@ -120,7 +139,7 @@ public final class Writes {
     if (level == ConsistencyLevel.ANY) {
       context.refuseCausality("A write at ANY");
     }
-    List<TableMutation> merged = BatchMerge.byPartition(mutations);
+    List<TableMutation> merged = changes.merged();
     answer.begins(merged.size() > 1 ? RequestKind.BATCH : RequestKind.WRITE, level);
     if (shedsLoad(merged, context)) {
       return;

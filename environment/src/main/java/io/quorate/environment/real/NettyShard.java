@@ -2,6 +2,7 @@ package io.quorate.environment.real;
 
 import io.netty.channel.Channel;
 import io.netty.channel.EventLoop;
+import io.netty.channel.SingleThreadEventLoop;
 import io.netty.util.concurrent.FastThreadLocal;
 import io.netty.util.concurrent.ScheduledFuture;
 import io.quorate.environment.Shard;
@@ -162,6 +163,12 @@ final class NettyShard implements Shard {
   public void afterCurrentBatch(Runnable task) {
     afterInput.add(task);
     loop.execute(runAfterInput);
+  }
+
+  @Override
+  public void whenIdle(Runnable task) {
+    schedule(
+        0, () -> ((SingleThreadEventLoop) loop).executeAfterEventLoopIteration(() -> run(task)));
   }
 
   private void runAfterInput() {

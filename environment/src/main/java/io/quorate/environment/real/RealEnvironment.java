@@ -72,12 +72,12 @@ public final class RealEnvironment implements AutoCloseable {
     for (EventExecutor loop : loops) {
       shards.add(new NettyShard(shards.size(), (EventLoop) loop, limits.shardScale(), onFailure));
     }
-    Shards all = new Shards(shards, NettyShard::running);
+    Clock clock = new SystemClock();
+    Shards all = new Shards(shards, clock, NettyShard::running);
     background = new ThreadedBackground(limits.poolThreads(), onFailure);
     List<Executor> lookups =
         Stream.generate(() -> background.serial("dns")).limit(LOOKUP_THREADS).toList();
     HostNames names = new HostNames(lookups, InetAddress::getByName);
-    Clock clock = new SystemClock();
     NettyTls tls = new NettyTls();
     environment =
         new Environment(

@@ -27,21 +27,30 @@ import org.jspecify.annotations.Nullable;
 /** Background work on daemon threads. Safe for concurrent use. */
 final class ThreadedBackground implements Background {
   private static final long HEAP_BYTES = Runtime.getRuntime().maxMemory();
+  private static final long MAX_KEPT_NANOS = 10_000_000;
+  private static final ThreadLocal<long[]> KEPT_UNTIL_NANOS =
+      ThreadLocal.withInitial(() -> new long[] {System.nanoTime()});
 
   private final Consumer<Throwable> onFailure;
   private final List<SerialThread> serialThreads = new CopyOnWriteArrayList<>();
   private final ThreadPoolExecutor poolThreads;
+  private final ThreadPoolExecutor computingThreads;
 
   ThreadedBackground(int poolSize, Consumer<Throwable> onFailure) {
     this.onFailure = onFailure;
-    this.poolThreads =
-        new ThreadPoolExecutor(
-            poolSize,
-            poolSize,
-            0,
-            TimeUnit.SECONDS,
-            new LinkedBlockingQueue<>(),
-            Thread.ofPlatform().daemon().name("disk-", 0).factory());
+    this.poolThreads = newPool("disk-", poolSize);
+    this.computingThreads = newPool("computing-", poolSize);
+    computingThreads.allowCoreThreadTimeOut(true);
+  }
+
+  private static ThreadPoolExecutor newPool(String name, int size) {
+    return new ThreadPoolExecutor(
+        size,
+        size,
+        1,
+        TimeUnit.MINUTES,
+        new LinkedBlockingQueue<>(),
+        Thread.ofPlatform().daemon().name(name, 0).factory());
   }
 
   @Override
@@ -72,7 +81,12 @@ final class ThreadedBackground implements Background {
 
   @Override
   public Executor pool() {
-    return this::executeInPool;
+    return task -> execute(poolThreads, task);
+  }
+
+  @Override
+  public Executor computing() {
+    return task -> execute(computingThreads, task);
   }
 
   @Override
@@ -86,12 +100,23 @@ final class ThreadedBackground implements Background {
     LockSupport.parkNanos(nanos);
   }
 
-  private void executeInPool(Runnable task) {
+  @Override
+  public void shareCore() {
+    long[] keptUntilNanos = KEPT_UNTIL_NANOS.get();
+    long beforeNanos = System.nanoTime();
+    if (beforeNanos - keptUntilNanos[0] >= 0) {
+      yieldCore();
+      long afterNanos = System.nanoTime();
+      keptUntilNanos[0] = afterNanos + Math.min(afterNanos - beforeNanos, MAX_KEPT_NANOS);
+    }
+  }
+
+  private void execute(ThreadPoolExecutor pool, Runnable task) {
     try {
-      poolThreads.execute(() -> run(task));
+      pool.execute(() -> run(task));
     } catch (RejectedExecutionException e) {
       // This happens only after stop(): the process ends, and no one waits for the task.
-      if (!poolThreads.isShutdown()) {
+      if (!pool.isShutdown()) {
         throw e;
       }
     }
@@ -194,5 +219,6 @@ final class ThreadedBackground implements Background {
     // No interrupt, because it would close files that other threads use.
     serialThreads.forEach(SerialThread::stop);
     poolThreads.shutdown();
+    computingThreads.shutdown();
   }
 }

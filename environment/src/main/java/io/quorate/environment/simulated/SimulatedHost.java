@@ -104,7 +104,10 @@ public final class SimulatedHost {
       shards.add(new SimulatedShard(this, labels++, i));
     }
     Shards all =
-        new Shards(shards, () -> world().current instanceof Shard running ? running : null);
+        new Shards(
+            shards,
+            new HostClock(),
+            () -> world().current instanceof Shard running ? running : null);
     SimulatedMessaging newMessaging = new SimulatedMessaging(this, all);
     messaging = newMessaging;
     return new Environment(

@@ -19,7 +19,8 @@ import java.util.TreeMap;
  * <pre>
  *   roles       := epoch i64 | list of role
  *   role        := id | name | can log in u8 | is superuser u8 | credentials | limits
- *                | list of granted roles | map of resource to list of permission | 0 u8
+ *                | list of granted roles | map of resource to list of permission
+ *                | [1 u8, if it is batch work] | 0 u8
  *   credentials := password hash | token hash | list of identities
  *   limits      := list of data centres | list of networks
  *                | requests per second i32 | connections i32 | concurrent scans i32
@@ -27,6 +28,8 @@ import java.util.TreeMap;
  * </pre>
  */
 final class RolesCodec {
+  private static final int BATCH = 1;
+
   private RolesCodec() {}
 
   static void write(MetadataOutput out, Roles roles) throws IOException {
@@ -59,11 +62,14 @@ final class RolesCodec {
         role.permissions(),
         RolesCodec::writeResource,
         (to, granted) -> to.writeTexts(granted.stream().map(Permission::name).sorted().toList()));
+    if (role.limits().isBatch()) {
+      out.beginSection(BATCH);
+    }
     out.endRecord();
   }
 
   static Role readRole(MetadataInput in) throws IOException {
-    return in.endRecord(
+    Role role =
         new Role(
             in.readUuid(),
             in.readText(),
@@ -75,9 +81,11 @@ final class RolesCodec {
                 in.readList(from -> Cidr.parse(from.readText())),
                 in.readInt(),
                 in.readInt(),
-                in.readInt()),
+                in.readInt(),
+                false),
             in.readTexts(),
-            in.readMap(RolesCodec::readResource, RolesCodec::readPermissions)));
+            in.readMap(RolesCodec::readResource, RolesCodec::readPermissions));
+    return in.endRecord(role.with(role.limits().withBatch(in.beginSection(BATCH))));
   }
 
   private static void writeResource(MetadataOutput out, Resource resource) throws IOException {

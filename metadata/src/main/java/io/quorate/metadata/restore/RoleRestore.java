@@ -1,6 +1,7 @@
 package io.quorate.metadata.restore;
 
 import io.quorate.metadata.ClusterMetadata;
+import io.quorate.metadata.Feature;
 import io.quorate.metadata.MetadataChange;
 import io.quorate.metadata.roles.Credentials;
 import io.quorate.metadata.roles.Permission;
@@ -49,7 +50,8 @@ public final class RoleRestore {
     Predicate<Role> stays = role -> kept.contains(role.name()) || saved.named(role.name()) == null;
     for (Role role : saved.all()) {
       if (!kept.contains(role.name())) {
-        plan.store(plan.withUnusedProofs(plan.withExistingResources(role), stays));
+        plan.store(
+            plan.withUnusedProofs(plan.withExistingResources(plan.withKnownOptions(role)), stays));
       } else if (!role.equals(cluster.roles().named(role.name()))) {
         plan.differences.add("role " + role.name() + " stays as it is here, because you use it");
       }
@@ -82,6 +84,15 @@ public final class RoleRestore {
     if (!role.equals(cluster.roles().named(role.name()))) {
       changed.add(role);
     }
+  }
+
+  private Role withKnownOptions(Role saved) {
+    if (!saved.limits().isBatch() || cluster.features().contains(Feature.WORKLOADS)) {
+      return saved;
+    }
+    differences.add(
+        "role " + saved.name() + " is not batch work, because the upgrade is not finalized");
+    return saved.with(saved.limits().withBatch(false));
   }
 
   /** A permission on a missing table would hold for the next table with its name. */

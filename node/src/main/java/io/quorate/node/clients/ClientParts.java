@@ -5,6 +5,7 @@ import io.quorate.coordinator.paxos.ForwardedStatements;
 import io.quorate.coordinator.tracing.Tracing;
 import io.quorate.cql.QueryProcessor;
 import io.quorate.cql.request.BackdatedWrites;
+import io.quorate.cql.request.Computations;
 import io.quorate.cql.request.Guardrails;
 import io.quorate.cql.request.LargeData;
 import io.quorate.cql.request.Timeouts;
@@ -58,6 +59,11 @@ public record ClientParts(
             systemTables,
             environment.shards(),
             environment.background().serial("large-requests"),
+            new Computations(
+                environment.shards(),
+                environment.clock(),
+                environment.background().computing(),
+                environment.background()::shareCore),
             access.passwords(),
             node.checkedClock(),
             environment.random(),

@@ -14,8 +14,10 @@ import io.quorate.environment.Endpoint;
 import io.quorate.environment.MemoryBudget;
 import io.quorate.environment.Network.Connection;
 import io.quorate.environment.Network.Handler;
+import io.quorate.environment.ShardTurns;
 import io.quorate.environment.Timer;
 import io.quorate.environment.TlsSession;
+import io.quorate.environment.WorkloadId;
 import io.quorate.node.config.RequestLimits;
 import io.quorate.protocol.CausalContext;
 import io.quorate.protocol.Compression;
@@ -59,8 +61,9 @@ import org.slf4j.LoggerFactory;
  * there is no memory left.
  *
  * <p>The connections of a shard take <i>turns</i>, so that a client with many requests does not
- * delay the others. A turn ends after 256 messages or 1 ms. The remaining messages wait for the
- * next turn, which begins after the other connections have had theirs.
+ * delay the others. A turn ends after 256 messages or 1 ms, or with the turn of the role ({@link
+ * ShardTurns}). The remaining messages wait for the next turn, which begins after the other
+ * connections have had theirs.
  *
  * <p>The socket is not read while one of these conditions holds:
  *
@@ -126,6 +129,7 @@ final class CqlConnection implements Handler {
 
   private final Connection connection;
   private final Clock clock;
+  private final ShardTurns turns;
   private final LoadGate.OfShard gate;
   private final ShardStats stats;
   private final RequestTracer tracer;
@@ -159,6 +163,7 @@ final class CqlConnection implements Handler {
 
   private boolean hasAskedForOptions;
   private boolean isGocql;
+  private boolean declaresBatch;
   private boolean flushScheduled;
   private boolean closed;
 
@@ -210,6 +215,9 @@ final class CqlConnection implements Handler {
    */
   private long receivedNanos;
 
+  /** The time for which the waiting messages have waited for turns of their role. */
+  private long deferredNanos;
+
   private long turnBeganNanos;
   private int turnMessages;
 
@@ -230,6 +238,7 @@ final class CqlConnection implements Handler {
   CqlConnection(
       Connection connection,
       Clock clock,
+      ShardTurns turns,
       LoadGate.OfShard gate,
       ShardStats stats,
       RequestTracer tracer,
@@ -241,6 +250,7 @@ final class CqlConnection implements Handler {
       Listener listener) {
     this.connection = connection;
     this.clock = clock;
+    this.turns = turns;
     this.gate = gate;
     this.stats = stats;
     this.tracer = tracer;
@@ -278,7 +288,11 @@ final class CqlConnection implements Handler {
     }
     if (!isTurnOver) {
       beginTurn();
+      if (!turns.mayRun(workload())) {
+        endTurn();
+      }
     }
+    WorkloadId outer = turns.switchTo(workload());
     try {
       decoder.decode(bytes, messages);
     } catch (FrameException e) {
@@ -289,8 +303,15 @@ final class CqlConnection implements Handler {
           new Response.Failure(ErrorCode.PROTOCOL_ERROR, String.valueOf(e.getMessage())));
       flush();
       close();
+    } finally {
+      turns.switchTo(outer);
     }
     checkMemory();
+  }
+
+  /** A login is work of the node. */
+  private WorkloadId workload() {
+    return session == null ? WorkloadId.NODE : session.workload();
   }
 
   /**
@@ -341,6 +362,7 @@ final class CqlConnection implements Handler {
     turnBeganNanos = clock.nanos();
     if (waiting.isEmpty()) {
       receivedNanos = turnBeganNanos;
+      deferredNanos = 0;
     }
     turnMessages = 0;
     isTurnOver = false;
@@ -354,10 +376,31 @@ final class CqlConnection implements Handler {
     turnMessages++;
     boolean looks =
         turnMessages % MESSAGES_BETWEEN_LOOKS == 0 || envelope.body().length > QUICK_MESSAGE_BYTES;
-    if (looks && (turnMessages >= TURN_MESSAGES || clock.nanos() - turnBeganNanos > TURN_NANOS)) {
+    if (turns.isOver()
+        || (looks
+            && (turnMessages >= TURN_MESSAGES || clock.nanos() - turnBeganNanos > TURN_NANOS))) {
+      endTurn();
+    }
+  }
+
+  private void endTurn() {
+    if (!isTurnOver) {
       isTurnOver = true;
-      // The shard reads its sockets before it runs a timer, but not before it runs a task.
-      connection.shard().schedule(0, nextTurn);
+      turns.later(workload(), nextTurn);
+    }
+  }
+
+  /**
+   * Continues after a wait for memory, unless the connection or its role has to wait for a turn.
+   */
+  private void resume() {
+    if (isTurnOver || isStartingWaiting) {
+      return;
+    }
+    if (turns.mayRun(workload())) {
+      turns.run(workload(), nextTurn);
+    } else {
+      endTurn();
     }
   }
 
@@ -432,6 +475,7 @@ final class CqlConnection implements Handler {
       return;
     }
     isGocql = isGocql(startup);
+    declaresBatch = Request.Startup.BATCH.equals(startup.options().get(Request.Startup.WORKLOAD));
     Response answer = admission.start(this::end);
     answerLogin(envelope, answer);
     if (answer instanceof Response.Failure) {
@@ -469,6 +513,9 @@ final class CqlConnection implements Handler {
       if (isGocql) {
         session.acceptNewIds();
       }
+      if (declaresBatch) {
+        session.declareBatch();
+      }
       startupTimer.cancel();
       listener.admitted(this);
     }
@@ -489,18 +536,19 @@ final class CqlConnection implements Handler {
 
   private void process(Envelope envelope, Request request, CqlServer.Session admitted) {
     requests++;
-    if (gate.isClosed()) {
+    LoadGate.OfShard.Entrance entrance = gate.entrance(admitted.workload());
+    if (entrance.isClosed() || LoadGate.isBeyondShare(waiting.size(), deferredNanos)) {
       refuse(envelope.version(), envelope.stream(), TOO_BUSY);
       backOff();
       return;
     }
-    gate.started(1);
+    entrance.started(1);
     inFlight++;
     Trace trace = tracer.begin(envelope, request, connection.remote(), receivedNanos);
     if (trace != null) {
       admission.own(trace);
     }
-    UnderWay underWay = new UnderWay(envelope, isPrepared(request), trace);
+    UnderWay underWay = new UnderWay(envelope, isPrepared(request), trace, entrance);
     requestBytes += underWay.bytes;
     try {
       admitted.process(request, underWay);
@@ -543,6 +591,7 @@ final class CqlConnection implements Handler {
 
   /** A request in progress. Receives its answer. */
   private final class UnderWay implements ResponseReceiver {
+    private final LoadGate.OfShard.Entrance entrance;
     private final ProtocolVersion spoken;
     private final int stream;
     private final boolean isPrepared;
@@ -575,7 +624,12 @@ final class CqlConnection implements Handler {
     /** False if the request continues in a later task, for example after it was planned. */
     private boolean isInTurn = true;
 
-    UnderWay(Envelope envelope, boolean isPrepared, @Nullable Trace trace) {
+    UnderWay(
+        Envelope envelope,
+        boolean isPrepared,
+        @Nullable Trace trace,
+        LoadGate.OfShard.Entrance entrance) {
+      this.entrance = entrance;
       this.isPrepared = isPrepared;
       this.trace = trace;
       this.spoken = envelope.version();
@@ -593,7 +647,7 @@ final class CqlConnection implements Handler {
 
     @Override
     public void weighs(int requests) {
-      gate.started(requests - weight);
+      entrance.started(requests - weight);
       weight = requests;
     }
 
@@ -747,7 +801,7 @@ final class CqlConnection implements Handler {
     }
     boolean isRefusal =
         response instanceof Response.Failure failure && failure.code() == ErrorCode.OVERLOADED;
-    gate.ended(request.weight, isRefusal || lacksMemory);
+    request.entrance.ended(request.weight, isRefusal || lacksMemory);
     if (lacksMemory) {
       // More requests were started than there is memory for.
       answerBytes = Math.min(2 * answerBytes, limitBytes);
@@ -768,8 +822,8 @@ final class CqlConnection implements Handler {
     if (rowsBytes > SMALL_BYTES) {
       noteMemory();
     }
-    if (isPaused && !isTurnOver) {
-      nextTurn();
+    if (isPaused) {
+      resume();
     }
   }
 
@@ -791,11 +845,11 @@ final class CqlConnection implements Handler {
 
   /** Handles waiting messages while there is memory. Resumes reading when none is left. */
   private void nextTurn() {
-    if (isStartingWaiting) {
-      return; // an answer came before the loop below has ended
-    }
     isStartingWaiting = true;
+    boolean wasDeferred = isTurnOver && turns.isContended();
+    long lastTurnNanos = turnBeganNanos;
     beginTurn();
+    deferredNanos += wasDeferred ? turnBeganNanos - lastTurnNanos : 0;
     while (!waiting.isEmpty() && !isTurnOver && mayStart()) {
       Envelope next = waiting.remove();
       requestBytes -= heldBytes(next);
@@ -877,7 +931,7 @@ final class CqlConnection implements Handler {
       encoder.flush(out);
       connection.write(out);
       if (isPaused && !isTurnOver) {
-        connection.shard().afterCurrentBatch(nextTurn);
+        connection.shard().afterCurrentBatch(this::resume);
       }
     }
     noteMemory();
@@ -889,9 +943,7 @@ final class CqlConnection implements Handler {
       unsentBytes = bytes;
       unsentEvents = bytes == 0 ? 0 : unsentEvents;
       noteMemory();
-      if (!isTurnOver) {
-        nextTurn();
-      }
+      resume();
     }
   }
 
@@ -963,6 +1015,9 @@ final class CqlConnection implements Handler {
       waiting.clear();
       admission.closed();
       listener.closed(this);
+      if (session != null && inFlight > 0) {
+        session.abandon();
+      }
     }
   }
 

@@ -12,6 +12,7 @@ import io.quorate.environment.Network.Handler;
 import io.quorate.environment.Shard;
 import io.quorate.environment.Shards;
 import io.quorate.environment.TlsMode;
+import io.quorate.environment.WorkloadId;
 import io.quorate.node.config.RequestLimits;
 import io.quorate.protocol.Compression;
 import io.quorate.protocol.ConditionalMark;
@@ -99,6 +100,16 @@ public final class CqlServer {
     /** Notes that the driver accepts another id when it prepares a statement again. */
     default void acceptNewIds() {}
 
+    /** Notes that the client calls its requests batch work. */
+    default void declareBatch() {}
+
+    default WorkloadId workload() {
+      return WorkloadId.ANONYMOUS;
+    }
+
+    /** Ends the requests in progress as far as possible, because the connection is closed. */
+    default void abandon() {}
+
     /** The keyspace of the last USE; null before it. */
     default @Nullable String keyspace() {
       return null;
@@ -183,6 +194,7 @@ public final class CqlServer {
         new CqlConnection(
             connection,
             environment.clock(),
+            environment.shards().turns(connection.shard()),
             gate.of(connection.shard()),
             stats.get(connection.shard().index()),
             tracer,

@@ -4,11 +4,14 @@ import io.quorate.cql.request.RequestKind;
 import io.quorate.environment.Clock;
 import io.quorate.environment.Shard;
 import io.quorate.environment.Timer;
+import io.quorate.environment.WorkloadId;
 import io.quorate.protocol.ConsistencyLevel;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Queue;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -40,6 +43,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A transaction over several partitions counts as many requests. If its steps are slow, other
  * nodes take its coordinator for dead and recover it, which is still more work.
+ *
+ * <p>The workloads divide the limit equally. One that has less than its share in flight is not
+ * refused. Batch work is refused first: from half the limit on, it keeps only a small share.
  *
  * <p>A hot partition has a limit of its own ({@link PartitionLimit}). Only a few of its requests
  * count as in flight here, so it does not close the gate for other partitions.
@@ -105,6 +111,14 @@ final class LoadGate {
     return shards.get(shard.index());
   }
 
+  /**
+   * Returns whether a connection sends far more than the turns of its role can serve. The timers do
+   * not show this, because they run between the turns.
+   */
+  static boolean isBeyondShare(int waitingRequests, long waitedNanos) {
+    return waitingRequests >= FEW_REQUESTS && waitedNanos > OVERLOADED_WINDOWS * WINDOW_NANOS;
+  }
+
   private record Resting(long untilNanos, Runnable wakeUp) {}
 
   /** The part of one shard, to which it belongs. */
@@ -113,6 +127,9 @@ final class LoadGate {
     private final ShardStats stats;
     private final Runnable look = this::look;
     private int inFlight;
+
+    /** The workloads that have had requests in this window. */
+    private final Map<WorkloadId, Entrance> entrances = new HashMap<>();
 
     /** The most requests in flight while the node is overloaded. */
     private int limit = MANY_REQUESTS;
@@ -147,9 +164,14 @@ final class LoadGate {
       this.stats = stats;
     }
 
-    /** Returns whether a new request is to be refused. */
-    boolean isClosed() {
-      return inFlight >= limit && overloadedShards.get() > 0;
+    /** Returns the entrance for one request. */
+    Entrance entrance(WorkloadId workload) {
+      Entrance entrance = entrances.get(workload);
+      if (entrance == null) {
+        entrance = new Entrance(workload);
+        entrances.put(workload, entrance);
+      }
+      return entrance;
     }
 
     /**
@@ -183,21 +205,45 @@ final class LoadGate {
       startLooking();
     }
 
-    /**
-     * @param weight the number of ordinary requests that are as much work
-     */
-    void started(int weight) {
-      inFlight += weight;
-      startLooking();
-    }
+    /** The requests of one workload. */
+    final class Entrance {
+      private final WorkloadId workload;
+      private int own;
 
-    /**
-     * @param wasRefused whether the request was refused after its start, and so says nothing about
-     *     the rate at which requests are answered
-     */
-    void ended(int weight, boolean wasRefused) {
-      inFlight -= weight;
-      answeredInWindow += wasRefused ? 0 : Math.max(1, weight);
+      private Entrance(WorkloadId workload) {
+        this.workload = workload;
+      }
+
+      /** Returns whether a new request is to be refused. */
+      boolean isClosed() {
+        if (overloadedShards.get() == 0) {
+          return false;
+        }
+        int workloads = entrances.size();
+        return workloads <= 1
+            ? inFlight >= limit
+            : inFlight >= (workload.isBatch() ? limit / 2 : limit)
+                && own >= workload.shareOf(limit / workloads);
+      }
+
+      /**
+       * @param weight the number of ordinary requests that are as much work
+       */
+      void started(int weight) {
+        own += weight;
+        inFlight += weight;
+        startLooking();
+      }
+
+      /**
+       * @param wasRefused whether the request was refused after its start, and so says nothing
+       *     about the rate at which requests are answered
+       */
+      void ended(int weight, boolean wasRefused) {
+        own -= weight;
+        inFlight -= weight;
+        answeredInWindow += wasRefused ? 0 : Math.max(1, weight);
+      }
     }
 
     private void startLooking() {
@@ -255,6 +301,7 @@ final class LoadGate {
     }
 
     private void endWindow(long now) {
+      entrances.values().removeIf(entrance -> entrance.own == 0);
       if (lateNanosInWindow / looksInWindow >= LATE_NANOS) {
         answered[busyWindows % RATED_WINDOWS] = answeredInWindow;
         lengthNanos[busyWindows % RATED_WINDOWS] = now - windowBeganNanos;

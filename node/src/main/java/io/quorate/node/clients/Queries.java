@@ -11,6 +11,7 @@ import io.quorate.environment.Environment;
 import io.quorate.environment.MemoryBudget;
 import io.quorate.environment.Network.Connection;
 import io.quorate.environment.Shard;
+import io.quorate.environment.WorkloadId;
 import io.quorate.metadata.roles.Login;
 import io.quorate.node.access.AuditEvent;
 import io.quorate.node.access.AuditLog;
@@ -111,6 +112,21 @@ public final class Queries {
     @Override
     public void acceptNewIds() {
       client.acceptNewIds();
+    }
+
+    @Override
+    public void declareBatch() {
+      client.declareBatch();
+    }
+
+    @Override
+    public WorkloadId workload() {
+      return client.workload();
+    }
+
+    @Override
+    public void abandon() {
+      processor.abandon(client);
     }
 
     @Override

@@ -16,6 +16,7 @@ import io.quorate.environment.Shard;
 import io.quorate.environment.Shards;
 import io.quorate.environment.Timer;
 import io.quorate.environment.TlsMode;
+import io.quorate.environment.WorkloadId;
 import io.quorate.environment.simulated.SimulatedNetwork;
 import io.quorate.environment.simulated.SimulatedWorld;
 import io.quorate.node.RawClient;
@@ -76,6 +77,8 @@ class CqlConnectionTest {
   private MemoryBudget budget = new MemoryBudget(1L << 30);
   private final List<RuntimeException> reported = new ArrayList<>();
   private final List<Runnable> scheduled = new ArrayList<>();
+  private final Shard shard = new OnlyShard();
+  private final Shards shards = new Shards(List.of(shard), clock);
   private boolean reading = true;
 
   private CqlConnection open(CqlServer.Session session) {
@@ -83,14 +86,14 @@ class CqlConnectionTest {
   }
 
   private CqlConnection openWith(Admission admission) {
-    Shard shard = new OnlyShard();
     return new CqlConnection(
         new OpenConnection(shard),
         clock,
+        shards.turns(shard),
         new LoadGate(clock, List.of(shard), List.of(stats)).of(shard),
         stats,
         tracer,
-        new SlowQueryLog(new Shards(List.of(shard)), 0),
+        new SlowQueryLog(shards, 0),
         admission,
         budget.open(),
         new RequestLimits(1 << 30, 1 << 20, 1_000, 2, 60_000, Guardrails.DEFAULT),
@@ -287,7 +290,7 @@ class CqlConnectionTest {
             new RequestLimits(
                 1 << 20, 1 << 20, 1_000, maxConnections, startupMillis, Guardrails.DEFAULT),
             tracer,
-            new SlowQueryLog(new Shards(List.of(new OnlyShard())), 0));
+            new SlowQueryLog(shards, 0));
     server.listen(ENDPOINT, TlsMode.OFF);
     return server;
   }
@@ -506,5 +509,79 @@ class CqlConnectionTest {
       }
       assertThat(isClosed).isEqualTo(!reads);
     }
+  }
+
+  private final class RoleSession implements CqlServer.Session {
+    private WorkloadId workload;
+    int requests;
+    boolean isAbandoned;
+
+    RoleSession(int role) {
+      workload = WorkloadId.ofRole(new UUID(0, role));
+    }
+
+    @Override
+    public void process(Request request, ResponseReceiver answer) {
+      requests++;
+      nowNanos += 10_000;
+    }
+
+    @Override
+    public WorkloadId workload() {
+      return workload;
+    }
+
+    @Override
+    public void declareBatch() {
+      workload = workload.asBatch();
+    }
+
+    @Override
+    public void abandon() {
+      isAbandoned = true;
+    }
+  }
+
+  @Test
+  void moreConnectionsGiveARoleNoLargerShare() throws IOException {
+    RoleSession web = new RoleSession(1);
+    RoleSession greedy = new RoleSession(2);
+    for (int i = 0; i < 10; i++) {
+      CqlConnection connection = open(i == 0 ? web : greedy);
+      connection.received(queries(0, ""));
+      connection.received(queries(1_000, "SELECT 1"));
+    }
+    web.requests = 0;
+    greedy.requests = 0;
+    for (int round = 0; round < 30; round++) {
+      runAfterBatch();
+    }
+    assertThat(web.requests)
+        .isGreaterThan(100)
+        .isBetween(greedy.requests - 20, greedy.requests + 20);
+
+    int before = greedy.requests;
+    nowNanos += 600_000_000;
+    runAfterBatch();
+    assertThat(greedy.requests).as("the backlog is refused").isEqualTo(before);
+  }
+
+  @Test
+  void theSessionLearnsOfBatchWorkAndOfTheEnd() throws IOException {
+    RoleSession session = new RoleSession(1);
+    CqlConnection connection = open(session);
+    FrameEncoder encoder = new FrameEncoder();
+    encoder.add(
+        ProtocolVersion.V4,
+        0,
+        new Request.Startup(Map.of("CQL_VERSION", "3.0.0", "QUORATE_WORKLOAD", "batch")),
+        false);
+    ByteBuf startup = Unpooled.buffer();
+    encoder.flush(startup);
+    connection.received(startup);
+    assertThat(session.workload().isBatch()).isTrue();
+    connection.received(queries(1, "SELECT 1"));
+    connection.closed();
+    assertThat(session.isAbandoned).isTrue();
   }
 }

@@ -5,11 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.environment.Clock;
 import io.quorate.environment.Shard;
 import io.quorate.environment.Timer;
+import io.quorate.environment.WorkloadId;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.PriorityQueue;
 import java.util.Queue;
+import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
@@ -29,6 +31,35 @@ class LoadGateTest {
   private int refused;
   private int answered;
   private long longestNanos;
+
+  private LoadGate.OfShard.Entrance entrance() {
+    return gate.entrance(WorkloadId.ANONYMOUS);
+  }
+
+  private static int fill(LoadGate.OfShard.Entrance entrance) {
+    int taken = 0;
+    for (; !entrance.isClosed(); taken++) {
+      entrance.started(1);
+    }
+    return taken;
+  }
+
+  @Test
+  void aRoleThatFillsTheGateLeavesOthersTheirShares() {
+    load(20_000, 3);
+    int limit = fill(entrance());
+    assertThat(fill(gate.entrance(WorkloadId.ofRole(new UUID(0, 1))))).isEqualTo(limit / 2);
+    assertThat(fill(gate.entrance(WorkloadId.ANONYMOUS.asBatch()))).isBetween(1, limit / 16);
+  }
+
+  @Test
+  void batchWorkIsRefusedFirst() {
+    load(20_000, 3);
+    entrance().started(1);
+    int ofBatch = fill(gate.entrance(WorkloadId.ANONYMOUS.asBatch()));
+    assertThat(ofBatch).isPositive();
+    assertThat(fill(entrance())).isGreaterThanOrEqualTo(ofBatch);
+  }
 
   private void load(int perSecond, int seconds) {
     load(perSecond, seconds, 0);
@@ -50,24 +81,24 @@ class LoadGateTest {
         shard.now += TimeUnit.MILLISECONDS.toNanos(pauseMillis);
       }
       for (; due <= shard.now; due += interval) {
-        if (gate.isClosed()) {
+        if (entrance().isClosed()) {
           refused++;
           shard.now += REFUSAL_NANOS;
         } else {
-          gate.started(1);
+          entrance().started(1);
           queue.add(due);
         }
       }
       for (int i = queue.size(); i > 0; i--) {
         shard.now += REQUEST_NANOS;
-        gate.ended(1, false);
+        entrance().ended(1, false);
         answered++;
         longestNanos = Math.max(longestNanos, shard.now - queue.remove());
       }
       shard.now += 10_000;
       shard.runTimers();
     }
-    queue.forEach(request -> gate.ended(1, false));
+    queue.forEach(request -> entrance().ended(1, false));
   }
 
   @Test
@@ -83,12 +114,12 @@ class LoadGateTest {
   void anOverloadedNodeTakesFewHeavyRequests() {
     load(20_000, 3);
     int taken = 0;
-    for (; !gate.isClosed(); taken++) {
-      gate.started(80);
+    for (; !entrance().isClosed(); taken++) {
+      entrance().started(80);
     }
     assertThat(taken).isBetween(5, 20);
-    gate.ended(80, false);
-    assertThat(gate.isClosed()).isFalse();
+    entrance().ended(80, false);
+    assertThat(entrance().isClosed()).isFalse();
   }
 
   @Test
@@ -117,8 +148,8 @@ class LoadGateTest {
   @Test
   void waitingRequestsDoNotCountAsLoad() {
     for (int i = 0; i < 20_000; i++) {
-      assertThat(gate.isClosed()).isFalse();
-      gate.started(1);
+      assertThat(entrance().isClosed()).isFalse();
+      entrance().started(1);
       shard.now += 1_000_000;
       shard.runTimers();
     }
@@ -134,7 +165,7 @@ class LoadGateTest {
   /** Otherwise a few single looks would decide whether the node is overloaded. */
   @Test
   void afterALateLookTheShardLooksOften() {
-    gate.started(1);
+    entrance().started(1);
     shard.now += 150_000_000;
     shard.runTimers();
     assertThat(looksIn50Millis()).isEqualTo(5);
@@ -143,13 +174,13 @@ class LoadGateTest {
   /** Otherwise the requests that arrive during a pause would hide the pause. */
   @Test
   void aLateLookCountsAlthoughManyRequestsArriveBeforeIt() {
-    gate.started(1);
+    entrance().started(1);
     shard.now += 150_000_000;
     for (int i = 0; i < 200; i++) {
-      gate.started(1);
+      entrance().started(1);
     }
     for (int i = 0; i < 200; i++) {
-      gate.ended(1, false);
+      entrance().ended(1, false);
     }
     shard.runTimers();
     assertThat(looksIn50Millis()).isEqualTo(5);

@@ -15,7 +15,18 @@ public final class ExactNumbers {
   /** A number with more bits than this has more than {@link #MAX_DIGITS} digits. */
   private static final int MAX_BITS = 33_220;
 
+  private static final int MANY_DIGITS = 1_000;
+
   private ExactNumbers() {}
+
+  /** Returns whether a value is a number that has about a thousand digits or more, written out. */
+  public static boolean hasManyDigits(Object value) {
+    if (value instanceof BigDecimal number) {
+      return Math.abs((long) number.scale()) > MANY_DIGITS || hasManyDigits(number.unscaledValue());
+    }
+    return value instanceof BigInteger number
+        && number.bitLength() > MAX_BITS / (MAX_DIGITS / MANY_DIGITS);
+  }
 
   /**
    * Returns the sum of two numbers.

@@ -198,7 +198,7 @@ class CommitLogInterleavingsTest {
       environment =
           new Environment(
               simulated.clock(),
-              new Shards(shards),
+              new Shards(shards, simulated.clock()),
               background,
               simulated.messaging(),
               simulated.network(),
