@@ -43,6 +43,9 @@ public final class ShardTurns {
 
   private static final long REST_NANOS = 1_000_000;
 
+  /** Further tasks of a workload run out of turn. That slows their senders, and bounds memory. */
+  static final int MAX_WAITING = 8_192;
+
   private final Shard shard;
   private final Clock clock;
   private final Contention contention;
@@ -247,7 +250,7 @@ public final class ShardTurns {
     try {
       for (Account account : List.copyOf(accounts.values())) {
         // A task that has paused in this round continues in the next one.
-        for (int left = account.waiting.size(); left > 0 && account.hasTime(); left--) {
+        for (int left = account.waiting.size(); left > MAX_WAITING || (left > 0 && account.hasTime()); left--) {
           run(account.workload, account.waiting.remove());
         }
       }

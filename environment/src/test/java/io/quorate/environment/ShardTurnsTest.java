@@ -93,6 +93,17 @@ class ShardTurnsTest {
   }
 
   @Test
+  void theWaitingTasksAreBounded() {
+    keepBusy(WEB, 1, TURN);
+    List<Long> ends = new ArrayList<>();
+    for (int i = 0; i < 2 * ShardTurns.MAX_WAITING; i++) {
+      turns.submit(GREEDY.asBatch(), () -> ends.add(shard.now += TURN));
+    }
+    shard.runFor(10 * TURN);
+    assertThat(ends.size()).isBetween(ShardTurns.MAX_WAITING, ShardTurns.MAX_WAITING + 10);
+  }
+
+  @Test
   void oneWorkloadCostsNoReadingOfTheClock() {
     turns.submit(WEB, () -> {});
     keepBusy(GREEDY, 1, TURN);
