@@ -250,7 +250,9 @@ public final class ShardTurns {
     try {
       for (Account account : List.copyOf(accounts.values())) {
         // A task that has paused in this round continues in the next one.
-        for (int left = account.waiting.size(); left > MAX_WAITING || (left > 0 && account.hasTime()); left--) {
+        for (int left = account.waiting.size();
+            left > MAX_WAITING || (left > 0 && account.hasTime());
+            left--) {
           run(account.workload, account.waiting.remove());
         }
       }

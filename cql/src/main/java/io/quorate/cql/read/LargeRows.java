@@ -88,7 +88,7 @@ final class LargeRows {
             cursor.cells(false),
             context.nowSeconds(),
             context.coordinator().mostRowBytes())
-        .searching(cursor.filter.scans(), cursor.cells);
+        .searching(cursor.filter.scans(context.work()), cursor.cells);
   }
 
   private void read(RowCompletion row) {

@@ -199,13 +199,22 @@ public final class Work {
     }
   }
 
-  private void checkTime() {
+  /**
+   * Called often within one long operation. Lets other threads have the core.
+   *
+   * @throws RequestException if the connection has ended
+   */
+  public void continues() {
     if (client != null && place != Place.PINNED) {
       client.requireOpen();
     }
     if (computations != null && isOffShard()) {
       computations.offerCore();
     }
+  }
+
+  private void checkTime() {
+    continues();
     long nowNanos = clock.nanos();
     if (slice == TimeSlice.UNTIMED) {
       slice = TimeSlice.RUNNING;

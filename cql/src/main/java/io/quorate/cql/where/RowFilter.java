@@ -341,13 +341,13 @@ public final class RowFilter {
    * Returns a test for each condition that looks at every value of a collection. A live cell that
    * passes the test meets the condition.
    */
-  public List<Predicate<RowReader>> scans() {
+  public List<Predicate<RowReader>> scans(Work work) {
     List<Predicate<RowReader>> tests = new ArrayList<>();
     for (Condition condition : conditions) {
       if (scans(condition)) {
         tests.add(cell ->
             cell.columnId() == condition.column().id()
-                && matches(condition, compared(condition, cell)));
+                && matches(condition, compared(condition, cell), work));
       }
     }
     return tests;
@@ -394,25 +394,25 @@ public final class RowFilter {
       if (value != null && condition.pattern() != null) {
         row.work().expects(PATTERN_STEPS_PER_BYTE * value.length);
       }
-      if (value == null || !holds(condition, value)) {
+      if (value == null || !holds(condition, value, row.work())) {
         return false;
       }
     }
     return true;
   }
 
-  private static boolean holds(Condition condition, byte[] value) {
+  private static boolean holds(Condition condition, byte[] value, Work work) {
     Key key = condition.key();
     if (key != null) {
       return entryHolds(condition, key, value);
     }
     return switch (condition.operator()) {
-      case CONTAINS, CONTAINS_KEY -> contains(condition, value);
-      case NOT_CONTAINS, NOT_CONTAINS_KEY -> !contains(condition, value);
+      case CONTAINS, CONTAINS_KEY -> contains(condition, value, work);
+      case NOT_CONTAINS, NOT_CONTAINS_KEY -> !contains(condition, value, work);
       case NOT_IN -> !condition.sortKeys().contains(sortKey(condition, value));
       case NOT_EQUAL -> compare(condition, value) != 0;
       case IN -> condition.sortKeys().contains(sortKey(condition, value));
-      case EQUAL, LIKE -> matches(condition, value);
+      case EQUAL, LIKE -> matches(condition, value, work);
       case LESS, LESS_OR_EQUAL, GREATER, GREATER_OR_EQUAL -> isWithin(condition, value);
       case IS_NOT_NULL ->
           throw new IllegalStateException(
@@ -438,9 +438,9 @@ public final class RowFilter {
         : address;
   }
 
-  private static boolean matches(Condition condition, byte[] value) {
+  private static boolean matches(Condition condition, byte[] value, Work work) {
     TextPattern pattern = condition.pattern();
-    return pattern == null ? compare(condition, value) == 0 : pattern.matches(value);
+    return pattern == null ? compare(condition, value) == 0 : pattern.matches(value, work);
   }
 
   /** Compares a stored value with the only value of a condition. */
@@ -452,12 +452,12 @@ public final class RowFilter {
     return ByteComparable.sortKey(condition.type(), value);
   }
 
-  private static boolean contains(Condition condition, byte[] value) {
+  private static boolean contains(Condition condition, byte[] value, Work work) {
     int perEntry = condition.column().type() instanceof MapType ? 2 : 1;
     int which = condition.operator().isAboutKeys() ? 0 : perEntry - 1;
     ElementCursor cursor = ElementCursor.ofCollection(value, 0, value.length, perEntry);
     for (int i = 0; cursor.next(); i++) {
-      if (i % perEntry == which && matches(condition, element(cursor))) {
+      if (i % perEntry == which && matches(condition, element(cursor), work)) {
         return true;
       }
     }

@@ -3,9 +3,11 @@ package io.quorate.cql.where;
 import io.quorate.coordinator.index.ColumnIndex;
 import io.quorate.coordinator.index.TextAnalyzer;
 import io.quorate.cql.request.RequestException;
+import io.quorate.cql.request.Work;
 import io.quorate.sstable.index.TermRange;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,6 +21,9 @@ record TextPattern(TextAnalyzer analyzer, byte[] word, boolean isOpenAtStart, bo
 
   /** A search for a part of a word takes time for each of its bytes, at each position. */
   private static final int MAX_PART_BYTES = 255;
+
+  private static final int WORD_STEPS = 32;
+  private static final int STEPS_AT_ONCE = 16 << 10;
 
   /** Returns the pattern for {@code = text}. */
   static TextPattern equalTo(ColumnIndex index, byte[] text) {
@@ -52,20 +57,42 @@ record TextPattern(TextAnalyzer analyzer, byte[] word, boolean isOpenAtStart, bo
     return new TextPattern(analyzer, analyzer.normalized(text), start > 0, isOpenAtEnd);
   }
 
-  boolean matches(byte[] text) {
-    return analyzer.anyWord(text, this::matchesWord);
+  boolean matches(byte[] text, Work work) {
+    Search search = new Search(work);
+    return analyzer.equals(TextAnalyzer.NONE) ? search.test(text) : analyzer.anyWord(text, search);
   }
 
-  private boolean matchesWord(byte[] other) {
-    int spare = other.length - word.length;
-    int first = isOpenAtEnd ? 0 : Math.max(spare, 0);
-    int last = isOpenAtStart ? spare : Math.min(spare, 0);
-    for (int at = first; at <= last; at++) {
-      if (Arrays.equals(word, 0, word.length, other, at, at + word.length)) {
-        return true;
+  /** Compares the words of one value. */
+  private final class Search implements Predicate<byte[]> {
+    private final Work work;
+    private int steps;
+
+    Search(Work work) {
+      this.work = work;
+    }
+
+    @Override
+    public boolean test(byte[] other) {
+      int spare = other.length - word.length;
+      int first = isOpenAtEnd ? 0 : Math.max(spare, 0);
+      int last = isOpenAtStart ? spare : Math.min(spare, 0);
+      count(WORD_STEPS);
+      for (int at = first; at <= last; at++) {
+        count(1);
+        if (Arrays.equals(word, 0, word.length, other, at, at + word.length)) {
+          return true;
+        }
+      }
+      return false;
+    }
+
+    private void count(int more) {
+      steps += more;
+      if (steps > STEPS_AT_ONCE) {
+        steps = 0;
+        work.continues();
       }
     }
-    return false;
   }
 
   /** Returns the terms of all words that may match. */

@@ -140,6 +140,7 @@ class RoleSharesTest {
         new TestCluster(directory)
             .forked(
                 "-Xmx1g",
+                "-Xms1g",
                 "-XX:TieredStopAtLevel=4",
                 "-XX:-UseSerialGC",
                 "-XX:+UseG1GC",
@@ -172,24 +173,29 @@ class RoleSharesTest {
     IntConsumer read = i -> assertThat(web.execute(select.bind(i * 31 % ROWS)).first()).isNotNull();
     int seconds = Integer.getInteger("seconds", 3);
     IntStream.range(0, 20_000).forEach(read);
-    neighbours.forEach(each -> beside(each, () -> latencies(read, seconds))); // compiles the code
+    neighbours.forEach(each -> beside(each, () -> latencies(read, seconds / 2.0))); // warms up
+    List<Double> alone = new ArrayList<>();
+    for (Neighbour each : neighbours) {
+      beside(each, () -> latencies(_ -> {}, 1)); // the node forgets the last workload
+      alone.add(beside(each, () -> latencies(_ -> {}, 1)));
+    }
     StringBuilder report =
         new StringBuilder(
-            "\n%-22s %9s %7s %7s %6s %12s%n"
-                .formatted("beside", "calm p99", "p50", "p99", "ratio", "its requests"));
+            "\nbeside                 calm p99     p50     p99  ratio   its rate    alone\n");
     for (Neighbour each : neighbours) {
       double calm = millis(latencies(read, seconds / 2.0), 0.99);
       List<Long> busy = new ArrayList<>();
-      int answered = beside(each, () -> busy.addAll(latencies(read, seconds)));
+      double rate = beside(each, () -> busy.addAll(latencies(read, seconds)));
       report.append(
-          "%-22s %9.2f %7.2f %7.2f %6.1f %10d/s%n"
+          "%-22s %8.2f %7.2f %7.2f %6.1f %8.0f/s %6.0f/s%n"
               .formatted(
                   each.name(),
                   calm,
                   millis(busy, 0.5),
                   millis(busy, 0.99),
                   millis(busy, 0.99) / calm,
-                  answered / seconds));
+                  rate,
+                  alone.removeFirst()));
     }
     System.out.println(report);
   }
@@ -204,8 +210,9 @@ class RoleSharesTest {
     return new Neighbour(name, session, 256, k -> insert.bind(k, VALUE));
   }
 
-  /** Runs a task beside a neighbour, none of whose requests may fail. Returns their number. */
-  private static int beside(Neighbour neighbour, Runnable task) {
+  /** Runs a task beside a neighbour, none of whose requests may fail. Returns their rate. */
+  private static double beside(Neighbour neighbour, Runnable task) {
+    long begunNanos = System.nanoTime();
     AtomicBoolean stops = new AtomicBoolean();
     AtomicInteger sent = new AtomicInteger();
     List<CompletableFuture<Boolean>> ends =
@@ -214,7 +221,7 @@ class RoleSharesTest {
     task.run();
     stops.set(true);
     ends.forEach(CompletableFuture::join);
-    return sent.get() - neighbour.inFlight();
+    return sent.get() * 1e9 / (System.nanoTime() - begunNanos);
   }
 
   private static void send(
