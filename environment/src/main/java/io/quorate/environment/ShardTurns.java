@@ -43,6 +43,9 @@ public final class ShardTurns {
 
   private static final long REST_NANOS = 1_000_000;
 
+  /** A low estimate for the later tasks of a write. Measuring them would cost too much. */
+  private static final long WRITE_NANOS = 3_000;
+
   /** Further tasks of a workload run out of turn. That slows their senders, and bounds memory. */
   static final int MAX_WAITING = 8_192;
 
@@ -159,6 +162,11 @@ public final class ShardTurns {
   /** Returns whether the running task has used up its turn, and should continue {@link #later}. */
   public boolean isOver() {
     return isTimed && account(current).turnNanos + (clock.nanos() - sinceNanos) >= TURN_NANOS;
+  }
+
+  /** Makes the running task pay for some writes, which later tasks will store and acknowledge. */
+  public void chargeWrites(int count) {
+    sinceNanos -= count * WRITE_NANOS;
   }
 
   /** Runs a task now if its workload has time left, and otherwise in a later turn. */

@@ -93,6 +93,15 @@ class ShardTurnsTest {
   }
 
   @Test
+  void writesUseUpATurnBeforeTheyAreStored() {
+    turns.run(WEB, () -> {});
+    turns.run(GREEDY, () -> turns.chargeWrites(1));
+    assertThat(turns.mayRun(GREEDY)).isTrue();
+    turns.run(GREEDY, () -> turns.chargeWrites(100));
+    assertThat(turns.mayRun(GREEDY)).isFalse();
+  }
+
+  @Test
   void theWaitingTasksAreBounded() {
     keepBusy(WEB, 1, TURN);
     List<Long> ends = new ArrayList<>();

@@ -226,6 +226,11 @@ public final class ExecutionContext implements ScalarFunction.Context {
     return client;
   }
 
+  /** Counts writes towards the turn of the role. */
+  public void chargeWrites(int count) {
+    node.computations().turns().chargeWrites(count);
+  }
+
   /** Continues the request on this shard, after other requests have had their turn. */
   public void later(Runnable rest) {
     node.computations().turns().later(client.workload(), rest);

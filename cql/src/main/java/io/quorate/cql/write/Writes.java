@@ -126,6 +126,7 @@ public final class Writes {
 
   private void send(Changes changes, boolean logged, ExecutionContext context) {
     List<TableMutation> mutations = changes.all();
+    context.chargeWrites(mutations.size());
     ResponseReceiver answer = context.receiver();
     ConsistencyLevel level = context.parameters().consistency();
     for (int i = 0; i < mutations.size(); i++) {
