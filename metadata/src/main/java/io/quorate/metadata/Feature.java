@@ -47,9 +47,6 @@ public final class Feature {
   /** The ring refuses changes that make the schema or the roles too large. */
   public static final String METADATA_LIMITS = "metadata-limits";
 
-  /** The writes of batch workloads have a verb of their own, so that replicas pace them apart. */
-  public static final String BULK_MUTATIONS = "bulk-mutations";
-
   /** Columns have constraints. */
   public static final String CONSTRAINTS = "constraints";
 
@@ -87,7 +84,6 @@ public final class Feature {
                   GRACE_PERIODS,
                   REPLICATION_CHECKS,
                   CONSTRAINTS,
-                  BULK_MUTATIONS,
                   METADATA_LIMITS,
                   REPLICA_SCANS,
                   VECTOR_SEARCH,

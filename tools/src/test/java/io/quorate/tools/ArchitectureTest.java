@@ -204,6 +204,7 @@ class ArchitectureTest {
           "io.quorate.sstable.table.TableSettings",
           "io.quorate.sstable.table.TableStats",
           "io.quorate.sstable.table.TableUse",
+          "io.quorate.sstable.table.WriteThrottle",
           "io.quorate.sstable.maintenance.CompactionHistory",
           "io.quorate.sstable.maintenance.CompactionOptions",
           "io.quorate.sstable.maintenance.CompactionStats",

@@ -35,9 +35,7 @@ public enum Verb {
   RELEASE_FILES(34),
   FETCHED_RANGES(39),
   ADMIN_QUESTION(40),
-  READ_FEED(41),
-  /** A mutation of a client with a batch workload. */
-  BULK_MUTATION(45);
+  READ_FEED(41);
 
   private static final @Nullable Verb[] BY_CODE = new Verb[64];
 
@@ -64,15 +62,7 @@ public enum Verb {
   /** Returns whether clients cause such requests. Repairs and operators cause the others. */
   boolean servesClients() {
     return switch (this) {
-      case MUTATION,
-          BULK_MUTATION,
-          READ,
-          READ_DIGEST,
-          PAXOS,
-          SCAN,
-          SEARCH_INDEX,
-          SEARCH_VECTORS,
-          READ_VIEW ->
+      case MUTATION, READ, READ_DIGEST, PAXOS, SCAN, SEARCH_INDEX, SEARCH_VECTORS, READ_VIEW ->
           true;
       default -> false;
     };
@@ -80,7 +70,7 @@ public enum Verb {
 
   /** Returns whether a node passes such a request on to other nodes, if it is asked to. */
   boolean isRelayed() {
-    return this == MUTATION || this == BULK_MUTATION || this == PAXOS;
+    return this == MUTATION || this == PAXOS;
   }
 
   /** Returns whether such a request names its workload, and may wait for a turn of it. */

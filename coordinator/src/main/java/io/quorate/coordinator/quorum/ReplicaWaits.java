@@ -6,7 +6,6 @@ import io.quorate.coordinator.request.RequestContext;
 import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.environment.Answer;
 import io.quorate.metadata.ClusterMetadata;
-import io.quorate.metadata.Feature;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.protocol.ConsistencyLevel;
@@ -47,13 +46,6 @@ public final class ReplicaWaits {
     this.replicas = replicas;
   }
 
-  /** Returns the class of a request's writes. */
-  public WriteClass writer(RequestContext context) {
-    return false && replicas.has(Feature.BULK_MUTATIONS)
-        ? WriteClass.BATCH
-        : WriteClass.INTERACTIVE;
-  }
-
   /** Records the wait that an acknowledgement names. */
   public void note(NodeInfo replica, UUID table, WriteClass writer, long waitNanos) {
     untilNanos.put(
@@ -89,7 +81,7 @@ public final class ReplicaWaits {
     for (Written each : partitions) {
       String keyspace = each.table.keyspace();
       ToLongFunction<NodeInfo> waits =
-          node -> waitNanos(node, each.table.id(), writer(context), now);
+          node -> waitNanos(node, each.table.id(), WriteClass.ofClient(context.isBatch()), now);
       RequestQuorum quorum =
           RequestQuorum.ofWrite(metadata, keyspace, each.token, level, replicas.localDatacenter());
       Predicate<NodeInfo> hasRoom = node -> waits.applyAsLong(node) <= WriteThrottle.LONGEST_NANOS;

@@ -107,21 +107,19 @@ public final class ReplicaService {
             () -> handler.handle(from, epoch, deadline, request, reply));
   }
 
-  private void handleWrites(Verb verb, WriteClass client) {
+  private void handleRequests() {
     onOwned(
-        verb,
+        Verb.MUTATION,
         ReadCodec::readMutation,
         Target::of,
         (from, epoch, deadline, mutation, reply) -> {
-          WriteClass writer = reply.isBackground() ? WriteClass.BACKGROUND : client;
+          WriteClass writer =
+              reply.isBackground()
+                  ? WriteClass.BACKGROUND
+                  : WriteClass.ofClient(local.shards().workload().isBatch());
           local.write(
               mutation, epoch, writer, new Written(mutation.tableId(), writer, reply, deadline));
         });
-  }
-
-  private void handleRequests() {
-    handleWrites(Verb.MUTATION, WriteClass.INTERACTIVE);
-    handleWrites(Verb.BULK_MUTATION, WriteClass.BATCH);
     for (Verb verb : List.of(Verb.READ, Verb.READ_DIGEST)) {
       onOwned(
           verb,

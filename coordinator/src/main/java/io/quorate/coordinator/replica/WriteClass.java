@@ -7,5 +7,9 @@ public enum WriteClass {
   /** A client with a batch workload. It gets the rate that the ordinary clients leave. */
   BATCH,
   /** Hints, repair and streaming. They share that rate, may wait longer, and are elastic work. */
-  BACKGROUND
+  BACKGROUND;
+
+  public static WriteClass ofClient(boolean isBatch) {
+    return isBatch ? BATCH : INTERACTIVE;
+  }
 }

@@ -79,7 +79,7 @@ public final class WriteCoordination extends TimeoutWheel.Entry {
     this.mutation = mutation;
     this.quorum = quorum;
     this.kind = kind;
-    this.writer = replicas.waits().writer(context);
+    this.writer = WriteClass.ofClient(context.isBatch());
     this.deadlineNanos = context.deadlineNanos();
     this.trace = CoordinationTrace.of(context);
     this.waiting = answer;
@@ -138,7 +138,7 @@ public final class WriteCoordination extends TimeoutWheel.Entry {
             internode
                 .request(
                     replica.internode(),
-                    verb(),
+                    Verb.MUTATION,
                     bytes.length,
                     new RemoteCopy(replica),
                     deadlineNanos,
@@ -157,17 +157,13 @@ public final class WriteCoordination extends TimeoutWheel.Entry {
    */
   private boolean isBehindCongestion(NodeInfo replica) {
     return quorum.weight(replica) == 0
-        && replicas.internode().isBacklogged(replica, verb(), BACKLOG_NANOS);
-  }
-
-  private Verb verb() {
-    return writer == WriteClass.BATCH ? Verb.BULK_MUTATION : Verb.MUTATION;
+        && replicas.internode().isBacklogged(replica, Verb.MUTATION, BACKLOG_NANOS);
   }
 
   private Fanout fanout() {
     return new Fanout(
         replicas,
-        new SharedRequest(verb(), mutation.bytes(), quorum.epoch(), deadlineNanos, false),
+        new SharedRequest(Verb.MUTATION, mutation.bytes(), quorum.epoch(), deadlineNanos, false),
         () -> waiting != null);
   }
 
