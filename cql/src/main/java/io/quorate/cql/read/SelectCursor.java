@@ -33,6 +33,9 @@ abstract class SelectCursor {
   /** A larger partition may have heavy rows. Finding that out would cost a second read of it. */
   private static final int LARGE_PARTITION_BYTES = 64 << 10;
 
+  /** A heavy row lets the page begin again. After so many rows, it might then time out. */
+  private static final int MOST_REPEATED_ROWS = 100_000;
+
   final SelectExecution execution;
   final SelectPlan plan;
   final ExecutionContext context;
@@ -159,7 +162,8 @@ abstract class SelectCursor {
    */
   final boolean addPartition(
       long token, byte[] key, byte[] fragment, byte @Nullable [] reached, boolean isLimited) {
-    if (fragment.length > LARGE_PARTITION_BYTES && computes()) {
+    if ((fragment.length > LARGE_PARTITION_BYTES || examinedRows > MOST_REPEATED_ROWS)
+        && computes()) {
       execution.becomeHeavy();
     }
     if (execution.mustLeaveShard()) {

@@ -44,8 +44,8 @@ final class SelectExecution {
   private final @Nullable Md5 knownMetadata;
   private final Consumer<Response> answer;
 
-  /** The memory of the keys, slices and filters. */
-  private final long boundBytes;
+  /** The memory of the keys. */
+  private final long keyBytes;
 
   private SelectCursor cursor;
   private boolean running;
@@ -116,6 +116,7 @@ final class SelectExecution {
     this.deadlineNanos = deadlineNanos;
     this.knownMetadata = knownMetadata;
     this.answer = answer;
+    this.keyBytes = context.work().computedBytes();
     boolean isSorted = plan.orderedColumns() > 0 && keys.size() > 1;
     this.rows = new SelectedRows(plan, context, isSorted);
     byte[] state = context.parameters().pagingState();
@@ -136,8 +137,7 @@ final class SelectExecution {
               + " for this query");
     }
     // The keys, slices and filters stay in memory while the execution waits for replicas.
-    this.boundBytes = context.work().computedBytes();
-    rows.hold(boundBytes);
+    rows.hold(context.work().computedBytes());
   }
 
   private SelectCursor cursor(@Nullable PagingState last) {
@@ -305,7 +305,7 @@ final class SelectExecution {
     } else if (!done) {
       done = true;
       rows.release();
-      context.work().beginAgain(boundBytes);
+      context.work().beginAgain(keyBytes);
       // In a later task, because the callers of this method still use the context.
       context.later(() -> startHeavy(plan, keys, context, deadlineNanos, knownMetadata, answer));
     }
