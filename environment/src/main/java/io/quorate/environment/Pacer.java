@@ -133,11 +133,13 @@ public final class Pacer {
     long costNanos = paidNanos(workedNanos) * parts / threads;
     long now = clock.nanos();
     long beganNanos = now - Math.max(0, workedNanos);
+    // The debt is limited, so that many slow steps do not hold up the jobs after them.
+    long latestNanos = now + 2 * parts * LONGEST_STEP_NANOS;
     long pauseNanos =
-        paidUntilNanos.updateAndGet(paid -> Math.max(paid, beganNanos) + costNanos) - now;
-    return pauseNanos < SHORTEST_PAUSE_NANOS || yielding == 0
-        ? 0
-        : Math.min(pauseNanos, 2 * parts * LONGEST_STEP_NANOS);
+        paidUntilNanos.updateAndGet(
+                paid -> Math.min(Math.max(paid, beganNanos) + costNanos, latestNanos))
+            - now;
+    return pauseNanos < SHORTEST_PAUSE_NANOS || yielding == 0 ? 0 : pauseNanos;
   }
 
   /**

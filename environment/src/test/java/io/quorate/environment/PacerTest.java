@@ -72,4 +72,14 @@ class PacerTest {
     assertThat(pacer.afterElastic(SECOND)).isZero();
     assertThat(pacer.afterNeeded(30 * SECOND, 0)).isLessThan(SECOND / 2);
   }
+
+  @Test
+  void slowStepsLeaveNoLastingDebt() {
+    serve(1_000);
+    for (int i = 0; i < 1_000; i++) {
+      pacer.afterElastic(SECOND);
+    }
+    world.runFor(SECOND);
+    assertThat(shares(pacer::afterElastic)).containsOnly(25);
+  }
 }
