@@ -283,6 +283,7 @@ final class MemtableFlush implements FileTransfers.Flushes {
           try {
             files.retire(table.truncate());
             files.truncations().note(table.id(), epoch);
+            compaction.recount(table);
             answer.succeeded(Done.DONE);
           } catch (IOException e) {
             answer.failed(e);

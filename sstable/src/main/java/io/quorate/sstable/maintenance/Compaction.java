@@ -330,6 +330,13 @@ public final class Compaction {
     thread.execute(() -> considerNow(table));
   }
 
+  /** Counts the backlog of a table that has lost SSTables. May be called on any thread. */
+  public void recount(Table table) {
+    if (table.backlog().runs() > 0) {
+      thread.execute(() -> planCount(table));
+    }
+  }
+
   /** Checks the tables again that were checked before. May be called on any thread. */
   public void considerAll() {
     thread.execute(() ->
@@ -449,16 +456,21 @@ public final class Compaction {
    * merge that has a thread. Returns false if there is no such merge.
    */
   private boolean beginGuest(Table table, List<CompactionPlan> waiting) {
+    // While a request waits for the stage of a large merge, only smaller merges may begin.
+    boolean isAwaited =
+        queue(table).isAwaited()
+            && running.stream()
+                .anyMatch(each -> each.job.table == table && isNeeded(each) && hasThread(each));
     if (stopped
         || threads.isEmpty()
-        || freeThreads() > 0
+        || (freeThreads() > 0 && !isAwaited)
         || guests.size() >= mostGuests()
         || !options.isAutomatic()) {
       return false;
     }
     long mostBytes =
         running.stream()
-            .filter(each -> isNeeded(each) && !parked.contains(each) && !suspended.contains(each))
+            .filter(each -> isNeeded(each) && hasThread(each))
             .mapToLong(each -> each.job.inputBytes() / 2)
             .min()
             .orElse(Long.MAX_VALUE);
@@ -469,7 +481,7 @@ public final class Compaction {
         return true;
       }
     }
-    if (!queue(table).isOpen()
+    if (!(queue(table).isOpen() || (isAwaited && !queue(table).isPaused()))
         || waiting.stream().allMatch(plan -> plan.inputBytes() > mostBytes)) {
       return false;
     }
@@ -484,6 +496,10 @@ public final class Compaction {
       }
     }
     return false;
+  }
+
+  private boolean hasThread(Running work) {
+    return !parked.contains(work) && !suspended.contains(work);
   }
 
   private static boolean isNeeded(Running work) {

@@ -130,6 +130,10 @@ final class CompactionQueue {
     return !closed && pauses == 0 && (current == null ? waiting.isEmpty() : current.allowsMerges());
   }
 
+  boolean isPaused() {
+    return pauses > 0;
+  }
+
   void pause() {
     pauses++;
   }

@@ -280,6 +280,8 @@ public final class Maintenance {
                 table,
                 table.version().tables().stream()
                     .filter(sstable -> choice.isDue(table, sstable))
+                    // The merges of new runs wait for the upper levels.
+                    .sorted(Comparator.comparingInt(SSTable::level))
                     .toList(),
                 null,
                 task));
