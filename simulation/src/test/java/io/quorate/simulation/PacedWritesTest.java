@@ -217,6 +217,17 @@ class PacedWritesTest {
     limitCompaction(400_000, 400_000, 40_000);
     Writer writer = new Writer("t", 4_000).inFlight(4);
     assertThat(measure(writer, 100).getAverage() * 4_000 / 10).isGreaterThan(100_000);
+    // The sick replica refuses most writes, but takes the repairs of reads.
+    List<Response> answers = new ArrayList<>();
+    for (int key = 0; key < 5; key++) {
+      cql.send(
+          cluster.hosts().getFirst(),
+          "SELECT v FROM ks.t WHERE k = " + key,
+          QueryParameters.of(ConsistencyLevel.ALL, BoundValues.NONE),
+          answers::add);
+    }
+    world.runFor(SECOND * 2 / 5);
+    assertThat(answers).hasSize(5).allMatch(Response.Rows.class::isInstance);
     assertThat(writer.failures.stream().distinct()).isEmpty();
   }
 

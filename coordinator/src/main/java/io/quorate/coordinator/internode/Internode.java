@@ -55,7 +55,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>The highest bit of the milliseconds says that a {@link WorkloadId} follows ({@link
  * Feature#WORKLOADS}). It is that of the task which sends the request. The receiver serves the
- * request in a turn of this workload.
+ * request in a turn of this workload. The next bit marks a write as {@linkplain #urgent urgent}.
  *
  * <p>A request to several nodes of another data centre crosses the link once ({@link #relay}). One
  * of them passes it on, and all answer the first sender. Large messages to other data centres are
@@ -90,6 +90,7 @@ public final class Internode {
   private static final int SHARD_BITS = 8;
   private static final long BACKGROUND_BIT = Long.MIN_VALUE;
   private static final int WORKLOAD_BIT = Integer.MIN_VALUE;
+  private static final int URGENT_BIT = 1 << 30;
 
   /** Beyond this memory of a shard, requests do not wait for a turn. That slows their senders. */
   private static final int MAX_DEFERRED_BYTES = 8 << 20;
@@ -259,7 +260,7 @@ public final class Internode {
       this.roomBytes = shard.scaled(MAX_DEFERRED_BYTES);
     }
 
-    void serve(WorkloadId workload, int payloadBytes, Runnable request) {
+    void serve(WorkloadId workload, int payloadBytes, long deadlineNanos, Runnable request) {
       long bytes = (long) DEFERRED_BYTES + payloadBytes;
       if (turns.mayRun(workload) || bytes > roomBytes) {
         turns.run(workload, request);
@@ -270,7 +271,9 @@ public final class Internode {
           workload,
           () -> {
             roomBytes += bytes;
-            request.run();
+            if (clock.nanos() - deadlineNanos < 0) { // otherwise its sender takes it for lost
+              request.run();
+            }
           });
     }
 
@@ -505,7 +508,7 @@ public final class Internode {
       long deadlineNanos,
       long nowNanos,
       int payloadBytes) {
-    long millisLeft = Math.clamp((deadlineNanos - nowNanos) / 1_000_000, 1, Integer.MAX_VALUE);
+    long millisLeft = Math.clamp((deadlineNanos - nowNanos) / 1_000_000, 1, URGENT_BIT - 1);
     ByteBuf head =
         PooledByteBufAllocator.DEFAULT
             .ioBuffer(REQUEST_HEADER_BYTES + Integer.BYTES + payloadBytes)
@@ -520,6 +523,12 @@ public final class Internode {
 
   private boolean namesWorkloads() {
     return metadata.get().features().contains(Feature.WORKLOADS);
+  }
+
+  /** Marks a {@link #request} as a write that must not wait for compaction, and returns it. */
+  public ByteBuf urgent(ByteBuf request) {
+    int at = REQUEST_HEADER_BYTES - Integer.BYTES;
+    return namesWorkloads() ? request.setInt(at, request.getInt(at) | URGENT_BIT) : request;
   }
 
   /** Sends a request that was begun with {@link #request}. */
@@ -810,7 +819,7 @@ public final class Internode {
     long id = message.readLong();
     long senderEpoch = message.readLong();
     int limit = message.readInt();
-    long millisLeft = Math.min(limit & ~WORKLOAD_BIT, MAX_MILLIS_LEFT);
+    long millisLeft = Math.min(limit & (URGENT_BIT - 1), MAX_MILLIS_LEFT);
     WorkloadId workload =
         (limit & WORKLOAD_BIT) == 0
             ? WorkloadId.NODE
@@ -842,7 +851,7 @@ public final class Internode {
             });
       }
     }
-    Reply reply = new Reply(from, id, traffic, message.readableBytes());
+    Reply reply = new Reply(from, id, traffic, (limit & URGENT_BIT) != 0, message.readableBytes());
     RequestRoute<?> route = verb == null ? null : requestRoutes.get(verb);
     if (route == null) {
       reply.failed("verb " + code + " is unknown to this version");
@@ -854,7 +863,7 @@ public final class Internode {
     }
     try {
       Runnable request = route.receive(from, senderEpoch, deadlineNanos, message, reply);
-      lane().serve(workload, reply.requestBytes(), request);
+      lane().serve(workload, reply.requestBytes(), deadlineNanos, request);
     } catch (MalformedPayload e) {
       if (logLimit.permits()) {
         log.warn("refusing a request from {}: {}", from, e.getMessage());
@@ -968,13 +977,19 @@ public final class Internode {
     private final Endpoint to;
     private final long id;
     private final Traffic traffic;
+    private final boolean isUrgent;
     private final int requestBytes;
 
-    Reply(Endpoint to, long id, Traffic traffic, int requestBytes) {
+    Reply(Endpoint to, long id, Traffic traffic, boolean isUrgent, int requestBytes) {
+      this.isUrgent = isUrgent;
       this.traffic = traffic;
       this.to = to;
       this.id = id;
       this.requestBytes = requestBytes;
+    }
+
+    public boolean isUrgent() {
+      return isUrgent;
     }
 
     /** Returns whether the request is background work, on which no client waits. */

@@ -72,7 +72,7 @@ final class PaxosRepair {
         missing,
         quorum.epoch(),
         deadlineNanos,
-        WriteClass.INTERACTIVE,
+        WriteClass.URGENT,
         Answer.of(done -> has(replica), refusal -> lacks(replica, refusal, rows)));
   }
 

@@ -1,5 +1,6 @@
 package io.quorate.coordinator.quorum;
 
+import io.netty.buffer.ByteBuf;
 import io.quorate.coordinator.internode.CheckedClock;
 import io.quorate.coordinator.internode.HybridClock;
 import io.quorate.coordinator.internode.Internode;
@@ -16,6 +17,7 @@ import io.quorate.coordinator.request.PartitionRead;
 import io.quorate.coordinator.request.RangeRead;
 import io.quorate.environment.Answer;
 import io.quorate.environment.Done;
+import io.quorate.environment.Endpoint;
 import io.quorate.environment.MemoryBudget;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.Feature;
@@ -349,12 +351,19 @@ public final class Replicas {
       }
       return;
     }
-    boolean isBackground = writer == WriteClass.BACKGROUND;
-    internode.relay(
-        List.of(replica.internode()),
-        new Internode.SharedRequest(
-            Verb.MUTATION, mutation.bytes(), epoch, deadlineNanos, isBackground),
-        List.of(Internode.pending(Internode.EMPTY, answer)));
+    Endpoint to = replica.internode();
+    byte[] bytes = mutation.bytes();
+    Internode.Pending pending = Internode.pending(Internode.EMPTY, answer);
+    if (writer == WriteClass.BACKGROUND) {
+      internode.relay(
+          List.of(to),
+          new Internode.SharedRequest(Verb.MUTATION, bytes, epoch, deadlineNanos, true),
+          List.of(pending));
+    } else {
+      ByteBuf request =
+          internode.request(to, Verb.MUTATION, bytes.length, pending, deadlineNanos, epoch);
+      internode.send(to, internode.urgent(request).writeBytes(bytes));
+    }
   }
 
   /** Returns the number of reads whose replicas differed, since the start. */

@@ -115,7 +115,7 @@ public final class RangeCoordination {
     this.without = without;
     this.sendsRepairs = repairs != Repairs.BY_OPTION || read.table().options().repairsOnRead();
     this.awaitsSync = repairs == Repairs.SYNCED;
-    this.repairer = repairs == Repairs.ALWAYS ? WriteClass.BACKGROUND : WriteClass.INTERACTIVE;
+    this.repairer = repairs == Repairs.ALWAYS ? WriteClass.BACKGROUND : WriteClass.URGENT;
     this.replicas = replicas;
     this.metadata = metadata;
     this.read = read;

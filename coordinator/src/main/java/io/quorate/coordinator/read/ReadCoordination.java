@@ -487,7 +487,7 @@ public final class ReadCoordination extends TimeoutWheel.Entry {
             missing,
             quorum.epoch(),
             deadlineNanos,
-            WriteClass.INTERACTIVE,
+            WriteClass.URGENT,
             repairs.of(contact));
       }
     }

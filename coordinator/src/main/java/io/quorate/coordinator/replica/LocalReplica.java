@@ -134,8 +134,7 @@ public final class LocalReplica {
       Mutation mutation, long epoch, WriteClass writer, Answer<Done, ReplicaRefusal> answer) {
     if (guard.wouldLose(mutation)) {
       shards.currentOrFirst().execute(() -> answer.failed(NOT_CAUGHT_UP));
-    } else if (writer != WriteClass.BACKGROUND
-        && waitNanos(mutation.tableId(), writer) > REFUSED_WAIT_NANOS) {
+    } else if (writer.isOfClient() && waitNanos(mutation.tableId(), writer) > REFUSED_WAIT_NANOS) {
       shards.currentOrFirst().execute(() -> answer.failed(FAR_BEHIND));
     } else {
       apply(mutation, epoch, writer, answer);
@@ -144,7 +143,7 @@ public final class LocalReplica {
 
   /** See {@link WritePacer#waitNanos}. */
   public long waitNanos(UUID table, WriteClass writer) {
-    return engine.writePacer().waitNanos(table, writer != WriteClass.INTERACTIVE);
+    return engine.writePacer().waitNanos(table, writer.getsLeftovers());
   }
 
   /** Applies a mutation to a table that only this node has. */
@@ -180,9 +179,10 @@ public final class LocalReplica {
     Shard caller = shards.currentOrFirst();
     long beganNanos = clock.nanos();
     long waitNanos =
-        engine
-            .writePacer()
-            .pay(mutation.tableId(), mutation.sizeBytes(), writer != WriteClass.INTERACTIVE);
+        engine.writePacer().pay(mutation.tableId(), mutation.sizeBytes(), writer.getsLeftovers());
+    if (writer == WriteClass.URGENT) {
+      return answer;
+    }
     return Answer.of(
         done -> {
           long tookNanos = clock.nanos() - beganNanos;
@@ -192,7 +192,7 @@ public final class LocalReplica {
                   : Math.min(waitNanos, WriteThrottle.LONGEST_NANOS) - tookNanos;
           // Coordinators must learn at once that they have to refuse. They hold their clients back.
           boolean isNews =
-              writer != WriteClass.BACKGROUND
+              writer.isOfClient()
                   && waitNanos(mutation.tableId(), writer) > WriteThrottle.LONGEST_NANOS;
           if (leftNanos > 0 && !isNews) {
             caller.schedule(leftNanos, () -> answer.succeeded(done));

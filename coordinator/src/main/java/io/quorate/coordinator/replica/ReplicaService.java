@@ -107,16 +107,22 @@ public final class ReplicaService {
             () -> handler.handle(from, epoch, deadline, request, reply));
   }
 
+  private WriteClass writerOf(Reply reply) {
+    if (reply.isBackground()) {
+      return WriteClass.BACKGROUND;
+    }
+    return reply.isUrgent()
+        ? WriteClass.URGENT
+        : WriteClass.ofClient(local.shards().workload().isBatch());
+  }
+
   private void handleRequests() {
     onOwned(
         Verb.MUTATION,
         ReadCodec::readMutation,
         Target::of,
         (from, epoch, deadline, mutation, reply) -> {
-          WriteClass writer =
-              reply.isBackground()
-                  ? WriteClass.BACKGROUND
-                  : WriteClass.ofClient(local.shards().workload().isBatch());
+          WriteClass writer = writerOf(reply);
           local.write(
               mutation, epoch, writer, new Written(mutation.tableId(), writer, reply, deadline));
         });
