@@ -192,7 +192,10 @@ public final class SimulatedHost {
           && thread != null
           && thread.host == this
           && !(thread instanceof Shard)) {
-        thread.block(bandwidth.transferNanos(bytes, world.nowNanos(), threadNanos()));
+        thread.block(
+            bandwidth.transferNanos(
+                bytes, world.nowNanos(), threadNanos(), thread.transferredBytes));
+        thread.transferredBytes += bytes;
       }
     });
   }
