@@ -23,6 +23,9 @@ public final class Pacer {
   private static final int ELASTIC_PARTS = 4;
   private static final int OPTIONAL_PARTS = 20;
 
+  /** Each elastic job works for at least one in so many parts of its time. */
+  private static final int LEAST_JOB_PARTS = 32;
+
   /** A node has up to so many requests a second without clients, from canaries and monitoring. */
   private static final double IDLE_REQUESTS = 10;
 
@@ -110,14 +113,23 @@ public final class Pacer {
    * Returns the pause after a step of elastic work. Jobs take turns in the order of their calls.
    */
   public long afterElastic(long workedNanos) {
-    return pay(elasticPaidNanos, ELASTIC_PARTS, workedNanos);
+    return inProportion(pay(elasticPaidNanos, ELASTIC_PARTS, workedNanos), workedNanos);
   }
 
   /** The same for steps that mostly wait together, as writes do. Each moment counts only once. */
   public long afterOverlapping(long beganNanos) {
     long now = clock.nanos();
     long countedUntil = overlappingEndNanos.getAndAccumulate(now, Math::max);
-    return afterElastic(now - Math.max(beganNanos, countedUntil));
+    long pauseNanos =
+        pay(elasticPaidNanos, ELASTIC_PARTS, now - Math.max(beganNanos, countedUntil));
+    return inProportion(pauseNanos, now - beganNanos);
+  }
+
+  /**
+   * A job with many short steps must not wait after each of them for a long step of another job.
+   */
+  private static long inProportion(long pauseNanos, long workedNanos) {
+    return Math.min(pauseNanos, Math.max(0, workedNanos) * LEAST_JOB_PARTS);
   }
 
   /** Returns the pause after a step of optional work. */
@@ -133,7 +145,7 @@ public final class Pacer {
     long costNanos = paidNanos(workedNanos) * parts / threads;
     long now = clock.nanos();
     long beganNanos = now - Math.max(0, workedNanos);
-    // The debt is limited, so that many slow steps do not hold up the jobs after them.
+    // A greater debt would never be waited for, and would outlast the jobs that have caused it.
     long latestNanos = now + 2 * parts * LONGEST_STEP_NANOS;
     long pauseNanos =
         paidUntilNanos.updateAndGet(

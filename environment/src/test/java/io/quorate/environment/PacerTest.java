@@ -74,12 +74,13 @@ class PacerTest {
   }
 
   @Test
-  void slowStepsLeaveNoLastingDebt() {
+  void longStepsHoldUpNeitherShortOnesNorLaterJobs() {
     serve(1_000);
-    for (int i = 0; i < 1_000; i++) {
-      pacer.afterElastic(SECOND);
+    for (int i = 0; i < 100; i++) {
+      assertThat(pacer.afterElastic(SECOND / 10)).isPositive();
     }
+    assertThat(pacer.afterElastic(STEP_NANOS)).isLessThan(SECOND / 10);
     world.runFor(SECOND);
-    assertThat(shares(pacer::afterElastic)).containsOnly(25);
+    assertThat(pacer.afterElastic(STEP_NANOS)).isEqualTo(3 * STEP_NANOS);
   }
 }
