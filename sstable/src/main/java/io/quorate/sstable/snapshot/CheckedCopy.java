@@ -48,10 +48,10 @@ final class CheckedCopy {
     return () -> files.open(path, FileSystem.Mode.READ).forScans();
   }
 
-  /** The CRC-32C of a whole file. */
-  int crc(Path path) throws IOException {
+  /** The CRC-32C of a whole file. {@code pace} runs after each read. */
+  int crc(Path path, Runnable pace) throws IOException {
     try (StoredFile file = file(path).open()) {
-      return read(file, null);
+      return read(file, null, pace);
     }
   }
 
@@ -62,7 +62,7 @@ final class CheckedCopy {
         advance(expected.bytes());
         return "it has " + file.size() + " bytes instead of " + expected.bytes();
       }
-      return read(file, null) == expected.crc() ? null : "its checksum is wrong";
+      return read(file, null, () -> {}) == expected.crc() ? null : "its checksum is wrong";
     } catch (NoSuchFileException absent) {
       advance(expected.bytes());
       return "it is missing";
@@ -109,14 +109,14 @@ final class CheckedCopy {
       Source source, Path name, StoredFile out, SnapshotManifest.DataFile expected)
       throws IOException {
     try (StoredFile in = source.open()) {
-      if (read(in, out) != expected.crc() || out.size() != expected.bytes()) {
+      if (read(in, out, () -> {}) != expected.crc() || out.size() != expected.bytes()) {
         throw new CorruptFileException(name, "its checksum is wrong");
       }
     }
     out.sync();
   }
 
-  private int read(StoredFile file, @Nullable StoredFile copy) throws IOException {
+  private int read(StoredFile file, @Nullable StoredFile copy, Runnable pace) throws IOException {
     ByteBuffer buffer = ByteBuffer.allocate(Math.clamp(file.size(), 1, READ_BYTES));
     CRC32C crc = new CRC32C();
     long position = 0;
@@ -132,6 +132,7 @@ final class CheckedCopy {
       }
       position += count;
       advance(count);
+      pace.run();
     }
   }
 }

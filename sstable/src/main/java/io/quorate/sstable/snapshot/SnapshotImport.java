@@ -375,7 +375,7 @@ public final class SnapshotImport {
     try {
       SSTable source = tableFiles.openElsewhere(store, piece.key());
       try {
-        Snapshots.verifyBlocks(source);
+        Snapshots.verifyBlocks(source, tableFiles.pacer());
       } finally {
         source.release();
       }

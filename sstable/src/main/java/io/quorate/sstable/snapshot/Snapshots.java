@@ -7,6 +7,7 @@ import io.quorate.environment.CorruptFileException;
 import io.quorate.environment.Done;
 import io.quorate.environment.Environment;
 import io.quorate.environment.FileSystem;
+import io.quorate.environment.Pacer;
 import io.quorate.environment.Timer;
 import io.quorate.sstable.commitlog.CommitLogArchive;
 import io.quorate.sstable.file.SSTable;
@@ -429,7 +430,7 @@ public final class Snapshots {
     return new DataFile(
         sstable.number(),
         sstable.fileBytes(),
-        reader.crc(sstable.path()),
+        reader.crc(sstable.path(), tableFiles.pacer().beginBlocking()),
         statistics.minToken(),
         statistics.maxToken(),
         false,
@@ -451,15 +452,16 @@ public final class Snapshots {
   private void verify(Table table, SSTable sstable) throws IOException {
     try {
       sstable.verifySections();
-      verifyBlocks(sstable);
+      verifyBlocks(sstable, tableFiles.pacer());
     } catch (CorruptFileException e) {
       tableFiles.quarantine(table, e);
       throw e;
     }
   }
 
-  static void verifyBlocks(SSTable sstable) throws IOException {
-    EntryCursor entries = sstable.scanCursor(bytes -> {});
+  static void verifyBlocks(SSTable sstable, Pacer pacer) throws IOException {
+    Runnable pace = pacer.beginBlocking();
+    EntryCursor entries = sstable.scanCursor(_ -> pace.run());
     boolean more = entries.seekAtOrAfter(RowKeys.LOWEST, 0);
     while (more) {
       more = entries.next();
