@@ -89,20 +89,41 @@ public final class WritePacer {
   public long pay(UUID tableId, long bytes, boolean isBatch) {
     TableShard table =
         isPacing() ? shards.get(shards.threads().currentOrFirst().index()).table(tableId) : null;
-    Rate rate = table == null ? null : rate(table);
+    Rate rate = table == null ? null : rate(table, isBatch);
     return table == null || rate == null
         ? 0
         : table.table.throttle().pay(bytes, isBatch, rate, clock.nanos());
   }
 
-  private @Nullable Rate rate(TableShard table) {
-    Backlog backlog = table.table.backlog();
+  /**
+   * Like {@link #pay}, for hints and repairs. Beside clients, they slow down with any backlog.
+   * Otherwise they would raise it until the clients are paced too.
+   */
+  public long payBackground(UUID tableId, long bytes) {
+    long waitNanos = pay(tableId, bytes, true);
+    Table table = files.tables().get(tableId);
+    if (table == null || mergedBytesPerSecond() == 0 || !files.pacer().isYielding()) {
+      return waitNanos;
+    }
+    Backlog backlog = table.backlog();
+    boolean isMerged = backlog.runs() <= Backlog.PACED || backlog.pacesWrites();
+    return backlog.runs() > 0 && isMerged
+        ? Math.max(
+            waitNanos, table.throttle().payLeastShare(bytes, rateOfMerges(backlog), clock.nanos()))
+        : waitNanos;
+  }
+
+  private double rateOfMerges(Backlog backlog) {
+    double harmless = Math.max(HARMLESS_BYTES_PER_SECOND, memory.limitBytes() / HARMLESS_SECONDS);
+    return Math.max(harmless, mergedBytesPerSecond() * backlog.rateFactor())
+        / Math.max(1, compaction.pacedTables());
+  }
+
+  private @Nullable Rate rate(TableShard table, boolean isBatch) {
+    Backlog backlog = isBatch ? table.table.backlog() : table.table.backlogOfWrites();
     double ofMerges = Double.POSITIVE_INFINITY;
     if (backlog.pacesWrites() && mergedBytesPerSecond() > 0) {
-      double harmless = Math.max(HARMLESS_BYTES_PER_SECOND, memory.limitBytes() / HARMLESS_SECONDS);
-      ofMerges =
-          Math.max(harmless, mergedBytesPerSecond() * backlog.rateFactor())
-              / Math.max(1, compaction.pacedTables());
+      ofMerges = rateOfMerges(backlog);
     }
     long usedBytes = memory.usedBytes();
     if (usedBytes > pacedMemoryBytes) {
@@ -131,7 +152,9 @@ public final class WritePacer {
       return 0;
     }
     long waitNanos = table.throttle().waitNanos(isBatch, clock.nanos());
-    return refuses(table.backlog()) ? waitNanos : Math.min(waitNanos, WriteThrottle.LONGEST_NANOS);
+    return refuses(table.backlogOfWrites())
+        ? waitNanos
+        : Math.min(waitNanos, WriteThrottle.LONGEST_NANOS);
   }
 
   /** Returns the pace of a table; null if there is no such table. */

@@ -179,10 +179,11 @@ public final class LocalReplica {
     Shard caller = shards.currentOrFirst();
     long beganNanos = clock.nanos();
     long waitNanos =
-        engine.writePacer().pay(mutation.tableId(), mutation.sizeBytes(), writer.getsLeftovers());
-    if (writer == WriteClass.URGENT) {
-      return answer;
-    }
+        writer == WriteClass.BACKGROUND
+            ? engine.writePacer().payBackground(mutation.tableId(), mutation.sizeBytes())
+            : engine
+                .writePacer()
+                .pay(mutation.tableId(), mutation.sizeBytes(), writer == WriteClass.BATCH);
     return Answer.of(
         done -> {
           long tookNanos = clock.nanos() - beganNanos;

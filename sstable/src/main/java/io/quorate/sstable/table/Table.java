@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
@@ -52,6 +53,10 @@ public final class Table {
   private volatile @Nullable String refillTrouble;
 
   private volatile Backlog backlog = Backlog.NONE;
+
+  /** The runs above {@link Backlog#PACED} that flushes can have added. */
+  private final AtomicInteger flushedRuns = new AtomicInteger();
+
   private final WriteThrottle throttle = new WriteThrottle();
   private final RequestSamples samples = new RequestSamples();
 
@@ -123,6 +128,20 @@ public final class Table {
 
   public void noteBacklog(Backlog counted) {
     backlog = counted;
+    flushedRuns.accumulateAndGet(Math.max(0, counted.runs() - Backlog.PACED) + 1, Math::min);
+  }
+
+  /**
+   * Returns the backlog that sets the pace of ordinary writes. Above {@link Backlog#PACED}, it
+   * grows only by one run with each flush. A stream adds dozens of runs at once, which one merge
+   * removes.
+   */
+  public Backlog backlogOfWrites() {
+    Backlog all = backlog;
+    int most = Backlog.PACED + flushedRuns.get();
+    return all.runs() <= most || all.isOfGarbage()
+        ? all
+        : new Backlog(most, false, all.pacesWrites());
   }
 
   public WriteThrottle throttle() {
@@ -236,6 +255,7 @@ public final class Table {
         return false;
       }
       publishNew(version.with(List.of(), added).quarantining(setAside), added);
+      flushedRuns.incrementAndGet();
       return true;
     } finally {
       editing.unlock();

@@ -29,6 +29,7 @@ public final class WriteThrottle {
 
   private final AtomicLong all = new AtomicLong(Long.MIN_VALUE);
   private final AtomicLong batch = new AtomicLong(Long.MIN_VALUE);
+  private final AtomicLong background = new AtomicLong(Long.MIN_VALUE);
   private final LongAdder waitedNanos = new LongAdder();
   private volatile Cause cause = Cause.COMPACTION;
 
@@ -61,6 +62,13 @@ public final class WriteThrottle {
       cause = rate.cause;
     }
     return waitNanos;
+  }
+
+  /** Pays for a write that gets only the least share of a rate, and returns its wait. */
+  public long payLeastShare(long bytes, double bytesPerSecond, long nowNanos) {
+    long costNanos = (long) Math.min(bytes * 1e9 * BATCH_PARTS / bytesPerSecond, MOST_DEBT_NANOS);
+    add(background, costNanos, MOST_DEBT_NANOS, nowNanos);
+    return Math.max(0, background.get() - nowNanos);
   }
 
   private static void add(AtomicLong paidUntil, long costNanos, long mostNanos, long nowNanos) {
