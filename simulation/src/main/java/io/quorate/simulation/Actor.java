@@ -15,6 +15,9 @@ interface Actor {
   /** Starts the clients. */
   void begin(Simulation run);
 
+  /** Waits for the jobs that must end while the clients work. The faults are over. */
+  default void awaitJobs(Simulation run) {}
+
   /** Begins no further requests. Tasks of {@link Simulation#repeat} end by themselves. */
   default void end() {}
 

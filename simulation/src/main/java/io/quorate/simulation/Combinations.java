@@ -115,6 +115,7 @@ final class Combinations {
                   Workload.CHANGES,
                   Workload.FOLLOWED_ROWS,
                   Workload.BACKUPS,
+                  Workload.BULK,
                   Workload.RESTORES)),
           new Rule(
               "the checker of expired values allows for clocks that jump back by one second",
@@ -141,6 +142,7 @@ final class Combinations {
       case Workload.DELETES, Fault.DAMAGED_ROWS -> List.of(Setting.ROUNDS);
       case Fault.DAMAGED_REGISTERS -> List.of(Setting.ROUNDS, Workload.CONDITIONAL_UPDATES);
       case Workload.DELETED_PAIRS -> List.of(Setting.FAST_ROUNDS);
+      case Workload.BULK -> List.of(Setting.NARROW_DISKS, Setting.BUSY_HEALING);
       case Workload.RESTORES -> List.of(Workload.BANK);
       case Fault.LOST_DISKS -> List.of(Fault.OPERATOR);
       case Fault.STORE_FAILURES -> List.of(Workload.BACKUPS);

@@ -6,8 +6,6 @@ import io.quorate.coordinator.lock.HeldIntent;
 import io.quorate.coordinator.lock.Participant;
 import io.quorate.environment.Answer;
 import io.quorate.environment.simulated.SimulatedHost;
-import io.quorate.hintedhandoff.HintStats;
-import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.RepairRounds;
 import io.quorate.metadata.Transition;
 import io.quorate.metadata.schema.TableMetadata;
@@ -68,7 +66,7 @@ final class Liveness {
         .anyMatch(node -> node != null && node.raft().status().role() == RaftRole.LEADER);
   }
 
-  private String states() {
+  String states() {
     StringBuilder states = new StringBuilder();
     for (SimulatedHost host : cluster.hosts()) {
       RunningNode node = cluster.process(host);
@@ -195,15 +193,8 @@ final class Liveness {
     }
   }
 
-  /** Returns whether no node has hints for current or former members of the cluster. */
   private boolean hintsAreDelivered() {
-    return cluster.hosts().stream()
-        .allMatch(host -> {
-          ClusterMetadata metadata = cluster.metadata(host);
-          return cluster.node(host).parts().data().hints().stats().targets().stream()
-              .map(HintStats.Target::target)
-              .noneMatch(target -> metadata.member(target) != null || metadata.isRemoved(target));
-        });
+    return cluster.hosts().stream().noneMatch(cluster::hasHints);
   }
 
   /** Returns whether a round is complete, and no node lacks data. */

@@ -2,7 +2,7 @@ package io.quorate.simulation;
 
 /** An error that is made on purpose. A checker must detect it. No scenario has one. */
 enum NegativeControl implements Ingredient {
-  /** Registers are written and read at ONE, and queries ask one replica. */
+  /** Registers and large rows are written and read at ONE, and queries ask one replica. */
   LEVEL_ONE,
   /** Disks only pretend to sync the commit log. All nodes lose power when the faults end. */
   LYING_DISKS,
@@ -12,6 +12,8 @@ enum NegativeControl implements Ingredient {
   REPEATED_INCREMENTS,
   /** Metadata are read without requesting the read index from the ring. */
   NO_READ_INDEX,
+  /** Streams make no progress while clients work. */
+  STARVED_STREAMS,
   /** Tombstones are purged after {@code gc_grace_seconds}. */
   PURGE_BY_AGE,
 

@@ -29,6 +29,8 @@ public enum Scenario {
 
   /** One to three data centres, with distance, congestion, slow disks and sick nodes. */
   SLOW_WORLD,
+  /** Clients never pause, disks have a bandwidth, and every kind of long job must end. */
+  LASTING,
   /**
    * A random subset of all workloads, faults and settings (Groce et al., Swarm Testing, 2012). With
    * all of them at once, the repair of one fault would often hide that another was overlooked.
@@ -81,6 +83,20 @@ public enum Scenario {
               .percent(25, Fault.ONE_JOIN)
               .recipe(15, draw.below(2), 1 + draw.below(2));
       case SLOW_WORLD -> slowWorld(draw);
+      case LASTING ->
+          draw.add(COMMON_FAULTS)
+              .add(Workload.BULK, Fault.MEMBERS)
+              .some(
+                  1,
+                  Workload.REGISTERS,
+                  Workload.COUNTERS,
+                  Workload.CONDITIONAL_UPDATES,
+                  Workload.LISTS,
+                  Workload.RESTORES,
+                  Workload.DELETES)
+              .percent(30, Fault.UNRELIABLE_LINKS, Setting.IMPATIENT_CHANGES)
+              .percent(15, Setting.ROUNDS, Workload.SCHEMA_CHANGES, Setting.CHANGING_SHARDS)
+              .recipe(10, Math.min(1, draw.below(3)), 1 << draw.below(3));
       case SWARM -> swarm(draw);
     };
   }
@@ -238,20 +254,26 @@ public enum Scenario {
   /** Lost disks get a chance of their own, because many other faults exclude them. */
   private static Recipe swarm(Draw draw) {
     draw.allowsSlowness = draw.seed % 8 == 1; // such a run takes several times as long
-    Setting[] settings =
-        Stream.of(Setting.values())
-            .filter(each -> !Setting.SIZES.contains(each))
-            .toArray(Setting[]::new);
     Draw sizes =
         new Draw(draw.seed, SimulatedWorld.stream(draw.seed, "sizes"))
             .percent(60, Setting.MANY_SHARDS)
-            .percent(15, Setting.MANY_TABLES, Setting.MANY_NODES);
-    return draw.some(2 + draw.below(5), Workload.values())
-        .percent(25, Fault.LOST_DISKS)
-        .some(1 + draw.below(12), Fault.values())
-        .some(draw.below(10), settings)
-        .add(sizes.chosen.toArray(Ingredient[]::new))
-        .recipe(8 + draw.below(draw.below(8) == 0 ? 60 : 15), draw.below(3), 1 << draw.below(3));
+            .percent(15, Setting.MANY_TABLES, Setting.MANY_NODES, Setting.NARROW_DISKS);
+    Recipe recipe =
+        draw.some(2 + draw.below(5), withoutSizes(Workload.values()))
+            .percent(25, Fault.LOST_DISKS)
+            .some(1 + draw.below(12), Fault.values())
+            .some(draw.below(10), withoutSizes(Setting.values()))
+            .add(sizes.chosen.toArray(Ingredient[]::new))
+            .recipe(
+                8 + draw.below(draw.below(8) == 0 ? 60 : 15), draw.below(3), 1 << draw.below(3));
+    boolean fitsBulk =
+        recipe.has(Setting.NARROW_DISKS)
+            && Combinations.objection(draw.plus(Workload.BULK)) == null;
+    return fitsBulk && sizes.below(3) == 0 ? recipe.with(Workload.BULK) : recipe;
+  }
+
+  private static Ingredient[] withoutSizes(Ingredient[] all) {
+    return Stream.of(all).filter(each -> !Setting.SIZES.contains(each)).toArray(Ingredient[]::new);
   }
 
   /** The ingredients so far. A random choice skips an ingredient that a rule excludes. */

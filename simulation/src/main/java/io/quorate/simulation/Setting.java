@@ -99,10 +99,14 @@ public enum Setting implements Ingredient {
   MANY_TABLES,
 
   /** The cluster has four more nodes, so that a node has a small share of the rows. */
-  MANY_NODES;
+  MANY_NODES,
 
-  /** The settings that the swarm draws apart from the rest of its recipe. */
-  static final List<Setting> SIZES = List.of(MANY_SHARDS, MANY_TABLES, MANY_NODES);
+  /** Each disk has a bandwidth of its own, from 2 to 3 MB/s. Memtables have 2 MiB. */
+  NARROW_DISKS;
+
+  /** The ingredients that the swarm draws apart from the rest of its recipe. */
+  static final List<Ingredient> SIZES =
+      List.of(MANY_SHARDS, MANY_TABLES, MANY_NODES, NARROW_DISKS, Workload.BULK);
 
   static final String REMOTE = "remote";
   static final String THIRD = "third";
@@ -142,6 +146,10 @@ public enum Setting implements Ingredient {
       case MANY_SHARDS ->
           cluster.beforeStart(
               host -> host.setShardCount(1 + random.nextInt(4 << (2 * random.nextInt(3)))));
+      case NARROW_DISKS -> {
+        cluster.setMemtableBytes(2 << 20);
+        cluster.beforeStart(host -> host.limitBandwidth(2_000_000L + random.nextInt(1_000_000)));
+      }
       case FULL_DISKS -> shrinkDisks(cluster, (4L << 20) << random.nextInt(3));
       default -> {} // the run, its workloads and its faults ask for the other settings
     }

@@ -40,7 +40,7 @@ public final class Simulation {
   final SimulatedSchema schema;
   final Faults faults;
   private final MetadataChecker metadataChecker;
-  private final Liveness liveness;
+  final Liveness liveness;
   private final List<Actor> actors = new ArrayList<>();
   private Consumer<SimulatedHost> watchers = host -> {};
   private boolean isWorking = true;
@@ -104,8 +104,11 @@ public final class Simulation {
   }
 
   private void start(Consumer<SimulatedCluster> prepare) {
+    if (has(Workload.BULK)) {
+      cluster.setTokensPerNode(2); // a repair waits a second in each range that gets writes
+    }
     recipe.all(Setting.class).forEach(setting -> setting.applyTo(cluster, stream(setting.name())));
-    if (has(Workload.BACKUPS, Workload.RESTORES)) {
+    if (has(Workload.BACKUPS, Workload.RESTORES, Workload.BULK)) {
       // The few rows of this workload are uploaded slowly, so that faults hit the uploads.
       boolean isSlow = recipe.all(Workload.class).equals(List.of(Workload.BACKUPS));
       cluster.setBackups(SimulatedBackups.config(isSlow ? 4_000 : 0));
@@ -147,6 +150,7 @@ public final class Simulation {
   private void heal() {
     story.tell("everything heals");
     faults.end();
+    actors.forEach(actor -> actor.awaitJobs(this));
     if (!has(Setting.BUSY_HEALING)) {
       endClientsAfterLeastWork();
     }
@@ -250,7 +254,7 @@ public final class Simulation {
    * Multiplies the pauses of the busiest clients, so that a run with many workloads stays cheap.
    */
   int crowd() {
-    return Math.min(4, recipe.all(Workload.class).size());
+    return has(Workload.BULK) ? 4 : Math.min(4, recipe.all(Workload.class).size());
   }
 
   void afterEachStep(Consumer<SimulatedHost> watcher) {

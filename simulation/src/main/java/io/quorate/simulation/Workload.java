@@ -1,14 +1,20 @@
 package io.quorate.simulation;
 
+import io.quorate.environment.Randomness;
 import io.quorate.protocol.ConsistencyLevel;
+import io.quorate.simulation.cluster.BulkRows;
 import io.quorate.simulation.cluster.FollowedRows;
 import io.quorate.simulation.cluster.LivingValues;
+import io.quorate.simulation.cluster.LongJobs;
+import io.quorate.simulation.cluster.LongJobs.Job;
 import io.quorate.simulation.cluster.Story;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 
 /**
  * The kinds of clients in a run. Each checks its answers, and demands a least amount of checked
@@ -56,7 +62,12 @@ public enum Workload implements Ingredient {
   /** Values whose TTL outlasts the run. */
   LIFETIMES(Map.of("living_values", 10)),
   /** Consumers of a change feed follow rows with a TTL, while columns are added. */
-  FOLLOWED_ROWS(Map.of("followed_rows", 10));
+  FOLLOWED_ROWS(Map.of("followed_rows", 10)),
+  /**
+   * Clients that never pause keep the disks busy, until a repair, a backup and an index build have
+   * ended. With {@link Fault#MEMBERS}, a node also joins, moves or leaves meanwhile.
+   */
+  BULK(Map.of("bulk_writes", 300, "bulk_reads", 100));
 
   private final SortedMap<String, Integer> leastCounts;
 
@@ -94,6 +105,7 @@ public enum Workload implements Ingredient {
       case RESTORES -> new BankRestores(run);
       case FUTURE_TIMESTAMPS -> new FutureTimestamps(run.clients, run.world.random());
       case CHANGES -> new FeedClients(run);
+      case BULK -> new BulkClients(run);
       case LIFETIMES -> new LifetimeClients(new LivingValues(run.cluster));
       case FOLLOWED_ROWS -> new Followers(new FollowedRows(run.cluster));
     };
@@ -137,6 +149,77 @@ public enum Workload implements Ingredient {
     @Override
     public void check(Simulation run) {
       values.check(run.clients.execute(LivingValues.SCAN, ConsistencyLevel.ALL));
+    }
+  }
+
+  private record BulkClients(BulkRows rows, LongJobs jobs) implements Actor {
+    private static final int CLIENTS = 6;
+    private static final int FEW_ROWS = 24;
+
+    /** The cost of a run grows with its rows, so only a few seeds fill the memtables. */
+    BulkClients(Simulation run) {
+      this(
+          new BulkRows(
+              run.cluster,
+              run.recipe.seed() % 16 == 3 ? 8 * FEW_ROWS : FEW_ROWS,
+              run.has(NegativeControl.LEVEL_ONE) ? ConsistencyLevel.ONE : ConsistencyLevel.QUORUM),
+          new LongJobs(run.cluster, run.faults.operator));
+    }
+
+    @Override
+    public void create(Simulation run) {
+      run.schema.create(BulkRows.TABLE);
+      rows.saturate(CLIENTS, () -> !rows.isFull());
+      run.await(Simulation.SETTLE_SECONDS, rows::isFull, () -> "the large rows are not written");
+    }
+
+    @Override
+    public void begin(Simulation run) {
+      rows.saturate(CLIENTS, run::isWorking);
+      if (rows.count() == FEW_ROWS) {
+        run.repeat(600, rows::flush);
+      }
+      Randomness random = run.stream("jobs");
+      for (Job job : List.of(Job.REPAIR, Job.BACKUP, Job.INDEX_BUILD)) {
+        // A repair waits a minute for a lost request, which triples the cost of a run.
+        int millis = 1_000 * run.recipe.seconds();
+        boolean isLate = job == Job.REPAIR && random.nextInt(8) > 0;
+        run.after(isLate ? millis : random.nextInt(millis), () -> jobs.begin(job));
+      }
+      if (run.has(Fault.MEMBERS)) {
+        jobs.begin(
+            run.recipe.spareNodes() == 0
+                ? Job.JOIN
+                : RandomQuery.any(List.of(Job.MOVE, Job.DECOMMISSION, Job.REMOVAL), random));
+      }
+      if (run.has(NegativeControl.STARVED_STREAMS)) {
+        run.repeat(100, () -> run.faults.network.fetches.stall(TimeUnit.SECONDS.toNanos(1)));
+      }
+    }
+
+    @Override
+    public void awaitJobs(Simulation run) {
+      jobs.begin(Job.HINTS);
+      long millis =
+          run.await(
+              Simulation.SETTLE_SECONDS,
+              () -> jobs.running().isEmpty(),
+              () ->
+                  "a job does not end under load: "
+                      + jobs.running()
+                      + ", "
+                      + run.liveness.states());
+      run.story.count("jobs_after_ms", millis);
+    }
+
+    @Override
+    public void check(Simulation run) {
+      IntStream.range(0, rows.count())
+          .forEach(key ->
+              run.await(
+                  Simulation.PROGRESS_SECONDS,
+                  () -> run.<Boolean>result(10, "a read", then -> rows.read(key, then)),
+                  () -> "a large row cannot be read: " + key));
     }
   }
 }

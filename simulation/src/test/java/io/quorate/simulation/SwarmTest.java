@@ -56,7 +56,7 @@ class SwarmTest {
   @ValueSource(longs = {20261231002225L, 1798729953000009L})
   @Tag("soak")
   void aMoveFromASlowDiskEndsUnderLoad(long seed) {
-    Recipe recipe = Scenario.SWARM.recipe(seed).without(Setting.SIZES.toArray(Setting[]::new));
+    Recipe recipe = Scenario.SWARM.recipe(seed).without(Setting.SIZES.toArray(Ingredient[]::new));
 
     assertThat(Simulation.run(recipe.with(Setting.BUSY_HEALING)).violations()).isEmpty();
   }

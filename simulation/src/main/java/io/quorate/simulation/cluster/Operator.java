@@ -170,6 +170,28 @@ public final class Operator {
     }
   }
 
+  /**
+   * Plans a join, a move, a decommission or a removal, also after {@link #end}. If no node can be
+   * spared, a node joins instead. If no node may die, a node is decommissioned.
+   */
+  void plan(Transition.Kind kind) {
+    SimulatedHost via = upToDateNode();
+    List<SimulatedHost> members = via == null ? List.of() : members(cluster.metadata(via));
+    if (via == null || members.isEmpty()) {
+      return;
+    }
+    SimulatedHost victim = members.get(random.nextInt(members.size()));
+    if (kind == Transition.Kind.MOVE) {
+      add(move(victim));
+    } else if (kind == Transition.Kind.JOIN || staying(cluster.metadata(via)) <= minNodes) {
+      add(join());
+    } else if (kind == Transition.Kind.REMOVE && mayDie(List.of(victim), via)) {
+      add(kill(kind, List.of(victim)));
+    } else {
+      add(new Plan(Transition.Kind.LEAVE, List.of(victim)));
+    }
+  }
+
   /** Makes no new plans. The existing ones are completed. */
   public void end() {
     ended = true;
@@ -301,11 +323,15 @@ public final class Operator {
         plan.cancelAtNanos =
             world.nowNanos() + TimeUnit.MILLISECONDS.toNanos(random.nextInt(8_000));
       }
-      plans.add(plan);
-      nextPlanNanos = world.nowNanos() + TimeUnit.MILLISECONDS.toNanos(random.nextInt(3_000));
-      plan.hosts.forEach(cluster::mayFail);
-      story.tell("operator: " + plan.kind + " of " + plan.names());
+      add(plan);
     }
+  }
+
+  private void add(Plan plan) {
+    plans.add(plan);
+    nextPlanNanos = world.nowNanos() + TimeUnit.MILLISECONDS.toNanos(random.nextInt(3_000));
+    plan.hosts.forEach(cluster::mayFail);
+    story.tell("operator: " + plan.kind + " of " + plan.names());
   }
 
   /** The live nodes without a plan. */

@@ -12,6 +12,7 @@ import io.quorate.environment.encrypted.KeySource;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.environment.simulated.SimulatedWorld;
 import io.quorate.hintedhandoff.HintConfig;
+import io.quorate.hintedhandoff.HintStats;
 import io.quorate.metadata.ChangeOutcome;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.Feature;
@@ -372,6 +373,14 @@ public final class SimulatedCluster {
   /** Returns the metadata of a node that serves. */
   public ClusterMetadata metadata(SimulatedHost host) {
     return node(host).coordinator().metadata();
+  }
+
+  /** Returns whether a node that serves has hints for current or former members of the cluster. */
+  public boolean hasHints(SimulatedHost host) {
+    ClusterMetadata metadata = metadata(host);
+    return node(host).parts().data().hints().stats().targets().stream()
+        .map(HintStats.Target::target)
+        .anyMatch(target -> metadata.member(target) != null || metadata.isRemoved(target));
   }
 
   public boolean hasOneEpoch() {

@@ -7,6 +7,7 @@
  *       Accounts} read and write the tables of workloads. {@link FollowedRows} follows a feed.
  *   <li>{@link Operator}: adds, removes and replaces nodes. {@link SimulatedBackups} and {@link
  *       SimulatedRestore} take and restore backups.
+ *   <li>{@link BulkRows}: a load that never pauses. {@link LongJobs} run beside it.
  *   <li>{@link MessageTap}: sees and loses single messages. {@link StalledFetches} uses it.
  *   <li>{@link MetadataChecker}: checks each epoch of each node. {@link Convergence} checks that
  *       the replicas become equal.

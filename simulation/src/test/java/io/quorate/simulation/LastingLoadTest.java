@@ -1,0 +1,206 @@
+package io.quorate.simulation;
+
+import static java.util.concurrent.TimeUnit.SECONDS;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.environment.simulated.SimulatedHost;
+import io.quorate.environment.simulated.SimulatedWorld;
+import io.quorate.metadata.MetadataChange;
+import io.quorate.metadata.schema.KeyspaceMetadata;
+import io.quorate.metadata.schema.Replication;
+import io.quorate.protocol.ConsistencyLevel;
+import io.quorate.simulation.cluster.BulkRows;
+import io.quorate.simulation.cluster.LongJobs;
+import io.quorate.simulation.cluster.LongJobs.Job;
+import io.quorate.simulation.cluster.Operator;
+import io.quorate.simulation.cluster.Registers;
+import io.quorate.simulation.cluster.SimulatedBackups;
+import io.quorate.simulation.cluster.SimulatedCluster;
+import io.quorate.simulation.model.History;
+import io.quorate.sstable.row.RowSizes;
+import io.quorate.sstable.transfer.TransferSizes;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** If this breaks, a long job never ends on a busy cluster, or clients suffer while it runs. */
+@Tag("soak")
+class LastingLoadTest {
+  @Test
+  void everyKindOfJobEndsUnderFullLoad() {
+    Map<String, Long> counts =
+        ScenarioRuns.pass(Scenario.LASTING, 3, "join", "move", "leave", "remove", "crashes");
+
+    assertThat(counts.get("ended_jobs")).isEqualTo(5 * counts.get("seeds"));
+  }
+
+  @Test
+  void theSameSeedGivesTheSameSteps() {
+    ScenarioRuns.repeat(Scenario.LASTING.recipe(1));
+  }
+
+  @Test
+  void aJobThatWaitsForAPauseOfTheClientsIsDetected() {
+    ScenarioRuns.detect(
+        "a job does not end under load", 1, Scenario.LASTING, NegativeControl.STARVED_STREAMS);
+  }
+
+  @Test
+  void staleRowsAreDetected() {
+    ScenarioRuns.detect("a large row is stale", 10, Scenario.LASTING, NegativeControl.LEVEL_ONE);
+  }
+
+  @Test
+  void atHalfLoadJobsDelayRequestsLittleAndFailNone() {
+    HalfLoad load = new HalfLoad();
+    Phase calm = load.measure(() -> load.runSeconds(10));
+    Map<String, Phase> phases = new LinkedHashMap<>(Map.of("calm", calm));
+    SimulatedHost absent = load.cluster.hosts().getLast();
+    absent.kill();
+    load.runSeconds(10);
+    load.cluster.start(absent);
+    phases.put("RETURN", load.measure(Job.HINTS));
+    for (Job job : List.of(Job.JOIN, Job.DECOMMISSION, Job.REPAIR, Job.BACKUP, Job.INDEX_BUILD)) {
+      phases.put(job.name(), load.measure(job));
+    }
+    // The negative control: the same limit notices disks that are taken away for a moment.
+    load.cluster.hosts().forEach(host -> host.hangDisk(SECONDS.toNanos(1)));
+    Phase hung = load.measure(() -> load.runSeconds(2));
+
+    phases.forEach((name, phase) -> System.out.printf("%-13s%s%n", name, phase.describe(calm)));
+    assertThat(load.cluster.story().violations()).isEmpty();
+    assertThat(load.cluster.story().counted("failed_repairs")).isZero();
+    assertThat(p99(hung.writes)).isGreaterThan(3 * p99(calm.writes));
+    assertThat(phases)
+        .allSatisfy((name, phase) -> {
+          assertThat(phase.failures).as(name).isZero();
+          assertThat(phase.reads).as(name).hasSizeGreaterThan(100);
+          assertThat(p99(phase.writes))
+              .as(name)
+              .isLessThanOrEqualTo(limit(name + " writes") * p99(calm.writes));
+          assertThat(p99(phase.reads))
+              .as(name)
+              .isLessThanOrEqualTo(limit(name + " reads") * p99(calm.reads));
+        });
+  }
+
+  /** The goal is three times the calm p99. Two figures miss it: see docs/simulation.md. */
+  private static int limit(String figure) {
+    return List.of("RETURN reads", "REPAIR writes").contains(figure) ? 6 : 3;
+  }
+
+  private static double p99(List<Double> millis) {
+    return millis.stream().sorted().toList().get(millis.size() * 99 / 100);
+  }
+
+  /** The requests that were sent during some time, with their latencies in milliseconds. */
+  private static final class Phase {
+    final List<Double> writes = new ArrayList<>();
+    final List<Double> reads = new ArrayList<>();
+    int failures;
+    double seconds;
+
+    String describe(Phase calm) {
+      return "%5.1f s, p99 of writes %6.1f ms (%.1f times), of reads %6.1f ms (%.1f times), %d failed"
+          .formatted(
+              seconds,
+              p99(writes),
+              p99(writes) / p99(calm.writes),
+              p99(reads),
+              p99(reads) / p99(calm.reads),
+              failures);
+    }
+  }
+
+  /** Three nodes with 24 MiB of rows. Requests arrive at random, whether answers do or not. */
+  private static final class HalfLoad {
+    final SimulatedWorld world = new SimulatedWorld(1);
+    final SimulatedCluster cluster = new SimulatedCluster(world, 3);
+    final BulkRows rows = new BulkRows(cluster, 3_072, ConsistencyLevel.QUORUM);
+    final Operator operator = new Operator(cluster, 3, 1, world.random());
+    final LongJobs jobs = new LongJobs(cluster, operator);
+    private Phase phase = new Phase();
+    private double topRate;
+
+    HalfLoad() {
+      cluster.setMemtableBytes(16 << 20);
+      cluster.setMemtableMaxAge(1_000_000);
+      cluster.setRowSizes(RowSizes.DEFAULT);
+      // As on real nodes: a chunk is a short step, and a range is larger than the read-ahead.
+      cluster.setTransferSizes(new TransferSizes(1 << 20, 64 << 20, 1_024, 128 << 10));
+      cluster.setTokensPerNode(2);
+      cluster.setBackups(SimulatedBackups.config(0));
+      cluster.beforeStart(host -> host.limitBandwidth(32 << 20));
+      cluster.startAll();
+      Registers schema = new Registers(cluster, new History());
+      schema.change(
+          new MetadataChange.CreateKeyspace(
+              new KeyspaceMetadata("bulk", new Replication.Simple(3), true), false));
+      schema.change(new MetadataChange.CreateTable(BulkRows.TABLE, false));
+      operator.beginOnRequest();
+      runSeconds(1);
+
+      rows.saturate(32, () -> topRate == 0);
+      runSeconds(10); // until compaction has its share
+      long before = answers();
+      runSeconds(10);
+      topRate = (answers() - before) / 10.0;
+      System.out.printf("top rate: %.0f requests a second%n", topRate);
+      assertThat(rows.isFull()).isTrue();
+      send();
+      runSeconds(10);
+    }
+
+    private long answers() {
+      return cluster.story().counted("bulk_writes") + cluster.story().counted("bulk_reads");
+    }
+
+    private void send() {
+      world.after(
+          (long) (-2e9 / topRate * StrictMath.log(1 - world.random().nextDouble())), this::send);
+      Phase sentIn = phase;
+      long sentNanos = world.nowNanos();
+      boolean isRead = world.random().nextInt(4) == 0;
+      Consumer<Boolean> ended =
+          isDone -> {
+            (isRead ? sentIn.reads : sentIn.writes).add((world.nowNanos() - sentNanos) / 1e6);
+            sentIn.failures += isDone ? 0 : 1;
+          };
+      if (isRead) {
+        rows.read(rows.anyKey(), ended);
+      } else {
+        rows.write(ended);
+      }
+    }
+
+    Phase measure(Job job) {
+      return measure(() -> {
+        jobs.begin(job);
+        assertThat(world.runUntil(() -> jobs.running().isEmpty(), SECONDS.toNanos(240)))
+            .as("%s ends", job)
+            .isTrue();
+      });
+    }
+
+    /** The failures of the next seconds count too. */
+    Phase measure(Runnable work) {
+      Phase measured = new Phase();
+      phase = measured;
+      long beginNanos = world.nowNanos();
+      work.run();
+      measured.seconds = (world.nowNanos() - beginNanos) / 1e9;
+      phase = new Phase();
+      runSeconds(5);
+      measured.failures += phase.failures;
+      return measured;
+    }
+
+    void runSeconds(int seconds) {
+      world.runFor(SECONDS.toNanos(seconds));
+    }
+  }
+}
