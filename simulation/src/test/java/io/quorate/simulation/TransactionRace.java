@@ -493,7 +493,7 @@ enum TransactionRace {
         race.execute(race.coordinator, transaction(race.a.increment(), other.set("n = 1")));
         race.hold(m -> m.table() != null); // so no recovery succeeds
         race.execute(race.coordinator, "DELETE FROM ks.a" + race.a.where());
-        race.run(100); // all replicas have the tombstone, so no comparison waits for the intent
+        race.run(100); // all replicas get the tombstone
         List<SimulatedHost> absent = race.a.replicas().subList(0, 2);
         absent.forEach(SimulatedHost::kill);
         awaitRounds(race, 5);
@@ -503,6 +503,28 @@ enum TransactionRace {
         race.end();
         race.run(30_000);
         assertThat(race.end(race.a, other)).isEqualTo("none 1");
+      }),
+
+  /** A replica misses the deletion of a blocked row, and gets no hint. Repair rounds go on. */
+  REPLICAS_DIFFER_BEHIND_AN_INTENT(
+      cluster -> {
+        cluster.setRepairInterval(1_000);
+        cluster.setHintWindow(0);
+      },
+      race -> {
+        commitUnresolved(race);
+        SimulatedHost behind = race.a.replicas().getLast();
+        race.hold(m -> m.table() != null); // so no recovery succeeds
+        behind.kill();
+        race.run(15_000); // until it counts as down
+        race.execute(race.coordinator, "DELETE FROM ks.a" + race.a.where());
+        race.restart(behind);
+        awaitRounds(race, 4);
+        assertThat(race.cluster.metadata().repairRounds().newest().absent()).isEmpty();
+        race.a.replicas().forEach(host -> compact(race, host));
+        race.end();
+        race.run(30_000);
+        assertThat(race.end(race.a, race.b)).isEqualTo("none 1");
       }),
 
   /** Two new replicas get a partition with an intent, and then its only old replica dies. */

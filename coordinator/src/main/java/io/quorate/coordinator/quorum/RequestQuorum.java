@@ -50,6 +50,9 @@ public final class RequestQuorum {
   /** True for a read whose rows must survive a power loss. */
   private boolean awaitsSync;
 
+  /** True for a read that waits for no open proposal and no intent. */
+  private boolean ignoresUpdates;
+
   /** The replicas of a write that have answered or refused: a bit for each position in the sets. */
   private long heard;
 
@@ -102,6 +105,7 @@ public final class RequestQuorum {
     this.lacking = plain.lacking;
     this.shortOfNodes = plain.shortOfNodes;
     this.awaitsSync = plain.awaitsSync;
+    this.ignoresUpdates = plain.ignoresUpdates;
   }
 
   /** Returns a copy that also needs answers from the replicas in a causal context. */
@@ -121,6 +125,12 @@ public final class RequestQuorum {
   /** Lets the replicas of this read answer only with rows that survive a power loss. */
   public RequestQuorum awaitingSync() {
     awaitsSync = true;
+    return this;
+  }
+
+  /** Lets the replicas of this read answer with the rows that they have applied so far. */
+  public RequestQuorum ignoringUpdates() {
+    ignoresUpdates = true;
     return this;
   }
 
@@ -276,7 +286,7 @@ public final class RequestQuorum {
    * @param timeoutNanos the time from the first request of the read to its deadline
    */
   public AwaitedUpdates awaitedUpdates(long timeoutNanos) {
-    if (!findsWrites(level())) {
+    if (ignoresUpdates || !findsWrites(level())) {
       return AwaitedUpdates.NONE;
     }
     boolean needsAll = tracker.needsAll() && (otherTracker == null || otherTracker.needsAll());

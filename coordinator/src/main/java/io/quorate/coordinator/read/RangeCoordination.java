@@ -77,7 +77,7 @@ public final class RangeCoordination {
   /** Replicas that a repair leaves out. */
   private final Set<UUID> without;
 
-  private final boolean awaitsSync;
+  private final Repairs repairs;
 
   /** True if replicas get the rows that they lack. */
   private final boolean sendsRepairs;
@@ -99,6 +99,7 @@ public final class RangeCoordination {
   /** The repairs of replicas that lack rows. */
   private enum Repairs {
     BY_OPTION,
+    /** For anti-entropy. It waits for no intent, as the checksums that it follows do not. */
     ALWAYS,
     /** Always, and the replicas answer only with rows that survive a power loss. */
     SYNCED
@@ -114,8 +115,8 @@ public final class RangeCoordination {
       Answer<RangeRows, RequestFailure> answer) {
     this.without = without;
     this.sendsRepairs = repairs != Repairs.BY_OPTION || read.table().options().repairsOnRead();
-    this.awaitsSync = repairs == Repairs.SYNCED;
     this.repairer = repairs == Repairs.ALWAYS ? WriteClass.BACKGROUND : WriteClass.URGENT;
+    this.repairs = repairs;
     this.replicas = replicas;
     this.metadata = metadata;
     this.read = read;
@@ -198,14 +199,17 @@ public final class RangeCoordination {
   }
 
   private RequestQuorum quorum(long token) {
-    if (!without.isEmpty()) {
-      return RequestQuorum.ofRepair(
-          metadata, read.table().keyspace(), token, without, replicas.localDatacenter());
-    }
+    String keyspace = read.table().keyspace();
+    String datacenter = replicas.localDatacenter();
     RequestQuorum quorum =
-        RequestQuorum.ofRead(
-            metadata, read.table().keyspace(), token, context.level(), replicas.localDatacenter());
-    return awaitsSync ? quorum.awaitingSync() : quorum;
+        without.isEmpty()
+            ? RequestQuorum.ofRead(metadata, keyspace, token, context.level(), datacenter)
+            : RequestQuorum.ofRepair(metadata, keyspace, token, without, datacenter);
+    return switch (repairs) {
+      case BY_OPTION -> quorum;
+      case ALWAYS -> quorum.ignoringUpdates();
+      case SYNCED -> quorum.awaitingSync();
+    };
   }
 
   private void addRows(RangeRead piece, RangeRows found) {
