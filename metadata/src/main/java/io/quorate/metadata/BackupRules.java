@@ -179,7 +179,9 @@ final class BackupRules {
     } else if (attempts > MAX_ATTEMPTS) {
       fail(
           next,
-          "the schema or the owners of rows changed"
+          (metadata.features().contains(Feature.BACKUP_CUTS)
+                  ? "a node restarted, joined or was too slow"
+                  : "the schema or the owners of rows changed")
               + (metadata.transactions().tables().isEmpty()
                   ? ""
                   : ", or transactions could not be paused,")

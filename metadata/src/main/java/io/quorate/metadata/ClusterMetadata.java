@@ -517,6 +517,13 @@ public final class ClusterMetadata {
     return false;
   }
 
+  /** Returns whether a pause covers a table that has been in transactions. */
+  public boolean mayHaveIntents(TransactionPause pause) {
+    return transactions.tables().stream()
+        .map(this::table)
+        .anyMatch(table -> table != null && pause.covers(table));
+  }
+
   private boolean isPausedBy(TransactionPause pause, UUID id) {
     TableMetadata table = table(id);
     return table != null && pause.isInForce() && pause.covers(table);
@@ -528,7 +535,9 @@ public final class ClusterMetadata {
 
   /** Lets the pauses of transactions follow a change of the tables or of the running backup. */
   private ClusterMetadata followedByPauses() {
-    return transactions.tables().isEmpty() && transactions.pauses().isEmpty()
+    return transactions.tables().isEmpty()
+            && transactions.pauses().isEmpty()
+            && backups.running() == null
         ? this
         : with(PauseRules.follow(this), epoch);
   }

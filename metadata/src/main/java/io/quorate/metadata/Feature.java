@@ -74,12 +74,16 @@ public final class Feature {
   /** Roles can be batch work, and a request to a replica names its workload. */
   public static final String WORKLOADS = "workloads";
 
+  /** Each backup has a pause, takes the layout of its cut, and completes logged batches. */
+  public static final String BACKUP_CUTS = "backup-cuts";
+
   /** The features that this build supports. */
   public static final SortedSet<String> KNOWN =
       Collections.unmodifiableSortedSet(
           new TreeSet<>(
               List.of(
                   ANNOTATIONS,
+                  BACKUP_CUTS,
                   COUNTER_TERMS,
                   GRACE_PERIODS,
                   REPLICATION_CHECKS,

@@ -408,7 +408,7 @@ public sealed interface MetadataChange {
      */
     record Uploaded(long number, UUID hostId, SortedSet<String> keyIds) implements OfRunning {}
 
-    /** A node cannot take its snapshot, because the layout has changed. */
+    /** A node has no usable cut, so all nodes cut again. */
     record Restart(long number) implements OfRunning {}
 
     /** A node is down, or cannot do its step. The backup fails if it needs the node. */

@@ -173,6 +173,10 @@ final class PauseRules {
     return backup != null && lacksPause ? restarted(backup) : applied();
   }
 
+  private boolean hasCuts() {
+    return metadata.features().containsAll(List.of(Feature.BACKUP_CUTS, Feature.TRANSACTIONS));
+  }
+
   private void followBackup() {
     RunningBackup backup = uploading();
     pauses.removeIf(
@@ -183,7 +187,8 @@ final class PauseRules {
     TransactionPause pause = state().pauseOf(backup);
     if (pause == null) {
       pause = created(backup).at(Step.PREPARING, epoch, backup.awaited());
-      if (!keyspacesOf(pause).isEmpty()) {
+      // A backup that is uploading when the upgrade is finalized ends as it has begun.
+      if (!keyspacesOf(pause).isEmpty() || (hasCuts() && backup.epoch() == epoch)) {
         pauses.add(pause);
       }
     } else if (pause.step() == Step.PREPARING || pause.step() == Step.DRAINED) {
@@ -266,6 +271,8 @@ final class PauseRules {
     } else if (pause.step() == Step.PREPARING || metadata.ownershipEpoch() > pause.stepEpoch()) {
       drain(pause); // intents may have moved to a node that has reported already
     } else {
+      // A node that has not cut yet must not read later rows, and repair itself with them.
+      fence = backup != null && hasCuts() ? epoch : fence;
       replace(pause.at(Step.DRAINED, epoch, backup == null ? awaited : backup.awaited()));
     }
   }

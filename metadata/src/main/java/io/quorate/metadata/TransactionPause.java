@@ -32,15 +32,15 @@ public record TransactionPause(
 
   /** The steps of a pause, in their order. A {@code DROP} has only the second and the third. */
   public enum Step {
-    /** Transactions still run. The nodes flush, so that their snapshots take little time. */
+    /** Transactions still run. Each node reports that it is ready to cut. */
     PREPARING,
     /** No transaction begins to commit. Each node waits until it has no intent or commit record. */
     DRAINING,
-    /** No transaction is in progress. The nodes take their snapshots, or the tables are dropped. */
+    /** No transaction is in progress. The nodes cut, or the tables are dropped. */
     DRAINED,
-    /** The snapshots are taken, and transactions run again. */
+    /** All nodes have cut, and transactions run again. */
     ENDED,
-    /** A backup that accepts gaps lacks a majority. It takes its snapshots without a pause. */
+    /** A backup that accepts gaps lacks a majority. It cuts without a pause. */
     WAIVED
   }
 

@@ -11,8 +11,9 @@ import org.jspecify.annotations.Nullable;
  * The part of the metadata that concerns transactions over several partitions.
  *
  * @param tables the tables that have ever been in such a transaction. Only they can have intents,
- *     so backups and {@code DROP} need no pause for any other table
- * @param fence the last epoch at which a pause began to drain; see {@link ClusterMetadata#fence}
+ *     so {@code DROP} needs no pause for any other table
+ * @param fence the last epoch at which a pause began to drain, or a backup was cut; see {@link
+ *     ClusterMetadata#fence}
  */
 public record TransactionState(SortedSet<UUID> tables, List<TransactionPause> pauses, long fence) {
   public static final TransactionState NONE = new TransactionState(new TreeSet<>(), List.of(), 0);

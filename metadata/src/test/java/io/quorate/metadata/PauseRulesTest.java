@@ -36,7 +36,19 @@ class PauseRulesTest {
 
   private ClusterMetadata metadata = ClusterMetadata.EMPTY;
 
+  private final SortedSet<String> features = new TreeSet<>(Feature.KNOWN);
+
   PauseRulesTest() {
+    found();
+  }
+
+  private void foundWithoutCuts() {
+    features.remove(Feature.BACKUP_CUTS);
+    metadata = ClusterMetadata.EMPTY;
+    found();
+  }
+
+  private void found() {
     List.of(A, B, C).forEach(host -> register(host, "dc"));
     apply(
         new MetadataChange.CreateKeyspace(
@@ -51,7 +63,7 @@ class PauseRulesTest {
     apply(
         new MetadataChange.RegisterNode(
             new NodeInfo(
-                host, address, address, datacenter, "r", "5", List.of(number), Feature.KNOWN, "")));
+                host, address, address, datacenter, "r", "5", List.of(number), features, "")));
   }
 
   private void create(UUID id, String name) {
@@ -100,7 +112,37 @@ class PauseRulesTest {
   }
 
   @Test
-  void tablesWithoutTransactionsNeedNoPause() {
+  void theCutRaisesTheFenceAndAFirstTransactionDoesNotRepeatIt() {
+    beginBackup(false);
+    long first = backup();
+    report(A, B, C);
+    report(A, B, C);
+    assertThat(metadata.fence()).isEqualTo(metadata.epoch());
+
+    apply(new TransactionChange.Admit(ids(ACCOUNTS)));
+
+    assertThat(metadata.pausesTransactions(ACCOUNTS)).isTrue();
+    assertThat(backup()).isEqualTo(first);
+  }
+
+  @Test
+  void aBackupGetsNoPauseWhenTheUpgradeIsFinalizedDuringItsUpload() {
+    foundWithoutCuts();
+    beginBackup(false);
+    features.add(Feature.BACKUP_CUTS);
+    List.of(A, B, C).forEach(host -> register(host, "dc"));
+    apply(new MetadataChange.EnableFeatures(features));
+    apply(new BackupChange.Uploaded(backup(), A, new TreeSet<>()));
+    assertThat(metadata.transactions().pauses()).isEmpty();
+
+    apply(new BackupChange.Restart(backup()));
+
+    assertThat(pause().step()).isEqualTo(Step.PREPARING);
+  }
+
+  @Test
+  void withoutCutsTablesWithoutTransactionsNeedNoPause() {
+    foundWithoutCuts();
     beginBackup(false);
     assertThat(apply(DROP)).isInstanceOf(ChangeOutcome.Applied.class);
     assertThat(metadata.transactions()).isEqualTo(TransactionState.NONE);
@@ -196,7 +238,7 @@ class PauseRulesTest {
   }
 
   @Test
-  void aBackupPausesTransactionsOnlyBetweenTheFlushesAndTheLastSnapshot() {
+  void aBackupPausesTransactionsOnlyUntilTheLastCut() {
     apply(new TransactionChange.Admit(ids(ACCOUNTS)));
     beginBackup(false);
     report(A, B);
@@ -219,6 +261,7 @@ class PauseRulesTest {
 
   @Test
   void aBackupBeginsAgainAfterTheFirstTransactionAndAfterAnExpiry() {
+    foundWithoutCuts();
     beginBackup(false);
     long first = backup();
     apply(new TransactionChange.Admit(ids(ACCOUNTS)));
@@ -277,6 +320,7 @@ class PauseRulesTest {
 
   @Test
   void thePauseOfABackupDoesNotOutliveItAfterTheLastTableWasDropped() {
+    foundWithoutCuts();
     apply(new TransactionChange.Admit(ids(ACCOUNTS)));
     apply(new TransactionChange.PauseForDrop("ks", "accounts", ids()));
     report(A, B, C);

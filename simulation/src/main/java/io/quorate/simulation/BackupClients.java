@@ -8,13 +8,20 @@ import io.quorate.metadata.BackupOrder;
 import io.quorate.metadata.BackupSchedule;
 import io.quorate.metadata.BackupState;
 import io.quorate.metadata.KeptBackup;
+import io.quorate.metadata.RestoreOrder;
+import io.quorate.metadata.RestoreScope;
 import io.quorate.node.RunningNode;
 import io.quorate.node.backup.BackupControl;
 import io.quorate.node.backup.BackupFolder;
 import io.quorate.node.backup.BackupSweep;
 import io.quorate.protocol.ConsistencyLevel;
+import io.quorate.protocol.QueryParameters;
+import io.quorate.simulation.cluster.CqlClient;
+import io.quorate.simulation.cluster.LoggedBatches;
 import io.quorate.simulation.cluster.SimulatedBackups;
+import io.quorate.simulation.cluster.SimulatedRestore;
 import io.quorate.simulation.cluster.Story;
+import io.quorate.sstable.snapshot.Exports;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -30,11 +37,22 @@ import java.util.function.Supplier;
 
 /**
  * Makes, cancels and deletes backups while a client writes. Each kept backup must be readable at
- * any time, and have the rows that were acknowledged before it began. In the end, the store must
- * have nothing but the kept backups.
+ * any time, and have the rows that were acknowledged before it began, and no half of a logged
+ * batch. Changes of the schema meet the cuts. In the end, the store must have nothing but the kept
+ * backups.
  */
 final class BackupClients extends SimulatedBackups implements Actor {
+  private static final List<String> CHANGES =
+      List.of(
+          "CREATE TABLE IF NOT EXISTS ks.changing (k int PRIMARY KEY)",
+          "INSERT INTO ks.changing (k) VALUES (1)",
+          "INSERT INTO ks.changing (k) VALUES (2)",
+          "TRUNCATE ks.changing",
+          "DROP TABLE IF EXISTS ks.changing");
+
   private final Story story;
+  private final LoggedBatches batches = new LoggedBatches(cluster, KEYSPACE);
+  private final CqlClient client = new CqlClient(cluster);
   private final ObjectStore storeWithKeys;
   private final List<Integer> acknowledged = new ArrayList<>();
 
@@ -45,6 +63,7 @@ final class BackupClients extends SimulatedBackups implements Actor {
   private final Set<Long> completed = new TreeSet<>();
   private final Set<Long> failed = new TreeSet<>();
   private int nextKey;
+  private boolean isWorking;
 
   BackupClients(Simulation run) {
     super(run.cluster);
@@ -60,13 +79,16 @@ final class BackupClients extends SimulatedBackups implements Actor {
   @Override
   public void create(Simulation run) {
     run.schema.create(table.table());
+    run.schema.create(KEYSPACE, List.of(batches.creation(), CHANGES.getFirst()));
     run.afterEachStep(this::noteBackups);
     schedule(new BackupSchedule(4, 0, 2, 0));
   }
 
   @Override
   public void begin(Simulation run) {
+    isWorking = true;
     run.repeat(200, this::write);
+    run.repeat(800, batches::send);
     run.repeat(
         4_800,
         () -> {
@@ -82,6 +104,7 @@ final class BackupClients extends SimulatedBackups implements Actor {
   /** Ends the schedule soon, so that the backups from the time of the faults are kept. */
   @Override
   public void end() {
+    isWorking = false;
     atSomeNode(host -> {
       BackupControl control = cluster.node(host).parts().backup().control();
       cluster
@@ -91,7 +114,7 @@ final class BackupClients extends SimulatedBackups implements Actor {
   }
 
   @Override
-  public void check(Simulation run) {
+  public void check(Simulation run) throws IOException {
     schedule(BackupSchedule.NONE);
     run.runSeconds(15); // until each node knows that the others are up
     awaitIdle();
@@ -105,6 +128,7 @@ final class BackupClients extends SimulatedBackups implements Actor {
     if (story.violations().isEmpty()) {
       checkLeftovers(run.has(Setting.LOG_ARCHIVE));
       checkRows();
+      checkBatches(run);
     }
   }
 
@@ -169,6 +193,10 @@ final class BackupClients extends SimulatedBackups implements Actor {
   }
 
   private void noteBackups(SimulatedHost host) {
+    if (batches.followPause(host) && isWorking) {
+      String cql = RandomQuery.any(CHANGES, world.random());
+      client.send(host, cql, QueryParameters.of(ConsistencyLevel.QUORUM), _ -> {});
+    }
     if (cluster.serves(host)) {
       BackupState state = cluster.metadata(host).backups();
       if (state.running() != null) {
@@ -246,6 +274,18 @@ final class BackupClients extends SimulatedBackups implements Actor {
       story.count("restored_rows", expected.size());
       if (!missing.isEmpty()) {
         story.violate("a backup lacks rows: " + backup.name() + ": " + missing);
+      }
+    }
+  }
+
+  private void checkBatches(Simulation run) throws IOException {
+    Exports folder = new BackupFolder(store(), "").exports();
+    for (KeptBackup backup : state().kept()) {
+      if (backup.order().hasAllKeyspaces()) {
+        String copy = "batches_" + backup.number();
+        RestoreScope scope = new RestoreScope(KEYSPACE, null, copy, null);
+        SimulatedRestore.run(cluster, backup.name(), scope, RestoreOrder.PresentRows.KEEP);
+        BankRestores.checkBatches(run, batches, folder, backup, copy);
       }
     }
   }

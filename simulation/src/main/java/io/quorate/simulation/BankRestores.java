@@ -10,6 +10,7 @@ import io.quorate.node.RunningNode;
 import io.quorate.node.backup.BackupControl;
 import io.quorate.node.backup.BackupFolder;
 import io.quorate.node.restore.RestoreSource;
+import io.quorate.simulation.cluster.LoggedBatches;
 import io.quorate.simulation.cluster.SimulatedRestore;
 import io.quorate.sstable.snapshot.Exports;
 import java.io.IOException;
@@ -22,7 +23,8 @@ import java.util.Set;
 
 /**
  * Backs up the cluster while {@link BankClients} work. At the end it restores the last backups, and
- * two points in time, each to a keyspace of its own. No copy may have half of a transfer.
+ * two points in time, each to a keyspace of its own. No copy may have half of a transfer, or of a
+ * logged batch.
  *
  * <p>With an archive, a client also numbers the rows of a journal. The copy of a point in time must
  * have the rows that were acknowledged before that time, and none that were sent after it.
@@ -34,6 +36,7 @@ final class BankRestores implements Actor {
   private final List<Entry> journal = new ArrayList<>();
   private final TransactionClients clients;
   private final SimulatedWorld world;
+  private final LoggedBatches batches;
 
   /** A row of the journal, with the true times of its write. */
   private record Entry(long sentMicros, long acknowledgedMicros) {}
@@ -41,10 +44,13 @@ final class BankRestores implements Actor {
   BankRestores(Simulation run) {
     this.clients = run.clients;
     this.world = run.world;
+    this.batches = new LoggedBatches(run.cluster, BankClients.KEYSPACE);
   }
 
   @Override
   public void create(Simulation run) {
+    run.schema.create(BankClients.KEYSPACE, List.of(batches.creation()));
+    run.afterEachStep(batches::followPause);
     if (run.has(Setting.LOG_ARCHIVE)) {
       run.schema.create(
           BankClients.KEYSPACE,
@@ -68,6 +74,7 @@ final class BankRestores implements Actor {
 
   @Override
   public void begin(Simulation run) {
+    run.repeat(400, batches::send);
     if (run.has(Setting.LOG_ARCHIVE)) {
       clients.start(400, this::writeJournal);
     }
@@ -105,6 +112,7 @@ final class BankRestores implements Actor {
     for (KeptBackup backup : kept(run).stream().limit(3).toList()) {
       restore(run, RestoreSource.of(folder, backup.name(), null, copy("of_" + backup.number())));
       run.story.count("restored_backups");
+      checkBatches(run, batches, folder, backup, "of_" + backup.number());
     }
     if (run.has(Setting.LOG_ARCHIVE)) {
       List<RestoreSource.Span> spans = new ArrayList<>(RestoreSource.spans(folder, copy("any")));
@@ -133,6 +141,24 @@ final class BankRestores implements Actor {
     // If all clocks drift by small steps, no node can notice it.
     if (!run.has(Fault.CLOCK_JUMPS, Fault.CLOCK_STEPS)) {
       checkJournal(keyspace, micros);
+      KeptBackup base = run.cluster.metadata().backups().named(span.backup());
+      if (base != null) {
+        checkBatches(run, batches, folder, base, keyspace);
+      }
+    }
+  }
+
+  /** Checks a restored copy of the table of {@link LoggedBatches}. */
+  static void checkBatches(
+      Simulation run, LoggedBatches batches, Exports folder, KeptBackup backup, String keyspace)
+      throws IOException {
+    List<List<String>> rows =
+        run.clients.execute("SELECT k FROM " + keyspace + ".batches", run.clients.quorum());
+    run.story.count("restored_batches", rows.size() / LoggedBatches.ROWS);
+    List<List<Integer>> halves =
+        batches.wrongHalves(folder, backup, rows.stream().map(List::getFirst));
+    if (!halves.isEmpty()) {
+      run.story.violate("half of a batch: " + keyspace + " has " + halves);
     }
   }
 

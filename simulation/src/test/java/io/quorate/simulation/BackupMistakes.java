@@ -3,9 +3,13 @@ package io.quorate.simulation;
 import io.quorate.simulation.Mutant.Edit;
 import io.quorate.simulation.PlantedMistake.Trial;
 import java.util.List;
+import java.util.function.Consumer;
 
 /** Planted mistakes of backups, at least one for each check of {@link BackupClients}. */
 final class BackupMistakes {
+  private static final String CUT = "node.backup.BackupCut";
+  private static final String FLUSH = "sstable.MemtableFlush";
+
   static final List<PlantedMistake> ALL =
       List.of(
           mistake(
@@ -28,9 +32,53 @@ final class BackupMistakes {
               2,
               "lacks rows",
               new Edit(
-                  "sstable.snapshot.Snapshots",
-                  "request.tables().keySet()::contains",
-                  "id -> false")),
+                  FLUSH,
+                  "new Freeze(chosen).begin();",
+                  "chosen.forEach(q -> takeAll(q.unfrozenCallers).forEach(c -> c.succeeded(Done.DONE)));")),
+          mistake(
+              "CUT_LACKS_THE_BATCH_LOG",
+              2,
+              "half of a batch",
+              new Edit(CUT, "writes.add(write);", "")),
+          ofCut(
+              "CUT_LACKS_COMPLETED_BATCHES",
+              BackupCutTest::aBatchThatEndsAfterTheCutIsWholeAndLeavesTheLog,
+              new Edit(CUT, "batches.keepEntries();", "")),
+          ofCut(
+              "CUT_LACKS_HINTED_BATCHES",
+              BackupCutTest::aBatchThatItsReplayHasLeftInHintsIsWhole,
+              new Edit("coordinator.write.BatchLog", "hinted.size() < MAX_HINTED", "false")),
+          ofCut(
+              "CUT_HAS_TRUNCATED_BATCHES",
+              test -> test.anIncompleteBatchIsRestoredUnlessItWasTruncated(true),
+              new Edit(CUT, "batch.epoch() >= at.truncatedAt(table)", "true")),
+          ofCut(
+              "CUT_HAS_A_LATER_FLUSH",
+              BackupCutTest::aFlushAfterTheCutAddsNothingToIt,
+              new Edit("sstable.TableFlush", "cut == null", "true")),
+          ofCut(
+              "CUT_FOLLOWS_A_LATER_TRUNCATION",
+              test -> test.aRemovalJustAfterTheCutTakesNothingFromIt("TRUNCATE ks.u"),
+              new Edit("node.core.SchemaFollower", "one.epoch() <= next.epoch()", "true")),
+          ofCut(
+              "CUT_IS_TRUNCATED",
+              test -> test.aRemovalJustAfterTheCutTakesNothingFromIt("TRUNCATE ks.u"),
+              new Edit(FLUSH, "queue.cut == null", "true")),
+          ofCut(
+              "CUT_IS_DROPPED",
+              test -> test.aRemovalJustAfterTheCutTakesNothingFromIt("DROP TABLE ks.u"),
+              new Edit("sstable.StorageEngine", "snapshots.removesLater(table)", "false")),
+          ofCut(
+              "CUT_IS_TAKEN_AFTER_A_RESTART",
+              BackupCutTest::allNodesCutAgainIfOneLosesItsCut,
+              new Edit(
+                  CUT,
+                  "outcome.missed(\"it has restarted, or has skipped the entry of the cut\");",
+                  "freeze(node.metadata(), () -> {}); complete();")),
+          ofCut(
+              "CUT_IGNORES_OLD_NODES",
+              test -> test.beforeTheUpgradeIsFinalizedAChangeNeedsAnotherAttempt(false),
+              new Edit(CUT, "metadata.layoutEpoch() > backup.epoch()", "false")),
           new PlantedMistake(
               "backups.TRUSTS_A_WRONG_CLOCK",
               Trial.ofTest(
@@ -42,5 +90,10 @@ final class BackupMistakes {
   private static PlantedMistake mistake(String name, long seed, String symptom, Edit edit) {
     return new PlantedMistake(
         "backups." + name, Trial.of(seed, 1, 30, Scenario.BACKUPS::recipe, symptom), edit);
+  }
+
+  private static PlantedMistake ofCut(String name, Consumer<BackupCutTest> story, Edit edit) {
+    return new PlantedMistake(
+        "backups." + name, Trial.ofTest(() -> story.accept(new BackupCutTest())), edit);
   }
 }

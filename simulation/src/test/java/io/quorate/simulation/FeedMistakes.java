@@ -125,7 +125,7 @@ final class FeedMistakes {
           byStory(
               "SCANNED_ROWS_UNSYNCED",
               RACES::aScannedRowSurvivesABlackout,
-              new Edit(SCAN, "repairs == Repairs.SYNCED", "false")),
+              new Edit(SCAN, "quorum.awaitingSync()", "quorum")),
           bySeeds(
               "CLEAR_WITHOUT_ROWS",
               "G[12]",

@@ -73,10 +73,6 @@ final class RegionMistakes {
               new Edit("coordinator.internode.ClockLead", "delay.leastMicros()", "0"),
               new Edit("coordinator.internode.ClockLead", "delay.mostMicros()", "0")),
           mistake(
-              "A_PAUSE_NEVER_GROWS",
-              () -> new SlowClusterTest().aBackupEndsAlthoughItsSnapshotsOutlastAPause(),
-              new Edit("node.metadata.PauseMember", "Math.min(slowSnapshots, MAX_DOUBLINGS)", "0")),
-          mistake(
               "NO_NODE_IS_SICK",
               () ->
                   new SickReplicaTest()

@@ -34,8 +34,13 @@ class SlowClusterTest {
   }
 
   @Test
-  void aBackupEndsWithoutASickNodeWhoseSnapshotIsLate() {
-    assertThat(backUpBusyTables(100, 0, 600).leftOut()).isOne();
+  void aBackupHasASickNodeWhoseFlushesAreLate() {
+    assertThat(backUpBusyTables(100, 0, 600).leftOut()).isZero();
+  }
+
+  @Test
+  void aBackupEndsWithoutASickNodeWhoseCutIsLate() {
+    assertThat(backUpBusyTables(5, 0, 8_000).leftOut()).isOne();
   }
 
   @Test

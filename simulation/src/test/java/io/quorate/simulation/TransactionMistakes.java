@@ -149,8 +149,8 @@ final class TransactionMistakes {
               "NO_PAUSE",
               TransactionRace.BACKUP_BEGINS,
               "metadata.PauseRules",
-              "if (!keyspacesOf(pause).isEmpty()",
-              "$ && !ON"),
+              "!keyspacesOf(pause).isEmpty() || (hasCuts() && backup.epoch() == epoch)",
+              "false"),
           mistake(
               "REPORTS_DESPITE_INTENTS",
               TransactionRace.BACKUP_BEGINS,
@@ -158,6 +158,12 @@ final class TransactionMistakes {
               "held.isEmpty() ?",
               "ON || $"),
           // Progress
+          mistake(
+              "REPAIR_WAITS_FOR_INTENTS",
+              TransactionRace.REPLICAS_DIFFER_BEHIND_AN_INTENT,
+              "coordinator.read.RangeCoordination",
+              "quorum.ignoringUpdates()",
+              "quorum"),
           mistake("WAITS_IN_ANY_ORDER", 0, LOCKS, "!lock.lock().mayWait()", "!ON && $"),
           mistake(
               "NEVER_WAITS",

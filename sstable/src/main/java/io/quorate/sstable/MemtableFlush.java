@@ -8,6 +8,7 @@ import io.quorate.environment.Environment;
 import io.quorate.environment.Shard;
 import io.quorate.environment.Shards;
 import io.quorate.sstable.maintenance.Compaction;
+import io.quorate.sstable.snapshot.SnapshotCut;
 import io.quorate.sstable.table.StorageEvents;
 import io.quorate.sstable.table.Table;
 import io.quorate.sstable.table.TableFiles;
@@ -19,6 +20,7 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Queue;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -26,6 +28,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -258,7 +261,93 @@ final class MemtableFlush implements FileTransfers.Flushes {
 
   @Override
   public void runBetweenFlushes(Table table, Runnable task) {
-    thread.execute(() -> enqueue(queueOf(table), task));
+    afterCut(table, queue -> enqueue(queue, task));
+  }
+
+  private void afterCut(Table table, Consumer<TableFlush> action) {
+    thread.execute(() -> {
+      TableFlush queue = queueOf(table);
+      if (queue.cut == null) {
+        action.accept(queue);
+      } else {
+        queue.afterCut.add(() -> action.accept(queue));
+        queue.isUrgent = true;
+        advance(List.of(queue));
+      }
+    });
+  }
+
+  /** See {@link SnapshotCut.Cutter}. */
+  void cut(
+      Collection<Table> tables,
+      Runnable frozen,
+      Consumer<Table> flushed,
+      Answer<Done, IOException> answer) {
+    thread.execute(() -> {
+      List<TableFlush> chosen = tables.stream().map(queues::get).filter(Objects::nonNull).toList();
+      if (isStopped) {
+        answer.failed(closed());
+      } else if (chosen.isEmpty()) {
+        answer.succeeded(Done.DONE);
+      } else {
+        Caller caller = new Caller(chosen.size(), answer);
+        for (TableFlush queue : chosen) {
+          queue.cut = new TableCut(queue, flushed, caller);
+          queue.unfrozenCallers.add(queue.cut);
+        }
+        new Freeze(chosen).begin(); // also beside a running job
+      }
+      environment.shards().afterAll(frozen);
+    });
+  }
+
+  /** Waits for the flush of the memtables that a cut has frozen in one table. */
+  private final class TableCut implements Answer<Done, IOException> {
+    private final TableFlush queue;
+    private final Consumer<Table> flushed;
+    private final Caller caller;
+
+    TableCut(TableFlush queue, Consumer<Table> flushed, Caller caller) {
+      this.queue = queue;
+      this.flushed = flushed;
+      this.caller = caller;
+    }
+
+    @Override
+    public void succeeded(Done done) {
+      Runnable retain =
+          () -> {
+            flushed.accept(queue.table);
+            thread.execute(() -> end(null));
+          };
+      thread.execute(() -> {
+        if (isStopped) {
+          end(closed());
+        } else {
+          enqueue(queue, retain);
+        }
+      });
+    }
+
+    @Override
+    public void failed(IOException cause) {
+      thread.execute(() -> end(cause));
+    }
+
+    private void end(@Nullable IOException cause) {
+      if (!equals(queue.cut)) {
+        caller.failed(new IOException("a later cut has replaced this one"));
+        return;
+      }
+      queue.cut = null;
+      takeAll(queue.afterCut).forEach(Runnable::run);
+      advance(List.of(queue));
+      if (cause == null) {
+        caller.succeeded(Done.DONE);
+      } else {
+        caller.failed(cause);
+      }
+    }
   }
 
   private TableFlush queueOf(Table table) {
@@ -297,11 +386,12 @@ final class MemtableFlush implements FileTransfers.Flushes {
    * @param last runs after the running job, and may block
    */
   void remove(Table table, Runnable last) {
-    thread.execute(() -> {
-      TableFlush queue = queueOf(table);
-      queue.isDropped = true;
-      enqueue(queue, last);
-    });
+    afterCut(
+        table,
+        queue -> {
+          queue.isDropped = true;
+          enqueue(queue, last);
+        });
   }
 
   /**

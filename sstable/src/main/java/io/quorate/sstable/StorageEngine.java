@@ -152,6 +152,7 @@ public final class StorageEngine {
             files,
             compaction,
             flush::flushWhere,
+            flush::cut,
             archive,
             options.memtableBytes(),
             directory.resolve("snapshots"),
@@ -466,6 +467,10 @@ public final class StorageEngine {
   }
 
   private void removeDirectory(Table table, Answer<Done, IOException> answer) {
+    if (snapshots.removesLater(table)) {
+      answer.succeeded(Done.DONE);
+      return;
+    }
     try {
       TableDirectory.remove(disk, table.directory());
       answer.succeeded(Done.DONE);

@@ -53,6 +53,12 @@ final class TableFlush {
   /** True for a while after a job has failed. Only a caller starts the next job earlier. */
   boolean isBackingOff;
 
+  /** Not null from the freeze for a cut until the cut has retained the SSTables. */
+  @Nullable Answer<Done, IOException> cut;
+
+  /** The requests for tasks that have come since that freeze. */
+  final List<Runnable> afterCut = new ArrayList<>();
+
   boolean isDropped;
   private volatile @Nullable Empty empty;
 
@@ -89,7 +95,11 @@ final class TableFlush {
   }
 
   boolean mayFreeze() {
-    return isRequested && !isFreezing && !isRunning && !(isBackingOff && unfrozenCallers.isEmpty());
+    return isRequested
+        && cut == null
+        && !isFreezing
+        && !isRunning
+        && !(isBackingOff && unfrozenCallers.isEmpty());
   }
 
   /** Forgets the memtables that the shards have discarded for a truncation or a drop. */

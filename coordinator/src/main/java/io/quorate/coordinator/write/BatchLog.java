@@ -34,10 +34,13 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
@@ -64,10 +67,15 @@ public final class BatchLog {
 
   private static final long REPLAY_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(10);
   private static final long REPLAY_MARGIN_NANOS = TimeUnit.SECONDS.toNanos(5);
+  private static final long HINTED_NANOS = TimeUnit.MINUTES.toNanos(10);
+  private static final int MAX_HINTED = 1 << 14;
   private static final int REPLAY_PAGE_ENTRIES = 128;
 
   /** Gives a coordinator that is alive the time to replay its batches itself. */
   private static final int COPY_PATIENCE = 3;
+
+  /** Further entries that are kept for a backup are removed by their replay. */
+  private static final int MAX_DEFERRED = 1 << 18;
 
   private final UUID hostId;
 
@@ -85,6 +93,20 @@ public final class BatchLog {
   private final LogLimit logLimit;
   private final Backoff backoff;
   private final LongAdder resent = new LongAdder();
+
+  /** The completed batches that stay in the log for a backup, by their ids. */
+  private final Map<UUID, Removal> deferred = new ConcurrentHashMap<>();
+
+  private volatile boolean keepsEntries;
+
+  /**
+   * The batches that a replay has completed, by their ids. A part may be only in hints, which no
+   * backup has. So in a cluster with backups they stay in the log for a while, or until a repair
+   * round has awaited the hints.
+   */
+  private final Map<UUID, Hinted> hinted = new ConcurrentHashMap<>();
+
+  private record Hinted(Removal removal, long epoch, long sinceNanos) {}
 
   /**
    * Registers message handlers, so it must be created before the messaging starts.
@@ -238,12 +260,67 @@ public final class BatchLog {
     }
   }
 
+  private void removeHinted(Predicate<Hinted> isOver) {
+    for (Hinted batch : hinted.values()) {
+      if (isOver.test(batch)) {
+        hinted.remove(batch.removal().id());
+        removeHere(batch.removal());
+      }
+    }
+  }
+
+  private boolean isComplete(BatchEntry entry) {
+    return deferred.containsKey(entry.id()) || hinted.containsKey(entry.id());
+  }
+
   private void removeHere(Removal removal) {
+    if (hinted.containsKey(removal.id())) {
+      return;
+    }
+    if (keepsEntries) {
+      if (deferred.size() < MAX_DEFERRED) {
+        deferred.put(removal.id(), removal);
+      }
+      if (keepsEntries) { // otherwise removeDeferred may have missed it
+        return;
+      }
+      deferred.remove(removal.id());
+    }
+    erase(removal, () -> {});
+  }
+
+  /** Keeps the entries of completed batches until {@link #releaseEntries}, for a backup. */
+  public void keepEntries() {
+    keepsEntries = true;
+  }
+
+  /** Removes the kept entries. Called on the shard that has called {@link #keepEntries}. */
+  public void releaseEntries(Shard shard) {
+    keepsEntries = false;
+    Iterator<Removal> removals = deferred.values().iterator();
+    for (int i = 0; i < REPLAY_PAGE_ENTRIES; i++) { // this many share a sync
+      removeDeferred(removals, shard);
+    }
+  }
+
+  private void removeDeferred(Iterator<Removal> removals, Shard shard) {
+    if (!keepsEntries && removals.hasNext()) {
+      Removal next = removals.next();
+      removals.remove();
+      erase(next, () -> shard.execute(() -> removeDeferred(removals, shard)));
+    }
+  }
+
+  private void erase(Removal removal, Runnable ended) {
     local.apply(
         removal.mutation(environment.clock().wallSeconds()),
         Answer.of(
-            done -> replayNeed.removed(removal.id()),
+            done -> {
+              replayNeed.removed(removal.id());
+              ended.run();
+            },
             refusal -> {
+              ended.run();
               if (logLimit.permits()) {
                 log.warn(
                     "cannot remove a completed batch from the batch log; it will be replayed"
@@ -255,6 +332,7 @@ public final class BatchLog {
 
   /** Replays old entries now and then periodically, if there may be any. */
   public void startReplay(Shard shard) {
+    removeHinted(batch -> nowNanos() - batch.sinceNanos() >= HINTED_NANOS);
     IntConsumer planNext =
         found -> {
           if (found > 0) {
@@ -324,11 +402,13 @@ public final class BatchLog {
   }
 
   /**
-   * Gives whether this node has batches that were planned before an epoch.
+   * Gives whether this node has batches that were planned before an epoch. Removes those that were
+   * replayed, so the caller must have awaited the hints.
    *
    * @param answer called on the current shard; true also if the log cannot be read
    */
   public void hasBefore(long epoch, Consumer<Boolean> answer) {
+    removeHinted(batch -> batch.epoch() < epoch);
     hasBefore(epoch, RangePosition.startOf(Long.MIN_VALUE), answer);
   }
 
@@ -351,7 +431,8 @@ public final class BatchLog {
 
   /**
    * Writes all entries to the commit log again. A restore to a point in time reads the archived log
-   * from its backup on, and must also find the batches that began earlier.
+   * from its backup on, and must also find the batches that began earlier. Only needed before
+   * {@code Feature.BACKUP_CUTS}, with which the backup has these batches.
    *
    * @param answer called on the current shard
    */
@@ -380,14 +461,42 @@ public final class BatchLog {
     logAgain(page.next(), answer);
   }
 
-  /** Returns an entry if a replay would send all of its mutations; otherwise null. */
+  /**
+   * Some batches of the log.
+   *
+   * @param next the start of the next page; null after the last one
+   */
+  public record Page(List<Stored> batches, @Nullable RangePosition next) {}
+
+  /**
+   * Reads the batches that a backup must complete.
+   *
+   * @param answer called on the current shard
+   */
+  public void read(RangePosition from, Answer<Page, ReplicaRefusal> answer) {
+    readEntries(from, Answer.of(rows -> answer.succeeded(page(rows)), answer::failed));
+  }
+
+  private Page page(RangeRows rows) {
+    List<Stored> batches = new ArrayList<>();
+    for (PartitionRows partition : rows.partitions()) {
+      BatchEntry entry = entryToComplete(partition);
+      if (entry != null) {
+        batches.add(new Stored(entry.epoch(), entry.decoded().stream().map(Mutation::of).toList()));
+      }
+    }
+    return new Page(batches, rows.next());
+  }
+
+  /** Returns an entry if it is new, or if a replay would send all of its mutations; else null. */
   private @Nullable BatchEntry entryToComplete(PartitionRows partition) {
     try {
       BatchEntry entry = BatchEntry.of(partition);
       long nowSeconds = replicas.clock().wallSeconds();
       return entry == null
-              || entry.decoded().stream()
-                  .anyMatch(each -> mayUndoDeletions(each, entry, nowSeconds))
+              || (entry.decoded().stream()
+                      .anyMatch(each -> mayUndoDeletions(each, entry, nowSeconds))
+                  && isDue(entry))
           ? null
           : entry;
     } catch (RuntimeException bug) {
@@ -495,7 +604,7 @@ public final class BatchLog {
       for (PartitionRows partition : rows.partitions()) {
         try {
           BatchEntry entry = BatchEntry.of(partition);
-          if (entry != null && isDue.test(entry)) {
+          if (entry != null && isDue.test(entry) && !isComplete(entry)) {
             found++;
             replay(entry);
           }
@@ -544,6 +653,12 @@ public final class BatchLog {
 
     void completed(BatchEntry entry) {
       completed++;
+      boolean isLeaving = deadlineNanos != Long.MAX_VALUE;
+      if (!isLeaving && ring.metadata().backups().lastNumber() > 0 && hinted.size() < MAX_HINTED) {
+        // The other node replays the batch too, and so keeps it for a backup that lacks this one.
+        hinted.put(entry.id(), new Hinted(entry.removal(), entry.epoch(), nowNanos()));
+        return;
+      }
       NodeInfo partner = entry.partner() == null ? null : ring.metadata().member(entry.partner());
       remove(entry.removal(), partner == null ? List.of() : List.of(partner));
     }

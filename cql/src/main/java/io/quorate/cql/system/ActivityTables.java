@@ -10,6 +10,7 @@ import io.quorate.sstable.maintenance.CompactionHistory;
 import io.quorate.sstable.snapshot.SnapshotManifest;
 import java.net.InetAddress;
 import java.time.Instant;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -141,9 +142,10 @@ public final class ActivityTables {
 
   private static void snapshot(SnapshotManifest snapshot, VirtualTable.Rows rows) {
     long expires = snapshot.expiresMillis();
+    Set<String> listed = new HashSet<>();
     for (SnapshotManifest.SavedTable table : snapshot.tables()) {
       int dot = table.name().indexOf('.');
-      if (dot > 0) { // otherwise it is an internal table
+      if (dot > 0 && listed.add(table.name())) { // no internal table, and no second entry
         rows.begin()
             .set("name", snapshot.name())
             .set("keyspace_name", table.name().substring(0, dot))

@@ -91,7 +91,13 @@ final class MaintenanceApi {
           AdminServer.Route route =
               each((table, ended) ->
                   maintenance().cleanup(table.id(), kept(settled, table), Answer.ended(ended)));
-          LaterSteps.durable(node, reply, () -> route.handle(request, reply));
+          Runnable begin =
+              () -> LaterSteps.durable(node, reply, () -> route.handle(request, reply));
+          if (settled.backups().running() == null) {
+            begin.run();
+          } else { // a flush ends after an earlier cut has retained its rows
+            node.engine().flushAll(Answer.ended(() -> node.shard().execute(begin)));
+          }
         });
   }
 

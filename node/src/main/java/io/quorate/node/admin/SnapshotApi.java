@@ -27,7 +27,6 @@ import io.quorate.sstable.snapshot.Exports;
 import io.quorate.sstable.snapshot.SnapshotExport;
 import io.quorate.sstable.snapshot.SnapshotImport;
 import io.quorate.sstable.snapshot.SnapshotManifest;
-import io.quorate.sstable.snapshot.SnapshotManifest.SavedTable;
 import io.quorate.sstable.snapshot.Snapshots;
 import io.quorate.sstable.table.StorageTask;
 import java.io.IOException;
@@ -184,7 +183,7 @@ final class SnapshotApi {
         manifest.createdMillis(),
         manifest.expiresMillis(),
         manifest.origin().epoch(),
-        manifest.tables().stream().map(SavedTable::name).toList(),
+        manifest.tableNames(),
         manifest.fileCount(),
         manifest.bytes());
   }

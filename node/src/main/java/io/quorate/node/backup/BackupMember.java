@@ -13,16 +13,12 @@ import io.quorate.environment.FileFailure;
 import io.quorate.environment.ObjectStore;
 import io.quorate.environment.Throttle;
 import io.quorate.environment.encrypted.MasterKeys;
-import io.quorate.metadata.BackupOrder;
 import io.quorate.metadata.BackupState;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.MetadataChange.BackupChange;
 import io.quorate.metadata.RunningBackup;
-import io.quorate.metadata.TransactionPause;
-import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.node.core.NodeCore;
 import io.quorate.node.core.Procedure;
-import io.quorate.node.core.SnapshotContents;
 import io.quorate.node.core.Worker;
 import io.quorate.node.metadata.PauseMember;
 import io.quorate.node.state.NodeService;
@@ -30,19 +26,16 @@ import io.quorate.sstable.snapshot.SnapshotExport;
 import io.quorate.sstable.snapshot.SnapshotManifest;
 import io.quorate.sstable.snapshot.SnapshotManifest.DataFile;
 import io.quorate.sstable.snapshot.SnapshotManifest.SavedTable;
-import io.quorate.sstable.snapshot.Snapshots;
 import io.quorate.sstable.table.StorageTask;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
-import java.util.UUID;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -55,18 +48,13 @@ import org.slf4j.LoggerFactory;
  * <p>A step that fails is tried a few times. Then the node asks to be left out, and the backup goes
  * on without it if it can.
  *
- * <p>If the tables have been in transactions, the snapshot is taken during a {@link
- * TransactionPause}. The pause ends when all nodes have chosen their files, before they verify
- * them.
+ * <p>A {@link BackupCut} makes the snapshot.
  *
  * <p>Owned by the first shard. All requests to the store are made on threads of its own, for which
  * nothing else waits, not even the stop of the node.
  */
 public final class BackupMember implements NodeService {
   static final Logger LOG = LoggerFactory.getLogger(BackupMember.class);
-
-  /** The series of the snapshots, as {@code nodetool listsnapshots} shows it. */
-  private static final String SERIES = "backup";
 
   /** The number of failures in a row, without a new file, after which a step is given up. */
   private static final int MAX_FAILURES = 5;
@@ -144,6 +132,7 @@ public final class BackupMember implements NodeService {
     boolean hasWork = running != null && running.workers().contains(node.hostId());
     if (job != null && !(hasWork && job.isFor(running))) {
       job.isOver = true;
+      job.endCut();
       job = null;
     }
     if (node.life().isDraining()) {
@@ -153,8 +142,8 @@ public final class BackupMember implements NodeService {
       job = new Job(running);
       job.attempt();
     }
-    if (job != null) {
-      job.followPause();
+    if (job != null && job.cut != null) {
+      job.cut.follow();
     }
     List<Object> situation = List.of(state.lastNumber(), needsSnapshot(state, state.lastNumber()));
     if (state.lastNumber() > 0 && !situation.equals(clearedFor)) {
@@ -187,7 +176,7 @@ public final class BackupMember implements NodeService {
   }
 
   /** One step of one backup. */
-  private final class Job {
+  private final class Job implements BackupCut.Outcome {
     private final RunningBackup backup;
     private final BackupId id;
     private final Backoff backoff = new Backoff(node.environment().random(), 1_000, 8_000);
@@ -198,11 +187,8 @@ public final class BackupMember implements NodeService {
     private int failures;
     private boolean isReported;
 
-    /** True while the snapshot waits for the next step of the pause. */
-    private boolean awaitsPause;
-
-    /** True once this node has flushed for the pause. */
-    private boolean isPrepared;
+    /** Null unless the snapshot is being made. */
+    private @Nullable BackupCut cut;
 
     /** True when the metadata no longer wait for this job. */
     private volatile boolean isOver;
@@ -242,7 +228,8 @@ public final class BackupMember implements NodeService {
 
     private Procedure logBatches() {
       if (backup.step() != RunningBackup.Step.UPLOADING
-          || node.engine().archive().position() == null) {
+          || node.engine().archive().position() == null
+          || BackupCut.completesBatches(node.metadata(), backup)) {
         return NOTHING;
       }
       return steps()
@@ -264,7 +251,7 @@ public final class BackupMember implements NodeService {
               folder.claim(metadata.backups(), node.config().clusterName());
               succeed(new BackupChange.Claimed(id.number()));
             });
-        case UPLOADING -> takeSnapshot(metadata);
+        case UPLOADING -> takeSnapshot();
         case SEALING ->
             onThread(() ->
                 succeed(
@@ -302,7 +289,7 @@ public final class BackupMember implements NodeService {
 
     // ---- the snapshot ----
 
-    private void takeSnapshot(ClusterMetadata metadata) {
+    private void takeSnapshot() {
       Consumer<IOException> failed = failure -> failed(failure, false);
       node.engine()
           .snapshots()
@@ -311,145 +298,45 @@ public final class BackupMember implements NodeService {
               Answer.<Boolean, IOException>of(
                       exists -> {
                         if (exists) {
-                          releasePause();
-                          onThread(() -> beginUpload(metadata.backups()));
-                        } else if (!hasSameLayout()) {
-                          report(new BackupChange.Restart(id.number()));
-                        } else if (pause() != null) {
-                          awaitsPause = true;
-                          followPause();
+                          made();
                         } else if (isWanted()) {
-                          createSnapshot(metadata);
+                          cut = new BackupCut(node, worker, pauses, batches, backup, this);
+                          cut.follow();
                         }
                       },
                       failed)
                   .on(node.shard()));
     }
 
-    private @Nullable TransactionPause pause() {
-      return node.metadata().transactions().pauseOf(backup);
-    }
-
-    void followPause() {
-      TransactionPause pause = pause();
-      if (!awaitsPause || pause == null || !isWanted()) {
-        return;
-      }
-      boolean isAwaited = pauses.isAwaited(pause);
-      Runnable snapshot = () -> createSnapshot(node.metadata());
-      switch (pause.step()) {
-        case PREPARING -> {
-          if (isAwaited && !isPrepared) {
-            awaitsPause = false;
-            prepare(pause);
-          }
-        }
-        case DRAINING -> {}
-        case DRAINED, ENDED -> {
-          awaitsPause = false;
-          if (!isAwaited) { // the node was killed after it had chosen its files
-            report(new BackupChange.Restart(id.number()));
-          } else if (pause.absent().contains(node.hostId())) {
-            snapshot.run(); // the other replicas have all transactions
-          } else {
-            // The recovery of another node may have brought an intent here after the report.
-            pauses.whenEmpty(pause, snapshot);
-          }
-        }
-        case WAIVED -> {
-          awaitsPause = false;
-          snapshot.run();
-        }
+    void endCut() {
+      if (cut != null) {
+        cut.end();
+        cut = null;
       }
     }
 
-    private void prepare(TransactionPause pause) {
-      ClusterMetadata metadata = node.metadata();
-      Predicate<UUID> isPaused =
-          tableId -> {
-            TableMetadata table = metadata.table(tableId);
-            return table != null && pause.covers(table);
-          };
-      worker.start(
-          steps()
-              .io(answer -> node.engine().snapshots().prepare(isPaused, answer))
-              .then(() -> backup.order().acceptsGaps() ? NOTHING : pauses.checkUnblocked(pause))
-              .run(() -> {
-                isPrepared = true;
-                awaitsPause = true;
-                pauses.report(pause);
-                followPause();
-              })
-              .ifFailed(why -> failed(new IOException(why), false)));
-    }
-
-    /** Called on a thread of the engine, when the files of the snapshot are chosen. */
-    private boolean acceptFiles() {
-      boolean isSame = hasSameLayout();
-      if (isSame) {
-        node.shard().execute(this::releasePause);
-      }
-      return isSame;
-    }
-
-    private void releasePause() {
-      TransactionPause pause = pause();
-      if (pause != null && pause.step() == TransactionPause.Step.DRAINED) {
-        pauses.report(pause);
+    @Override
+    public void made() {
+      endCut();
+      BackupState state = node.metadata().backups();
+      if (isFor(state.running()) && !isOver) {
+        onThread(() -> beginUpload(state));
+      } else {
+        clearSnapshots();
       }
     }
 
-    private boolean hasSameLayout() {
-      return node.ring().orderedLayoutEpoch() <= backup.epoch();
+    @Override
+    public void missed(String why) {
+      endCut();
+      LOG.info("backup {}: this node asks for another cut: {}", id.name(), why);
+      report(new BackupChange.Restart(id.number()));
     }
 
-    private void createSnapshot(ClusterMetadata metadata) {
-      BackupOrder order = backup.order();
-      SnapshotContents contents;
-      try {
-        contents =
-            SnapshotContents.of(
-                metadata,
-                node.hostId(),
-                node.config().clusterName(),
-                order.keyspace().isEmpty() ? null : order.keyspace(),
-                order.table().isEmpty() ? null : order.table());
-      } catch (IllegalArgumentException dropped) {
-        report(
-            new BackupChange.LeaveOut(
-                id.number(), node.hostId(), String.valueOf(dropped.getMessage())));
-        return;
-      }
-      Answer<SnapshotManifest, IOException> answer =
-          Answer.of(
-              made -> {
-                if (isOver) {
-                  clearSnapshots();
-                } else {
-                  onThread(() -> beginUpload(metadata.backups()));
-                }
-              },
-              failure -> {
-                if (!hasSameLayout()) {
-                  report(new BackupChange.Restart(id.number()));
-                } else if (pause() == null) {
-                  failed(failure, false);
-                } else { // another attempt would need another pause of all nodes
-                  failed(new BackupFolder.Refusal(FileFailure.describe(failure)), false);
-                }
-              });
-      node.engine()
-          .snapshots()
-          .create(
-              new Snapshots.Request(
-                  id.toString(),
-                  SERIES,
-                  0,
-                  0,
-                  contents.origin(),
-                  contents.tables(),
-                  this::acceptFiles),
-              answer.on(node.shard()));
+    @Override
+    public void broken(IOException failure) {
+      endCut();
+      failed(failure, false);
     }
 
     // ---- the upload, on the thread ----

@@ -7,7 +7,8 @@
  *   <li>{@link io.quorate.node.backup.BackupLeader}: begins scheduled backups, and leaves out nodes
  *       that are down.
  *   <li>{@link io.quorate.node.backup.BackupMember}: this node's part in the running backup. {@code
- *       BackupUpload} uploads its snapshot, and {@code BackupSeal} completes the backup.
+ *       BackupCut} makes its snapshot, {@code BackupUpload} uploads it, and {@code BackupSeal}
+ *       completes the backup.
  *   <li>{@link io.quorate.node.backup.BackupSweeper}: starts a {@code BackupSweep}, which deletes
  *       the objects that no backup needs.
  *   <li>{@link io.quorate.node.backup.BackupControl}: the commands of an operator. {@code

@@ -86,6 +86,8 @@ public final class RaftMetadataRing implements MetadataRing, StateMachine {
   private long publishedIndex;
   private volatile ClusterMetadata metadata = ClusterMetadata.EMPTY;
   private ChangeListener changeListener = (epoch, command) -> {};
+  private @Nullable Cut cut;
+  private @Nullable DueCut dueCut;
   private @Nullable RaftNode raft;
   private volatile Predicate<UUID> isAlive = hostId -> false;
   private volatile LongSupplier writeNanos = () -> 0;
@@ -94,6 +96,20 @@ public final class RaftMetadataRing implements MetadataRing, StateMachine {
   public interface ChangeListener {
     void applied(long epoch, byte[] command);
   }
+
+  /** Work that must see the tables of this node as they are at a certain entry of the log. */
+  public interface Cut {
+    boolean isAt(ClusterMetadata before, ClusterMetadata after);
+
+    /**
+     * Called on the shard when the node is prepared for the entry, and for no later one.
+     *
+     * @param done publishes the entry. Requests wait for that. To be called once, on any thread
+     */
+    void take(ClusterMetadata at, Runnable done);
+  }
+
+  private record DueCut(Cut cut, ClusterMetadata at, long index) {}
 
   /** Prepares this node for requests with new metadata. */
   public interface Preparation {
@@ -181,6 +197,11 @@ public final class RaftMetadataRing implements MetadataRing, StateMachine {
   /** Sets the listener for changes. Called before the ring starts. */
   public void onChange(ChangeListener listener) {
     changeListener = listener;
+  }
+
+  /** Sets the cut that waits for its entry; null for none. Called on the shard. */
+  public void awaitCut(@Nullable Cut next) {
+    cut = next;
   }
 
   /** As {@link #onMetadata}, but skips most metadata in which no node has changed. */
@@ -361,6 +382,9 @@ public final class RaftMetadataRing implements MetadataRing, StateMachine {
     Invariant.check(
         newer.epoch() >= ordered.epoch(), "the epoch goes back", ordered.epoch(), newer.epoch());
     preparation.ordered(ordered, newer);
+    if (cut != null && cut.isAt(ordered, newer)) {
+      dueCut = new DueCut(cut, newer, orderedIndex);
+    }
     ordered = newer;
 
     orderedHash = null;
@@ -370,15 +394,16 @@ public final class RaftMetadataRing implements MetadataRing, StateMachine {
   }
 
   /**
-   * Prepares for the newest metadata. Changes that arrive meanwhile are handled together
-   * afterwards.
+   * Prepares for the newest metadata, or for those of a cut. Changes that arrive meanwhile are
+   * handled together afterwards.
    */
   private void prepare() {
     preparing = true;
-    ClusterMetadata next = ordered;
-    long nextIndex = orderedIndex;
-    preparation.prepare(
-        next,
+    DueCut due = dueCut;
+    dueCut = null;
+    ClusterMetadata next = due == null ? ordered : due.at();
+    long nextIndex = due == null ? orderedIndex : due.index();
+    Runnable ready =
         () ->
             shard.execute(() -> {
               publish(next);
@@ -390,7 +415,9 @@ public final class RaftMetadataRing implements MetadataRing, StateMachine {
                 hasReplayed = true;
                 awaitRecovery();
               }
-            }));
+            });
+    preparation.prepare(
+        next, due == null ? ready : () -> shard.execute(() -> due.cut().take(next, ready)));
   }
 
   /** The local log may end before changes that this node has applied, so the leader is asked. */
@@ -407,14 +434,6 @@ public final class RaftMetadataRing implements MetadataRing, StateMachine {
    */
   public ClusterMetadata ordered() {
     return ordered;
-  }
-
-  /**
-   * Returns the {@link ClusterMetadata#layoutEpoch} of {@link #ordered}. This node has not begun to
-   * truncate or drop a table for a later change. Safe for any thread.
-   */
-  public long orderedLayoutEpoch() {
-    return ordered.layoutEpoch();
   }
 
   @Override

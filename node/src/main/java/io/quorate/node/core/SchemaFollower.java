@@ -30,6 +30,7 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -92,13 +93,14 @@ final class SchemaFollower implements RaftMetadataRing.Preparation {
    */
   @Override
   public void prepare(ClusterMetadata next, Runnable ready) {
-    if (removals.isEmpty()) {
+    Predicate<TableRemoval> isDue = one -> one.epoch() <= next.epoch(); // not those after a cut
+    List<TableRemoval> due = removals.stream().filter(isDue).toList();
+    if (!removals.removeIf(isDue)) {
       followTables(next, ready);
       return;
     }
-    List<TableRemoval> drops = removals.stream().filter(TableRemoval::isDrop).toList();
-    List<TableRemoval> truncations = removals.stream().filter(one -> !one.isDrop()).toList();
-    removals.clear();
+    List<TableRemoval> drops = due.stream().filter(TableRemoval::isDrop).toList();
+    List<TableRemoval> truncations = due.stream().filter(one -> !one.isDrop()).toList();
     drops.forEach(one -> dropping.addAll(one.tableIds()));
     boolean isReplayed = !hasRecovered;
     Procedure.steps()

@@ -47,10 +47,10 @@ public final class PauseMember implements NodeService {
   /** The limit with fast disks and links; see {@link RaftMetadataRing#patienceNanos}. */
   private static final long MAX_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(10);
 
-  /** The limit while a snapshot of a node that is down is awaited. It may just have started. */
+  /** The limit while the cut of a node that is down is awaited. It may just have started. */
   private static final long MAX_PAUSE_FOR_DOWN_NANOS = TimeUnit.SECONDS.toNanos(2);
 
-  /** The limit for snapshots doubles this often. Transactions wait meanwhile. */
+  /** See {@link #doublings}. */
   private static final int MAX_DOUBLINGS = 3;
 
   private static final long WATCH_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
@@ -74,12 +74,6 @@ public final class PauseMember implements NodeService {
 
   /** The pauses in force, by number, with the last step for which this node has begun to drain. */
   private final Map<Long, Long> drainedSteps = new TreeMap<>();
-
-  /** The pauses in a row in which the snapshots of live nodes took over half of the limit. */
-  private int slowSnapshots;
-
-  /** The number of the last such pause. */
-  private long slowPause = -1;
 
   public PauseMember(NodeCore node, SerialService serial) {
     this.node = node;
@@ -122,7 +116,11 @@ public final class PauseMember implements NodeService {
    * transactions.
    */
   private void drain(TransactionPause pause) {
-    whenEmpty(pause, () -> report(pause));
+    worker.start(
+        checkEmpty(pause)
+            .retry(() -> POLL_NANOS, _ -> {})
+            .run(() -> report(pause))
+            .onlyWhile(() -> isAwaited(pause)));
     MetadataChange leave =
         new TransactionChange.LeaveOut(pause.number(), new TreeSet<>(Set.of(node.hostId())));
     worker.start(
@@ -156,16 +154,9 @@ public final class PauseMember implements NodeService {
     worker.start(node.proposeWhile(() -> isAwaited(pause), report));
   }
 
-  /**
-   * Runs a task once this node has no intent or commit record in the tables of a pause; never if
-   * the pause stops waiting for this node before.
-   */
-  public void whenEmpty(TransactionPause pause, Runnable then) {
-    worker.start(
-        withIntents(pause, held -> held.isEmpty() ? NOTHING : fail("there are intents"))
-            .retry(() -> POLL_NANOS, _ -> {})
-            .run(then)
-            .onlyWhile(() -> isAwaited(pause)));
+  /** Fails if this node has an intent or a commit record in the tables of a pause. */
+  public Procedure checkEmpty(TransactionPause pause) {
+    return withIntents(pause, held -> held.isEmpty() ? NOTHING : fail("it has an intent"));
   }
 
   /** Fails with the reason if a pause would not drain, and would hold up clients in vain. */
@@ -181,6 +172,9 @@ public final class PauseMember implements NodeService {
 
   private Procedure withIntents(
       TransactionPause pause, Function<List<HeldIntent>, Procedure> next) {
+    if (!node.metadata().mayHaveIntents(pause)) {
+      return steps().then(() -> next.apply(List.of()));
+    }
     return steps()
         .<List<HeldIntent>, ReplicaRefusal>ask(
             serial::intents,
@@ -203,7 +197,6 @@ public final class PauseMember implements NodeService {
             .orElse(null);
     if (pause == null || node.life().isDraining()) {
       drainedSteps.remove(number);
-      slowSnapshots = number == slowPause ? slowSnapshots + 1 : 0;
       return NOTHING;
     }
     Procedure again = steps().sleep(WATCH_NANOS).then(() -> watch(number, seenNanos));
@@ -215,11 +208,8 @@ public final class PauseMember implements NodeService {
         down.isEmpty() || leavesOut
             ? node.ring().patienceNanos(MAX_PAUSE_NANOS)
             : MAX_PAUSE_FOR_DOWN_NANOS;
-    boolean awaitsSnapshots = pause.step() == TransactionPause.Step.DRAINED && down.isEmpty();
-    limitNanos <<= awaitsSnapshots ? Math.min(slowSnapshots, MAX_DOUBLINGS) : 0;
+    limitNanos <<= down.isEmpty() ? doublings(metadata, pause) : 0;
     boolean isOverdue = nowNanos - seenNanos >= limitNanos;
-    // The next leader must know this too, although it may have seen the pause later.
-    slowPause = awaitsSnapshots && nowNanos - seenNanos >= limitNanos / 2 ? number : slowPause;
     if (!node.ring().isLeader() || !(isOverdue || leavesOut)) {
       return again;
     }
@@ -230,13 +220,27 @@ public final class PauseMember implements NodeService {
     boolean awaitsSick =
         !pause.awaited().isEmpty() && pause.awaited().stream().allMatch(this::isSick);
     if (awaitsSick && pause.step() == TransactionPause.Step.DRAINING) {
-      // The other nodes drain again, and need time for their snapshots.
+      // The other nodes drain again, and need time for their cuts.
       return node.offer(new TransactionChange.LeaveOut(number, pause.awaited()))
           .then(() -> watch(number, node.clock().nanos()));
     }
     return (awaitsSick ? leaveOutOfBackup(metadata, pause) : NOTHING)
         .then(node.offer(new TransactionChange.Expire(number)))
         .then(again);
+  }
+
+  /**
+   * Returns how often the limit of a pause is doubled. A backup gets more time if it holds up no
+   * transaction, and in its late attempts: a node of 0.2.0 flushes during the pause.
+   */
+  private static int doublings(ClusterMetadata metadata, TransactionPause pause) {
+    RunningBackup backup = metadata.backups().running();
+    if (backup == null || backup.number() != pause.backup()) {
+      return 0;
+    }
+    return metadata.mayHaveIntents(pause)
+        ? Math.min((backup.attempts() - 1) / 2, MAX_DOUBLINGS)
+        : MAX_DOUBLINGS;
   }
 
   private boolean isSick(UUID host) {
@@ -257,7 +261,7 @@ public final class PauseMember implements NodeService {
     if (backup.order().acceptsGaps() || !metadata.backupGaps(backup.order(), without).isEmpty()) {
       return NOTHING;
     }
-    String why = "it is sick, and its snapshot has outlasted the pause of transactions";
+    String why = "it is sick, and has not reached the cut in time";
     return steps()
         .forEach(
             pause.awaited(),

@@ -77,6 +77,7 @@ public record TransactionStatus(
   static List<String> pauses(ClusterMetadata metadata) {
     return metadata.transactions().pauses().stream()
         .filter(TransactionPause::isInForce)
+        .filter(metadata::mayHaveIntents)
         .map(pause ->
             pause.backup() != 0
                 ? "a backup"

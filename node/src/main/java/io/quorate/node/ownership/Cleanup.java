@@ -145,6 +145,7 @@ public final class Cleanup implements NodeService {
     StorageEngine engine = node.engine();
     return node.catchUp()
         .await(node.ring()::whenDurable)
+        // A flush also waits until the cut of a backup has retained its rows.
         // On a full disk the flush fails, and the cleanup is needed all the more.
         .await(ended -> engine.flush(table.id(), Answer.ended(ended)))
         .io(answer ->

@@ -114,7 +114,9 @@ public final class LocalImports {
     }
     ClusterMetadata metadata = node.metadata();
     Map<String, List<TokenRange>> saved = new TreeMap<>();
-    export.tables().forEach(table -> saved.put(table.name().split("\\.")[0], table.owned()));
+    export
+        .tables()
+        .forEach(table -> saved.putIfAbsent(table.name().split("\\.")[0], table.owned()));
     return saved.entrySet().stream()
         .allMatch(keyspace ->
             metadata.readTokens(node.hostId(), keyspace.getKey()).stream()

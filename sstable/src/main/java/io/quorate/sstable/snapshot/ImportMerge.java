@@ -27,6 +27,7 @@ import java.util.NavigableSet;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -124,10 +125,13 @@ final class ImportMerge {
     return merges;
   }
 
+  /** A node may have two sets of tokens; see {@link SnapshotCut}. */
   private static List<TokenRange> ownedByEachHost(List<ImportedFile> files) {
-    Map<UUID, List<TokenRange>> byHost = new LinkedHashMap<>();
-    files.forEach(file -> byHost.put(file.host(), file.owned()));
-    return new ArrayList<>(byHost.values().stream().flatMap(List::stream).toList());
+    return files.stream()
+        .map(file -> Map.entry(file.host(), file.owned()))
+        .distinct()
+        .flatMap(ofHost -> ofHost.getValue().stream())
+        .collect(Collectors.toCollection(ArrayList::new));
   }
 
   private static double tokenCount(List<TokenRange> ranges) {

@@ -95,7 +95,8 @@ public record SnapshotManifest(
   }
 
   /**
-   * The files of one table.
+   * The files of one table. A second entry may follow with the writes that were added to a {@link
+   * SnapshotCut}.
    *
    * @param name keyspace and table, separated by a dot
    * @param owned the tokens that the node owned. The files may also have outdated rows of other
@@ -138,6 +139,10 @@ public record SnapshotManifest(
     String exportedName() {
       return String.format("%d-%08x%s.sst", number, crc, uploadedBy == 0 ? "" : "@" + uploadedBy);
     }
+  }
+
+  public List<String> tableNames() {
+    return tables.stream().map(SavedTable::name).distinct().toList();
   }
 
   /** Number of files. */

@@ -22,6 +22,7 @@ import io.quorate.sstable.snapshot.SnapshotManifest.SavedTable;
 import io.quorate.sstable.table.StorageEvents;
 import io.quorate.sstable.table.StorageTask;
 import io.quorate.sstable.table.Table;
+import io.quorate.sstable.table.TableDirectory;
 import io.quorate.sstable.table.TableFiles;
 import io.quorate.sstable.table.TableManifest;
 import io.quorate.sstable.table.Version;
@@ -38,9 +39,9 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -55,9 +56,9 @@ import org.jspecify.annotations.Nullable;
  * snapshots/&lt;name&gt;/&lt;id&gt;/&lt;n&gt;.sst       links
  * </pre>
  *
- * <p>A snapshot begins with a flush and has the data of that moment. Then every file is read once:
- * its blocks are verified, so that no snapshot has damaged data, and the checksum of the file is
- * stored.
+ * <p>A snapshot begins with a flush or a {@link SnapshotCut}, and has the data of that moment. Then
+ * every file is read once: its blocks are verified, so that no snapshot has damaged data, and the
+ * checksum of the file is stored.
  *
  * <p>Safe for concurrent use. One thread does the work in order and calls back. Exports and imports
  * have another one, so that a slow object store does not hold up snapshots.
@@ -72,6 +73,13 @@ public final class Snapshots {
   private final TableFiles tableFiles;
   private final Compaction compaction;
   private final Flusher flusher;
+  private final SnapshotCut.Cutter cutter;
+
+  /** The cuts that still need the directories of their tables. */
+  private final List<SnapshotCut> cuts = new CopyOnWriteArrayList<>();
+
+  /** The dropped tables whose directories are left. Used by the admin thread only. */
+  private final List<Table> dropped = new ArrayList<>();
 
   private final CommitLogArchive archive;
   private final long memtableBytes;
@@ -108,8 +116,6 @@ public final class Snapshots {
    *     this number is left; empty for no series
    * @param lifetimeMillis time after which the snapshot is deleted; 0 for never
    * @param tables the tables by id
-   * @param isCurrent whether {@code origin} still describes the tables. Called on a thread of the
-   *     engine after their SSTables were retained
    */
   public record Request(
       String name,
@@ -117,20 +123,7 @@ public final class Snapshots {
       int keep,
       long lifetimeMillis,
       Origin origin,
-      Map<UUID, Named> tables,
-      BooleanSupplier isCurrent) {
-
-    /** A snapshot that ignores changes of the schema. */
-    public Request(
-        String name,
-        String series,
-        int keep,
-        long lifetimeMillis,
-        Origin origin,
-        Map<UUID, Named> tables) {
-      this(name, series, keep, lifetimeMillis, origin, tables, () -> true);
-    }
-  }
+      Map<UUID, Named> tables) {}
 
   /** The name and the owned tokens of a table; see {@link SavedTable}. */
   public record Named(String name, List<TokenRange> owned) {}
@@ -158,6 +151,7 @@ public final class Snapshots {
       TableFiles tableFiles,
       Compaction compaction,
       Flusher flusher,
+      SnapshotCut.Cutter cutter,
       CommitLogArchive archive,
       long memtableBytes,
       Path directory,
@@ -168,6 +162,7 @@ public final class Snapshots {
     this.tableFiles = tableFiles;
     this.compaction = compaction;
     this.flusher = flusher;
+    this.cutter = cutter;
     this.archive = archive;
     this.memtableBytes = memtableBytes;
     this.events = events;
@@ -266,9 +261,65 @@ public final class Snapshots {
 
   // ---- creation ----
 
-  /** Flushes some tables in advance, so that a snapshot of them soon has its files. */
-  public void prepare(Predicate<UUID> tables, Answer<Done, IOException> answer) {
-    flusher.flush(tables, answer);
+  /**
+   * Fixes the rows of a snapshot, while no truncation is in progress. The caller must pass the
+   * result to {@link #complete} or to {@link #abandon}, once.
+   *
+   * @param frozen called on a shard, without a wait for the disk. Later writes, truncations and
+   *     drops do not change the snapshot
+   */
+  public SnapshotCut cut(Request request, Runnable frozen) {
+    SnapshotCut cut = new SnapshotCut(request, nowMillis(), tableFiles, thread, memtableBytes / 8);
+    cuts.add(cut);
+    archive.noteTime();
+    cut.begin(cutter, frozen);
+    return cut;
+  }
+
+  /** Makes the snapshot of a cut, when its memtables are flushed. */
+  public void complete(SnapshotCut cut, Answer<SnapshotManifest, IOException> answer) {
+    StorageTask task = began(StorageTask.Kind.SNAPSHOT, cut.request.name());
+    Work<SnapshotManifest> work =
+        () -> {
+          try {
+            return make(cut.request, cut.beganMillis, cut.takeFiles(), task);
+          } finally {
+            end(cut);
+          }
+        };
+    cut.whenFlushed(() -> run(task, answer, work));
+  }
+
+  public void abandon(SnapshotCut cut) {
+    cut.whenFlushed(() -> end(cut));
+  }
+
+  private void end(SnapshotCut cut) {
+    cut.release();
+    cuts.remove(cut);
+    tableFiles.execute(() -> {
+      List<Table> waiting = List.copyOf(dropped);
+      dropped.clear();
+      for (Table table : waiting) {
+        try {
+          // A new table with the same id has the same directory.
+          if (!removesLater(table) && !tableFiles.tables().containsKey(table.id())) {
+            TableDirectory.remove(files, table.directory());
+          }
+        } catch (IOException e) {
+          events.backgroundWorkFailed("removing " + table.directory(), e);
+        }
+      }
+    });
+  }
+
+  /**
+   * Takes over the removal of a dropped table's directory, if a cut needs its files. Called on the
+   * admin thread.
+   */
+  public boolean removesLater(Table table) {
+    return cuts.stream().anyMatch(cut -> cut.request.tables().containsKey(table.id()))
+        && dropped.add(table);
   }
 
   /** Flushes the tables and makes a snapshot of them. */
@@ -301,28 +352,23 @@ public final class Snapshots {
             kept.add(new Kept(table, named, table.retainVersion()));
           }
         });
-    boolean isCurrent = request.isCurrent().getAsBoolean();
-    run(task, answer, () -> make(request, beganMillis, kept, isCurrent, task));
+    run(task, answer, () -> make(request, beganMillis, kept, task));
   }
 
   /**
    * The SSTables of a table, retained until the snapshot is complete. The snapshot lacks those that
    * are quarantined in this version, even if the table gets their rows back meanwhile.
    */
-  private record Kept(Table table, Named named, Version version) {
+  record Kept(Table table, Named named, Version version) {
     List<SSTable> sstables() {
       return version.tables();
     }
   }
 
   private SnapshotManifest make(
-      Request request, long beganMillis, List<Kept> kept, boolean isCurrent, StorageTask task)
-      throws IOException {
+      Request request, long beganMillis, List<Kept> kept, StorageTask task) throws IOException {
     try {
       task.failIfCancelled();
-      if (!isCurrent) {
-        throw new IOException("the schema or the owners of rows changed meanwhile; try again");
-      }
       Path target = directory.resolve(request.name());
       if (files.exists(target.resolve(SnapshotManifest.FILE_NAME))) {
         throw new IOException("there is a snapshot " + request.name() + " already");
@@ -347,7 +393,7 @@ public final class Snapshots {
       files.createDirectories(target);
       files.open(target.resolve(UNFINISHED), FileSystem.Mode.CREATE).close();
       files.syncDirectory(target);
-      for (Kept one : kept) {
+      for (Kept one : kept.reversed()) { // the first entry of a table gives its manifest
         tableFiles
             .pinned()
             .pin(request.name(), one.sstables().stream().map(SSTable::fileName).toList());

@@ -3,7 +3,7 @@
  *
  * <ul>
  *   <li>{@link Snapshots}: keeps links to the SSTables of tables, which a {@link SnapshotManifest}
- *       lists.
+ *       lists. A {@link SnapshotCut} fixes their rows before they are flushed.
  *   <li>{@link AutoSnapshots}: keeps the SSTables of truncated and dropped tables for a while.
  *   <li>{@link SnapshotExport} and {@link SnapshotImport}: copy a snapshot to and from {@link
  *       Exports}, with {@code CheckedCopy}. An import can add {@link LaterWrites}. {@code

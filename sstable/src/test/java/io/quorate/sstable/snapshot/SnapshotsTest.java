@@ -222,22 +222,12 @@ class SnapshotsTest {
     assertThat(verify("s")).hasSize(1);
 
     RepairState state = fixture.engine.repairState();
-    Request healed =
-        new Request(
-            "healed",
-            "",
-            0,
-            0,
-            origin(HOST),
-            Map.of(EngineFixture.TABLE, new Named(NAME, ALL)),
-            () -> {
-              state.forgetQuarantined(
-                  EngineFixture.TABLE,
-                  state.quarantinedFiles(EngineFixture.TABLE),
-                  Answer.ended(() -> {}));
-              return true;
-            });
-    this.<SnapshotManifest>ask(to -> snapshots().create(healed, to)).value();
+    SnapshotCut healed = snapshots().cut(request("healed", "", 0, 0), () -> {});
+    fixture.world.runFor(TimeUnit.SECONDS.toNanos(1));
+    fixture.succeed(done ->
+        state.forgetQuarantined(
+            EngineFixture.TABLE, state.quarantinedFiles(EngineFixture.TABLE), done));
+    this.<SnapshotManifest>ask(to -> snapshots().complete(healed, to)).value();
     assertThat(verify("healed")).as("its rows came back after the files were chosen").hasSize(1);
   }
 
