@@ -93,7 +93,7 @@ final class BackupClients extends SimulatedBackups implements Actor {
         4_800,
         () -> {
           // A backup with a sick node takes minutes, and some command would always cancel it.
-          if (!run.awaitsBackup()) {
+          if (!run.faults.areOver()) {
             atSomeNode(this::act);
           }
         });

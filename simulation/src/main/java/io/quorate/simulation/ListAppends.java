@@ -97,15 +97,7 @@ final class ListAppends implements Actor {
     }
     clients.start(run.pauseMillis(), this::writeOrdinarily);
     if (run.has(Setting.ERASURES)) {
-      clients.start(
-          5 * run.pauseMillis(),
-          then -> {
-            if (run.awaitsBackup()) {
-              then.run();
-            } else {
-              erase(then);
-            }
-          });
+      clients.start(5 * run.pauseMillis(), this::erase);
     }
   }
 

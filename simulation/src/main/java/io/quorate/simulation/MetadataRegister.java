@@ -19,7 +19,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 
 /**
  * A register in the metadata ring, with clients that read it and change it by compare-and-set at
@@ -43,7 +42,6 @@ final class MetadataRegister implements Actor {
   private int counted;
   private int nextValue = 1;
   private boolean working;
-  private BooleanSupplier onlyReads = () -> false;
 
   /**
    * Creates the register.
@@ -65,7 +63,6 @@ final class MetadataRegister implements Actor {
   @Override
   public void begin(Simulation run) {
     working = true;
-    onlyReads = run::awaitsBackup;
     List.of("m0", "m1", "m2").forEach(this::pause);
   }
 
@@ -106,7 +103,7 @@ final class MetadataRegister implements Actor {
     TableMetadata table = cluster.serves(host) ? cluster.metadata(host).table(TABLE_ID) : null;
     if (table == null) {
       pause(client);
-    } else if (world.random().nextInt(2) == 0 || onlyReads.getAsBoolean()) {
+    } else if (world.random().nextInt(2) == 0) {
       read(client, host);
     } else {
       swap(client, host, table);

@@ -86,9 +86,7 @@ final class QueryClients<S extends QueryClients.Searched> extends ModelClients {
   }
 
   private void changeIndex() {
-    if (run.awaitsBackup()) {
-      later(1_500, this::changeIndex);
-    } else if (run.isWorking()) {
+    if (run.isWorking()) {
       S index = RandomQuery.any(all, random);
       changeIndex(index, !indexes.contains(index), isDone -> later(1_500, this::changeIndex));
     }

@@ -71,9 +71,7 @@ final class SearchClients extends ModelClients {
 
   /** Drops the index for a while, so that searches meet memtables and SSTables without codes. */
   private void renewIndex() {
-    if (run.awaitsBackup()) {
-      later(2_000, this::renewIndex);
-    } else if (run.isWorking()) {
+    if (run.isWorking()) {
       change(
           "DROP INDEX IF EXISTS " + keyspace + ".near",
           isDropped -> later(2_000, this::createIndex));

@@ -231,18 +231,6 @@ public final class Simulation {
   }
 
   /**
-   * Returns whether clients must leave the schema alone, because the faults are over and the run
-   * lacks only a backup. Each change of the schema makes a backup take its snapshots again.
-   */
-  boolean awaitsBackup() {
-    List<Workload> lacking =
-        recipe.all(Workload.class).stream().filter(each -> !lackingWork(each).isEmpty()).toList();
-    return faults.areOver()
-        && !lacking.isEmpty()
-        && List.of(Workload.BACKUPS, Workload.RESTORES).containsAll(lacking);
-  }
-
-  /**
    * The longest pause of a client of transactions. A longer run has longer pauses, and so about the
    * same cost.
    */
