@@ -76,6 +76,21 @@ public final class EngineStatus {
     return refusal == null ? null : refusal.reason();
   }
 
+  /** The size of the commit log, in whole segments. */
+  public long commitLogBytes() {
+    return commitLog.sizeBytes();
+  }
+
+  /** Number of flushes of a table that have succeeded since the start. */
+  public long flushes() {
+    return flush.completed.sum();
+  }
+
+  /** Duration of these flushes, with their pauses. */
+  public long flushNanos() {
+    return flush.completedNanos.sum();
+  }
+
   /** Number of syncs of the commit log since the start. */
   public long commitLogSyncs() {
     return commitLog.syncs();

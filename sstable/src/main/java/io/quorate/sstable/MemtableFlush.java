@@ -28,6 +28,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.Predicate;
@@ -80,6 +81,11 @@ final class MemtableFlush implements FileTransfers.Flushes {
   private final int stepRows;
   private final AtomicBoolean isReliefPlanned = new AtomicBoolean();
   private final AtomicInteger timers = new AtomicInteger();
+
+  /** The number and the duration of the jobs that have succeeded. */
+  final LongAdder completed = new LongAdder();
+
+  final LongAdder completedNanos = new LongAdder();
 
   /** The number of callers and tasks that wait. */
   private final AtomicInteger awaited = new AtomicInteger();
@@ -562,6 +568,7 @@ final class MemtableFlush implements FileTransfers.Flushes {
     private final List<Answer<Done, IOException>> callers;
     private final boolean isUrgent;
     private final FlushJob job;
+    private final long sinceNanos = environment.clock().nanos();
     private int missingParts;
     private volatile @Nullable IOException cause;
 
@@ -656,6 +663,8 @@ final class MemtableFlush implements FileTransfers.Flushes {
     }
 
     private void succeeded() {
+      completed.increment();
+      completedNanos.add(environment.clock().nanos() - sinceNanos);
       queue.backoff.reset();
       queue.isBackingOff = false;
       noteFailure(queue.table, null);

@@ -246,6 +246,18 @@ public final class Metrics {
         "quorate.tasks.running",
         "Background tasks that are running or waiting",
         n -> n.tasks().runningCount());
+    gauge(
+        "quorate.commitlog.size.bytes",
+        "Size of the commit log that a start would replay",
+        n -> n.engine().status().commitLogBytes());
+    FunctionTimer.builder(
+            "quorate.flush",
+            node.engine().status(),
+            EngineStatus::flushes,
+            EngineStatus::flushNanos,
+            TimeUnit.NANOSECONDS)
+        .description("Flushes of a table's memtables")
+        .register(registry);
     gauge("quorate.compactions.pending", "Compactions that are due", n -> stats(n).pending());
     gauge("quorate.compactions.running", "Compactions that are running", n -> stats(n).running());
     counter("quorate.compactions.completed", "Compactions completed", n -> stats(n).completed());

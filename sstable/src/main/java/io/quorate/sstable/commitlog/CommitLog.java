@@ -267,6 +267,11 @@ public final class CommitLog {
     return note;
   }
 
+  /** The size of the segments that a start would replay. Safe for concurrent use. */
+  public long sizeBytes() {
+    return Math.max(0, currentSegmentId - segments.oldestId() + 1) * options.segmentBytes();
+  }
+
   /** Number of syncs that have ended since the start. Safe for concurrent use. */
   public long syncs() {
     return syncs.count();
