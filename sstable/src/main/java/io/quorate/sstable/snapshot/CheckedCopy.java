@@ -4,6 +4,7 @@ import io.quorate.environment.CorruptFileException;
 import io.quorate.environment.FileSystem;
 import io.quorate.environment.FileSystem.StoredFile;
 import io.quorate.environment.ObjectStore;
+import io.quorate.environment.Pacer;
 import io.quorate.sstable.table.StorageTask;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -21,13 +22,15 @@ final class CheckedCopy {
   private static final int READ_BYTES = 1 << 20;
 
   private final FileSystem files;
+  private final Pacer pacer;
   private final @Nullable StorageTask task;
 
   /**
    * @param task counts the bytes read and can be cancelled; null when there is no task
    */
-  CheckedCopy(FileSystem files, @Nullable StorageTask task) {
+  CheckedCopy(FileSystem files, Pacer pacer, @Nullable StorageTask task) {
     this.files = files;
+    this.pacer = pacer;
     this.task = task;
   }
 
@@ -48,10 +51,10 @@ final class CheckedCopy {
     return () -> files.open(path, FileSystem.Mode.READ).forScans();
   }
 
-  /** The CRC-32C of a whole file. {@code pace} runs after each read. */
-  int crc(Path path, Runnable pace) throws IOException {
+  /** The CRC-32C of a whole file. */
+  int crc(Path path) throws IOException {
     try (StoredFile file = file(path).open()) {
-      return read(file, null, pace);
+      return read(file, null);
     }
   }
 
@@ -62,7 +65,7 @@ final class CheckedCopy {
         advance(expected.bytes());
         return "it has " + file.size() + " bytes instead of " + expected.bytes();
       }
-      return read(file, null, () -> {}) == expected.crc() ? null : "its checksum is wrong";
+      return read(file, null) == expected.crc() ? null : "its checksum is wrong";
     } catch (NoSuchFileException absent) {
       advance(expected.bytes());
       return "it is missing";
@@ -109,16 +112,17 @@ final class CheckedCopy {
       Source source, Path name, StoredFile out, SnapshotManifest.DataFile expected)
       throws IOException {
     try (StoredFile in = source.open()) {
-      if (read(in, out, () -> {}) != expected.crc() || out.size() != expected.bytes()) {
+      if (read(in, out) != expected.crc() || out.size() != expected.bytes()) {
         throw new CorruptFileException(name, "its checksum is wrong");
       }
     }
     out.sync();
   }
 
-  private int read(StoredFile file, @Nullable StoredFile copy, Runnable pace) throws IOException {
+  private int read(StoredFile file, @Nullable StoredFile copy) throws IOException {
     ByteBuffer buffer = ByteBuffer.allocate(Math.clamp(file.size(), 1, READ_BYTES));
     CRC32C crc = new CRC32C();
+    Runnable pace = pacer.beginBlocking();
     long position = 0;
     while (true) {
       buffer.clear();

@@ -310,7 +310,9 @@ final class ImportMerge {
         break;
       }
     }
-    List<EntryCursor> cursors = sources.stream().map(source -> source.scanCursor(_ -> {})).toList();
+    Runnable pace = tableFiles.pacer().beginBlocking();
+    List<EntryCursor> cursors =
+        sources.stream().map(source -> source.scanCursor(_ -> pace.run())).toList();
     PartitionCopy copy =
         new PartitionCopy(cursors, out, RowMerger.NEVER_SECONDS, _ -> Purge.NONE, _ -> true);
     copy.limitTo(stage.tokens);

@@ -4,6 +4,7 @@ import io.quorate.environment.Background;
 import io.quorate.environment.FileSystem;
 import io.quorate.environment.FileSystem.StoredFile;
 import io.quorate.environment.ObjectStore;
+import io.quorate.environment.Pacer;
 import io.quorate.environment.Parallelism;
 import io.quorate.sstable.snapshot.SnapshotManifest.DataFile;
 import io.quorate.sstable.snapshot.SnapshotManifest.SavedTable;
@@ -51,7 +52,7 @@ public final class SnapshotExport {
     return target.snapshotKey(host, manifest.name(), name);
   }
 
-  Exported run(@Nullable String since, Parallelism parallelism, StorageTask task)
+  Exported run(@Nullable String since, Parallelism parallelism, Pacer pacer, StorageTask task)
       throws IOException {
     SnapshotManifest exported = target.manifest(host, manifest.name());
     if (exported != null && !exported.equals(manifest)) {
@@ -60,7 +61,7 @@ public final class SnapshotExport {
     }
     Set<DataFile> known = since == null ? Set.of() : earlier(since).files();
     task.begin(manifest.bytes());
-    CheckedCopy copy = new CheckedCopy(files, task);
+    CheckedCopy copy = new CheckedCopy(files, pacer, task);
     Queue<DataFile> copied = new ConcurrentLinkedQueue<>();
     List<Background.Part> uploads = new ArrayList<>();
     for (SavedTable table : manifest.tables()) {

@@ -293,7 +293,7 @@ public final class SnapshotImport {
     long fileBytes = pieces.stream().mapToLong(piece -> piece.file().bytes()).sum();
     long bytes = fileBytes + (later == null ? 0 : later.bytes());
     task.begin(request.onlyVerify() ? bytes : bytes + fileBytes);
-    CheckedCopy copy = new CheckedCopy(files, task);
+    CheckedCopy copy = new CheckedCopy(files, tableFiles.pacer(), task);
     int damagedFiles = verify(pieces, copy);
     refuseDeletedRows(pieces);
     List<ImportMerge> merges = ImportMerge.plan(tableFiles, store, pieces, this::statistics);

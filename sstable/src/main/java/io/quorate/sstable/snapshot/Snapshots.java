@@ -452,7 +452,7 @@ public final class Snapshots {
 
   private List<SavedTable> describe(List<Kept> kept, Map<Long, DataFile> known, StorageTask task)
       throws IOException {
-    CheckedCopy reader = new CheckedCopy(files, task);
+    CheckedCopy reader = new CheckedCopy(files, tableFiles.pacer(), task);
     Map<SSTable, DataFile> described = new ConcurrentHashMap<>();
     List<Background.Part> checks = new ArrayList<>();
     for (Kept one : kept) {
@@ -476,7 +476,7 @@ public final class Snapshots {
     return new DataFile(
         sstable.number(),
         sstable.fileBytes(),
-        reader.crc(sstable.path(), tableFiles.pacer().beginBlocking()),
+        reader.crc(sstable.path()),
         statistics.minToken(),
         statistics.maxToken(),
         false,
@@ -604,7 +604,7 @@ public final class Snapshots {
   private Verified verified(String name, StorageTask task) throws IOException {
     SnapshotManifest manifest = manifest(name);
     task.begin(manifest.bytes());
-    CheckedCopy reader = new CheckedCopy(files, task);
+    CheckedCopy reader = new CheckedCopy(files, tableFiles.pacer(), task);
     List<String> problems = new ArrayList<>();
     for (SavedTable table : manifest.tables()) {
       Path path = directory.resolve(name).resolve(table.id().toString());
@@ -757,7 +757,11 @@ public final class Snapshots {
       @Nullable String since,
       Answer<SnapshotExport.Exported, IOException> answer) {
     StorageTask task = began(StorageTask.Kind.EXPORT, name);
-    answer(task, answer, () -> exportOf(name, target).run(since, environment.parallelism(), task));
+    answer(
+        task,
+        answer,
+        () ->
+            exportOf(name, target).run(since, environment.parallelism(), tableFiles.pacer(), task));
     return task;
   }
 
