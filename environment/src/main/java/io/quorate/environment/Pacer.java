@@ -34,7 +34,9 @@ public final class Pacer {
 
   private static final long MEASURED_NANOS = 250_000_000;
 
-  /** A longer step has waited for a slow sync or a distant node, which is no reason to pause. */
+  /**
+   * A longer step has waited for a slow sync or a distant node, which is no reason to pause longer.
+   */
   private static final long LONGEST_STEP_NANOS = 100_000_000;
 
   /** A shorter pause is not worth a timer. The next pause of the class includes it. */
@@ -144,7 +146,7 @@ public final class Pacer {
   private long pay(AtomicLong paidUntilNanos, int parts, long workedNanos) {
     long costNanos = paidNanos(workedNanos) * parts / threads;
     long now = clock.nanos();
-    long beganNanos = now - Math.max(0, workedNanos);
+    long beganNanos = now - Math.clamp(workedNanos, 0, LONGEST_STEP_NANOS);
     // A greater debt would never be waited for, and would outlast the jobs that have caused it.
     long latestNanos = now + 2 * parts * LONGEST_STEP_NANOS;
     long pauseNanos =

@@ -59,6 +59,11 @@ public final class Parallelism {
         bytesPerSecond == 0 ? Math.min(4, fitting(USUAL_BUFFER_BYTES)) : 1);
   }
 
+  /** The same for a job that begins now. Beside clients, further ranges would only cause bursts. */
+  public int rangesAt(long bytesPerSecond, Pacer pacer) {
+    return pacer.isYielding() ? threadsAt(bytesPerSecond) : rangesAt(bytesPerSecond);
+  }
+
   /** Returns how many buffers of a size one job may have; at least one. */
   public int fitting(long bufferBytes) {
     return Math.clamp(background.heapBytes() / HEAP_PARTS / bufferBytes, 1, Integer.MAX_VALUE);

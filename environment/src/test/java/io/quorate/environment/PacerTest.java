@@ -69,7 +69,7 @@ class PacerTest {
   @Test
   void aSlowSyncCausesNoLongPause() {
     serve(1_000);
-    assertThat(pacer.afterElastic(SECOND)).isZero();
+    assertThat(pacer.afterElastic(30 * SECOND)).isBetween(SECOND / 10, SECOND / 2);
     assertThat(pacer.afterNeeded(30 * SECOND, 0)).isLessThan(SECOND / 2);
   }
 

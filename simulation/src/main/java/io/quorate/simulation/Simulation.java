@@ -104,9 +104,6 @@ public final class Simulation {
   }
 
   private void start(Consumer<SimulatedCluster> prepare) {
-    if (has(Workload.BULK)) {
-      cluster.setTokensPerNode(2); // a repair waits a second in each range that gets writes
-    }
     recipe.all(Setting.class).forEach(setting -> setting.applyTo(cluster, stream(setting.name())));
     if (has(Workload.BACKUPS, Workload.RESTORES, Workload.BULK)) {
       // The few rows of this workload are uploaded slowly, so that faults hit the uploads.

@@ -52,7 +52,10 @@ public final class RepairService {
 
   /** Starts the repair of a table. Called on the shard that runs it. */
   public void repair(TableRepair.Scope scope, TableRepair.Listener listener) {
-    int threads = environment.parallelism().rangesAt(throttle.bytesPerSecond());
+    int threads =
+        environment
+            .parallelism()
+            .rangesAt(throttle.bytesPerSecond(), replicas.local().engine().pacer());
     if (threads == 1 || scope.kind() == TableRepair.Kind.CHECK || scope.tokens().isEmpty()) {
       start(scope, listener);
       return;

@@ -54,8 +54,8 @@ import org.jspecify.annotations.Nullable;
  *   the other part is read at ALL                           C gets the missing row
  * </pre>
  *
- * <p>A write in progress can make a part differ, so the checksums are computed again after a
- * second. If a replica is down, the others are compared, and the report names it.
+ * <p>A write in progress can make a part differ, so the checksums are computed again. Without load,
+ * that is after a second. If a replica is down, the others are compared, and the report names it.
  *
  * <p>A difference is <em>old</em> if the replicas have the same recent data in that part. Otherwise
  * a replica may just have been down, and its hints or the next repair round would bring the rows.
@@ -486,7 +486,8 @@ public final class TableRepair {
         done(tokens, bytes);
       } else if (failures == MAX_RECHECKS || !pacer.isYielding()) {
         differing = parts;
-        shard.schedule(SETTLE_NANOS, this::sum);
+        // Under load there is no calm to wait for, and each piece would lose that time.
+        shard.schedule(failures == 0 ? SETTLE_NANOS : 0, this::sum);
       } else {
         sum(
             new RangeSums(tokens, Purge.NONE).tokens(part),

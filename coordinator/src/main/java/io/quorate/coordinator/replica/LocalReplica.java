@@ -184,6 +184,9 @@ public final class LocalReplica {
             : engine
                 .writePacer()
                 .pay(mutation.tableId(), mutation.sizeBytes(), writer == WriteClass.BATCH);
+    if (writer == WriteClass.URGENT) {
+      return answer;
+    }
     return Answer.of(
         done -> {
           long tookNanos = clock.nanos() - beganNanos;

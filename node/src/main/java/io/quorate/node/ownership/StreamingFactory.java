@@ -86,7 +86,7 @@ record StreamingFactory(NodeCore node, RangeFetch.Services fetches, Executor not
 
     @Override
     public int threads() {
-      return parallelism.rangesAt(fetches.throttle().bytesPerSecond());
+      return parallelism.rangesAt(fetches.throttle().bytesPerSecond(), node.engine().pacer());
     }
 
     @Override
