@@ -1,71 +1,75 @@
 package io.quorate.environment.simulated;
 
-import java.util.Arrays;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 
 /**
- * The bandwidth of a simulated disk, which all threads of its host share. Each read and write books
- * its time in the first slots that have room.
+ * The bandwidth of a simulated disk. The threads that use it at the same time get equal shares.
  *
- * <p>A long task runs in one event, and so books far ahead. The more it has transferred, the less
- * of a slot it may fill. A real disk, too, would serve other threads meanwhile.
+ * <p>A task runs in one event, so a transfer learns its end before the later ones are known. A
+ * thread therefore pays with its next transfer for the time that these have taken from it.
  */
 final class DiskBandwidth {
-  private static final long SLOT_NANOS = 1_000_000;
-
-  /** The size of a read or a write of the log, and that of a step of a flush or a merge. */
-  private static final int SHORT_BYTES = 128 << 10;
-
-  private static final int STEP_BYTES = 2 << 20;
+  /** A thread that has not used the disk for so long is forgotten, with its debt. */
+  private static final long IDLE_NANOS = 50_000_000;
 
   private final long bytesPerSecond;
+  private final Map<Object, User> users = new LinkedHashMap<>();
 
-  /** The booked time of each slot, from {@link #firstSlot} on. */
-  private long[] bookedNanos = {};
+  private static final class User {
+    /** The ends of the times in which the thread uses the disk, by their beginnings. */
+    final TreeMap<Long, Long> busyNanos = new TreeMap<>();
 
-  private long firstSlot;
+    long lastEndNanos;
+    long debtNanos;
+
+    /** Returns the end of the transfer that runs at a time; at most that time if there is none. */
+    long endAt(long nanos) {
+      Map.Entry<Long, Long> begun = busyNanos.floorEntry(nanos);
+      return begun == null ? nanos : begun.getValue();
+    }
+
+    void add(long nowNanos, long beginNanos, long endNanos) {
+      if (lastEndNanos < nowNanos) {
+        busyNanos.clear();
+      }
+      boolean continues = !busyNanos.isEmpty() && busyNanos.lastEntry().getValue() == beginNanos;
+      busyNanos.put(continues ? busyNanos.lastKey() : beginNanos, endNanos);
+      lastEndNanos = endNanos;
+    }
+  }
 
   DiskBandwidth(long bytesPerSecond) {
     this.bytesPerSecond = bytesPerSecond;
   }
 
   /**
-   * Books a transfer, and returns its duration.
+   * Returns the duration of a read or a write.
    *
    * @param beginNanos the time of its thread, which may have waited for the disk since now
-   * @param earlierBytes the bytes that its task has transferred before
    */
-  long transferNanos(int bytes, long nowNanos, long beginNanos, long earlierBytes) {
-    long slotNanos = SLOT_NANOS * thirds(earlierBytes + bytes) / 3;
-    long ownNanos = bytes * 1_000_000_000L / bytesPerSecond;
-    long endNanos = beginNanos + ownNanos;
-    long leftNanos = ownNanos;
-    for (long slot = Math.floorDiv(beginNanos, SLOT_NANOS); leftNanos > 0; slot++) {
-      int index = indexOf(slot, nowNanos);
-      long booked = bookedNanos[index];
-      long room = slotNanos - booked;
-      if (room > 0) {
-        long taken = Math.min(room, leftNanos);
-        bookedNanos[index] += taken;
-        leftNanos -= taken;
-        endNanos = Math.max(endNanos, slot * SLOT_NANOS + booked + taken);
-      }
+  long transferNanos(Object thread, int bytes, long nowNanos, long beginNanos) {
+    users.values().removeIf(each -> nowNanos - each.lastEndNanos > IDLE_NANOS);
+    User user = users.computeIfAbsent(thread, _ -> new User());
+    List<User> rivals = new ArrayList<>(users.values());
+    rivals.removeIf(each -> each.equals(user) || each.endAt(beginNanos) <= beginNanos);
+    rivals.sort(Comparator.comparingLong(each -> each.endAt(beginNanos)));
+    long leftNanos = user.debtNanos + bytes * 1_000_000_000L / bytesPerSecond;
+    user.debtNanos = 0;
+    long atNanos = beginNanos;
+    for (; !rivals.isEmpty() && leftNanos > 0; rivals.removeFirst()) {
+      int threads = rivals.size() + 1;
+      long ownNanos =
+          Math.min(leftNanos, (rivals.getFirst().endAt(beginNanos) - atNanos) / threads);
+      rivals.forEach(each -> each.debtNanos += ownNanos / (threads - 1));
+      leftNanos -= ownNanos;
+      atNanos += ownNanos * threads;
     }
-    return endNanos - beginNanos;
-  }
-
-  /** If the slot is beyond the array, this forgets the past, and makes room. */
-  private int indexOf(long slot, long nowNanos) {
-    if (bookedNanos.length == 0 || slot - firstSlot >= bookedNanos.length) {
-      long present = Math.floorDiv(nowNanos, SLOT_NANOS);
-      int past = Math.clamp(present - firstSlot, 0, bookedNanos.length);
-      bookedNanos =
-          Arrays.copyOfRange(bookedNanos, past, past + 2 * Math.toIntExact(slot - present) + 256);
-      firstSlot = present;
-    }
-    return (int) (slot - firstSlot);
-  }
-
-  private static int thirds(long taskBytes) {
-    return taskBytes <= SHORT_BYTES ? 3 : taskBytes <= STEP_BYTES ? 2 : 1;
+    user.add(nowNanos, beginNanos, atNanos + leftNanos);
+    return atNanos + leftNanos - beginNanos;
   }
 }

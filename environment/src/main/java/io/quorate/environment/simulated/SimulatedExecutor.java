@@ -33,9 +33,6 @@ class SimulatedExecutor implements Executor {
 
   long finishedTasks;
 
-  /** The bytes that the running task has read and written. */
-  long transferredBytes;
-
   SimulatedExecutor(SimulatedHost host, int label, boolean touchesDisk) {
     this.host = host;
     this.incarnation = host.incarnation();
@@ -138,7 +135,6 @@ class SimulatedExecutor implements Executor {
 
   private void taskEnded() {
     finishedTasks++;
-    transferredBytes = 0;
     scheduled = false;
     if (!tasks.isEmpty() && alive()) {
       schedule();

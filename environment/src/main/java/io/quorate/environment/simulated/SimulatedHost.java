@@ -192,10 +192,7 @@ public final class SimulatedHost {
           && thread != null
           && thread.host == this
           && !(thread instanceof Shard)) {
-        thread.block(
-            bandwidth.transferNanos(
-                bytes, world.nowNanos(), threadNanos(), thread.transferredBytes));
-        thread.transferredBytes += bytes;
+        thread.block(bandwidth.transferNanos(thread, bytes, world.nowNanos(), threadNanos()));
       }
     });
   }

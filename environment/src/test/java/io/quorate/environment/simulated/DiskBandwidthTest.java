@@ -10,23 +10,23 @@ class DiskBandwidthTest {
   private final DiskBandwidth disk = new DiskBandwidth(1_000_000);
 
   @Test
-  void threadsWaitForEachOther() {
-    assertThat(disk.transferNanos(2_500, 0, 0, 0)).isEqualTo(2_500_000);
-    assertThat(disk.transferNanos(100, 0, 0, 0)).isEqualTo(2_600_000);
-    assertThat(disk.transferNanos(100, 5_000_000, 5_000_000, 0)).isEqualTo(100_000);
+  void aShortWriteGetsHalfOfTheDiskBesideALongOne() {
+    assertThat(disk.transferNanos("merge", 5_000, 0, 0)).isEqualTo(5_000_000);
+    assertThat(disk.transferNanos("log", 100, 0, 0)).isEqualTo(200_000);
+    assertThat(disk.transferNanos("log", 100, 6_000_000, 6_000_000)).isEqualTo(100_000);
   }
 
   @Test
-  void aLongTaskLeavesRoomForOthers() {
-    assertThat(disk.transferNanos(1_000_000, 0, 0, 0)).isBetween(1_000_000_000L, 2_000_000_000L);
-    assertThat(disk.transferNanos(1_000, 50_000_000, 50_000_000, 0))
-        .isBetween(2_000_000L, 3_000_000L);
-  }
-
-  @Test
-  void neitherTheLogNorAFlushWaitsForTheCheckOfALargeFile() {
-    assertThat(disk.transferNanos(5_000_000, 0, 0, 0)).isGreaterThan(5_000_000_000L);
-    assertThat(disk.transferNanos(50_000, 0, 0, 0)).isLessThanOrEqualTo(75_000_000);
-    assertThat(disk.transferNanos(300_000, 0, 0, 0)).isLessThan(1_000_000_000L);
+  void busyThreadsShareTheBandwidthWhateverTheirSteps() {
+    int[] stepBytes = {1_000, 30_000, 200_000};
+    long[] nanos = new long[3];
+    long[] bytes = new long[3];
+    while (nanos[0] < 30_000_000_000L) {
+      int next = nanos[0] <= Math.min(nanos[1], nanos[2]) ? 0 : nanos[1] <= nanos[2] ? 1 : 2;
+      nanos[next] += disk.transferNanos(next, stepBytes[next], nanos[next], nanos[next]);
+      bytes[next] += stepBytes[next];
+    }
+    assertThat(bytes[0] + bytes[1] + bytes[2]).isBetween(27_000_000L, 33_000_000L);
+    assertThat(Math.min(bytes[0], bytes[2])).isGreaterThan(7_000_000L);
   }
 }
