@@ -32,7 +32,7 @@ public final class Pacer {
   /** From so many requests a second on, the shares apply in full. */
   private static final double BUSY_REQUESTS = 50;
 
-  private static final long MEASURED_NANOS = 250_000_000;
+  private static final long MEASURED_NANOS = 500_000_000;
 
   /**
    * A longer step has waited for a slow sync or a distant node, which is no reason to pause longer.
@@ -43,6 +43,7 @@ public final class Pacer {
   private static final long SHORTEST_PAUSE_NANOS = 1_000_000;
 
   private final Clock clock;
+  private final Shard shard;
   private final Background background;
   private final int threads;
 
@@ -52,10 +53,6 @@ public final class Pacer {
   private final AtomicLong optionalPaidNanos = new AtomicLong(Long.MIN_VALUE);
   private final AtomicLong overlappingEndNanos = new AtomicLong(Long.MIN_VALUE);
 
-  private LongSupplier requests = () -> 0;
-  private long countedRequests;
-  private volatile long measuredNanos;
-
   /** The degree to which background work yields, from 0 to 1. */
   private volatile double yielding;
 
@@ -63,43 +60,38 @@ public final class Pacer {
     this.clock = environment.clock();
     this.background = environment.background();
     this.threads = environment.parallelism().threads();
-    this.measuredNanos = clock.nanos();
+    this.shard = environment.shards().get(0);
   }
 
   /**
-   * Sets the measure of the load. The CPU time of the shards would not do: it includes repairs and
+   * Begins to measure the load. The CPU time of the shards would not do: it includes repairs and
    * streams, and it leaves out the clients that wait for the disk.
    *
    * @param served returns the number of requests that this node has coordinated for clients, or has
    *     answered for their coordinators
    */
-  public synchronized void watch(LongSupplier served) {
-    requests = served;
+  public void watch(LongSupplier served) {
+    long before = served.getAsLong();
+    long beganNanos = clock.nanos();
+    shard.schedule(
+        MEASURED_NANOS,
+        () -> {
+          double seconds = Math.max(MEASURED_NANOS, clock.nanos() - beganNanos) / 1e9;
+          follow((served.getAsLong() - before) / seconds);
+          watch(served);
+        });
+  }
+
+  /** Yielding ends only after four calm measurements, because stuck clients send nothing either. */
+  private void follow(double requestsPerSecond) {
+    double least = yielding - 0.25;
+    double load = (requestsPerSecond - IDLE_REQUESTS) / (BUSY_REQUESTS - IDLE_REQUESTS);
+    yielding = Math.clamp(Math.max(load, least), 0, 1);
   }
 
   /** Returns whether clients send requests. Then steps should be short. */
   public boolean isYielding() {
-    return yielding() > 0;
-  }
-
-  private double yielding() {
-    if (clock.nanos() - measuredNanos >= MEASURED_NANOS) {
-      measure();
-    }
-    return yielding;
-  }
-
-  private synchronized void measure() {
-    long nanos = clock.nanos() - measuredNanos;
-    if (nanos >= MEASURED_NANOS) {
-      long count = requests.getAsLong();
-      double perSecond = (count - countedRequests) * 1e9 / nanos;
-      double now = (perSecond - IDLE_REQUESTS) / (BUSY_REQUESTS - IDLE_REQUESTS);
-      // It falls within two seconds, because clients that are stuck send nothing either.
-      yielding = Math.clamp(Math.max(now, yielding - nanos / 2e9), 0, 1);
-      countedRequests = count;
-      measuredNanos += nanos;
-    }
+    return yielding > 0;
   }
 
   /**
@@ -140,7 +132,7 @@ public final class Pacer {
   }
 
   private long paidNanos(long workedNanos) {
-    return (long) (Math.clamp(workedNanos, 0, LONGEST_STEP_NANOS) * yielding());
+    return (long) (Math.clamp(workedNanos, 0, LONGEST_STEP_NANOS) * yielding);
   }
 
   private long pay(AtomicLong paidUntilNanos, int parts, long workedNanos) {
