@@ -7,6 +7,7 @@ import io.quorate.node.config.OwnershipPolicy;
 import io.quorate.node.config.VoterPolicy;
 import io.quorate.simulation.cluster.SimulatedCluster;
 import io.quorate.sstable.EngineOptions;
+import io.quorate.sstable.row.RowSizes;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -148,6 +149,9 @@ public enum Setting implements Ingredient {
               host -> host.setShardCount(1 + random.nextInt(4 << (2 * random.nextInt(3)))));
       case NARROW_DISKS -> {
         cluster.setMemtableBytes(2 << 20);
+        // With pieces of 48 bytes, a scan takes three pages for each row, and each page reads all
+        // SSTables. No repair could end in time on these disks.
+        cluster.setRowSizes(RowSizes.DEFAULT);
         cluster.beforeStart(host -> host.limitBandwidth(2_000_000L + random.nextInt(1_000_000)));
       }
       case FULL_DISKS -> shrinkDisks(cluster, (4L << 20) << random.nextInt(3));

@@ -116,19 +116,19 @@ class LastingLoadTest {
     }
   }
 
-  /** Three nodes with 24 MiB of rows. Requests arrive at random, whether answers do or not. */
+  /** Three nodes with 12 MiB of rows. Requests arrive at random, whether answers do or not. */
   private static final class HalfLoad {
     final SimulatedWorld world = new SimulatedWorld(1);
     final SimulatedCluster cluster = new SimulatedCluster(world, 3);
-    final BulkRows rows = new BulkRows(cluster, 3_072, ConsistencyLevel.QUORUM);
+    final BulkRows rows = new BulkRows(cluster, 1_536, ConsistencyLevel.QUORUM);
     final Operator operator = new Operator(cluster, 3, 1, world.random());
     final LongJobs jobs = new LongJobs(cluster, operator);
     private Phase phase = new Phase();
     private double topRate;
 
     HalfLoad() {
-      cluster.setMemtableBytes(16 << 20);
-      cluster.setMemtableMaxAge(1_000_000);
+      cluster.setMemtableBytes(4 << 20);
+      cluster.setMemtableMaxAge(3_000); // frees the commit log, which is on the heap
       cluster.setRowSizes(RowSizes.DEFAULT);
       // As on real nodes: a chunk is a short step, and a range is larger than the read-ahead.
       cluster.setTransferSizes(new TransferSizes(1 << 20, 64 << 20, 1_024, 128 << 10));

@@ -366,6 +366,7 @@ public final class TableRepair {
     private @Nullable BitSet recent;
 
     private int open;
+    private long askedNanos;
 
     /** The worst refusal; null if there is none. */
     private @Nullable ReplicaRefusal refusal;
@@ -412,10 +413,15 @@ public final class TableRepair {
               then.run();
             }
           };
+      // Backups and rounds raise the fence. That must not undo the earlier sums of this piece.
+      ClusterMetadata present = ring.metadata();
+      long epoch =
+          (present.ownershipEpoch() == metadata.ownershipEpoch() ? present : metadata).epoch();
+      askedNanos = clock.nanos();
       open = replicas.size();
       for (NodeInfo replica : replicas) {
         TableRepair.this.<Result, ReplicaRefusal>delegate(
-            answer -> service.ask(replica, request, metadata.epoch(), TIMEOUT_NANOS, answer),
+            answer -> service.ask(replica, request, epoch, TIMEOUT_NANOS, answer),
             Answer.of(
                 result -> {
                   results.add(result);
@@ -440,12 +446,20 @@ public final class TableRepair {
         sum();
       } else if (refusal == null) {
         long bytes = results.stream().mapToLong(Result::bytes).max().orElse(0);
-        double wanted = width * pieceBytes() / Math.max(1, bytes);
-        width = Math.clamp(wanted, width / GROWTH, width * GROWTH);
+        if (differing == null) {
+          adaptWidth(bytes);
+        }
         compare(bytes);
       } else {
         tryAgain(refusal);
       }
+    }
+
+    /** A slow answer does not shrink the next piece, because the link may be the cause. */
+    private void adaptWidth(long bytes) {
+      double bySize = (double) pieceBytes() / Math.max(1, bytes);
+      double byTime = Math.max(2, PIECE_SECONDS * 1e9 / (clock.nanos() - askedNanos));
+      width = Math.min(width, 0x1p62) * Math.clamp(Math.min(bySize, byTime), 1 / GROWTH, GROWTH);
     }
 
     private BitSet differingParts() {
@@ -484,6 +498,10 @@ public final class TableRepair {
       int part = parts.nextSetBit(0);
       if (part < 0) {
         done(tokens, bytes);
+      } else if (failures == MAX_RECHECKS && scope.kind == Kind.COMPLETE) {
+        // Two more sums would only tell old differences from recent ones, which a check needs.
+        differences += parts.cardinality();
+        repair(parts, 0, bytes);
       } else if (failures == MAX_RECHECKS || !pacer.isYielding()) {
         differing = parts;
         // Under load there is no calm to wait for, and each piece would lose that time.
@@ -512,9 +530,9 @@ public final class TableRepair {
 
       boolean isBusy = why.kind() == ReplicaRefusal.Kind.OVERLOADED;
       if (isBusy ? ++timesBusy < MAX_BUSY : ++attempts < MAX_ATTEMPTS) {
+        width = Math.min(width, tokens.last() - (double) tokens.first() + 1); // it may have grown
         if (why.kind() == ReplicaRefusal.Kind.TIMEOUT) {
-          double tokensHere = tokens.last() - (double) tokens.first();
-          width = Math.max(1, Math.min(width, tokensHere) / GROWTH);
+          width = Math.max(1, width / GROWTH);
           mostPieceBytes = Math.max(LEAST_PIECE_BYTES, pieceBytes() / 4);
         }
         shard.schedule(backoff.nextNanos(), () -> compareFrom(tokens.first()));
