@@ -582,9 +582,10 @@ public final class SnapshotImport {
     private void merge(List<SSTable> last, StorageTask task) throws IOException {
       List<SSTable> sources = List.copyOf(last);
       tableFiles.requireSpace(table, sources.stream().mapToLong(SSTable::fileBytes).sum());
+      Runnable pace = tableFiles.pacer().beginBlocking();
       List<EntryCursor> cursors = new ArrayList<>();
       for (SSTable source : sources) {
-        cursors.add(source.scanCursor(bytes -> {}));
+        cursors.add(source.scanCursor(_ -> pace.run()));
       }
       List<SSTable> merged =
           convert(cursors, tableFiles.newTables(table), null, target.owned(), task);
