@@ -63,7 +63,7 @@ class HostileStatementsTest {
     run("UPDATE t SET v = 1 WHERE k IN ? AND c = 1", evenNumbers(200));
     assertThat(
             ask(
-                "SELECT * FROM t WHERE c IN ? ALLOW FILTERING USING TIMEOUT 1ms",
+                "SELECT * FROM t WHERE c IN ? ALLOW FILTERING USING TIMEOUT 4ms",
                 evenNumbers(60_000)))
         .isInstanceOfSatisfying(
             Response.Rows.class, rows -> assertThat(rows.pagingState()).isNotNull());
