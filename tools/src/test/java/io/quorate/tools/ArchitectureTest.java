@@ -212,6 +212,7 @@ class ArchitectureTest {
           "io.quorate.sstable.snapshot.Exports",
           "io.quorate.sstable.snapshot.LaterWrites",
           "io.quorate.sstable.maintenance.Maintenance",
+          "io.quorate.sstable.snapshot.SnapshotCut",
           "io.quorate.sstable.snapshot.SnapshotExport",
           "io.quorate.sstable.snapshot.SnapshotImport",
           "io.quorate.sstable.snapshot.SnapshotManifest",
