@@ -75,6 +75,7 @@ import io.quorate.sstable.row.RangePosition;
 import io.quorate.sstable.row.ReadLimits;
 import io.quorate.sstable.row.ReadResult;
 import io.quorate.sstable.row.RowReader;
+import io.quorate.sstable.row.TokenRange;
 import io.quorate.sstable.table.PurgeRule;
 import io.quorate.sstable.table.StorageEvents;
 import io.quorate.sstable.table.TableSettings;
@@ -86,6 +87,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
@@ -162,19 +164,23 @@ public final class SimulatedReplicas {
   public final MemoryBudget memory = new MemoryBudget(1 << 20);
 
   private final class MaybeWaiting implements ReadBarrier {
+    private final Peer peer;
     private final ReadBarrier barrier;
 
-    MaybeWaiting(ReadBarrier barrier) {
+    MaybeWaiting(Peer peer, ReadBarrier barrier) {
+      this.peer = peer;
       this.barrier = barrier;
     }
 
     @Override
     public boolean isClear(long token) {
+      peer.beforeRead.accept(new TokenRange(token, token));
       return !readsWait || barrier.isClear(token);
     }
 
     @Override
     public List<Shard> unclearShards(long firstToken, long lastToken) {
+      peer.beforeRead.accept(new TokenRange(firstToken, lastToken));
       return readsWait ? barrier.unclearShards(firstToken, lastToken) : List.of();
     }
 
@@ -204,6 +210,9 @@ public final class SimulatedReplicas {
 
     /** The time that this node waits before it handles a request of another node. */
     public long latenessNanos;
+
+    /** Runs when this node has accepted a read at QUORUM, at the point where it may wait. */
+    Consumer<TokenRange> beforeRead = _ -> {};
 
     /** A bug on purpose: each hint is reported twice. */
     public boolean storesHintsTwice;
@@ -245,7 +254,7 @@ public final class SimulatedReplicas {
               environment.clock(),
               environment.shards(),
               engine,
-              new MaybeWaiting(barrier),
+              new MaybeWaiting(this, barrier),
               new NothingGained(),
               feed,
               (table, reduction, nowSeconds) -> null,
@@ -665,6 +674,26 @@ public final class SimulatedReplicas {
                   now.number(), now.step(), now.awaited().first()));
     }
     return metadata;
+  }
+
+  /** Enables a feature. No node knows it yet. */
+  public void enable(String feature) {
+    SortedSet<String> features = new TreeSet<>(List.of(feature));
+    for (NodeInfo node : metadata().nodes()) {
+      change(
+          new MetadataChange.RegisterNode(
+              new NodeInfo(
+                  node.hostId(),
+                  node.internode(),
+                  node.nativeTransport(),
+                  node.datacenter(),
+                  node.rack(),
+                  node.releaseVersion(),
+                  node.tokens(),
+                  features,
+                  node.name())));
+    }
+    change(new MetadataChange.EnableFeatures(features));
   }
 
   /** Returns the metadata after a change that no node knows yet. */

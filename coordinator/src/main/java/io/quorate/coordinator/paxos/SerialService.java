@@ -113,8 +113,19 @@ public final class SerialService {
         Verb.PAXOS,
         PaxosRequest::read,
         SerialService::target,
-        (from, epoch, deadline, request, reply) ->
-            acceptor.handle(request, new Replied(reply, request.isAwaited())));
+        (from, epoch, deadline, request, reply) -> {
+          Replied replied = new Replied(reply, request.isAwaited());
+          acceptor.handle(
+              request,
+              Answer.of(
+                  result -> {
+                    if (!(result instanceof PaxosReply.Rows)
+                        || requests.isBeforeCutElseRefuse(epoch, reply)) {
+                      replied.succeeded(result);
+                    }
+                  },
+                  replied::failed));
+        });
     replicas
         .internode()
         .onRequest(

@@ -246,6 +246,21 @@ public final class Replicas {
     return epoch < ring.metadata().fence();
   }
 
+  /**
+   * Catches up with the replicas that have refused requests, and runs a task if an epoch is stale
+   * then. A refused request can now be planned again, and need not wait for a silent replica.
+   */
+  public void whenStale(long epoch, long deadlineNanos, Runnable then) {
+    ring.whenApplied(
+        internode.newestRefusalEpoch(),
+        deadlineNanos,
+        () -> {
+          if (isStale(epoch)) {
+            then.run();
+          }
+        });
+  }
+
   /** Returns whether a table was truncated since the metadata of an epoch. */
   public boolean isTruncatedSince(long epoch, UUID table) {
     ClusterMetadata metadata = ring.metadata();
@@ -343,12 +358,12 @@ public final class Replicas {
             ? Answer.of(
                 done -> repair(replica, parts, epoch, deadlineNanos, writer, last), last::failed)
             : last;
+    if (isStale(epoch)) { // this node's rows may be from after the cut of a backup
+      answer.failed(STALE);
+      return;
+    }
     if (isLocal(replica)) {
-      if (isStale(epoch)) {
-        answer.failed(STALE);
-      } else {
-        local.write(mutation, epoch, writer, answer);
-      }
+      local.write(mutation, epoch, writer, answer);
       return;
     }
     Endpoint to = replica.internode();

@@ -372,9 +372,17 @@ public final class ReadCoordination extends TimeoutWheel.Entry {
     failWithout(refusal);
   }
 
-  /** Fails the read if the level cannot be reached without the replicas that refused. */
+  /** Fails the read if it needs the replicas that refused, or when it can be planned again. */
   private void failWithout(ReplicaRefusal last) {
-    if (done || quorum.isReachedBy(contacted(contact -> !contact.refused))) {
+    if (!quorum.isReachedBy(contacted(contact -> !contact.refused))) {
+      failBy(last);
+    } else if (!done) {
+      replicas.whenStale(quorum.epoch(), deadlineNanos, () -> failBy(Replicas.STALE));
+    }
+  }
+
+  private void failBy(ReplicaRefusal last) {
+    if (done) {
       return;
     }
     int refusals = contacted(contact -> contact.refused).size();

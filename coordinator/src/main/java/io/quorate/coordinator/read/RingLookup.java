@@ -298,12 +298,22 @@ abstract class RingLookup<A, R> extends TimeoutWheel.Entry {
     completePieces = 0;
     ask();
     for (Piece piece : request.pieces) {
-      if (!isDone && !piece.quorum.isReachedBy(piece.asked)) {
-        int received = piece.answered.size();
-        fail(
-            RequestFailure.readFailure(
-                context.level(), received, piece.quorum.required(), refusals, received > 0, why));
+      if (!piece.quorum.isReachedBy(piece.asked)) {
+        failAt(piece, why);
       }
+    }
+    if (!isDone) {
+      replicas.whenStale(
+          metadata.epoch(), context.deadlineNanos(), () -> failAt(request.pieces.getFirst(), why));
+    }
+  }
+
+  private void failAt(Piece piece, String why) {
+    if (!isDone) {
+      int received = piece.answered.size();
+      fail(
+          RequestFailure.readFailure(
+              context.level(), received, piece.quorum.required(), refusals, received > 0, why));
     }
   }
 

@@ -8,6 +8,7 @@ import io.quorate.coordinator.internode.ReplicaRefusal;
 import io.quorate.coordinator.internode.TimeoutWheel;
 import io.quorate.coordinator.internode.Verb;
 import io.quorate.coordinator.replica.ReadCodec.Received;
+import io.quorate.coordinator.request.Coordinator.RangeRows;
 import io.quorate.coordinator.request.MetadataRing;
 import io.quorate.environment.Answer;
 import io.quorate.environment.Done;
@@ -133,13 +134,27 @@ public final class ReplicaService {
           read -> Target.of(read.command()),
           (from, epoch, deadline, read, reply) ->
               local.read(
-                  read.command(), read.updates(), new Rows(reply, verb == Verb.READ_DIGEST)));
+                  read.command(),
+                  read.updates(),
+                  new Rows(this, epoch, reply, verb == Verb.READ_DIGEST)));
     }
     onOwned(
         Verb.READ_RANGE,
         ReadCodec::readRange,
         read -> Target.of(read.command().tableId(), read.command()),
-        (from, epoch, deadline, read, reply) -> readRange(read, reply));
+        (from, epoch, deadline, read, reply) -> {
+          Encoded<RangeRows> encoded = new Encoded<>(reply, ReadCodec::writeRows);
+          local.readRange(
+              read.command(),
+              read.updates(),
+              Answer.of(
+                  rows -> {
+                    if (isBeforeCutElseRefuse(epoch, reply)) {
+                      encoded.succeeded(rows);
+                    }
+                  },
+                  encoded::failed));
+        });
     onOwned(
         Verb.SCAN,
         ScanRequest::read,
@@ -251,6 +266,18 @@ public final class ReplicaService {
           };
       whenApplied(epoch, deadlineNanos, asked.slices(), reply, checked);
     }
+  }
+
+  /**
+   * Checks a read again when it has its rows. If it has waited, they may be from after the cut of a
+   * backup, and a read repair would carry them to a node that has not cut yet.
+   */
+  public boolean isBeforeCutElseRefuse(long epoch, Reply reply) {
+    if (epoch < ring.metadata().transactions().fence()) {
+      reply.refused(Status.STALE_EPOCH, "the fence has risen during the read");
+      return false;
+    }
+    return true;
   }
 
   private boolean isOwnedElseRefuse(Target asked, long epoch, Reply reply) {
@@ -374,7 +401,8 @@ public final class ReplicaService {
     }
   }
 
-  private record Rows(Reply reply, boolean digest) implements Answer<ReadResult, ReplicaRefusal> {
+  private record Rows(ReplicaService service, long epoch, Reply reply, boolean digest)
+      implements Answer<ReadResult, ReplicaRefusal> {
     @Override
     public void succeeded(ReadResult result) {
       if (digest) {
@@ -384,7 +412,7 @@ public final class ReplicaService {
                 .begin(Status.OK, Digest.SIZE_BYTES)
                 .writeLong(value.high())
                 .writeLong(value.low()));
-      } else {
+      } else if (service.isBeforeCutElseRefuse(epoch, reply)) {
         ByteBuf response = reply.begin(Status.OK, result.fragment().length + 8);
         ReadCodec.writeResult(response, result);
         reply.send(response);

@@ -66,6 +66,8 @@ public final class WriteCoordination extends TimeoutWheel.Entry {
   /** True once a replica has refused for another reason than its load. */
   private boolean hasOtherRefusal;
 
+  private boolean keepsHints = true;
+
   private @Nullable Answer<Done, RequestFailure> waiting;
 
   public WriteCoordination(
@@ -83,6 +85,12 @@ public final class WriteCoordination extends TimeoutWheel.Entry {
     this.deadlineNanos = context.deadlineNanos();
     this.trace = CoordinationTrace.of(context);
     this.waiting = answer;
+  }
+
+  /** A write needs no hints if an earlier attempt has left them. */
+  WriteCoordination keepingHints(boolean keeps) {
+    keepsHints = keeps;
+    return this;
   }
 
   /** Sends the write, unless too few replicas are alive. */
@@ -168,6 +176,9 @@ public final class WriteCoordination extends TimeoutWheel.Entry {
   }
 
   private void keepHint(NodeInfo replica) {
+    if (!keepsHints) {
+      return;
+    }
     exists();
     boolean counts = quorum.level() == ConsistencyLevel.ANY && waiting != null;
     trace.keepsHint(replica);
@@ -210,6 +221,10 @@ public final class WriteCoordination extends TimeoutWheel.Entry {
       refusing.add(replica);
     }
     countOut(replica, !hasOtherRefusal, why);
+    // Only the writes of a transaction are never planned again. A counter sends its totals.
+    if (waiting != null && kind != WriteType.CAS && quorum.weight(replica) > 0) {
+      replicas.whenStale(quorum.epoch(), deadlineNanos, () -> fail(failure(why)));
+    }
   }
 
   /**
@@ -221,12 +236,15 @@ public final class WriteCoordination extends TimeoutWheel.Entry {
    */
   private void countOut(NodeInfo replica, boolean isOverload, String why) {
     if (quorum.refused(replica)) {
-      QuorumTracker tracker = quorum.unsatisfied();
-      RequestFailure failure =
-          RequestFailure.writeFailure(
-              tracker.level(), tracker.received(), tracker.required(), tracker.failed(), kind, why);
+      RequestFailure failure = failure(why);
       fail(isOverload ? timeout().withMessage(failure.message()) : failure);
     }
+  }
+
+  private RequestFailure failure(String why) {
+    QuorumTracker tracker = quorum.unsatisfied();
+    return RequestFailure.writeFailure(
+        tracker.level(), tracker.received(), tracker.required(), tracker.failed(), kind, why);
   }
 
   private void fail(RequestFailure failure) {

@@ -29,8 +29,6 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
-import java.util.SortedSet;
-import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -48,22 +46,7 @@ class CounterTest {
   }
 
   private static SimulatedReplicas finalized(SimulatedReplicas nodes) {
-    SortedSet<String> features = new TreeSet<>(List.of(Feature.COUNTER_TERMS));
-    for (NodeInfo node : nodes.metadata().nodes()) {
-      nodes.change(
-          new MetadataChange.RegisterNode(
-              new NodeInfo(
-                  node.hostId(),
-                  node.internode(),
-                  node.nativeTransport(),
-                  node.datacenter(),
-                  node.rack(),
-                  node.releaseVersion(),
-                  node.tokens(),
-                  features,
-                  node.name())));
-    }
-    nodes.change(new MetadataChange.EnableFeatures(features));
+    nodes.enable(Feature.COUNTER_TERMS);
     nodes.peers.forEach(peer -> peer.ring.adopt(nodes.metadata()));
     return nodes;
   }
