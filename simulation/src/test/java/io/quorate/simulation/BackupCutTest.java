@@ -13,6 +13,7 @@ import io.quorate.metadata.RestoreOrder;
 import io.quorate.metadata.RestoreScope;
 import io.quorate.metadata.RunningBackup;
 import io.quorate.metadata.TransactionPause.Step;
+import io.quorate.metadata.schema.InternalTable;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.QueryParameters;
 import io.quorate.simulation.cluster.Accounts;
@@ -263,12 +264,8 @@ class BackupCutTest {
   void aBatchThatEndsAfterTheCutIsWholeAndLeavesTheLog() {
     start(Feature.KNOWN);
     sendIncompleteBatches();
-    backups.begin(first, "one");
-    await(Step.DRAINED);
-    messages.lose(
-        (from, _, message) -> from.equals(last.name()) && LostMessages.asks(message, Verb.RAFT));
+    holdAfterTheCut();
     world.runFor(40 * SECOND); // replays complete the batches, while one report is missing
-    cluster.hosts().forEach(this::hasBatches); // as a repair round, which removes replayed ones
     messages.heal();
     assertThat(awaitEnd()).isOne();
     world.runFor(SECOND);
@@ -280,11 +277,11 @@ class BackupCutTest {
   @Test
   void aBatchThatItsReplayHasLeftInHintsIsWhole() {
     start(Feature.KNOWN);
-    assertThat(backups.backUp(first, "earlier")).isEmpty();
     last.pause(10 * SECOND); // so it gets no copy of an entry
     sendIncompleteBatches();
     last.kill();
-    world.runFor(60 * SECOND);
+    world.runFor(90 * SECOND);
+    assertThat(hasBatches(first)).as("a repair round waits").isFalse();
     messages.lose((_, _, message) -> LostMessages.mayUpdate(message));
     cluster.start(last);
     world.runFor(5 * SECOND);
@@ -293,6 +290,41 @@ class BackupCutTest {
     assertThat(backups.backUp(first, "one")).isEmpty();
 
     assertThat(restoredKeys("one", "batches")).hasSize(BATCHES * LoggedBatches.ROWS);
+  }
+
+  @Test
+  void aBatchFromAfterTheCutIsNotRestored() {
+    start(Feature.KNOWN);
+    holdAfterTheCut();
+    bank.execute(first, "INSERT INTO ks.u (k) VALUES (-1)");
+    bank.execute(first, "BEGIN BATCH DELETE FROM ks.u WHERE k IN (0, 1); APPLY BATCH");
+    messages.heal();
+    assertThat(awaitEnd()).isOne();
+
+    assertThat(restoredKeys("one", "u")).contains("0", "1").doesNotContain("-1");
+  }
+
+  /** Begins a backup, and loses the last node's report of its cut. */
+  private void holdAfterTheCut() {
+    backups.begin(first, "one");
+    await(Step.DRAINED);
+    messages.lose(
+        (from, _, message) -> from.equals(last.name()) && LostMessages.asks(message, Verb.RAFT));
+    world.runFor(SECOND);
+  }
+
+  /** The backup needs each node here, so it fails at once, and with the true reason. */
+  @Test
+  void aNodeThatCannotAddItsBatchesAsksForNoOtherCut() {
+    start(Feature.KNOWN);
+    holdAfterTheCut();
+    cluster.node(first).engine().dropTable(InternalTable.BATCH_LOG.id(), Answer.ended(() -> {}));
+    world.runFor(SECOND);
+    messages.heal();
+    backups.await(
+        () -> backups.state().running() == null || backups.state().running().attempts() > 1);
+
+    assertThat(String.valueOf(backups.state().failure())).contains("cannot read the batch log");
   }
 
   private boolean hasBatches(SimulatedHost host) {

@@ -47,7 +47,11 @@ final class BackupMistakes {
           ofCut(
               "CUT_LACKS_HINTED_BATCHES",
               BackupCutTest::aBatchThatItsReplayHasLeftInHintsIsWhole,
-              new Edit("coordinator.write.BatchLog", "hinted.size() < MAX_HINTED", "false")),
+              new Edit("coordinator.write.BatchLog", "!lacksQuorum", "true")),
+          ofCut(
+              "CUT_HAS_LATER_BATCHES",
+              BackupCutTest::aBatchFromAfterTheCutIsNotRestored,
+              new Edit(CUT, "batch.epoch() < at.epoch()", "true")),
           ofCut(
               "CUT_HAS_TRUNCATED_BATCHES",
               test -> test.anIncompleteBatchIsRestoredUnlessItWasTruncated(true),

@@ -241,7 +241,7 @@ public final class RequestQuorum {
   }
 
   /**
-   * A write that was planned long ago, and that a hint can complete.
+   * A write that was planned long ago. The level counts among the replicas that exist.
    *
    * @param plannedEpoch replicas refuse the write once they refuse requests from this epoch
    */
@@ -250,10 +250,11 @@ public final class RequestQuorum {
       String keyspace,
       long token,
       long plannedEpoch,
+      ConsistencyLevel level,
       String localDatacenter) {
     return new RequestQuorum(
         plannedEpoch,
-        ConsistencyLevel.ANY,
+        level,
         metadata.replicas(keyspace, token),
         metadata.otherReplicas(keyspace, token),
         localDatacenter);

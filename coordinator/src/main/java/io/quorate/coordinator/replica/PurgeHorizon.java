@@ -106,9 +106,9 @@ public final class PurgeHorizon implements PurgeRule {
   }
 
   /**
-   * Returns the epoch with which a stored hint or batch is sent. Normally this is the present
-   * epoch. If a repair round was closed after the write was planned, this is the lowest epoch that
-   * replicas accept now. So they refuse the message if it arrives after the next round was closed.
+   * Returns the epoch with which a stored hint is sent. Normally this is the present epoch. If a
+   * repair round was closed after the write was planned, this is the lowest epoch that replicas
+   * accept now. So they refuse the message if it arrives after the next round was closed.
    */
   public static long epochOfReplay(ClusterMetadata metadata, long plannedEpoch) {
     return isLate(metadata, plannedEpoch) ? metadata.fence() : metadata.epoch();

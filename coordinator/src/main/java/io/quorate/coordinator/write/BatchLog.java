@@ -46,6 +46,7 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import java.util.function.IntConsumer;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -60,6 +61,9 @@ import org.slf4j.LoggerFactory;
  * Normally only the coordinator does: the other node waits longer while the coordinator is alive.
  * Mutations that may bring deleted rows back are not replayed.
  *
+ * <p>A backup has no hints, and may lack a node. So a replay first stores a second copy, and the
+ * entry stays until each mutation has reached a quorum.
+ *
  * <p>Safe for use from every shard; replay runs on the shard that started it.
  */
 public final class BatchLog {
@@ -67,8 +71,8 @@ public final class BatchLog {
 
   private static final long REPLAY_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(10);
   private static final long REPLAY_MARGIN_NANOS = TimeUnit.SECONDS.toNanos(5);
-  private static final long HINTED_NANOS = TimeUnit.MINUTES.toNanos(10);
-  private static final int MAX_HINTED = 1 << 14;
+  private static final long MAX_RETRY_PAUSE_NANOS = TimeUnit.MINUTES.toNanos(10);
+  private static final int MAX_REPLAYS = 1 << 16;
   private static final int REPLAY_PAGE_ENTRIES = 128;
 
   /** Gives a coordinator that is alive the time to replay its batches itself. */
@@ -99,14 +103,33 @@ public final class BatchLog {
 
   private volatile boolean keepsEntries;
 
-  /**
-   * The batches that a replay has completed, by their ids. A part may be only in hints, which no
-   * backup has. So in a cluster with backups they stay in the log for a while, or until a repair
-   * round has awaited the hints.
-   */
-  private final Map<UUID, Hinted> hinted = new ConcurrentHashMap<>();
+  /** The replayed batches that are still in the log. Others are replayed as for the first time. */
+  private final Map<UUID, Progress> replays = new ConcurrentHashMap<>();
 
-  private record Hinted(Removal removal, long epoch, long sinceNanos) {}
+  private volatile boolean hasReplayedAlone;
+
+  /** The results of the earlier replays of a batch. */
+  private static final class Progress {
+    final long firstNanos;
+    volatile long lastNanos;
+
+    /** The nodes that were asked for a copy. Asking again would postpone their own replays. */
+    volatile List<NodeInfo> asked = List.of();
+
+    /** True once each mutation is at least in hints. */
+    volatile boolean isHinted;
+
+    Progress(long nowNanos) {
+      firstNanos = nowNanos;
+      lastNanos = nowNanos;
+    }
+
+    /** The pauses between the attempts to reach a quorum double. */
+    boolean pauses(long nowNanos) {
+      return isHinted
+          && nowNanos - lastNanos < Math.min(lastNanos - firstNanos, MAX_RETRY_PAUSE_NANOS);
+    }
+  }
 
   /**
    * Registers message handlers, so it must be created before the messaging starts.
@@ -146,6 +169,11 @@ public final class BatchLog {
   /** Returns the number of mutations that replays have sent since the start. */
   long resentMutations() {
     return resent.sum();
+  }
+
+  /** Returns whether a replay since the start has found no node for a second copy. */
+  public boolean hasReplayedAlone() {
+    return hasReplayedAlone;
   }
 
   long nowNanos() {
@@ -260,23 +288,13 @@ public final class BatchLog {
     }
   }
 
-  private void removeHinted(Predicate<Hinted> isOver) {
-    for (Hinted batch : hinted.values()) {
-      if (isOver.test(batch)) {
-        hinted.remove(batch.removal().id());
-        removeHere(batch.removal());
-      }
-    }
-  }
-
-  private boolean isComplete(BatchEntry entry) {
-    return deferred.containsKey(entry.id()) || hinted.containsKey(entry.id());
+  private boolean isHinted(BatchEntry entry) {
+    Progress progress = replays.get(entry.id());
+    return progress != null && progress.isHinted;
   }
 
   private void removeHere(Removal removal) {
-    if (hinted.containsKey(removal.id())) {
-      return;
-    }
+    replays.remove(removal.id());
     if (keepsEntries) {
       if (deferred.size() < MAX_DEFERRED) {
         deferred.put(removal.id(), removal);
@@ -332,7 +350,8 @@ public final class BatchLog {
 
   /** Replays old entries now and then periodically, if there may be any. */
   public void startReplay(Shard shard) {
-    removeHinted(batch -> nowNanos() - batch.sinceNanos() >= HINTED_NANOS);
+    // An entry may have been removed just before its replay began.
+    replays.values().removeIf(each -> nowNanos() - each.lastNanos > 6 * MAX_RETRY_PAUSE_NANOS);
     IntConsumer planNext =
         found -> {
           if (found > 0) {
@@ -348,11 +367,17 @@ public final class BatchLog {
   }
 
   /**
-   * Sends a mutation of an incomplete batch again. Replicas that are down get hints.
+   * Sends a mutation of an incomplete batch again, with the lowest epoch that replicas accept. So
+   * they refuse it once another repair round is closed, which may not have awaited this entry.
    *
    * @param epoch epoch of the metadata with which the batch was planned
    */
-  void resend(byte[] bytes, long epoch, Answer<Done, RequestFailure> answer) {
+  void resend(
+      byte[] bytes,
+      long epoch,
+      ConsistencyLevel level,
+      boolean keepsHints,
+      Answer<Done, RequestFailure> answer) {
     resent.increment();
     if (ring.metadata().epoch() < epoch) {
       // This node has restarted, or keeps the batch for another one. It may not know the table yet.
@@ -378,11 +403,13 @@ public final class BatchLog {
                       metadata,
                       table.keyspace(),
                       mutation.token(),
-                      PurgeHorizon.epochOfReplay(metadata, epoch),
+                      Math.max(epoch, metadata.fence()),
+                      level,
                       replicas.localDatacenter()),
                   WriteType.BATCH,
                   new RequestContext(ConsistencyLevel.ALL, deadlineNanos),
                   planned)
+              .keepingHints(keepsHints)
               .start();
         });
   }
@@ -402,13 +429,12 @@ public final class BatchLog {
   }
 
   /**
-   * Gives whether this node has batches that were planned before an epoch. Removes those that were
-   * replayed, so the caller must have awaited the hints.
+   * Gives whether this node has batches that were planned before an epoch. Those that a replay has
+   * left in hints do not count.
    *
    * @param answer called on the current shard; true also if the log cannot be read
    */
   public void hasBefore(long epoch, Consumer<Boolean> answer) {
-    removeHinted(batch -> batch.epoch() < epoch);
     hasBefore(epoch, RangePosition.startOf(Long.MIN_VALUE), answer);
   }
 
@@ -480,25 +506,32 @@ public final class BatchLog {
   private Page page(RangeRows rows) {
     List<Stored> batches = new ArrayList<>();
     for (PartitionRows partition : rows.partitions()) {
-      BatchEntry entry = entryToComplete(partition);
-      if (entry != null) {
-        batches.add(new Stored(entry.epoch(), entry.decoded().stream().map(Mutation::of).toList()));
+      try {
+        BatchEntry entry = BatchEntry.of(partition);
+        if (entry != null) {
+          batches.add(new Stored(entry.epoch(), harmless(entry)));
+        }
+      } catch (RuntimeException bug) {
+        report(bug);
       }
     }
     return new Page(batches, rows.next());
   }
 
-  /** Returns an entry if it is new, or if a replay would send all of its mutations; else null. */
+  /** Returns the mutations that a replay would send. */
+  private List<Mutation> harmless(BatchEntry entry) {
+    long nowSeconds = replicas.clock().wallSeconds();
+    return entry.decoded().stream()
+        .filter(each -> !mayUndoDeletions(each, entry, nowSeconds))
+        .map(Mutation::of)
+        .toList();
+  }
+
+  /** Returns an entry if a replay would send all of its mutations; else null. */
   private @Nullable BatchEntry entryToComplete(PartitionRows partition) {
     try {
       BatchEntry entry = BatchEntry.of(partition);
-      long nowSeconds = replicas.clock().wallSeconds();
-      return entry == null
-              || (entry.decoded().stream()
-                      .anyMatch(each -> mayUndoDeletions(each, entry, nowSeconds))
-                  && isDue(entry))
-          ? null
-          : entry;
+      return entry != null && harmless(entry).size() == entry.decoded().size() ? entry : null;
     } catch (RuntimeException bug) {
       report(bug);
       return null;
@@ -508,7 +541,7 @@ public final class BatchLog {
   private boolean mayBeBefore(long epoch, PartitionRows partition) {
     try {
       BatchEntry entry = BatchEntry.of(partition);
-      return entry != null && entry.epoch() < epoch;
+      return entry != null && entry.epoch() < epoch && !isHinted(entry);
     } catch (RuntimeException bug) {
       report(bug);
       return true;
@@ -604,8 +637,7 @@ public final class BatchLog {
       for (PartitionRows partition : rows.partitions()) {
         try {
           BatchEntry entry = BatchEntry.of(partition);
-          if (entry != null && isDue.test(entry) && !isComplete(entry)) {
-            found++;
+          if (entry != null && isDue.test(entry) && !deferred.containsKey(entry.id())) {
             replay(entry);
           }
         } catch (RuntimeException bug) {
@@ -621,46 +653,27 @@ public final class BatchLog {
       ended.accept(found + 1); // there may be more
     }
 
+    boolean isLeaving() {
+      return deadlineNanos != Long.MAX_VALUE;
+    }
+
     private void replay(BatchEntry entry) {
-      List<byte[]> mutations = entry.decoded();
+      Progress progress = replays.getOrDefault(entry.id(), new Progress(nowNanos()));
+      if (progress.pauses(nowNanos()) && !isLeaving()) {
+        return;
+      }
+      found++;
+      Replayed replayed = new Replayed(this, entry, progress);
+      progress.lastNanos = nowNanos();
+      if (replays.size() < MAX_REPLAYS) {
+        replays.put(entry.id(), progress);
+      }
       open++;
-      Replayed replayed = new Replayed(this, entry, mutations.size());
-      for (byte[] mutation : mutations) {
-        try {
-          replay(mutation, entry, replayed);
-        } catch (RuntimeException bug) {
-          report(bug);
-          replayed.failed(RequestFailure.invalid(bug.toString()));
-        }
+      if (progress.asked.isEmpty()) {
+        replayed.copyAndSend();
+      } else {
+        replayed.send();
       }
-    }
-
-    private void replay(byte[] mutation, BatchEntry entry, Replayed replayed) {
-      if (!mayUndoDeletions(mutation, entry, replicas.clock().wallSeconds())) {
-        resend(mutation, entry.epoch(), replayed);
-        return;
-      }
-      if (!mayUndoDeletions(mutation, entry, replicas.clock().confirmedSeconds())) {
-        replayed.keep(); // until another clock confirms or contradicts its age
-        return;
-      }
-      if (logLimit.permits()) {
-        log.warn(
-            "a part of an incomplete batch is not replayed: its rows may have been deleted since");
-      }
-      replayed.succeeded(Done.DONE);
-    }
-
-    void completed(BatchEntry entry) {
-      completed++;
-      boolean isLeaving = deadlineNanos != Long.MAX_VALUE;
-      if (!isLeaving && ring.metadata().backups().lastNumber() > 0 && hinted.size() < MAX_HINTED) {
-        // The other node replays the batch too, and so keeps it for a backup that lacks this one.
-        hinted.put(entry.id(), new Hinted(entry.removal(), entry.epoch(), nowNanos()));
-        return;
-      }
-      NodeInfo partner = entry.partner() == null ? null : ring.metadata().member(entry.partner());
-      remove(entry.removal(), partner == null ? List.of() : List.of(partner));
     }
 
     void batchEnded() {
@@ -670,17 +683,126 @@ public final class BatchLog {
     }
   }
 
-  /** The answers to the mutations of one replayed batch. */
-  private static final class Replayed implements Answer<Done, RequestFailure> {
+  /** One replay of one batch. Receives the answers to its mutations. */
+  private final class Replayed implements Answer<Done, RequestFailure> {
     private final Replay replay;
     private final BatchEntry entry;
+    private final Progress progress;
+    private final List<byte[]> mutations;
     private int open;
     private boolean hasFailed;
+    private boolean lacksQuorum;
 
-    Replayed(Replay replay, BatchEntry entry, int open) {
+    Replayed(Replay replay, BatchEntry entry, Progress progress) {
       this.replay = replay;
       this.entry = entry;
-      this.open = open;
+      this.progress = progress;
+      this.mutations = entry.decoded();
+      this.open = mutations.size();
+    }
+
+    /** Prefers the partner, so that the copies do not spread. */
+    void copyAndSend() {
+      ClusterMetadata metadata = ring.metadata();
+      NodeInfo self = metadata.member(hostId);
+      List<NodeInfo> candidates = self == null ? new ArrayList<>() : candidates(metadata, self);
+      if (self == null || candidates.isEmpty()) {
+        sendAlone();
+        return;
+      }
+      NodeInfo partner = partner();
+      if (partner != null
+          && replicas.isAlive(partner)
+          && mayStoreCopy(metadata, self).test(partner)) {
+        candidates.removeIf(node -> node.hostId().equals(partner.hostId()));
+        candidates.addFirst(partner);
+      }
+      LoggedBatch logging =
+          new LoggedBatch(
+              BatchLog.this,
+              internode,
+              entry,
+              candidates,
+              nowNanos() + timeoutNanos,
+              Answer.of(_ -> {}, _ -> sendAlone()),
+              _ -> send());
+      progress.asked = logging.asked();
+      logging.start();
+    }
+
+    private @Nullable NodeInfo partner() {
+      return entry.partner() == null ? null : ring.metadata().member(entry.partner());
+    }
+
+    /** A part may have been applied, so the batch cannot wait for a second node. */
+    private void sendAlone() {
+      hasReplayedAlone = true;
+      send();
+    }
+
+    void send() {
+      for (byte[] mutation : mutations) {
+        try {
+          send(mutation);
+        } catch (RuntimeException bug) {
+          report(bug);
+          keep();
+        }
+      }
+    }
+
+    private void send(byte[] mutation) {
+      if (mayUndoDeletions(mutation, entry, replicas.clock().wallSeconds())) {
+        leaveOut(mutation);
+      } else if (replay.isLeaving()) {
+        hint(mutation);
+      } else {
+        resend(
+            mutation,
+            entry.epoch(),
+            ConsistencyLevel.QUORUM,
+            !progress.isHinted,
+            Answer.of(this::succeeded, _ -> hint(mutation)));
+      }
+    }
+
+    private void hint(byte[] mutation) {
+      lacksQuorum = true;
+      if (progress.isHinted) {
+        answered();
+      } else if (mayUndoDeletions(mutation, entry, replicas.clock().wallSeconds())) {
+        leaveOut(mutation); // since the attempt at QUORUM began
+      } else {
+        resend(mutation, entry.epoch(), ConsistencyLevel.ANY, true, this);
+      }
+    }
+
+    private void leaveOut(byte[] mutation) {
+      if (!mayUndoDeletions(mutation, entry, replicas.clock().confirmedSeconds())) {
+        keep(); // until another clock confirms or contradicts its age
+        return;
+      }
+      if (logLimit.permits()) {
+        log.warn(
+            "a part of an incomplete batch is not replayed: its rows may have been deleted since");
+      }
+      answered();
+    }
+
+    private void sent() {
+      if (!lacksQuorum) {
+        replay.completed++;
+        remove(
+            entry.removal(),
+            Stream.concat(progress.asked.stream(), Stream.ofNullable(partner()))
+                .distinct()
+                .toList());
+      } else if (replay.isLeaving()) {
+        replay.completed++;
+        removeHere(entry.removal()); // the other node goes on
+      } else {
+        progress.isHinted = true;
+      }
     }
 
     @Override
@@ -701,7 +823,7 @@ public final class BatchLog {
     private void answered() {
       if (--open == 0) {
         if (!hasFailed) {
-          replay.completed(entry);
+          sent();
         }
         replay.batchEnded();
       }

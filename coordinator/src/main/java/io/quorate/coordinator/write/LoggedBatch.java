@@ -12,6 +12,7 @@ import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.WriteType;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -80,6 +81,11 @@ final class LoggedBatch extends TimeoutWheel.Entry {
     log.store(entry, Answer.of(done -> stored(), this::refused));
     askAnother();
     waitForAnswers();
+  }
+
+  /** Returns a view of the nodes that were asked for a copy. */
+  List<NodeInfo> asked() {
+    return Collections.unmodifiableList(asked);
   }
 
   private void waitForAnswers() {

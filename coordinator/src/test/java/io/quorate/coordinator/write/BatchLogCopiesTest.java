@@ -6,6 +6,7 @@ import io.quorate.coordinator.SimulatedReplicas;
 import io.quorate.coordinator.SimulatedReplicas.Peer;
 import io.quorate.coordinator.quorum.HintedMutation;
 import io.quorate.coordinator.request.RequestFailure;
+import io.quorate.environment.Answer;
 import io.quorate.environment.Done;
 import io.quorate.environment.Randomness;
 import io.quorate.environment.simulated.RecordedAnswer;
@@ -20,6 +21,7 @@ import io.quorate.sstable.row.ReadResult;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -245,13 +247,33 @@ class BatchLogCopiesTest {
     assertThat(nodes.peer(3).has(third)).isFalse();
   }
 
+  @Test
+  void aReplayStoresASecondCopyBeforeItSends() {
+    byte[] both = BatchEntry.encode(List.of(nodes.mutation(second), nodes.mutation(third)));
+    BatchEntry entry =
+        new BatchEntry(new UUID(1, 1), 1, nodes.metadata().epoch(), both, false, null, 1);
+    first.onShard(() -> first.batchLog.store(entry, Answer.ended(() -> {})));
+    nodes.run(MOMENT_NANOS);
+    nodes.world.links().cutOneWay("n1", "n3");
+    BatchLogTest.startReplay(first);
+    nodes.run(3 * MOMENT_NANOS);
+    assertThat(nodes.peer(2).has(second)).isTrue();
+    loseForGood(nodes, first);
+
+    BatchLogTest.startReplay(nodes.peer(2));
+    nodes.run(3 * SimulatedReplicas.BATCH_AGE_NANOS);
+    assertThat(nodes.peer(3).has(third)).isTrue();
+    assertThat(copies()).isZero();
+  }
+
   /** The node would take the table for a dropped one. */
   @Test
   void aNodeWithOlderMetadataDoesNotReplayABatch() {
     RecordedAnswer<Done, RequestFailure> replayed = new RecordedAnswer<>();
     byte[] mutation = HintedMutation.decode(first.hint(second)).mutation().bytes();
     long later = nodes.metadata().epoch() + 1;
-    first.onShard(() -> first.batchLog.resend(mutation, later, replayed));
+    first.onShard(
+        () -> first.batchLog.resend(mutation, later, ConsistencyLevel.ANY, true, replayed));
     nodes.run(MOMENT_NANOS);
     assertThat(replayed.failure().hasNoEffect()).isTrue();
   }

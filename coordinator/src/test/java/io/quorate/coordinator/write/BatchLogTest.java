@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.coordinator.SimulatedReplicas;
 import io.quorate.coordinator.SimulatedReplicas.Peer;
+import io.quorate.coordinator.internode.ReplicaRefusal;
 import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.environment.Answer;
 import io.quorate.environment.Done;
@@ -13,6 +14,9 @@ import io.quorate.metadata.schema.Replication;
 import io.quorate.metadata.schema.TableOptions;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.ErrorDetails;
+import io.quorate.sstable.row.FragmentWriter;
+import io.quorate.sstable.row.Mutation;
+import io.quorate.sstable.row.RangePosition;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,6 +24,8 @@ import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** If this breaks, only a part of a logged batch is applied. */
 public class BatchLogTest {
@@ -206,6 +212,60 @@ public class BatchLogTest {
     assertThat(log.resentMutations()).isEqualTo(0);
     assertThat(nodes.peer(3).has(third)).isFalse();
     assertThat(nodes.peer(1).loggedBatches()).isZero();
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 20})
+  void aBackupLacksOnlyTheMutationsThatMayUndoDeletions(int ageSeconds) {
+    Peer peer = nodes.peer(1);
+    peer.ring.adopt(
+        nodes.change(
+            new MetadataChange.AlterTable(
+                SimulatedReplicas.TABLE, SimulatedReplicas.TABLE.withOptions(purgingAfter(60)))));
+    long micros = peer.environment.clock().wallMicros();
+    byte[] recent =
+        new FragmentWriter()
+            .begin(
+                SimulatedReplicas.TABLE_ID,
+                SimulatedReplicas.token(third),
+                SimulatedReplicas.key(third))
+            .beginRow(SimulatedReplicas.ROW_KEY)
+            .rowLiveness(micros)
+            .endRow()
+            .finish();
+    byte[] both = BatchEntry.encode(List.of(nodes.mutation(second), recent));
+    BatchEntry entry = new BatchEntry(new UUID(1, 1), micros, 1, both, false, null, micros);
+    peer.onShard(() -> peer.batchLog.store(entry, Answer.ended(() -> {})));
+    nodes.run(TimeUnit.SECONDS.toNanos(ageSeconds));
+
+    RecordedAnswer<BatchLog.Page, ReplicaRefusal> page = new RecordedAnswer<>();
+    peer.onShard(() -> peer.batchLog.read(RangePosition.startOf(Long.MIN_VALUE), page));
+    nodes.run(MOMENT_NANOS);
+    assertThat(page.value().batches().getFirst().mutations())
+        .extracting(Mutation::token)
+        .containsExactly(SimulatedReplicas.token(third));
+  }
+
+  @Test
+  void aHintedBatchStaysUntilItHasAQuorum() {
+    Peer peer = nodes.peer(1);
+    nodes.world.links().cutOneWay("n1", "n3");
+    write(peer);
+    nodes.run(MOMENT_NANOS);
+    nodes.dead.add(nodes.peer(3).info.hostId());
+    BatchLog log = startReplay(peer);
+    nodes.run(3 * SimulatedReplicas.BATCH_AGE_NANOS);
+    peer.hints.clear();
+    nodes.dead.clear();
+    nodes.run(TimeUnit.MINUTES.toNanos(15));
+    assertThat(peer.loggedBatches()).isOne();
+    assertThat(peer.hints).isEmpty();
+    assertThat(log.resentMutations()).isLessThan(20);
+
+    nodes.world.links().heal();
+    nodes.run(TimeUnit.MINUTES.toNanos(21));
+    assertThat(nodes.peer(3).has(third)).isTrue();
+    assertThat(peer.loggedBatches()).isZero();
   }
 
   private static TableOptions purgingAfter(int seconds) {

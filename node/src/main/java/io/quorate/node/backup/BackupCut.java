@@ -134,7 +134,9 @@ final class BackupCut implements RaftMetadataRing.Cut {
       pauses.report(pause);
     } else if (completesBatches(at, backup)) {
       start(
-          addBatches(pause.stepEpoch(), RangePosition.startOf(Long.MIN_VALUE)).run(this::complete));
+          addBatches(RangePosition.startOf(Long.MIN_VALUE))
+              .run(this::complete)
+              .ifFailed(why -> outcome.broken(new BackupFolder.Refusal(why))));
     } else {
       complete();
     }
@@ -238,32 +240,27 @@ final class BackupCut implements RaftMetadataRing.Cut {
     }
   }
 
-  /**
-   * @param endEpoch the epoch at which all nodes had cut
-   */
-  private Procedure addBatches(long endEpoch, @Nullable RangePosition from) {
+  /** Adds the batches that were planned before the cut. No cut has a part of a later one. */
+  private Procedure addBatches(@Nullable RangePosition from) {
     if (from == null) {
       return NOTHING;
     }
-    // A read that was waiting at the cut may have carried a part of a later batch to a slow node.
-    // But rows of a later layout do not fit the schema of the backup.
-    long belowEpoch = node.metadata().layoutEpoch() <= at.epoch() ? endEpoch : at.epoch();
     return steps()
         .<BatchLog.Page, ReplicaRefusal>ask(
             answer -> batches.read(from, answer),
             refusal -> "cannot read the batch log: " + refusal.why(),
             page ->
                 steps()
-                    .io(answer -> Objects.requireNonNull(cut).add(writes(page, belowEpoch), answer))
-                    .then(() -> addBatches(endEpoch, page.next())));
+                    .io(answer -> Objects.requireNonNull(cut).add(writes(page), answer))
+                    .then(() -> addBatches(page.next())));
   }
 
-  private List<Mutation> writes(BatchLog.Page page, long belowEpoch) {
+  private List<Mutation> writes(BatchLog.Page page) {
     List<Mutation> writes = new ArrayList<>();
     for (BatchLog.Stored batch : page.batches()) {
       for (Mutation write : batch.mutations()) {
         TableMetadata table = at.table(write.tableId());
-        if (table != null && batch.epoch() >= at.truncatedAt(table) && batch.epoch() < belowEpoch) {
+        if (table != null && batch.epoch() >= at.truncatedAt(table) && batch.epoch() < at.epoch()) {
           writes.add(write);
         }
       }

@@ -37,6 +37,10 @@ public final class LoggedBatches {
   private final Map<Long, Set<UUID>> unheard = new HashMap<>();
 
   private final Set<Integer> acknowledged = new HashSet<>();
+
+  /** The nodes that have replayed a batch without a second copy. */
+  private final Set<UUID> alone = new HashSet<>();
+
   private long lastStepEpoch;
   private int sent;
 
@@ -84,6 +88,9 @@ public final class LoggedBatches {
    * @return whether the pause has taken a step
    */
   public boolean followPause(SimulatedHost host) {
+    if (cluster.serves(host) && cluster.node(host).parts().data().batches().hasReplayedAlone()) {
+      alone.add(cluster.node(host).core().hostId());
+    }
     ClusterMetadata metadata =
         cluster.serves(host) ? cluster.metadata(host) : ClusterMetadata.EMPTY;
     RunningBackup backup = metadata.backups().running();
@@ -102,7 +109,7 @@ public final class LoggedBatches {
 
   /**
    * Returns the {@link #halves} that a restore from a backup must not have. Two nodes have logged
-   * an acknowledged batch, but a failed one may be in a single log.
+   * each batch, except a failed one whose replay found no second node.
    */
   public List<List<Integer>> wrongHalves(Exports folder, KeptBackup backup, Stream<String> keys)
       throws IOException {
@@ -110,8 +117,10 @@ public final class LoggedBatches {
     Set<UUID> lacking = new HashSet<>(exports.getFirst().origin().hosts());
     exports.forEach(export -> lacking.remove(export.origin().hostId()));
     lacking.addAll(unheard.getOrDefault(backup.number(), Set.of()));
+    int logsOfFailed = lacking.stream().anyMatch(alone::contains) ? 1 : 2;
     return halves(keys).stream()
-        .filter(half -> lacking.size() < (acknowledged.contains(half.getFirst() / ROWS) ? 2 : 1))
+        .filter(half ->
+            lacking.size() < (acknowledged.contains(half.getFirst() / ROWS) ? 2 : logsOfFailed))
         .toList();
   }
 
