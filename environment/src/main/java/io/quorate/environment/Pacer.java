@@ -140,7 +140,7 @@ public final class Pacer {
     long now = clock.nanos();
     long beganNanos = now - Math.clamp(workedNanos, 0, LONGEST_STEP_NANOS);
     // A greater debt would never be waited for, and would outlast the jobs that have caused it.
-    long latestNanos = now + 2 * parts * LONGEST_STEP_NANOS;
+    long latestNanos = now + 2L * parts * LONGEST_STEP_NANOS;
     long pauseNanos =
         paidUntilNanos.updateAndGet(
                 paid -> Math.min(Math.max(paid, beganNanos) + costNanos, latestNanos))
