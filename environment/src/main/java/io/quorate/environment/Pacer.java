@@ -56,6 +56,8 @@ public final class Pacer {
   /** The degree to which background work yields, from 0 to 1. */
   private volatile double yielding;
 
+  private volatile boolean hasHadClients;
+
   public Pacer(Environment environment) {
     this.clock = environment.clock();
     this.background = environment.background();
@@ -71,6 +73,11 @@ public final class Pacer {
    *     answered for their coordinators
    */
   public void watch(LongSupplier served) {
+    yielding = 1; // a node that returns gets its hints before its first measurement
+    measure(served);
+  }
+
+  private void measure(LongSupplier served) {
     long before = served.getAsLong();
     long beganNanos = clock.nanos();
     shard.schedule(
@@ -78,7 +85,7 @@ public final class Pacer {
         () -> {
           double seconds = Math.max(MEASURED_NANOS, clock.nanos() - beganNanos) / 1e9;
           follow((served.getAsLong() - before) / seconds);
-          watch(served);
+          measure(served);
         });
   }
 
@@ -86,12 +93,15 @@ public final class Pacer {
   private void follow(double requestsPerSecond) {
     double least = yielding - 0.25;
     double load = (requestsPerSecond - IDLE_REQUESTS) / (BUSY_REQUESTS - IDLE_REQUESTS);
+    if (load > 0) {
+      hasHadClients = true;
+    }
     yielding = Math.clamp(Math.max(load, least), 0, 1);
   }
 
   /** Returns whether clients send requests. Then steps should be short. */
   public boolean isYielding() {
-    return yielding > 0;
+    return hasHadClients && yielding > 0;
   }
 
   /**

@@ -17,7 +17,7 @@ class PacerTest {
 
   private void serve(int requestsPerSecond) {
     pacer.watch(() -> world.elapsedNanos() * requestsPerSecond / SECOND);
-    world.runFor(SECOND);
+    world.runFor(3 * SECOND);
   }
 
   /** Returns the percentage of ten seconds for which each of some jobs works. */

@@ -88,9 +88,9 @@ class LastingLoadTest {
         });
   }
 
-  /** The goal is three times the calm p99. Two figures miss it: see docs/simulation.md. */
+  /** The goal is three times the calm p99. One figure misses it: see docs/simulation.md. */
   private static int limit(String figure) {
-    return List.of("RETURN reads", "REPAIR writes").contains(figure) ? 6 : 3;
+    return figure.equals("RETURN reads") ? 6 : 3;
   }
 
   private static double p99(List<Double> millis) {

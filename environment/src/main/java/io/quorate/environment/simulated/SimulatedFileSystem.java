@@ -515,7 +515,7 @@ public final class SimulatedFileSystem implements FileSystem {
 
   private final class OpenFile implements StoredFile {
     private final Path name;
-    private final Inode inode;
+    private Inode inode;
     private final boolean writable;
     private final int openedIn = generation;
     private boolean closed;
@@ -638,6 +638,7 @@ public final class SimulatedFileSystem implements FileSystem {
     @Override
     public void close() {
       closed = true;
+      inode = new Inode(); // a closed file keeps no deleted contents on the heap
     }
   }
 }
