@@ -188,7 +188,9 @@ final class FeedConsumer {
     boolean isChecked = next.beginning.leastEpoch >= table.interruptedAt();
     if (isChecked) {
       long now = clients.tick();
-      changes.forEach(change -> checkDelivered(asked, now, change));
+      for (Map<Cell, @Nullable Long> change : changes) {
+        checkDelivered(asked, now, change);
+      }
     }
     if (asked.metadata.epoch() >= table.emptiedAt()
         && next.beginning.mostEpoch < table.emptiedAt()) {

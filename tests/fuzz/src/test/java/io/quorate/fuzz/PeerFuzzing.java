@@ -57,8 +57,8 @@ final class PeerFuzzing {
   private static void repair(FuzzedNodes nodes) {
     boolean[] hasEnded = {false};
     UUID table = nodes.first().metadata().table("k", "t").id();
-    nodes.onFirst(() ->
-        nodes.firstParts().repair().tables().add(table, false, () -> 0, () -> hasEnded[0] = true));
+    nodes.onFirst(
+        () -> nodes.firstParts().repair().tables().add(table, false, () -> hasEnded[0] = true));
     nodes.await(() -> hasEnded[0]);
   }
 
