@@ -72,6 +72,7 @@ tests:
           - {labels: '{alertname="QuorateSnapshotOld"}', value: 1}
           - {labels: '{alertname="QuorateTransactionBlocked"}', value: 1}
           - {labels: '{alertname="QuorateWritesRefused"}', value: 1}
+          - {labels: '{alertname="QuorateWritesSlowed"}', value: 1}
       - expr: count by (alertname) (ALERTS{alertstate="firing"})
         eval_time: 25m
         exp_samples:

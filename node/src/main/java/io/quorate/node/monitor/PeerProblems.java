@@ -84,7 +84,12 @@ final class PeerProblems {
 
   private String figure(Link link, Trouble trouble) {
     return switch (trouble) {
-      case SLOW_DISK -> ": a sync takes " + millis(link.syncNanos());
+      case SLOW_DISK ->
+          ": a sync takes "
+              + millis(link.syncNanos())
+              + (node.engine().writePacer().isCompactionBehind()
+                  ? ", and compaction is behind"
+                  : "");
       case SLOW_NODE -> ": its shortest round trip takes " + millis(shortestRoundTripNanos());
       case SLOW_LINK -> ": a round trip takes " + millis(link.roundTripNanos());
       case WRONG_CLOCK, DEAF, SILENT -> "";
