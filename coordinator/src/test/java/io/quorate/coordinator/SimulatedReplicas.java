@@ -180,7 +180,9 @@ public final class SimulatedReplicas {
 
     @Override
     public List<Shard> unclearShards(long firstToken, long lastToken) {
-      peer.beforeRead.accept(new TokenRange(firstToken, lastToken));
+      if (firstToken <= lastToken) {
+        peer.beforeRead.accept(new TokenRange(firstToken, lastToken));
+      }
       return readsWait ? barrier.unclearShards(firstToken, lastToken) : List.of();
     }
 

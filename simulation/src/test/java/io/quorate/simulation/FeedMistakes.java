@@ -304,7 +304,7 @@ final class FeedMistakes {
               new Edit(TAIL, "metadata.schemaEpoch()", "0")),
           byStory(
               "SWITCHED_ON_WITHOUT_A_FENCE",
-              RACES::aWriteFromBeforeTheFeedIsNotAcknowledgedLater,
+              RACES::aWriteFromBeforeTheFeedIsSentAgainIntoIt,
               new Edit("metadata.ClusterMetadata", "feeds.fence()", "0")),
           bySeeds(
               "MASKS_IGNORED",

@@ -78,15 +78,16 @@ class FeedRacesTest {
     assertThat(lateWrite(nodes, () -> pagesWithout(nodes, nodes::holdReads))).isTrue();
   }
 
+  /** B refuses the late copy, because the fence has risen. A then plans the write again. */
   @Test
-  void aWriteFromBeforeTheFeedIsNotAcknowledgedLater() {
+  void aWriteFromBeforeTheFeedIsSentAgainIntoIt() {
     FeedCluster nodes = new FeedCluster(false, cluster -> {});
     Runnable begin =
         () -> {
           nodes.execute(nodes.c, "ALTER TABLE ks.t WITH cdc = true");
           pagesWithout(nodes, nodes::holdReads);
         };
-    assertThat(lateWrite(nodes, begin)).isFalse();
+    assertThat(lateWrite(nodes, begin)).isTrue();
   }
 
   /** Only A has the second value. The consumer gets it, and then repeats a page without A. */
