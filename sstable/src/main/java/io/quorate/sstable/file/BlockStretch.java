@@ -15,9 +15,11 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Reads the stored blocks of an SSTable, many at a time. They are kept until another block is
- * needed. Not thread-safe.
+ * needed. The read-ahead doubles while the reads are sequential, because a slice or the stage of a
+ * merge may need only a few blocks of each file. Not thread-safe.
  */
 final class BlockStretch {
+  private static final int FIRST_READ_BYTES = 8 << 10;
   private static final int READ_BYTES = 256 << 10;
 
   private final Path path;
@@ -75,7 +77,9 @@ final class BlockStretch {
   }
 
   private void readAhead(long position, int least) throws IOException {
-    int wanted = Math.max(least, Math.clamp(file.size() - position, 0, READ_BYTES));
+    boolean isSequential = Math.abs(position - storedPosition) <= 2L * storedLength;
+    int most = Math.clamp(isSequential ? 2L * storedLength : 0, FIRST_READ_BYTES, READ_BYTES);
+    int wanted = Math.max(least, Math.clamp(file.size() - position, 0, most));
     try {
       read(position, wanted);
     } catch (IOException e) {
@@ -85,17 +89,22 @@ final class BlockStretch {
   }
 
   private void read(long position, int length) throws IOException {
+    // The last read has usually ended within this block.
+    int kept =
+        position < storedPosition
+            ? 0
+            : Math.clamp(storedPosition + storedLength - position, 0, length);
+    byte[] into = stored.length < length ? new byte[length] : stored;
+    System.arraycopy(stored, storedLength - kept, into, 0, kept);
+    stored = into;
     storedLength = 0;
-    if (stored.length < length) {
-      stored = new byte[length];
-    }
     try {
-      file.readFully(ByteBuffer.wrap(stored, 0, length), position);
+      file.readFully(ByteBuffer.wrap(stored, kept, length - kept), position + kept);
     } catch (EOFException e) {
       throw new CorruptFileException(path, "the file ends within its data");
     }
     storedPosition = position;
     storedLength = length;
-    bytesRead.accept(length);
+    bytesRead.accept(length - kept);
   }
 }

@@ -111,6 +111,24 @@ class SSTableSliceTest {
     return finish(file);
   }
 
+  @Test
+  void aSmallSliceReadsLittleOfItsSource() throws IOException {
+    RandomFragments fragments = new RandomFragments(1, 200);
+    for (int token = 0; token < 2_000; token++) {
+      add(token, fragments);
+    }
+    SSTable source = write(BlockCompression.NONE);
+    List<Integer> reads = new ArrayList<>();
+    SSTableSlice slice =
+        SSTableSlice.of(
+            source, List.of(new TokenRange(10, 20)), List.of(), 0, newFile(), reads::add);
+    while (!slice.step()) {
+      // one block after the other
+    }
+    assertThat(source.fileBytes()).isGreaterThan(64 << 10);
+    assertThat(reads).singleElement().isEqualTo(8 << 10);
+  }
+
   /** Returns ranges that often begin or end at, or next to, a token of the entries. */
   private List<TokenRange> randomRanges(Random random) {
     List<byte[]> keys = List.copyOf(entries.keySet());
