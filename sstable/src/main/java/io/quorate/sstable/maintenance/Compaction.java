@@ -118,6 +118,11 @@ public final class Compaction {
   /** Tables that may have due compactions, in the order in which they are checked. */
   private final Set<Table> considered = new LinkedHashSet<>();
 
+  /** The request that waits for the space of other jobs, and the end of that wait. */
+  private @Nullable Running awaitingSpace;
+
+  private long spaceDeadlineNanos;
+
   /** Number of due compactions that wait. */
   private int pendingDue;
 
@@ -406,7 +411,6 @@ public final class Compaction {
     CompactionQueue queue = queue(table);
     long beginNanos = clock.nanos();
     List<CompactionPlan> waiting = waiting(table);
-    boolean hasNewGuest = beginGuest(table, waiting);
     Backlog backlog = backlog(table);
     pacedTables.addAndGet(Boolean.compare(backlog.pacesWrites(), table.backlog().pacesWrites()));
     table.noteBacklog(backlog);
@@ -414,7 +418,7 @@ public final class Compaction {
     pendingDue += waiting.size() - queue.due;
     queue.due = waiting.size();
     pendingCount = pendingDue + ready.size();
-    if (hasNewGuest) {
+    if (beginGuest(table, waiting)) { // may sample rows, which must not delay the next count
       planCount(table);
     }
   }
@@ -441,13 +445,18 @@ public final class Compaction {
   /** Returns whether a merge of a table runs, or waits only for a thread. */
   private boolean canBeMerged(Table table) {
     CompactionQueue queue = queue(table);
-    if (!options.isAutomatic() || (queue.isShortOfSpace && queue.reclaiming.isEmpty())) {
+    if (!options.isAutomatic()) {
       return false;
     }
-    List<CompactionCandidate> candidates = queue.candidates(compactable(table), files.lastSpace());
-    return running.stream()
+    boolean isMerging =
+        running.stream()
             .anyMatch(each ->
-                each.job.table == table && each.request == null && !suspended.contains(each))
+                each.job.table == table && each.request == null && !suspended.contains(each));
+    if (queue.isShortOfSpace) {
+      return isMerging && queue.garbage.isOverwritten(); // only such merges make room
+    }
+    List<CompactionCandidate> candidates = queue.candidates(compactable(table), files.lastSpace());
+    return isMerging
         || (queue.isOpen() && !table.settings().compaction().strategy().due(candidates).isEmpty());
   }
 
@@ -678,7 +687,7 @@ public final class Compaction {
 
   /**
    * The next requested job, or else a due one. Beside a running request, due jobs come first. A job
-   * waits while other jobs of its request use the space that it needs.
+   * waits while other jobs use the space that it needs.
    */
   private @Nullable Running nextNew() {
     Running due = running.stream().anyMatch(each -> each.request != null) ? nextDue() : null;
@@ -686,12 +695,33 @@ public final class Compaction {
       return due;
     }
     Running asked = ready.peek();
-    boolean begins =
-        asked != null
-            && (running.stream().noneMatch(each -> each.request == asked.request)
-                || (!asked.job.followsEarlierJobs()
-                    && asked.job.spaceBytes() <= usableBytes(asked.job.table)));
-    return begins ? ready.remove() : nextDue();
+    if (asked == null || mustWait(asked)) {
+      return nextDue();
+    }
+    awaitingSpace = null;
+    return ready.remove();
+  }
+
+  private boolean mustWait(Running asked) {
+    CompactionJob job = asked.job;
+    boolean lacksSpace = job.spaceBytes() > usableBytes(job.table);
+    return running.stream().anyMatch(each -> each.request == asked.request)
+        ? lacksSpace || job.followsEarlierJobs()
+        : lacksSpace && mayAwaitSpace(asked);
+  }
+
+  /** The wait is limited, because due merges may never all end, and other requests wait behind. */
+  private boolean mayAwaitSpace(Running asked) {
+    if (!asked.equals(awaitingSpace)) {
+      awaitingSpace = asked;
+      spaceDeadlineNanos = clock.nanos() + REST_NANOS;
+      later(REST_NANOS, this::schedule);
+    }
+    long bytes = asked.job.spaceBytes();
+    return bytes > 0
+        && bytes <= usableBytes(asked.job.table) + takenBytes()
+        && !asked.job.isCancelled()
+        && spaceDeadlineNanos - clock.nanos() > 0;
   }
 
   /** The most urgent due job of the next table; null when nothing is due. */
@@ -854,15 +884,18 @@ public final class Compaction {
   private long usableBytes(Table table) {
     try {
       long free = files.space(table).freeBytes();
-      long taken = 0;
-      for (Running each : running) {
-        taken += suspended.contains(each) ? 0 : each.job.spaceBytes();
-      }
-      return (long) (free * options.maxSpaceShare()) - taken;
+      return (long) (free * options.maxSpaceShare()) - takenBytes();
     } catch (IOException e) {
       events.backgroundWorkFailed("asking for the free space of " + table.directory(), e);
       return 0;
     }
+  }
+
+  private long takenBytes() {
+    return running.stream()
+        .filter(each -> !suspended.contains(each))
+        .mapToLong(each -> each.job.spaceBytes())
+        .sum();
   }
 
   private void pause(Table table, long nanos) {

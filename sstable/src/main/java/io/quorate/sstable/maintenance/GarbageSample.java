@@ -35,6 +35,11 @@ final class GarbageSample {
   /** Fewer rows are picked if their versions are larger than this together. */
   private static final long MOST_BYTES = 32 << 20;
 
+  /** Beyond this size, a sample reads at most a part of the bytes that the merge would read. */
+  private static final long CHEAP_BYTES = 128 << 10;
+
+  private static final int MERGE_PARTS = 4;
+
   /** Of a larger row, only the first cells are compared. */
   private static final int ROW_BYTES = 256 << 10;
 
@@ -63,9 +68,11 @@ final class GarbageSample {
 
   private double share(List<SSTable> sstables, long rows) throws IOException {
     long bytes = CompactionJob.bytes(sstables);
+    long dataBytes = all.stream().mapToLong(each -> each.statistics().dataBytes()).sum();
+    long mostBytes = Math.clamp(dataBytes / MERGE_PARTS, CHEAP_BYTES, MOST_BYTES);
     double garbage = 0;
     int picked = 0;
-    for (; picked < LEAST_ROWS || (picked < rows && readBytes < MOST_BYTES); picked++) {
+    for (; picked < LEAST_ROWS || (picked < rows && readBytes < mostBytes); picked++) {
       long position = (long) (bytes * ((0.5 + picked * GOLDEN_RATIO) % 1));
       int index = 0;
       while (position >= sstables.get(index).fileBytes()) {

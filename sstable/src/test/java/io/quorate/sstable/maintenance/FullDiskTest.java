@@ -364,6 +364,26 @@ class FullDiskTest {
     assertThat(usedBytes()).isLessThan(diskBytes / 4);
   }
 
+  @Test
+  void aRequestWaitsForTheRoomThatAnotherMergeHolds() {
+    create("SizeTiered", 0.1);
+    fixture.host.disk().pretendSpace("/tables/", 1L << 40, () -> 1_000_000);
+    UUID other = new UUID(9, 0);
+    fixture.createTable(other, settings("SizeTiered", false, 4_096));
+    maintenance.configure(new CompactionOptions(2, 50_000, 0.8, 8));
+    for (UUID table : List.of(other, TABLE)) {
+      for (int run = 0; run < 4; run++) {
+        flush(IntStream.range(0, 40).mapToObj(_ -> row(table, "k" + timestamp, 0, 1)).toList());
+      }
+    }
+    fixture.world.runFor(SECOND);
+    assertThat(maintenance.stats().readBytes()).isPositive();
+    assertThat(maintenance.stats().completed()).isZero();
+
+    fixture.succeed(done -> maintenance.compact(other, done));
+    assertThat(maintenance.stats().completed()).isEqualTo(2);
+  }
+
   /** Each version has 400 kB, of which a sample sees only a part. */
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
