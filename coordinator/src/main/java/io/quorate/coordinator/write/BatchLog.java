@@ -113,8 +113,11 @@ public final class BatchLog {
     final long firstNanos;
     volatile long lastNanos;
 
-    /** The nodes that were asked for a copy. Asking again would postpone their own replays. */
+    /** The nodes that were last asked for a copy. */
     volatile List<NodeInfo> asked = List.of();
+
+    /** True once another node has the entry. Asking again would postpone its own replay. */
+    volatile boolean isCopied;
 
     /** True once each mutation is at least in hints. */
     volatile boolean isHinted;
@@ -669,7 +672,7 @@ public final class BatchLog {
         replays.put(entry.id(), progress);
       }
       open++;
-      if (progress.asked.isEmpty()) {
+      if (!progress.isCopied) {
         replayed.copyAndSend();
       } else {
         replayed.send();
@@ -725,7 +728,10 @@ public final class BatchLog {
               candidates,
               nowNanos() + timeoutNanos,
               Answer.of(_ -> {}, _ -> sendAlone()),
-              _ -> send());
+              _ -> {
+                progress.isCopied = true;
+                send();
+              });
       progress.asked = logging.asked();
       logging.start();
     }
@@ -790,7 +796,8 @@ public final class BatchLog {
     }
 
     private void sent() {
-      if (!lacksQuorum) {
+      // Without a record of its progress, each pass would store the hints of a batch again.
+      if (!lacksQuorum || (replays.size() >= MAX_REPLAYS && !replays.containsKey(entry.id()))) {
         replay.completed++;
         remove(
             entry.removal(),

@@ -266,6 +266,25 @@ class BatchLogCopiesTest {
     assertThat(copies()).isZero();
   }
 
+  @Test
+  void aSecondCopyThatHasFailedIsStoredByALaterReplay() {
+    byte[] both = BatchEntry.encode(List.of(nodes.mutation(second), nodes.mutation(third)));
+    BatchEntry entry =
+        new BatchEntry(new UUID(1, 1), 1, nodes.metadata().epoch(), both, false, null, 1);
+    first.onShard(() -> first.batchLog.store(entry, Answer.ended(() -> {})));
+    nodes.run(MOMENT_NANOS);
+    nodes.world.links().cutOneWay("n1", "n2");
+    nodes.world.links().cutOneWay("n1", "n3");
+    BatchLogTest.startReplay(first);
+    nodes.run(3 * SimulatedReplicas.BATCH_AGE_NANOS);
+    assertThat(copies()).isZero();
+
+    nodes.world.links().heal();
+    nodes.world.links().cutOneWay("n1", "n3");
+    nodes.run(9 * SimulatedReplicas.BATCH_AGE_NANOS);
+    assertThat(copies()).isOne();
+  }
+
   /** The node would take the table for a dropped one. */
   @Test
   void aNodeWithOlderMetadataDoesNotReplayABatch() {
