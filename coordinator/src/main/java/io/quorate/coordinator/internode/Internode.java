@@ -468,7 +468,18 @@ public final class Internode {
       Pending pending,
       long deadlineNanos,
       long plannedEpoch) {
-    long id = register(to, verb, pending, deadlineNanos, false);
+    return request(to, verb, payloadBytes, pending, deadlineNanos, plannedEpoch, false);
+  }
+
+  private ByteBuf request(
+      Endpoint to,
+      Verb verb,
+      int payloadBytes,
+      Pending pending,
+      long deadlineNanos,
+      long plannedEpoch,
+      boolean isBackground) {
+    long id = register(to, verb, pending, deadlineNanos, isBackground);
     return header(
         REQUEST,
         verb.code(),
@@ -682,17 +693,8 @@ public final class Internode {
       long deadlineNanos,
       boolean isBackground,
       Pending pending) {
-    long id = register(to, verb, pending, deadlineNanos, isBackground);
     ByteBuf request =
-        header(
-            REQUEST,
-            verb.code(),
-            id,
-            pending.workload,
-            plannedEpoch,
-            deadlineNanos,
-            pending.sentNanos,
-            USUAL_PAYLOAD_BYTES);
+        request(to, verb, USUAL_PAYLOAD_BYTES, pending, deadlineNanos, plannedEpoch, isBackground);
     payload.accept(request);
     send(to, traffic(verb, isBackground), request);
   }
