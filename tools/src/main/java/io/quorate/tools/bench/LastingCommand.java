@@ -250,7 +250,9 @@ final class LastingCommand implements Callable<Integer> {
         }
         boolean isWarm = warmupSeconds > 0 && warmUp(load);
         // The compaction that is due by now was not caused by the measured writes.
-        settle();
+        if (!settle() && !pids.isEmpty()) {
+          out().println("the server is still busy, so earlier compaction counts too");
+        }
         return measure(load, isWarm);
       }
     }
