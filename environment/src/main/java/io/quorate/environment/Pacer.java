@@ -24,7 +24,7 @@ public final class Pacer {
   private static final int OPTIONAL_PARTS = 20;
 
   /** Each elastic job works for at least one in so many parts of its time. */
-  private static final int LEAST_JOB_PARTS = 32;
+  private static final int LEAST_JOB_PARTS = 12;
 
   /** A node has up to so many requests a second without clients, from canaries and monitoring. */
   private static final double IDLE_REQUESTS = 10;
