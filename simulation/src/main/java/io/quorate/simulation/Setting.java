@@ -114,7 +114,7 @@ public enum Setting implements Ingredient {
   private static final Path KEYS = Path.of("/keys");
 
   /** Configures a cluster whose nodes have not started. */
-  void applyTo(SimulatedCluster cluster, Randomness random) {
+  void applyTo(SimulatedCluster cluster, Recipe recipe, Randomness random) {
     List<SimulatedHost> hosts = cluster.hosts();
     switch (this) {
       case THREE_RACKS ->
@@ -154,7 +154,10 @@ public enum Setting implements Ingredient {
         cluster.setRowSizes(RowSizes.DEFAULT);
         cluster.beforeStart(host -> host.limitBandwidth(2_000_000L + random.nextInt(1_000_000)));
       }
-      case FULL_DISKS -> shrinkDisks(cluster, (4L << 20) << random.nextInt(3));
+      // No server could merge large rows on the small disks: their free fifth holds about one
+      // memtable, and a backup keeps all that a merge replaces.
+      case FULL_DISKS ->
+          shrinkDisks(cluster, (recipe.has(Workload.BULK) ? 64L : 4L) << (20 + random.nextInt(3)));
       default -> {} // the run, its workloads and its faults ask for the other settings
     }
   }

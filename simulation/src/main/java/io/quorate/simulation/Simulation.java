@@ -104,7 +104,9 @@ public final class Simulation {
   }
 
   private void start(Consumer<SimulatedCluster> prepare) {
-    recipe.all(Setting.class).forEach(setting -> setting.applyTo(cluster, stream(setting.name())));
+    recipe
+        .all(Setting.class)
+        .forEach(setting -> setting.applyTo(cluster, recipe, stream(setting.name())));
     if (has(Workload.BACKUPS, Workload.RESTORES, Workload.BULK)) {
       // The few rows of this workload are uploaded slowly, so that faults hit the uploads.
       boolean isSlow = recipe.all(Workload.class).equals(List.of(Workload.BACKUPS));

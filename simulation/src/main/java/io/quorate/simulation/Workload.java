@@ -200,6 +200,7 @@ public enum Workload implements Ingredient {
     @Override
     public void awaitJobs(Simulation run) {
       jobs.begin(Job.HINTS);
+      demandWrites(run);
       long millis =
           run.await(
               Simulation.SETTLE_SECONDS,
@@ -210,6 +211,21 @@ public enum Workload implements Ingredient {
                       + ", "
                       + run.liveness.states());
       run.story.count("jobs_after_ms", millis);
+    }
+
+    /** Jobs must not end at the price of refusing all clients. */
+    private void demandWrites(Simulation run) {
+      long before = run.story.counted("bulk_writes");
+      run.after(
+          1_000L * Simulation.PROGRESS_SECONDS * run.cluster.timeFactor(),
+          () -> {
+            if (jobs.running().isEmpty()) {
+              return;
+            } else if (run.story.counted("bulk_writes") == before) {
+              run.story.violate("no large row is written beside " + jobs.running());
+            }
+            demandWrites(run);
+          });
     }
 
     @Override

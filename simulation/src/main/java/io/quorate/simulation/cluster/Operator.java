@@ -229,7 +229,12 @@ public final class Operator {
     }
     for (Transition transition : metadata.transitions()) {
       boolean hasNoPlan = plans.stream().noneMatch(plan -> isOf(transition, plan));
-      if (hasNoPlan && transition.step() == Transition.Step.WRITE_BOTH && random.nextInt(20) == 0) {
+      // To cancel a catch-up is a fault. It has to end like the others, or no long one could.
+      boolean isSpared = ended && transition.kind() == Transition.Kind.CATCH_UP;
+      if (hasNoPlan
+          && !isSpared
+          && transition.step() == Transition.Step.WRITE_BOTH
+          && random.nextInt(20) == 0) {
         propose(via, new MetadataChange.CancelTransition(transition.number(), false));
       }
     }
