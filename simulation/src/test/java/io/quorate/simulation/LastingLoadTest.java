@@ -26,6 +26,8 @@ import java.util.Map;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** If this breaks, a long job never ends on a busy cluster, or clients suffer while it runs. */
 @Tag("soak")
@@ -36,6 +38,20 @@ class LastingLoadTest {
         ScenarioRuns.pass(Scenario.LASTING, 3, "join", "move", "leave", "remove", "crashes");
 
     assertThat(counts.get("ended_jobs")).isEqualTo(5 * counts.get("seeds"));
+  }
+
+  /** No quorum waits for the node with the slowest disk. Its commit log must slow the clients. */
+  @ParameterizedTest
+  @ValueSource(longs = {1798795196000001L, 890028, 890034})
+  void hintsEndAlthoughOneDiskIsSlower(long seed) {
+    assertThat(Simulation.run(Scenario.LASTING.recipe(seed)).violations()).isEmpty();
+  }
+
+  /** The slowest replica is in another data centre. It refused writes, but took them as hints. */
+  @Test
+  void aDistantReplicaDoesNotFallBehindWithoutBound() {
+    Recipe recipe = Scenario.SWARM.recipe(1799295196000093L).with(Setting.MANY_SHARDS);
+    assertThat(Simulation.run(recipe).violations()).isEmpty();
   }
 
   @Test

@@ -184,7 +184,7 @@ class PacedWritesTest {
     engine(0).maintenance().configure(CompactionOptions.DEFAULT.withAutomatic(false));
     measure(new Writer("t", 4_000).inFlight(4), 30);
     assertThat(mostBacklog).isGreaterThan(30);
-    assertThat(engine(0).writePacer().isCompactionBehind()).isFalse();
+    assertThat(engine(0).writePacer().isDiskBehind()).isFalse();
   }
 
   @Test

@@ -127,7 +127,6 @@ public final class StorageEngine {
     flush =
         new MemtableFlush(environment, files, shards, compaction, events, options.memtableBytes());
 
-    writePacer = new WritePacer(environment.clock(), files, shards, compaction, flush.memory());
     transfers = new FileTransfers(environment, files, flush, compaction);
     autoSnapshots =
         new AutoSnapshots(
@@ -146,6 +145,8 @@ public final class StorageEngine {
     commitLog =
         new CommitLog(
             environment, recovered.log(), options.commitLog(), events, shards::flushBefore);
+    writePacer =
+        new WritePacer(environment.clock(), files, shards, compaction, flush.memory(), commitLog);
     snapshots =
         new Snapshots(
             environment,

@@ -1,6 +1,7 @@
 package io.quorate.sstable;
 
 import io.quorate.environment.Clock;
+import io.quorate.sstable.commitlog.CommitLog;
 import io.quorate.sstable.maintenance.Compaction;
 import io.quorate.sstable.table.Backlog;
 import io.quorate.sstable.table.Table;
@@ -23,7 +24,10 @@ import org.jspecify.annotations.Nullable;
  *       seconds. Each table gets the share that it has of the used memory.
  * </ul>
  *
- * <p>Safe for concurrent use. While no table is paced, a write reads two volatile fields.
+ * <p>A commit log that lags needs no rate, because its answers are late anyway. But no quorum waits
+ * for the slowest replica, so the lag counts as the wait of all tables.
+ *
+ * <p>Safe for concurrent use. While no table is paced, a write reads three volatile fields.
  */
 public final class WritePacer {
   /** From this share of the memory on, writes are paced, and flushes no longer pause. */
@@ -42,11 +46,15 @@ public final class WritePacer {
 
   private static final double HARMLESS_BYTES_PER_SECOND = 32 << 10;
 
+  /** Coordinators refuse at half of this wait, so a replica refuses only if it is the odd one. */
+  private static final long REFUSED_WAIT_NANOS = 2 * WriteThrottle.LONGEST_NANOS;
+
   private final Clock clock;
   private final TableFiles files;
   private final EngineShards shards;
   private final Compaction compaction;
   private final MemtableMemory memory;
+  private final CommitLog log;
   private final long pacedMemoryBytes;
 
   /**
@@ -62,7 +70,9 @@ public final class WritePacer {
       TableFiles files,
       EngineShards shards,
       Compaction compaction,
-      MemtableMemory memory) {
+      MemtableMemory memory,
+      CommitLog log) {
+    this.log = log;
     this.clock = clock;
     this.files = files;
     this.shards = shards;
@@ -71,17 +81,25 @@ public final class WritePacer {
     this.pacedMemoryBytes = (long) (PACED_MEMORY * memory.limitBytes());
   }
 
-  /** Returns whether any table has a rate. */
+  /** Returns whether writes to any table may have to wait. */
   public boolean isPacing() {
-    return isCompactionBehind() || memory.usedBytes() > pacedMemoryBytes;
+    return isDiskBehind() || memory.usedBytes() > pacedMemoryBytes;
   }
 
-  public boolean isCompactionBehind() {
-    return compaction.pacedTables() > 0;
+  /** Returns whether compaction or the commit log cannot keep up. */
+  public boolean isDiskBehind() {
+    return compaction.pacedTables() > 0 || log.lagNanos() > 0;
   }
 
-  /** Returns the uncompressed bytes that this node merges in a second; 0 while that is unknown. */
-  public long mergedBytesPerSecond() {
+  /**
+   * Returns the speed by which nodes compare their disks: that of merges, or that of a commit log
+   * that lags and is slower. 0 while it is unknown.
+   */
+  public long diskBytesPerSecond() {
+    return Math.min(mergedBytesPerSecond(), log.laggingBytesPerSecond());
+  }
+
+  private long mergedBytesPerSecond() {
     return compaction.mergedBytesPerSecond();
   }
 
@@ -89,10 +107,13 @@ public final class WritePacer {
   public long pay(UUID tableId, long bytes, boolean isBatch) {
     TableShard table =
         isPacing() ? shards.get(shards.threads().currentOrFirst().index()).table(tableId) : null;
-    Rate rate = table == null ? null : rate(table, isBatch);
-    return table == null || rate == null
-        ? 0
-        : table.table.throttle().pay(bytes, isBatch, rate, clock.nanos());
+    if (table == null) {
+      return 0;
+    }
+    WriteThrottle throttle = table.table.throttle();
+    throttle.count(log.lagNanos(), Cause.COMMIT_LOG);
+    Rate rate = rate(table, isBatch);
+    return rate == null ? 0 : throttle.pay(bytes, isBatch, rate, clock.nanos());
   }
 
   /**
@@ -151,10 +172,30 @@ public final class WritePacer {
     if (table == null) {
       return 0;
     }
-    long waitNanos = table.throttle().waitNanos(isBatch, clock.nanos());
+    long lagNanos = Math.min(log.lagNanos(), WriteThrottle.LONGEST_NANOS);
+    long waitNanos = Math.max(lagNanos, table.throttle().waitNanos(isBatch, clock.nanos()));
     return refuses(table.backlogOfWrites())
         ? waitNanos
         : Math.min(waitNanos, WriteThrottle.LONGEST_NANOS);
+  }
+
+  /**
+   * Returns whether the write of a client should be refused. Behind a long lag of the commit log,
+   * it would time out, and its coordinator would never learn that it has to wait.
+   */
+  public boolean refusesClient(UUID tableId, boolean isBatch) {
+    return Math.max(log.lagNanos(), waitNanos(tableId, isBatch)) > REFUSED_WAIT_NANOS;
+  }
+
+  /**
+   * The same for hints and repairs. Refused writes come back as hints, from all nodes at once. No
+   * delay slows so many senders down enough.
+   */
+  public boolean refusesBackground(UUID tableId) {
+    Table table = files.tables().get(tableId);
+    return table != null
+        && table.backlog().runs() > Backlog.SLOWEST
+        && waitNanos(tableId, true) > REFUSED_WAIT_NANOS;
   }
 
   /** Returns the pace of a table; null if there is no such table. */

@@ -30,6 +30,9 @@ final class LinkWatch {
   /** A slow link or node takes this many times as long as the others, and a margin more. */
   private static final int SLOW_FACTOR = 3;
 
+  /** Merges get about half of a disk that is saturated, even if it is only a little slower. */
+  private static final int SLOW_MERGE_FACTOR = 2 * SLOW_FACTOR;
+
   private static final long NETWORK_MARGIN_MICROS = 30_000;
   private static final long DISK_MARGIN_MICROS = 100_000;
 
@@ -237,11 +240,11 @@ final class LinkWatch {
   }
 
   private @Nullable Trouble ownSymptom(NodeInfo self, boolean isBehind, boolean isClockWrong) {
-    if (exceedsNeighbours(self, Condition::nearestMicros, NETWORK_MARGIN_MICROS)) {
+    if (exceedsNeighbours(self, Condition::nearestMicros, SLOW_FACTOR, NETWORK_MARGIN_MICROS)) {
       return Trouble.SLOW_NODE;
     }
-    if (exceedsNeighbours(self, Condition::syncMicros, DISK_MARGIN_MICROS)
-        || (isBehind && exceedsNeighbours(self, Condition::mergeMicros, 0))) {
+    if (exceedsNeighbours(self, Condition::syncMicros, SLOW_FACTOR, DISK_MARGIN_MICROS)
+        || (isBehind && exceedsNeighbours(self, Condition::mergeMicros, SLOW_MERGE_FACTOR, 0))) {
       return Trouble.SLOW_DISK;
     }
     return isClockWrong ? Trouble.WRONG_CLOCK : null;
@@ -249,7 +252,7 @@ final class LinkWatch {
 
   /** Compares a figure of this node with its median among the other nodes of the data centre. */
   private boolean exceedsNeighbours(
-      NodeInfo self, ToLongFunction<Condition> figure, long marginMicros) {
+      NodeInfo self, ToLongFunction<Condition> figure, int factor, long marginMicros) {
     long ownMicros = figure.applyAsLong(condition);
     if (ownMicros <= marginMicros) {
       return false;
@@ -264,6 +267,6 @@ final class LinkWatch {
     }
     others.sort(null);
     return !others.isEmpty()
-        && ownMicros > SLOW_FACTOR * others.get((others.size() - 1) / 2) + marginMicros;
+        && ownMicros > factor * others.get((others.size() - 1) / 2) + marginMicros;
   }
 }

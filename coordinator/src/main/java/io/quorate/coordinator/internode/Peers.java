@@ -167,6 +167,17 @@ public final class Peers {
     return (link != null && link.trouble() != null) || reported.containsKey(node.hostId());
   }
 
+  /** Returns whether a node is sick for another reason than its clock. */
+  public boolean isSlow(NodeInfo node) {
+    Link link = measures.links().get(node.hostId());
+    return isSlowness(link == null ? null : link.trouble())
+        || isSlowness(reported.get(node.hostId()));
+  }
+
+  private static boolean isSlowness(@Nullable Trouble trouble) {
+    return trouble != null && trouble != Trouble.WRONG_CLOCK;
+  }
+
   /**
    * Returns whether a node should not lead the metadata ring. That includes this node while a live
    * one does not hear it: that node would get no new metadata, and requests would wait there.

@@ -11,6 +11,9 @@ public record ReplicaRefusal(Kind kind, String why, long neededEpoch) {
   public static final ReplicaRefusal NO_ANSWER =
       new ReplicaRefusal(Kind.TIMEOUT, "no answer in time");
 
+  public static final ReplicaRefusal FAR_BEHIND =
+      new ReplicaRefusal(Kind.OVERLOADED, "its disk is far behind the writes to this table");
+
   /** The kinds of refusals. The later ones give less hope for another attempt. */
   public enum Kind {
     /** The replica has not answered in time. It may have executed the request. */
@@ -37,5 +40,10 @@ public record ReplicaRefusal(Kind kind, String why, long neededEpoch) {
 
   public boolean isOverload() {
     return kind == Kind.OVERLOADED;
+  }
+
+  /** Returns whether this refusal is the reason in a response, or in the message of a failure. */
+  public boolean isReasonOf(String message) {
+    return message.endsWith(why);
   }
 }

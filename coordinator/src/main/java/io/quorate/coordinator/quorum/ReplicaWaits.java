@@ -53,6 +53,14 @@ public final class ReplicaWaits {
         replicas.nowNanos() + Math.min(waitNanos, MOST_NANOS));
   }
 
+  /** A replica that is far behind sends no acknowledgements, but must still set the pace. */
+  public void noteRefusal(NodeInfo replica, UUID table, WriteClass writer) {
+    untilNanos.merge(
+        new Key(replica.hostId(), table, writer),
+        replicas.nowNanos() + WriteThrottle.LONGEST_NANOS,
+        Math::max);
+  }
+
   /** Returns true in the usual case that no replica is behind. Allocates nothing. */
   public boolean isEmpty() {
     return untilNanos.isEmpty() && !replicas.local().engine().writePacer().isPacing();
@@ -95,7 +103,9 @@ public final class ReplicaWaits {
         return;
       }
       for (NodeInfo replica : metadata.replicas(keyspace, each.token)) {
-        longestNanos = Math.max(longestNanos, setsPace(replica) ? waits.applyAsLong(replica) : 0);
+        if (setsPace(replica, level)) {
+          longestNanos = Math.max(longestNanos, waits.applyAsLong(replica));
+        }
       }
     }
     long mostNanos = Math.min(WriteThrottle.LONGEST_NANOS, (context.deadlineNanos() - now) / 2);
@@ -109,9 +119,11 @@ public final class ReplicaWaits {
         : untilNanos.getOrDefault(new Key(replica.hostId(), table, writer), nowNanos) - nowNanos;
   }
 
-  private boolean setsPace(NodeInfo replica) {
-    return replica.datacenter().equals(replicas.localDatacenter())
-        && !replicas.internode().peers().isSick(replica);
+  /** Other data centres count only for clients that depend on them anyway. */
+  private boolean setsPace(NodeInfo replica, ConsistencyLevel level) {
+    boolean isGlobal = level == ConsistencyLevel.QUORUM || level == ConsistencyLevel.EACH_QUORUM;
+    return (isGlobal || replica.datacenter().equals(replicas.localDatacenter()))
+        && !replicas.internode().peers().isSlow(replica);
   }
 
   /** An answer that is given no earlier than some time, unless it is an error. */

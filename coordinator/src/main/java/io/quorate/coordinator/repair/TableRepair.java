@@ -605,7 +605,14 @@ public final class TableRepair {
                         ofNode.pauseNanos(rows.sizeBytes())),
                     following);
               },
-              failure -> leaveOut(refusal == null ? failure.message() : refusal.why())));
+              failure -> {
+                if (ReplicaRefusal.FAR_BEHIND.isReasonOf(failure.message())
+                    && ++timesBusy < MAX_BUSY) {
+                  shard.schedule(backoff.nextNanos(), () -> read(from, last, then));
+                } else {
+                  leaveOut(refusal == null ? failure.message() : refusal.why());
+                }
+              }));
     }
 
     /** Returns the replicas that are down or absent. */

@@ -58,13 +58,6 @@ public final class LocalReplica {
   private static final ReplicaRefusal NOT_CAUGHT_UP =
       new ReplicaRefusal("it gains this row, and cannot keep old data before it has caught up");
 
-  /** Coordinators refuse at half of this wait, so a replica refuses only if it is the odd one. */
-  private static final long REFUSED_WAIT_NANOS = 2 * WriteThrottle.LONGEST_NANOS;
-
-  private static final ReplicaRefusal FAR_BEHIND =
-      new ReplicaRefusal(
-          ReplicaRefusal.Kind.OVERLOADED, "compaction is far behind the writes to this table");
-
   private static final ReplicaRefusal TOO_MANY_LARGE_READS =
       new ReplicaRefusal(
           ReplicaRefusal.Kind.OVERLOADED, "this partition gets too many large reads at once");
@@ -134,11 +127,19 @@ public final class LocalReplica {
       Mutation mutation, long epoch, WriteClass writer, Answer<Done, ReplicaRefusal> answer) {
     if (guard.wouldLose(mutation)) {
       shards.currentOrFirst().execute(() -> answer.failed(NOT_CAUGHT_UP));
-    } else if (writer.isOfClient() && waitNanos(mutation.tableId(), writer) > REFUSED_WAIT_NANOS) {
-      shards.currentOrFirst().execute(() -> answer.failed(FAR_BEHIND));
+    } else if (isFarBehind(mutation.tableId(), writer)) {
+      shards.currentOrFirst().execute(() -> answer.failed(ReplicaRefusal.FAR_BEHIND));
     } else {
       apply(mutation, epoch, writer, answer);
     }
+  }
+
+  private boolean isFarBehind(UUID table, WriteClass writer) {
+    return switch (writer) {
+      case URGENT -> false;
+      case INTERACTIVE, BATCH -> engine.writePacer().refusesClient(table, writer.getsLeftovers());
+      case BACKGROUND -> engine.writePacer().refusesBackground(table);
+    };
   }
 
   /** See {@link WritePacer#waitNanos}. */

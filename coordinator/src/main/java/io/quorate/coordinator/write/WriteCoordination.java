@@ -307,9 +307,13 @@ public final class WriteCoordination extends TimeoutWheel.Entry {
         trace.stored(replica);
         acknowledged(replica);
       } else {
+        String why = Internode.text(payload);
+        if (ReplicaRefusal.FAR_BEHIND.isReasonOf(why)) {
+          replicas.waits().noteRefusal(replica, mutation.tableId(), writer);
+        }
         // Applies also if the replica no longer owns the row: the hint is sent to the current
         // owners.
-        refused(replica, status == Status.OVERLOADED, Internode.text(payload));
+        refused(replica, status == Status.OVERLOADED, why);
       }
     }
 

@@ -138,8 +138,8 @@ public record DataParts(
             () ->
                 new ClusterClock.Disk(
                     node.engine().status().recentSyncNanos(),
-                    node.engine().writePacer().mergedBytesPerSecond(),
-                    node.engine().writePacer().isCompactionBehind()));
+                    node.engine().writePacer().diskBytesPerSecond(),
+                    node.engine().writePacer().isDiskBehind()));
     clock.onOwnTrouble(trouble ->
         node.membership()
             .updateSelf(own -> own.withHealth(trouble == null ? Member.HEALTHY : trouble.name())));

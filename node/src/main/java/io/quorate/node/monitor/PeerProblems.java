@@ -87,8 +87,8 @@ final class PeerProblems {
       case SLOW_DISK ->
           ": a sync takes "
               + millis(link.syncNanos())
-              + (node.engine().writePacer().isCompactionBehind()
-                  ? ", and compaction is behind"
+              + (node.engine().writePacer().isDiskBehind()
+                  ? ", and the disk cannot keep up with the writes"
                   : "");
       case SLOW_NODE -> ": its shortest round trip takes " + millis(shortestRoundTripNanos());
       case SLOW_LINK -> ": a round trip takes " + millis(link.roundTripNanos());

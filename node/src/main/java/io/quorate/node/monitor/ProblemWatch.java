@@ -208,6 +208,7 @@ public final class ProblemWatch {
           case COMPACTION -> "compaction is behind";
           case GARBAGE -> "overwritten rows fill the disk faster than compaction removes them";
           case FLUSH -> "the memtables fill faster than they are flushed";
+          case COMMIT_LOG -> "the disk cannot write the commit log any faster";
         };
     String table = Objects.toString(node.metadata().table(pace.tableId()), "an internal table");
     return "writes to " + table + " are slowed down, because " + cause;

@@ -66,6 +66,12 @@ public final class CommitLog {
   /** From this number on, a second thread wakes the shards: each one costs a system call. */
   private static final int MANY_SHARDS = 16;
 
+  /** The log lags by the time that it writes a round for, beyond this one. */
+  private static final long USUAL_WRITE_NANOS = 50_000_000;
+
+  /** A smaller round is slow because of the disk's latency. Fewer writes would not help. */
+  private static final int LARGE_ROUND_BYTES = 64 << 10;
+
   private final Clock clock;
   private final CommitLogOptions options;
   private final CommitLogEvents events;
@@ -102,6 +108,10 @@ public final class CommitLog {
   private volatile long expectedSinceNanos;
 
   private long rounds;
+  private long lastLagNanos;
+
+  /** Null while the log keeps up. */
+  private volatile @Nullable Lag lag;
 
   private volatile Syncs syncs = new Syncs(0, 0, 0, 0, false, 0);
   private volatile @Nullable Refusal refusal;
@@ -145,6 +155,9 @@ public final class CommitLog {
       long recentNanos,
       boolean isRunning,
       long beganNanos) {}
+
+  /** A lag, and the time at which it no longer counts unless a further round confirms it. */
+  private record Lag(long nanos, long bytesPerSecond, long endNanos) {}
 
   /**
    * The state of the log after recovery.
@@ -436,19 +449,50 @@ public final class CommitLog {
       if (archive.position() != null && hasWrites(round)) {
         writeNote(LogNote.Kind.TIME, epoch, LogNote.NO_CONTENT);
       }
+      long beganNanos = clock.nanos();
+      long bytes = 0;
       boolean sync = false;
       for (LogBatch batch : round) {
         sync |= batch.needsSync();
+        bytes += batch.bytes.length();
         writeBatch(batch);
       }
       writer.endRound();
+      long writeNanos = clock.nanos() - beganNanos;
       if (sync) {
         syncRound();
       }
+      noteLag(bytes, writeNanos);
       return ApplyOutcome.APPLIED;
     } catch (IOException e) {
       return failed(e);
     }
+  }
+
+  /** One slow round does not count: the disk may have stalled, or a segment has begun. */
+  private void noteLag(long bytes, long writeNanos) {
+    long nanos = bytes < LARGE_ROUND_BYTES ? 0 : writeNanos - USUAL_WRITE_NANOS;
+    long lastingNanos = Math.min(nanos, lastLagNanos);
+    lastLagNanos = nanos;
+    lag =
+        lastingNanos > 0
+            ? new Lag(lastingNanos, (long) (bytes * 1e9 / writeNanos), clock.nanos() + lastingNanos)
+            : null;
+  }
+
+  /**
+   * The time for which writers should wait, because they send more bytes than the disk takes.
+   * Otherwise each round is larger than the one before. Safe for concurrent use.
+   */
+  public long lagNanos() {
+    Lag last = lag;
+    return last != null && last.endNanos - clock.nanos() > 0 ? last.nanos : 0;
+  }
+
+  /** The speed of a log that lags; otherwise {@link Long#MAX_VALUE}. Safe for concurrent use. */
+  public long laggingBytesPerSecond() {
+    Lag last = lag;
+    return last == null ? Long.MAX_VALUE : last.bytesPerSecond;
   }
 
   private static boolean hasWrites(List<LogBatch> round) {

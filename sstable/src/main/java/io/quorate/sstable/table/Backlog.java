@@ -20,12 +20,12 @@ public record Backlog(int runs, boolean isOfGarbage, boolean pacesWrites) {
   /** So many further runs halve the rate of writes. */
   private static final double HALVING = 4;
 
-  /** Below the rate that any strategy can sustain. */
-  private static final double LEAST_FACTOR = 1.0 / 64;
+  /** This backlog has the least rate of writes, which any strategy can sustain. */
+  public static final int SLOWEST = 32;
 
   /** Returns the rate of writes, as a multiple of the speed of merges. */
   public double rateFactor() {
-    return Math.max(LEAST_FACTOR, Math.pow(2, (PACED - runs) / HALVING));
+    return Math.pow(2, (PACED - Math.min(runs, SLOWEST)) / HALVING);
   }
 
   /** Returns 0 if merges keep up, and at least 1 if they must not pause. */

@@ -37,7 +37,8 @@ public final class WriteThrottle {
   public enum Cause {
     COMPACTION,
     GARBAGE,
-    FLUSH
+    FLUSH,
+    COMMIT_LOG
   }
 
   /**
@@ -57,11 +58,16 @@ public final class WriteThrottle {
       add(ordinary, costNanos, rate.refuses ? MOST_DEBT_NANOS : LONGEST_NANOS, nowNanos);
     }
     long waitNanos = waitNanos(isBatch, nowNanos);
+    count(waitNanos, rate.cause);
+    return waitNanos;
+  }
+
+  /** Records the wait of a write for the operator. */
+  public void count(long waitNanos, Cause itsCause) {
     if (waitNanos > 0) {
       waitedNanos.add(Math.min(waitNanos, LONGEST_NANOS));
-      cause = rate.cause;
+      cause = itsCause;
     }
-    return waitNanos;
   }
 
   /** Pays for a write that gets only the least share of a rate, and returns its wait. */
