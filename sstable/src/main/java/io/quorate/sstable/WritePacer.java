@@ -49,6 +49,11 @@ public final class WritePacer {
   /** Coordinators refuse at half of this wait, so a replica refuses only if it is the odd one. */
   private static final long REFUSED_WAIT_NANOS = 2 * WriteThrottle.LONGEST_NANOS;
 
+  /**
+   * Beside a burst of reads, one round of a healthy log gets only this share of the merges' speed.
+   */
+  private static final double LEAST_LOG_SHARE = 1.0 / 8;
+
   private final Clock clock;
   private final TableFiles files;
   private final EngineShards shards;
@@ -93,10 +98,10 @@ public final class WritePacer {
 
   /**
    * Returns the speed by which nodes compare their disks: that of merges, or that of a commit log
-   * that lags and is slower. 0 while it is unknown.
+   * that lags and is far slower. 0 while it is unknown.
    */
   public long diskBytesPerSecond() {
-    return Math.min(mergedBytesPerSecond(), log.laggingBytesPerSecond());
+    return (long) Math.min(mergedBytesPerSecond(), log.laggingBytesPerSecond() / LEAST_LOG_SHARE);
   }
 
   private long mergedBytesPerSecond() {
