@@ -17,7 +17,7 @@
        much CPU time as the tests. -->
   <properties>
     <test.jvms>1</test.jvms>
-    <test.jit>-XX:FreqInlineSize=50 -XX:InlineSmallCode=500 -XX:MaxInlineLevel=6 -Xms1g -Xmn700m</test.jit>
+    <test.jit>-XX:FreqInlineSize=50 -XX:InlineSmallCode=500 -XX:MaxInlineLevel=6 -Xms1g -Xmx2g -Xmn700m</test.jit>
     <!-- The coverage agent would add at least a quarter to the longest tests of the build. -->
     <jacoco.skip>true</jacoco.skip>
   </properties>

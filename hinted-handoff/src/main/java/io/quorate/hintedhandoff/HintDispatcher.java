@@ -51,6 +51,9 @@ public final class HintDispatcher {
   /** The limit of a batch that has grown. It is well below the queue of a connection. */
   private static final int MAX_BATCH_BYTES = 4 << 20;
 
+  /** The bytes in flight to a near target. In its commit log, clients wait behind them. */
+  private static final int BURST_BYTES = 32 << 10;
+
   private enum Answer {
     NONE,
     APPLIED,
@@ -207,6 +210,7 @@ public final class HintDispatcher {
     private Answer[] answers = new Answer[0];
     private int next;
     private int inflight;
+    private long inflightBytes;
     private long batchSequence;
     private boolean isAborted;
     private boolean isSending;
@@ -244,8 +248,9 @@ public final class HintDispatcher {
         return;
       }
       isSending = true; // an answer that comes at once must not lead to a recursion
-      while (!isAborted && inflight < window.size() && next < current.hints().size()) {
+      while (!isAborted && hasRoom() && next < current.hints().size()) {
         int place = next++;
+        inflightBytes += current.hints().get(place).mutation().length;
         long sequence = batchSequence;
         long sentNanos = store.clock().nanos();
         inflight++;
@@ -260,11 +265,18 @@ public final class HintDispatcher {
       }
     }
 
+    /** The window of a distant target is larger, and only its batches limit the bytes. */
+    private boolean hasRoom() {
+      return inflight < window.size()
+          && (inflightBytes < BURST_BYTES || window.size() > config.maxInflight());
+    }
+
     private void answered(long sequence, int place, long sentNanos, boolean isApplied) {
       if (sequence != batchSequence || batch == null || answers[place] != Answer.NONE) {
         return; // a late or duplicate answer
       }
       inflight--;
+      inflightBytes -= batch.hints().get(place).mutation().length;
       answers[place] = isApplied ? Answer.APPLIED : Answer.FAILED;
       isAborted |= !isApplied;
       if (!isSending) { // an answer without a message says nothing about the link

@@ -42,7 +42,7 @@ class LastingLoadTest {
 
   /** No quorum waits for the node with the slowest disk. Its commit log must slow the clients. */
   @ParameterizedTest
-  @ValueSource(longs = {1798795196000001L, 890028, 890034})
+  @ValueSource(longs = {1798795196000001L, 890028, 890034, 891061})
   void hintsEndAlthoughOneDiskIsSlower(long seed) {
     assertThat(Simulation.run(Scenario.LASTING.recipe(seed)).violations()).isEmpty();
   }
@@ -95,18 +95,9 @@ class LastingLoadTest {
         .allSatisfy((name, phase) -> {
           assertThat(phase.failures).as(name).isZero();
           assertThat(phase.reads).as(name).hasSizeGreaterThan(100);
-          assertThat(p99(phase.writes))
-              .as(name)
-              .isLessThanOrEqualTo(limit(name + " writes") * p99(calm.writes));
-          assertThat(p99(phase.reads))
-              .as(name)
-              .isLessThanOrEqualTo(limit(name + " reads") * p99(calm.reads));
+          assertThat(p99(phase.writes)).as(name).isLessThanOrEqualTo(3 * p99(calm.writes));
+          assertThat(p99(phase.reads)).as(name).isLessThanOrEqualTo(3 * p99(calm.reads));
         });
-  }
-
-  /** The goal is three times the calm p99. One figure misses it: see docs/simulation.md. */
-  private static int limit(String figure) {
-    return figure.equals("RETURN reads") ? 6 : 3;
   }
 
   private static double p99(List<Double> millis) {
