@@ -14,7 +14,10 @@ import io.quorate.sstable.row.FragmentReader;
 import io.quorate.sstable.row.ReadResult;
 import io.quorate.sstable.row.RowReader;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -82,8 +85,32 @@ class CounterSizeTest {
   void changesOfAnotherKeyspaceBeginNoTerm() {
     story.run("CREATE KEYSPACE other" + StoryCluster.replication(3));
     story.run("CREATE TABLE other.t (k int PRIMARY KEY)");
+    Set<SimulatedHost> unsure = watchSkippedEpochs();
     List.of(2, 3, 1, 3).forEach(factor -> replicate("other", factor));
-    assertThat(parts()).hasSize(3 * COUNTERS).containsOnly(Long.BYTES);
+    assertThat(unsure).hasSizeLessThan(3);
+    assertThat(parts())
+        .hasSize(3 * COUNTERS)
+        .filteredOn(bytes -> bytes > Long.BYTES)
+        .hasSizeLessThanOrEqualTo(unsure.size() * COUNTERS);
+  }
+
+  /** A node that applies several changes at once may have missed one, and must begin a term. */
+  private Set<SimulatedHost> watchSkippedEpochs() {
+    Set<SimulatedHost> unsure = new HashSet<>();
+    for (SimulatedHost host : story.cluster.hosts()) {
+      AtomicLong epoch = new AtomicLong(story.cluster.metadata(host).epoch());
+      story
+          .cluster
+          .node(host)
+          .core()
+          .ring()
+          .onMetadata(newer -> {
+            if (newer.ownershipEpoch() > epoch.getAndSet(newer.epoch()) + 1) {
+              unsure.add(host);
+            }
+          });
+    }
+    return unsure;
   }
 
   @Test

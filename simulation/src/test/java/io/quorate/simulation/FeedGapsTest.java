@@ -312,6 +312,7 @@ class FeedGapsTest {
   void largeEntriesAreReadInSteps() {
     FeedCluster nodes = new FeedCluster(true, cluster -> cluster.setMemtableBytes(16 << 20));
     nodes.execute(nodes.a, "CREATE TABLE ks.w (k int, c text, PRIMARY KEY (k, c)) WITH cdc = true");
+    nodes.await(() -> nodes.cluster.metadata(nodes.c).table("ks", "w") != null);
     Set<Object> keys = new HashSet<>();
     String position = "NOW";
     for (boolean isComplete = false; !isComplete; ) {
