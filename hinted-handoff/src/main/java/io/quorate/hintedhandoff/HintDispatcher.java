@@ -54,6 +54,9 @@ public final class HintDispatcher {
   /** The bytes in flight to a near target. In its commit log, clients wait behind them. */
   private static final int BURST_BYTES = 32 << 10;
 
+  /** A target that answers more slowly gets one burst for each such time, so that its hints end. */
+  private static final long BURST_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+
   private enum Answer {
     NONE,
     APPLIED,
@@ -211,6 +214,7 @@ public final class HintDispatcher {
     private int next;
     private int inflight;
     private long inflightBytes;
+    private long mostBytes = BURST_BYTES;
     private long batchSequence;
     private boolean isAborted;
     private boolean isSending;
@@ -268,7 +272,7 @@ public final class HintDispatcher {
     /** The window of a distant target is larger, and only its batches limit the bytes. */
     private boolean hasRoom() {
       return inflight < window.size()
-          && (inflightBytes < BURST_BYTES || window.size() > config.maxInflight());
+          && (inflightBytes < mostBytes || window.size() > config.maxInflight());
     }
 
     private void answered(long sequence, int place, long sentNanos, boolean isApplied) {
@@ -290,6 +294,7 @@ public final class HintDispatcher {
      * size of the hints.
      */
     private void adaptWindow(int hintBytes, long tookNanos) {
+      mostBytes = BURST_BYTES * (1 + tookNanos / BURST_NANOS);
       long usualNanos = sender.writeNanos(target);
       long millis = usualNanos < NEAR_NANOS ? 1 : TimeUnit.NANOSECONDS.toMillis(usualNanos);
       int most = config.maxInflight() * (int) Math.min(millis, MAX_GROWTH);

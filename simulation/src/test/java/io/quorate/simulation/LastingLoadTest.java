@@ -42,7 +42,7 @@ class LastingLoadTest {
 
   /** No quorum waits for the node with the slowest disk. Its commit log must slow the clients. */
   @ParameterizedTest
-  @ValueSource(longs = {1798795196000001L, 890028, 890034, 891061})
+  @ValueSource(longs = {1798795196000001L, 890028, 890034, 891061, 891448})
   void hintsEndAlthoughOneDiskIsSlower(long seed) {
     assertThat(Simulation.run(Scenario.LASTING.recipe(seed)).violations()).isEmpty();
   }
