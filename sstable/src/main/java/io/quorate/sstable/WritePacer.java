@@ -17,9 +17,9 @@ import org.jspecify.annotations.Nullable;
  * for its {@link WriteThrottle}:
  *
  * <ul>
- *   <li>With a {@link Backlog}: the measured speed of merges, halved for each four runs above
- *       eight. The backlog then settles where the rate fits the disk and the write amplification,
- *       although neither is known. CockroachDB's admission control has the same idea.
+ *   <li>With a {@link Backlog}: the measured speed of merges, halved for each eight runs. The
+ *       backlog then settles where the rate fits the disk and the write amplification, although
+ *       neither is known. CockroachDB's admission control has the same idea.
  *   <li>With memtables that are 70 % full: the rate at which the free memory would last two
  *       seconds. Each table gets the share that it has of the used memory.
  * </ul>
@@ -135,7 +135,7 @@ public final class WritePacer {
     boolean isMerged = backlog.runs() <= Backlog.PACED || backlog.pacesWrites();
     return backlog.runs() > 0 && isMerged
         ? Math.max(
-            waitNanos, table.throttle().payLeastShare(bytes, rateOfMerges(backlog), clock.nanos()))
+            waitNanos, table.throttle().payBackground(bytes, rateOfMerges(backlog), clock.nanos()))
         : waitNanos;
   }
 

@@ -11,21 +11,25 @@ package io.quorate.sstable.table;
 public record Backlog(int runs, boolean isOfGarbage, boolean pacesWrites) {
   public static final Backlog NONE = new Backlog(0, false, false);
 
-  /** At this backlog, merges no longer pause, and writes may be as fast as they are. */
+  /** At this backlog, merges no longer pause, and writes may be half as fast as they are. */
   public static final int PACED = 8;
 
   /** Above this backlog, writes are refused if a delay does not slow them down enough. */
   public static final int REFUSED = 16;
 
-  /** So many further runs halve the rate of writes. */
-  private static final double HALVING = 4;
+  /** Lasting load keeps the backlog below this one, and lets it swing by ten runs. */
+  private static final int USUAL = 24;
 
   /** This backlog has the least rate of writes, which any strategy can sustain. */
-  public static final int SLOWEST = 32;
+  public static final int SLOWEST = 36;
 
-  /** Returns the rate of writes, as a multiple of the speed of merges. */
+  /**
+   * Returns the rate of writes, as a multiple of the speed of merges. It halves with each eight
+   * runs, which keeps it steady, and with each four above {@link #USUAL}, which limits the backlog.
+   */
   public double rateFactor() {
-    return Math.pow(2, (PACED - Math.min(runs, SLOWEST)) / HALVING);
+    int counted = Math.min(runs, SLOWEST);
+    return Math.pow(0.5, (counted + Math.max(0, counted - USUAL)) / 8.0);
   }
 
   /** Returns 0 if merges keep up, and at least 1 if they must not pause. */

@@ -23,6 +23,7 @@ public final class WriteThrottle {
   private static final long MOST_CREDIT_NANOS = 100_000_000;
 
   private static final int BATCH_PARTS = 8;
+  private static final int BACKGROUND_PARTS = 3;
 
   /** The times until which the writes so far use up their rates. */
   private final AtomicLong ordinary = new AtomicLong(Long.MIN_VALUE);
@@ -70,9 +71,10 @@ public final class WriteThrottle {
     }
   }
 
-  /** Pays for a write that gets only the least share of a rate, and returns its wait. */
-  public long payLeastShare(long bytes, double bytesPerSecond, long nowNanos) {
-    long costNanos = (long) Math.min(bytes * 1e9 * BATCH_PARTS / bytesPerSecond, MOST_DEBT_NANOS);
+  /** Pays for a hint or a repair, which get a part of a rate together, and returns its wait. */
+  public long payBackground(long bytes, double bytesPerSecond, long nowNanos) {
+    long costNanos =
+        (long) Math.min(bytes * 1e9 * BACKGROUND_PARTS / bytesPerSecond, MOST_DEBT_NANOS);
     add(background, costNanos, MOST_DEBT_NANOS, nowNanos);
     return Math.max(0, background.get() - nowNanos);
   }
