@@ -263,8 +263,14 @@ final class PaxosRound extends TimeoutWheel.Entry {
       }
     }
 
+    /** A faulty node may send the reply to another kind of request. */
+    private boolean fitsRequest(PaxosReply reply) {
+      return (reply instanceof PaxosReply.Promised) == (request instanceof PaxosRequest.Prepare)
+          && (reply instanceof PaxosReply.Rows) == (request instanceof PaxosRequest.Read);
+    }
+
     private void granted(PaxosReply reply) {
-      if (!listener.keeps(reply)) {
+      if (!fitsRequest(reply) || !listener.keeps(reply)) {
         refused(replica);
         return;
       }
