@@ -164,7 +164,7 @@ final class Liveness {
     }
     if (run.has(Workload.DELETES, Fault.DAMAGED_ROWS, Fault.DAMAGED_REGISTERS)) {
       run.faults.disks.findDamage();
-      cluster.serving().forEach(this::resumeComparisons);
+      cluster.serving().forEach(this::resumePausedWork);
       long round = cluster.metadata().repairRounds().compared() + 2;
       run.story.count(
           "equal_after_ms",
@@ -179,15 +179,17 @@ final class Liveness {
   }
 
   /**
-   * A node that has crashed during three comparisons of a table pauses them for ten minutes or
-   * more. As an operator would, this ends the pause with a compaction.
+   * A node that has crashed during three attempts of some work pauses it for ten minutes or more.
+   * As an operator would, this ends the pause with a compaction.
    */
-  private void resumeComparisons(SimulatedHost host) {
+  void resumePausedWork(SimulatedHost host) {
     StorageEngine engine = cluster.node(host).engine();
     for (SetAsideWork work : engine.status().setAsideWork()) {
       UUID table = work.tableId();
-      if (table != null && work.what().startsWith("repair rounds are paused")) {
-        run.story.tell(host.name() + " resumes its comparisons");
+      if (table != null
+          && work.what()
+              .matches("(repair rounds are paused|compaction is paused|flushes omit).*")) {
+        run.story.tell(host.name() + " resumes its paused work");
         engine.maintenance().compact(table, Answer.ended(() -> {}));
       }
     }

@@ -201,6 +201,9 @@ public enum Workload implements Ingredient {
     public void awaitJobs(Simulation run) {
       jobs.begin(Job.HINTS);
       demandWrites(run);
+      run.after(
+          1_000L * Simulation.PROGRESS_SECONDS,
+          () -> run.cluster.serving().forEach(run.liveness::resumePausedWork));
       long millis =
           run.await(
               Simulation.SETTLE_SECONDS,
