@@ -25,7 +25,15 @@ final class SimulatedShard extends SimulatedExecutor implements Shard {
   @Override
   public Timer schedule(long delayNanos, Runnable task) {
     Waiting waiting = new Waiting(task);
-    host.world().after(delayNanos, index, () -> execute(waiting));
+    host.world()
+        .after(
+            delayNanos,
+            index,
+            () -> {
+              finishedTasks -=
+                  waiting.cancelled ? 1 : 0; // a cancelled timer would not wake a real shard
+              execute(waiting);
+            });
     return waiting;
   }
 

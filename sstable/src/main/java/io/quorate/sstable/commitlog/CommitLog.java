@@ -60,6 +60,9 @@ public final class CommitLog {
   /** The longest time for which writes gather. */
   private static final long GATHER_NANOS = 200_000;
 
+  /** So many shards end the gathering on time. */
+  private static final int TIMEKEEPERS = 4;
+
   /** Clients that have not written again after this time are no longer expected. */
   private static final long EXPECTED_NANOS = 2_000_000;
 
@@ -101,6 +104,9 @@ public final class CommitLog {
 
   /** Number of writes with waiting callers that were handed over and are in no round yet. */
   private final AtomicInteger arrived = new AtomicInteger();
+
+  /** Number of shards that have planned the end of the present gathering. */
+  private final AtomicInteger timekeepers = new AtomicInteger();
 
   /** Gathering ends when this many writes have arrived. */
   private volatile int expected;
@@ -344,14 +350,22 @@ public final class CommitLog {
     }
   }
 
-  /** Each shard with waiting writes keeps the time itself, because another one may become busy. */
+  /**
+   * Each shard with waiting writes keeps the time itself, because others may become busy. All but
+   * the first few wait longer, so that their timers are usually cancelled and do not wake them.
+   */
   private void planEndOfGathering(Shard shard, long round) {
     LogAppender appender = appenders.get(shard.index());
+    if (appender.endTimer != null && appender.endPlannedAfter != gatheringAfter.get()) {
+      appender.endTimer.cancel();
+      appender.endTimer = null;
+    }
     if (appender.endPlannedAfter != round
         && gatheringAfter.get() == round
         && appender.hasHandedOver()) {
       appender.endPlannedAfter = round;
-      shard.schedule(GATHER_NANOS, () -> endGathering(round));
+      long nanos = timekeepers.incrementAndGet() <= TIMEKEEPERS ? GATHER_NANOS : EXPECTED_NANOS;
+      appender.endTimer = shard.schedule(nanos, () -> endGathering(round));
     }
   }
 
@@ -416,6 +430,7 @@ public final class CommitLog {
     if (busy) {
       expected = arrived.get() + writes;
       expectedSinceNanos = clock.nanos();
+      timekeepers.set(0);
       gatheringAfter.set(number);
     }
     answers.execute(() -> answer(byShard, outcome, number, busy));

@@ -43,6 +43,9 @@ public final class LogAppender {
   /** The last round after which this shard has scheduled the end of gathering. */
   long endPlannedAfter;
 
+  /** The timer for that end. Owned by the shard. */
+  @Nullable Timer endTimer;
+
   private final CommitLog log;
   private final Shard shard;
   private final CommitLogOptions options;
