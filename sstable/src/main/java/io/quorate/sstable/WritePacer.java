@@ -101,7 +101,8 @@ public final class WritePacer {
    * that lags and is far slower. 0 while it is unknown.
    */
   public long diskBytesPerSecond() {
-    return (long) Math.min(mergedBytesPerSecond(), log.laggingBytesPerSecond() / LEAST_LOG_SHARE);
+    return (long)
+        Math.min((double) mergedBytesPerSecond(), log.laggingBytesPerSecond() / LEAST_LOG_SHARE);
   }
 
   private long mergedBytesPerSecond() {
