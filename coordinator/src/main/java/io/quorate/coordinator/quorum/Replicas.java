@@ -78,6 +78,7 @@ public final class Replicas {
   private final ReplicaWaits waits = new ReplicaWaits(this);
   private final LongAdder mismatches = new LongAdder();
   private final LongAdder repairs = new LongAdder();
+  private final LongAdder awaitedHints = new LongAdder();
 
   /**
    * @param hostId the id of this node
@@ -237,8 +238,16 @@ public final class Replicas {
       return;
     }
 
+    if (stored != null) {
+      awaitedHints.increment();
+    }
     HintedMutation hint = new HintedMutation(epoch, mutation);
     hints.keep(replica.hostId(), hint.encode(), stored);
+  }
+
+  /** Returns the number of hints since the start that may have stood in for an acknowledgement. */
+  public long awaitedHints() {
+    return awaitedHints.sum();
   }
 
   /** Returns whether this node refuses requests that were planned with the metadata of an epoch. */

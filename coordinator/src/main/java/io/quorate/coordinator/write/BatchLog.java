@@ -218,7 +218,23 @@ public final class BatchLog {
     BatchEntry entry =
         new BatchEntry(
             environment.random().nextUuid(), micros, epoch, encoded, false, partner, micros);
-    new LoggedBatch(this, internode, entry, candidates, deadlineNanos, answer, send).start();
+    Consumer<Answer<Done, RequestFailure>> sender =
+        level == ConsistencyLevel.ANY ? remove -> send.accept(unlessHinted(remove, answer)) : send;
+    new LoggedBatch(this, internode, entry, candidates, deadlineNanos, answer, sender).start();
+  }
+
+  /**
+   * At {@code ANY}, a part of an acknowledged batch may exist only as a hint. Then the entry stays
+   * for a replay. The hint of a concurrent write causes a needless replay, which does no harm.
+   *
+   * @param remove removes the entry, and answers the client
+   * @param keep only answers the client
+   */
+  private Answer<Done, RequestFailure> unlessHinted(
+      Answer<Done, RequestFailure> remove, Answer<Done, RequestFailure> keep) {
+    long hints = replicas.awaitedHints();
+    return Answer.of(
+        done -> (replicas.awaitedHints() == hints ? remove : keep).succeeded(done), keep::failed);
   }
 
   /** Selects the other nodes of this data centre, except those that are leaving. */

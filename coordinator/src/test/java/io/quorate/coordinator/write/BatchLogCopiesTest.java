@@ -206,6 +206,25 @@ class BatchLogCopiesTest {
     any.value();
   }
 
+  /** A backup has the batch log, but no hints. */
+  @Test
+  void aBatchAtAnyStaysInTheLogWhileAPartIsOnlyAHint() {
+    write(ConsistencyLevel.ANY);
+    nodes.run(MOMENT_NANOS);
+    assertThat(copies() + first.loggedBatches()).isZero();
+
+    nodes.dead.add(nodes.peer(3).info.hostId());
+    RecordedAnswer<Done, RequestFailure> hinted = write(ConsistencyLevel.ANY);
+    nodes.run(MOMENT_NANOS);
+    hinted.value();
+    assertThat(copies() + first.loggedBatches()).isEqualTo(2);
+
+    nodes.dead.clear();
+    BatchLogTest.startReplay(first);
+    nodes.run(3 * SimulatedReplicas.BATCH_AGE_NANOS);
+    assertThat(copies() + first.loggedBatches()).isZero();
+  }
+
   /** The other node replays the batch meanwhile, and the coordinator replays it again. */
   @Test
   void aPausedCoordinatorDoesNotUndoLaterWrites() {
