@@ -10,7 +10,10 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Locale;
 import java.util.SplittableRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -122,18 +125,22 @@ final class BenchWorkload {
   /** Creates the keyspace and the tables if they do not exist. */
   static void createSchema(Session session, String keyspace, int replication) {
     createKeyspace(session, keyspace, replication);
-    session.execute(
+    changeSchema(
+        session,
         "CREATE TABLE IF NOT EXISTS " + keyspace + ".rows (key blob PRIMARY KEY, value blob)");
-    session.execute(
+    changeSchema(
+        session,
         "CREATE TABLE IF NOT EXISTS "
             + keyspace
             + ".slices (key blob, seq int, value blob, PRIMARY KEY (key, seq))");
-    session.execute(
+    changeSchema(
+        session,
         "CREATE TABLE IF NOT EXISTS " + keyspace + ".counters (key blob PRIMARY KEY, n counter)");
   }
 
   static void createKeyspace(Session session, String keyspace, int replication) {
-    session.execute(
+    changeSchema(
+        session,
         "CREATE KEYSPACE IF NOT EXISTS %s WITH replication = {'class': 'SimpleStrategy', 'replication_factor': %s}"
             .formatted(keyspace, replication));
     // The default, 1, stands for any factor: it need not be repeated in each run.
@@ -152,14 +159,32 @@ final class BenchWorkload {
     }
   }
 
+  /** Changes the schema, and waits until the nodes agree on it. Cassandra answers before that. */
+  static void changeSchema(Session session, String cql) {
+    session.execute(cql);
+    long deadline = System.nanoTime() + TimeUnit.MINUTES.toNanos(1);
+    // The driver sends statements without a key to the nodes in turn.
+    while (Stream.generate(() -> SchemaBenchCommand.version(session))
+            .limit(2L * session.nodes().size())
+            .distinct()
+            .count()
+        > 1) {
+      if (System.nanoTime() - deadline > 0) {
+        throw new CommandFailed("the nodes do not agree on the schema after " + cql);
+      }
+      LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(50));
+    }
+  }
+
   /** Creates the table with tags and its index if they do not exist. */
   static void createTagged(Session session, String keyspace, Index index) {
     String table = index.table(keyspace);
-    session.execute(
+    changeSchema(
+        session,
         "CREATE TABLE IF NOT EXISTS " + table + " (key blob PRIMARY KEY, tag text, value blob)");
     if (index != Index.NONE) {
       String using = index == Index.SAI ? " USING 'sai'" : "";
-      session.execute("CREATE INDEX IF NOT EXISTS ON " + table + " (tag)" + using);
+      changeSchema(session, "CREATE INDEX IF NOT EXISTS ON " + table + " (tag)" + using);
     }
   }
 

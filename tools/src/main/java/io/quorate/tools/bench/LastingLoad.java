@@ -54,7 +54,8 @@ final class LastingLoad implements AutoCloseable {
   LastingLoad(Session session, Plan plan) {
     this.session = session;
     this.plan = plan;
-    session.execute(
+    BenchWorkload.changeSchema(
+        session,
         "CREATE TABLE IF NOT EXISTS "
             + plan.table()
             + " (key blob PRIMARY KEY, tag bigint, body text)");

@@ -138,7 +138,7 @@ final class SchemaBenchCommand implements Callable<Integer> {
     return (System.nanoTime() - nanos) / 1_000;
   }
 
-  private static UUID version(Session node) {
+  static UUID version(Session node) {
     return Objects.requireNonNull(
         node.execute("SELECT schema_version FROM system.local WHERE key = 'local'")
             .rows()
