@@ -96,7 +96,7 @@ final class AnyNodeRequest<T> {
     @Override
     public void responded(Response response, List<String> warnings) {
       if (response instanceof Response.Failure failure) {
-        RequestError error = new RequestError(failure);
+        ServerException error = new ServerException(failure);
         if (Execution.concernsNode(failure.code())) {
           tryNextAfter(error);
         } else {
@@ -112,7 +112,7 @@ final class AnyNodeRequest<T> {
     }
 
     @Override
-    public void failed(ConnectionError error) {
+    public void failed(ConnectionException error) {
       tryNextAfter(error);
     }
 

@@ -28,10 +28,10 @@ final class BlockingCall {
     } catch (ExecutionException e) {
       throw forCaller(unwrapped(Objects.requireNonNullElse(e.getCause(), e)));
     } catch (TimeoutException e) {
-      throw new ConnectionError("no answer within " + timeoutMillis + " ms", e);
+      throw new ConnectionException("no answer within " + timeoutMillis + " ms", e);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw new ConnectionError("interrupted while waiting for an answer", e);
+      throw new ConnectionException("interrupted while waiting for an answer", e);
     }
   }
 
@@ -40,10 +40,10 @@ final class BlockingCall {
    * the event loop. Several callers may wait for one call, so the original is not changed.
    */
   private static RuntimeException forCaller(@Nullable Throwable cause) {
-    if (cause instanceof RequestError refused) {
-      return new RequestError(refused);
-    } else if (cause instanceof ConnectionError unanswered) {
-      return new ConnectionError(unanswered);
+    if (cause instanceof ServerException refused) {
+      return new ServerException(refused);
+    } else if (cause instanceof ConnectionException unanswered) {
+      return new ConnectionException(unanswered);
     } else if (cause instanceof InvalidValueException) {
       return new InvalidValueException(String.valueOf(cause.getMessage()), cause);
     } else if (cause instanceof IllegalArgumentException) {

@@ -131,9 +131,9 @@ public final class ChangeFeed {
    * every 100 ms. After a {@linkplain #isTransient transient} error, the page is requested again
    * until it arrives.
    *
-   * @throws InvalidCursorError if changes may be lost
-   * @throws RequestError if the cluster refuses the statement
-   * @throws ConnectionError if the session is closed
+   * @throws InvalidCursorException if changes may be lost
+   * @throws ServerException if the cluster refuses the statement
+   * @throws ConnectionException if the session is closed
    */
   public FeedPage next() throws InterruptedException {
     while (true) {
@@ -162,7 +162,7 @@ public final class ChangeFeed {
     FeedPage page;
     try {
       page = read();
-    } catch (RequestError | ConnectionError e) {
+    } catch (ServerException | ConnectionException e) {
       failed(e);
       return null;
     }
@@ -175,7 +175,7 @@ public final class ChangeFeed {
 
   private void failed(RuntimeException error) {
     if (String.valueOf(error.getMessage()).startsWith(Response.Failure.INVALID_CURSOR)) {
-      throw new InvalidCursorError(error);
+      throw new InvalidCursorException(error);
     } else if (!isTransient(error) || session.cluster().isClosed()) {
       throw error;
     } else if (!Thread.currentThread().isInterrupted()) {
@@ -187,8 +187,8 @@ public final class ChangeFeed {
 
   /** Returns whether an error says that nodes are down, late or overloaded. */
   public static boolean isTransient(Throwable error) {
-    return error instanceof ConnectionError
-        || (error instanceof RequestError refused && TRANSIENT.contains(refused.code()));
+    return error instanceof ConnectionException
+        || (error instanceof ServerException refused && TRANSIENT.contains(refused.code()));
   }
 
   /**

@@ -66,8 +66,8 @@ final class Cluster {
   /**
    * Connects to the first contact point that answers, and to all other nodes of its cluster.
    *
-   * @throws ConnectionError when no contact point answers; the message has the reason of each
-   * @throws RequestError when the session's keyspace does not exist, or its login is refused
+   * @throws ConnectionException when no contact point answers; the message has the reason of each
+   * @throws ServerException when the session's keyspace does not exist, or its login is refused
    */
   static Cluster connect(SessionConfig config) {
     Cluster cluster = new Cluster(config);
@@ -76,9 +76,9 @@ final class Cluster {
       try {
         cluster.joinThrough(contact);
         return cluster;
-      } catch (ConnectionError e) {
+      } catch (ConnectionException e) {
         failures.add(String.valueOf(e.getMessage()));
-      } catch (RequestError e) {
+      } catch (ServerException e) {
         if (!Execution.concernsNode(e.code())) {
           cluster.close();
           throw e;
@@ -90,7 +90,7 @@ final class Cluster {
       }
     }
     cluster.close();
-    throw new ConnectionError(String.join("; ", failures));
+    throw new ConnectionException(String.join("; ", failures));
   }
 
   private void joinThrough(InetSocketAddress contact) {
@@ -112,7 +112,7 @@ final class Cluster {
     }
     Connection connection = pool.connection();
     if (connection == null) {
-      throw new ConnectionError("the connection to " + Connection.text(contact) + " was closed");
+      throw new ConnectionException("the connection to " + Connection.text(contact) + " was closed");
     }
     BlockingCall.await(controlThrough(connection), config.requestTimeout().toMillis());
     awaitLocalNode();
@@ -159,7 +159,7 @@ final class Cluster {
             .flatMap(contact -> nodes.stream().filter(node -> node.address().equals(contact)))
             .toList();
     if (contacts.isEmpty()) {
-      throw new ConnectionError("the contact point has no row in system.local");
+      throw new ConnectionException("the contact point has no row in system.local");
     }
     Node first = contacts.get(0);
     if (contacts.stream().anyMatch(node -> !node.datacenter().equals(first.datacenter()))) {

@@ -89,15 +89,15 @@ final class Connection {
     void responded(Response response, List<String> warnings);
 
     /** The outcome of the request is unknown. */
-    void failed(ConnectionError error);
+    void failed(ConnectionException error);
 
     /** The request was not sent, so the node cannot have executed it. */
-    default void notSent(ConnectionError error) {
+    default void notSent(ConnectionException error) {
       failed(error);
     }
 
     /** The request cannot be encoded, so it cannot be sent to any node. */
-    default void notEncoded(ConnectionError error) {
+    default void notEncoded(ConnectionException error) {
       failed(error);
     }
 
@@ -128,7 +128,7 @@ final class Connection {
     }
 
     @Override
-    public void failed(ConnectionError error) {
+    public void failed(ConnectionException error) {
       // The listener is told when the connection ends.
     }
   }
@@ -290,7 +290,7 @@ final class Connection {
           if (!future.isSuccess()) {
             Throwable cause = future.cause();
             notOpened.accept(
-                new ConnectionError(
+                new ConnectionException(
                     "cannot connect to "
                         + text(address)
                         + (cause == null ? "" : ": " + reason(cause))));
@@ -362,7 +362,7 @@ final class Connection {
           }
 
           @Override
-          public void failed(ConnectionError error) {
+          public void failed(ConnectionException error) {
             if (!closed) { // there was no answer in time
               close();
               notOpened.accept(error);
@@ -372,7 +372,7 @@ final class Connection {
               notOpened.accept(error); // TLS 1.3 refuses the certificate of a client only now
             } else {
               notOpened.accept(
-                  new ConnectionError(
+                  new ConnectionException(
                       error.getMessage() + "; is " + address.getPort() + " its port for CQL?"));
             }
           }
@@ -414,7 +414,7 @@ final class Connection {
           }
 
           @Override
-          public void failed(ConnectionError error) {
+          public void failed(ConnectionException error) {
             close();
             notOpened.accept(error);
           }
@@ -423,12 +423,12 @@ final class Connection {
 
   private void refuse(Response.Failure failure) {
     close();
-    notOpened.accept(new RequestError(failure));
+    notOpened.accept(new ServerException(failure));
   }
 
   private void fail(String why) {
     close();
-    notOpened.accept(new ConnectionError(text(address) + " " + why));
+    notOpened.accept(new ConnectionException(text(address) + " " + why));
   }
 
   /** Opens a new connection with version 4 for a server that does not support version 5. */
@@ -478,7 +478,7 @@ final class Connection {
       } else if (callback != null && deadlineNanos[stream] - now < 0) {
         waiting[stream] = ORPHAN; // the id is free again when the late response arrives
         silence.forget(stream);
-        callback.failed(ConnectionError.timeout("no answer from " + text(address) + " in time"));
+        callback.failed(ConnectionException.timeout("no answer from " + text(address) + " in time"));
       } else if (callback != null && now - sentNanos[stream] >= LATE_NANOS) {
         callback.late(now - sentNanos[stream]);
       }
@@ -532,7 +532,7 @@ final class Connection {
       if (callback != null && callback.mayRepeatElsewhere()) {
         waiting[stream] = ORPHAN;
         silence.forget(stream);
-        callback.failed(new ConnectionError(text(address) + " is reported as down"));
+        callback.failed(new ConnectionException(text(address) + " is reported as down"));
       }
     }
   }
@@ -657,34 +657,34 @@ final class Connection {
     try {
       loop.execute(() -> sendOnLoop(request, traced, deadline, callback));
     } catch (RejectedExecutionException e) {
-      callback.notSent(new ConnectionError("the session is closed", e));
+      callback.notSent(new ConnectionException("the session is closed", e));
     }
   }
 
   private void sendOnLoop(Request request, boolean traced, long deadline, Callback callback) {
     Channel open = channel;
     if (closed || open == null) {
-      callback.notSent(new ConnectionError("the connection to " + text(address) + " is closed"));
+      callback.notSent(new ConnectionException("the connection to " + text(address) + " is closed"));
       return;
     }
     if (!flushScheduled) {
       batchNanos = System.nanoTime();
     }
     if (deadline - batchNanos < 0) {
-      callback.notSent(new ConnectionError("the time limit passed before the request was sent"));
+      callback.notSent(new ConnectionException("the time limit passed before the request was sent"));
       return;
     }
     int stream = takeStream();
     if (stream < 0) {
       callback.notSent(
-          new ConnectionError(MAX_STREAMS + " requests are in flight to " + text(address)));
+          new ConnectionException(MAX_STREAMS + " requests are in flight to " + text(address)));
       return;
     }
     try {
       encoder.add(version, stream, request, traced);
     } catch (ProtocolException e) {
       releaseStream(stream);
-      callback.notEncoded(new ConnectionError(String.valueOf(e.getMessage()), e));
+      callback.notEncoded(new ConnectionException(String.valueOf(e.getMessage()), e));
       return;
     }
     if (!flushScheduled) {
@@ -755,8 +755,8 @@ final class Connection {
     }
     closed = true;
     silence.heard(); // the end of the connection is news as well
-    ConnectionError error =
-        ConnectionError.lost("the connection to " + text(address) + " was closed" + closeReason);
+    ConnectionException error =
+        ConnectionException.lost("the connection to " + text(address) + " was closed" + closeReason);
     for (int stream = 0; stream < nextStream; stream++) {
       Callback callback = waiting[stream];
       waiting[stream] = null;
@@ -802,7 +802,7 @@ final class Connection {
       }
       callback.responded(response, ResponseCodec.warnings(envelope));
     } catch (ProtocolException e) {
-      callback.failed(new ConnectionError(text(address) + ": " + e.getMessage(), e));
+      callback.failed(new ConnectionException(text(address) + ": " + e.getMessage(), e));
     }
   }
 

@@ -71,7 +71,7 @@ final class Execution implements Connection.Callback {
   private @Nullable Connection connection;
 
   /** The last refusal by a node. It is reported if the statement cannot be sent to another node. */
-  private @Nullable RequestError refusal;
+  private @Nullable ServerException refusal;
 
   /** The columns that the last request has named. A response without columns has these. */
   private @Nullable ResultMetadata known;
@@ -178,14 +178,14 @@ final class Execution implements Connection.Callback {
 
   private void fail(RuntimeException error) {
     boolean tellsOutcome =
-        error instanceof RequestError refused
+        error instanceof ServerException refused
             && refused.code() == ErrorCode.INVALID
             && String.valueOf(error.getMessage()).contains(QueryParameters.EXECUTED_BEFORE);
     if (wasCopied
-        && error instanceof RequestError first
+        && error instanceof ServerException first
         && (first.code() == ErrorCode.UNAVAILABLE || concernsNode(first.code()))) {
       noteUnknownOutcome(
-          new ConnectionError(
+          new ConnectionException(
               "one node has refused the write, but another may apply it: " + first.getMessage(),
               first));
     }
@@ -312,7 +312,7 @@ final class Execution implements Connection.Callback {
     } else if (response instanceof Response.Failure failure) {
       refused(failure);
     } else {
-      fail(new ConnectionError("unexpected " + response));
+      fail(new ConnectionException("unexpected " + response));
     }
   }
 
@@ -325,7 +325,7 @@ final class Execution implements Connection.Callback {
     if (scope != null) {
       if (context == null) {
         fail(
-            new ConnectionError(
+            new ConnectionException(
                 "the node has executed the statement, but ignored its causal scope, because its"
                     + " version has no causal scopes: upgrade all nodes, or use no scope"));
         return;
@@ -353,7 +353,7 @@ final class Execution implements Connection.Callback {
     }
     used.close(); // it has another keyspace than the others now
     fail(
-        new ConnectionError(
+        new ConnectionException(
             "USE needs version 5 of the protocol, and the node has version 4: open a session with"
                 + " keyspace(\""
                 + name
@@ -372,7 +372,7 @@ final class Execution implements Connection.Callback {
             || code == ErrorCode.READ_TIMEOUT
             || code == ErrorCode.CAS_WRITE_UNKNOWN;
     if (isUnknown) {
-      noteUnknownOutcome(new RequestError(failure, traceId));
+      noteUnknownOutcome(new ServerException(failure, traceId));
     }
     PreparedStatement unknown = unknownStatement(failure);
     if (unknown != null) {
@@ -383,19 +383,19 @@ final class Execution implements Connection.Callback {
       send(Objects.requireNonNull(connection));
     } else if (failure.isOfHotPartition()) {
       // Another node would send it to the same replicas.
-      RequestError error = new RequestError(failure, traceId);
+      ServerException error = new ServerException(failure, traceId);
       refusal = error;
       tryLater(error);
     } else if (concernsNode(code)) {
-      RequestError error = new RequestError(failure, traceId);
+      ServerException error = new ServerException(failure, traceId);
       refusal = error;
       tryNext(error, code == ErrorCode.OVERLOADED);
     } else {
-      failedAtReplicas(new RequestError(failure, traceId), isUnknown);
+      failedAtReplicas(new ServerException(failure, traceId), isUnknown);
     }
   }
 
-  private void failedAtReplicas(RequestError error, boolean isUnknown) {
+  private void failedAtReplicas(ServerException error, boolean isUnknown) {
     // This must be known before the search for another node forgets the connection.
     boolean isRepeated = isUnknown && isRepeatableTransaction();
     if (mayAskAnother(error.code()) && !isTooLate() && sendToNext(false)) {
@@ -474,13 +474,13 @@ final class Execution implements Connection.Callback {
           }
 
           @Override
-          public void failed(ConnectionError error) {
+          public void failed(ConnectionException error) {
             health().unanswered(error);
             notSent(error); // the statement itself has not been executed
           }
 
           @Override
-          public void notSent(ConnectionError error) {
+          public void notSent(ConnectionException error) {
             Execution.this.notSent(error);
           }
 
@@ -492,7 +492,7 @@ final class Execution implements Connection.Callback {
   }
 
   @Override
-  public void failed(ConnectionError error) {
+  public void failed(ConnectionException error) {
     health().unanswered(error);
     noteUnknownOutcome(error);
     if (mayRepeatElsewhere()) {
@@ -503,12 +503,12 @@ final class Execution implements Connection.Callback {
   }
 
   @Override
-  public void notSent(ConnectionError error) {
+  public void notSent(ConnectionException error) {
     tryNext(refusal == null ? error : refusal, false);
   }
 
   @Override
-  public void notEncoded(ConnectionError error) {
+  public void notEncoded(ConnectionException error) {
     fail(error);
   }
 
@@ -628,17 +628,17 @@ final class Execution implements Connection.Callback {
     }
 
     @Override
-    public void failed(ConnectionError error) {
+    public void failed(ConnectionException error) {
       node.health().unanswered(error); // the first node may still answer
     }
 
     @Override
-    public void notSent(ConnectionError error) {
+    public void notSent(ConnectionException error) {
       // The first node may still answer.
     }
 
     @Override
-    public void notEncoded(ConnectionError error) {
+    public void notEncoded(ConnectionException error) {
       // The first node may still answer.
     }
   }
@@ -660,7 +660,7 @@ final class Execution implements Connection.Callback {
     }
 
     @Override
-    public void failed(ConnectionError error) {
+    public void failed(ConnectionException error) {
       // The first node may still answer.
     }
   }

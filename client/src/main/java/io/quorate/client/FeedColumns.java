@@ -63,7 +63,7 @@ final class FeedColumns {
         session
             .schema(any.keyspace())
             .map(keyspace -> keyspace.tables().get(any.table()))
-            .orElseThrow(() -> new ConnectionError("a node does not know table " + any.table()));
+            .orElseThrow(() -> new ConnectionException("a node does not know table " + any.table()));
     return new FeedColumns(table, selected);
   }
 

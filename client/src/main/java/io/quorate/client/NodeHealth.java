@@ -72,7 +72,7 @@ final class NodeHealth {
    * Notes that the node did not answer a request. A timeout does not count as a failure, because
    * the application may have set a short one. {@link SilenceWatch} notices a node that hangs.
    */
-  void unanswered(ConnectionError error) {
+  void unanswered(ConnectionException error) {
     if (error.isTimeout()) {
       count(TIMEOUT);
     } else {

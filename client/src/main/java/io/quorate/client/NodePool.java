@@ -247,7 +247,7 @@ final class NodePool {
           if (!closed && !isConnected() && !isLoggedAsLost.getAndSet(true)) {
             DriverLog.nodeProblem(address, "has no connection: " + error.getMessage());
           }
-          if (error instanceof RequestError refusal
+          if (error instanceof ServerException refusal
               && refusal.code() == ErrorCode.BAD_CREDENTIALS) {
             pauseMillis = LAST_PAUSE_MILLIS; // the node slows down a client whose logins fail
           }

@@ -133,8 +133,8 @@ public final class PreparedStatement {
   }
 
   /** The error of a statement that was not sent, because this is stale. */
-  RequestError staleError() {
-    return new RequestError(
+  ServerException staleError() {
+    return new ServerException(
         new Response.Failure(
             ErrorCode.UNPREPARED,
             "the types of its columns have changed, so prepare this statement again: " + query,

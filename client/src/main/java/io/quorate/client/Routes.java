@@ -236,8 +236,8 @@ final class Routes {
      *
      * @param last one of the nodes, whose problem is named; null if there is none
      */
-    ConnectionError notConnected(@Nullable NodePool last) {
-      return new ConnectionError(
+    ConnectionException notConnected(@Nullable NodePool last) {
+      return new ConnectionException(
           "no node is connected"
               + (remote.length < far.length ? " in the local data centre " + datacenter : "")
               + (last == null ? "" : ": " + last.problem()));

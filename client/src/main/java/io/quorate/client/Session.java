@@ -35,8 +35,8 @@ import org.jspecify.annotations.Nullable;
  * <p>The methods throw these errors, and futures fail with them:
  *
  * <ul>
- *   <li>{@link RequestError}: the cluster refused the statement, or could not complete it.
- *   <li>{@link ConnectionError}: no node answered in time.
+ *   <li>{@link ServerException}: the cluster refused the statement, or could not complete it.
+ *   <li>{@link ConnectionException}: no node answered in time.
  *   <li>{@link InvalidValueException}: a value does not match the type of its column.
  * </ul>
  */
@@ -210,8 +210,8 @@ public final class Session implements AutoCloseable {
     }
   }
 
-  private static ConnectionError closedError() {
-    return new ConnectionError("the session is closed");
+  private static ConnectionException closedError() {
+    return new ConnectionException("the session is closed");
   }
 
   private CompletableFuture<ResultPage> bindAndExecute(Statement statement, Call call) {
@@ -282,7 +282,7 @@ public final class Session implements AutoCloseable {
         Math.max(0, deadlineNanos - System.nanoTime()),
         () ->
             waiting.completeExceptionally(
-                new ConnectionError("the statement was not prepared in time, and not executed")),
+                new ConnectionException("the statement was not prepared in time, and not executed")),
         () -> waiting.completeExceptionally(closedError()));
     return waiting;
   }
@@ -297,7 +297,7 @@ public final class Session implements AutoCloseable {
     Throwable cause = BlockingCall.unwrapped(error);
     return cause instanceof InvalidValueException
         ? preparation.join().mayHaveOldTypes()
-        : cause instanceof RequestError refused && refused.code() == ErrorCode.UNPREPARED;
+        : cause instanceof ServerException refused && refused.code() == ErrorCode.UNPREPARED;
   }
 
   /**
@@ -326,7 +326,7 @@ public final class Session implements AutoCloseable {
           if (response instanceof Response.Prepared prepared) {
             return new PreparedStatement(text.cql(), text.keyspace(), prepared);
           }
-          throw new ConnectionError("unexpected " + response);
+          throw new ConnectionException("unexpected " + response);
         },
         deadlineNanos);
   }

@@ -263,8 +263,8 @@ public final class SessionBuilder {
    * Opens the session: connects to the first contact point that answers, and to all other nodes of
    * its cluster.
    *
-   * @throws ConnectionError when no contact point answers; the message has the reason of each
-   * @throws RequestError when the keyspace does not exist, or the login is refused
+   * @throws ConnectionException when no contact point answers; the message has the reason of each
+   * @throws ServerException when the keyspace does not exist, or the login is refused
    * @throws IllegalArgumentException when no node is in the {@link #localDatacenter}
    */
   public Session build() {

@@ -58,7 +58,7 @@ final class TopologyReader {
   private static CompletableFuture<ResultPage> peers(Connection connection) {
     return query(connection, PEERS)
         .exceptionallyCompose(failure ->
-            failure instanceof RequestError refused && refused.code() == ErrorCode.INVALID
+            failure instanceof ServerException refused && refused.code() == ErrorCode.INVALID
                 ? query(connection, OLD_PEERS)
                 : CompletableFuture.failedFuture(failure));
   }
@@ -138,14 +138,14 @@ final class TopologyReader {
             if (response instanceof Response.Result result) {
               future.complete(ResultPage.of(result, warnings, null, null, Statement.of(text)));
             } else if (response instanceof Response.Failure failure) {
-              future.completeExceptionally(new RequestError(failure));
+              future.completeExceptionally(new ServerException(failure));
             } else {
-              future.completeExceptionally(new ConnectionError("unexpected " + response));
+              future.completeExceptionally(new ConnectionException("unexpected " + response));
             }
           }
 
           @Override
-          public void failed(ConnectionError error) {
+          public void failed(ConnectionException error) {
             future.completeExceptionally(error);
           }
         });

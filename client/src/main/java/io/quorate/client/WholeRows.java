@@ -65,7 +65,7 @@ public final class WholeRows {
   }
 
   /** Returns whether the server has refused a statement because one of its rows is too large. */
-  public static boolean isTooLarge(RequestError error) {
+  public static boolean isTooLarge(ServerException error) {
     return error.code() == ErrorCode.INVALID
         && String.valueOf(error.getMessage()).contains("than one answer can hold");
   }
@@ -91,7 +91,7 @@ public final class WholeRows {
       try {
         ResultPage page = execute.apply(query.withPageSize(rows));
         return page.replace(page.columns(), page.rows(), query);
-      } catch (RequestError refused) {
+      } catch (ServerException refused) {
         if (!isTooLarge(refused)) {
           throw refused;
         }

@@ -128,7 +128,7 @@ final class WriteOrder {
   /** Returns the time of the cluster clock in an answer to OPTIONS, if the node tells it. */
   static OptionalLong toldMicros(Response response) {
     if (!(response instanceof Response.Supported supported)) {
-      throw new ConnectionError("unexpected " + response);
+      throw new ConnectionException("unexpected " + response);
     }
     List<String> told = supported.options().get(QueryParameters.CLOCK_OPTION);
     if (told == null) {
@@ -136,7 +136,7 @@ final class WriteOrder {
     }
     long micros = Long.parseLong(told.get(0));
     if (micros == QueryParameters.NO_TIMESTAMP) {
-      throw new RequestError(
+      throw new ServerException(
           new Response.Failure(
               ErrorCode.IS_BOOTSTRAPPING,
               "the node gives no timestamps, because its clock is wrong: see nodetool status"));
@@ -158,7 +158,7 @@ final class WriteOrder {
       CompletableFuture<Long> timestamp = write.timestamp();
       if (write.deadlineNanos() - now < 0 && !timestamp.isDone()) {
         timestamp.completeExceptionally(
-            new ConnectionError("no node gave a timestamp in time, so the write was not sent"));
+            new ConnectionException("no node gave a timestamp in time, so the write was not sent"));
       }
     }
     synchronized (this) {

@@ -13,15 +13,15 @@
  *   <li>{@link io.quorate.client.ChangeFeed}: follows the changes of a table. {@link
  *       io.quorate.client.FeedPage}, {@link io.quorate.client.Change}, {@link
  *       io.quorate.client.PrimaryKey}: its results, from {@code FeedColumns}. {@link
- *       io.quorate.client.InvalidCursorError}: changes may be lost.
+ *       io.quorate.client.InvalidCursorException}: changes may be lost.
  *   <li>{@code BatchParts}: the statements of a batch. {@code RecordMapper}: rows as records.
  *       {@code RowSubscription}: rows as a reactive stream.
  *   <li>{@link io.quorate.client.KeyspaceSchema}: tables and columns, from {@code SchemaReader}.
  *   <li>{@link io.quorate.client.StatementObserver}: the hook for metrics and tracing, which {@code
  *       ObservedExecution} calls.
  *   <li>{@link io.quorate.client.CausalScope}: lets users find their own writes at ONE.
- *   <li>{@link io.quorate.client.RequestError}: an error that the cluster returned. {@link
- *       io.quorate.client.ConnectionError}: no node has answered.
+ *   <li>{@link io.quorate.client.ServerException}: an error that the cluster returned. {@link
+ *       io.quorate.client.ConnectionException}: no node has answered.
  *   <li>{@link io.quorate.client.NodeMetrics}, {@link io.quorate.client.Latencies}: the requests to
  *       each node, counted.
  *   <li>{@link io.quorate.client.NodeListener}: is told when nodes go up or down. {@code

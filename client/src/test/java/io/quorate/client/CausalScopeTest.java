@@ -45,7 +45,7 @@ class CausalScopeTest {
         Session session = cluster.connect()) {
       assertThat(session.execute("INSERT").rows()).isEmpty();
       assertThatThrownBy(() -> session.execute(Statement.of("INSERT").withScope(new CausalScope())))
-          .isInstanceOf(ConnectionError.class)
+          .isInstanceOf(ConnectionException.class)
           .hasMessageContaining("ignored its causal scope");
     }
   }

@@ -51,7 +51,7 @@ class LocalDatacenterTest {
             .build()) {
       Statement lock = Statement.of("UPDATE t SET v = 1 IF v = 0");
       for (Statement each : List.of(LOCAL_WRITE, lock, Statement.of("BEGIN TRANSACTION"))) {
-        assertThatThrownBy(() -> session.execute(each)).isInstanceOf(RequestError.class);
+        assertThatThrownBy(() -> session.execute(each)).isInstanceOf(ServerException.class);
       }
       session.execute(WRITE);
       session.execute(lock.withSerialConsistency(ConsistencyLevel.SERIAL));
@@ -65,7 +65,7 @@ class LocalDatacenterTest {
     try (Session session = throughRemote().remoteFailover().copy().build()) {
       session.execute(LOCAL_WRITE);
       assertThatThrownBy(() -> session.execute(WRITE.inLocalDatacenter().withPageSize(1)))
-          .isInstanceOf(RequestError.class);
+          .isInstanceOf(ServerException.class);
     }
   }
 
@@ -87,7 +87,7 @@ class LocalDatacenterTest {
       session.cluster().onSchemaChange(readAgain::countDown);
       local.stop();
       readAgain.await();
-      assertThatThrownBy(() -> session.execute(LOCAL_WRITE)).isInstanceOf(ConnectionError.class);
+      assertThatThrownBy(() -> session.execute(LOCAL_WRITE)).isInstanceOf(ConnectionException.class);
       assertThat(remote.asked()).isZero();
     }
   }

@@ -47,7 +47,7 @@ class LoginTest {
     cluster.node(1).demandsLogin("\0anna\0right");
     assertThatThrownBy(() -> builder().credentials("anna", "wrong").build())
         .isInstanceOfSatisfying(
-            RequestError.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.BAD_CREDENTIALS));
+            ServerException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.BAD_CREDENTIALS));
     assertThatThrownBy(() -> builder().build()).hasMessageContaining("requires a login");
     assertThat(logins(0) + logins(1)).isEqualTo(1);
   }

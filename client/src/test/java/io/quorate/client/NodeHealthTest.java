@@ -53,7 +53,7 @@ class NodeHealthTest {
     for (int i = 0; i < requests; i++) {
       try {
         session.execute("UPDATE t SET v = v + 1");
-      } catch (RequestError e) {
+      } catch (ServerException e) {
         failures++;
       }
     }

@@ -86,7 +86,7 @@ class OverloadTest {
       for (int i = 0; i < requests; i++) {
         // On a busy machine, the time can also be over before the request is sent.
         assertThatThrownBy(() -> session.execute(insert))
-            .isInstanceOfAny(RequestError.class, ConnectionError.class);
+            .isInstanceOfAny(ServerException.class, ConnectionException.class);
       }
       int asked = cluster.node(0).asked() + cluster.node(1).asked() + cluster.node(2).asked();
       assertThat(asked).isBetween(1, 2 * requests - 1);

@@ -52,7 +52,7 @@ class RefusalTest {
   void theErrorComesAfterTheLastPause() {
     AtomicInteger requests = refuse(Integer.MAX_VALUE);
     assertThatThrownBy(() -> session.execute("UPDATE t SET v = 1"))
-        .isInstanceOf(RequestError.class)
+        .isInstanceOf(ServerException.class)
         .hasMessage("too busy");
     assertThat(requests)
         .hasValueBetween(RetryPauses.MAX_PAUSES + 1, 3 * (RetryPauses.MAX_PAUSES + 1));
@@ -71,7 +71,7 @@ class RefusalTest {
     CompletableFuture<ResultPage> result = session.executeAsync("UPDATE t SET v = 1");
     session.close();
     assertThat(result.handle((page, error) -> error).orTimeout(10, TimeUnit.SECONDS).join())
-        .isInstanceOfAny(RequestError.class, ConnectionError.class);
+        .isInstanceOfAny(ServerException.class, ConnectionException.class);
   }
 
   @Test

@@ -82,7 +82,7 @@ class RetryTest {
     }
     assertThatThrownBy(() -> session.execute("UPDATE t SET v = v + 1"))
         .isInstanceOfSatisfying(
-            ConnectionError.class, error -> assertThat(error.isConnectionLost()).isTrue());
+            ConnectionException.class, error -> assertThat(error.isConnectionLost()).isTrue());
     assertThat(asked()).isEqualTo(1);
   }
 
@@ -100,7 +100,7 @@ class RetryTest {
           });
     }
     assertThatThrownBy(() -> session.execute(Statement.of("UPDATE t SET v = 1").idempotent()))
-        .isInstanceOf(ConnectionError.class);
+        .isInstanceOf(ConnectionException.class);
   }
 
   @Test
@@ -231,7 +231,7 @@ class RetryTest {
                 session.execute(read);
               }
             })
-        .isInstanceOf(ConnectionError.class);
+        .isInstanceOf(ConnectionException.class);
     assertThat(asked()).isLessThanOrEqualTo(3);
   }
 
@@ -243,7 +243,7 @@ class RetryTest {
   void anErrorOfTheStatementIsNotRepeated() {
     answerEverywhere(new Response.Failure(ErrorCode.INVALID, "no such column"));
     assertThatThrownBy(() -> session.execute("SELECT w FROM t"))
-        .isInstanceOf(RequestError.class)
+        .isInstanceOf(ServerException.class)
         .hasMessageContaining("no such column");
     assertThat(asked()).isEqualTo(1);
   }
@@ -263,7 +263,7 @@ class RetryTest {
       // Asynchronous, because a blocking call has a second time limit.
       assertThatThrownBy(() -> patient.executeAsync(update.withTimeout(SHORT)).get())
           .cause()
-          .isInstanceOf(ConnectionError.class)
+          .isInstanceOf(ConnectionException.class)
           .hasMessageFindingMatch("in time|before the request was sent");
       answerEverywhere(Response.VoidResult.INSTANCE);
       patient.execute(update);
@@ -479,7 +479,7 @@ class RetryTest {
       try {
         session.execute("INSERT");
         return;
-      } catch (ConnectionError e) {
+      } catch (ConnectionException e) {
         if (System.nanoTime() > deadline) {
           throw e;
         }
@@ -571,7 +571,7 @@ class RetryTest {
             new Response.Rows(good.metadata(), true, false, null, -1, good.rows(), 8))) {
       answerEverywhere(bad);
       assertThatThrownBy(() -> session.execute("SELECT v FROM t"))
-          .isInstanceOf(ConnectionError.class)
+          .isInstanceOf(ConnectionException.class)
           .hasMessageContaining("damaged");
     }
     answerEverywhere(good);

@@ -121,7 +121,7 @@ class TextWithValuesTest {
     cluster.node(0).answers(this::refuseOnce);
     for (int i = 0; i < 3; i++) {
       assertThatThrownBy(() -> session.execute(old.bind(3, "carl")))
-          .isInstanceOf(RequestError.class)
+          .isInstanceOf(ServerException.class)
           .hasMessageContaining("prepare this statement again");
     }
     assertThat(received).hasSize(1);
@@ -188,7 +188,7 @@ class TextWithValuesTest {
     Statement write = Statement.of(INSERT, 1, "anna").withTimeout(Duration.ofMillis(200));
     CompletableFuture<ResultPage> patient = session.executeAsync(INSERT, 2, "ben");
     assertThatThrownBy(() -> session.execute(write))
-        .isInstanceOf(ConnectionError.class)
+        .isInstanceOf(ConnectionException.class)
         .hasMessageContaining("not executed");
     cluster.node(0).resume();
     patient.join();

@@ -71,7 +71,7 @@ class TransactionRetryTest {
         new Response.Failure(
             ErrorCode.UNAVAILABLE, "", new ErrorDetails.Unavailable(ConsistencyLevel.SERIAL, 2, 1));
     try (Session session = connect(unavailable)) {
-      assertThatThrownBy(() -> session.execute(TRANSACTION)).isInstanceOf(ConnectionError.class);
+      assertThatThrownBy(() -> session.execute(TRANSACTION)).isInstanceOf(ConnectionException.class);
       assertThat(ids).hasSizeGreaterThan(1);
     }
   }
@@ -103,7 +103,7 @@ class TransactionRetryTest {
   void aServerThatIgnoresIdsGetsNoRepetition() {
     cluster.ignoresRequestIds = true;
     try (Session session = connect(Response.VoidResult.INSTANCE)) {
-      assertThatThrownBy(() -> session.execute(TRANSACTION)).isInstanceOf(ConnectionError.class);
+      assertThatThrownBy(() -> session.execute(TRANSACTION)).isInstanceOf(ConnectionException.class);
       assertThat(ids).hasSize(1);
     }
   }

@@ -141,7 +141,7 @@ class WriteOrderTest {
     assertThatThrownBy(session.executeAsync(hasty)::get).hasMessageContaining("was not sent");
     session.close();
     patient.forEach(
-        each -> assertThatThrownBy(each::get).hasCauseInstanceOf(ConnectionError.class));
+        each -> assertThatThrownBy(each::get).hasCauseInstanceOf(ConnectionException.class));
   }
 
   @Test

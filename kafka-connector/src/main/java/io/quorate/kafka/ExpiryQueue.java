@@ -2,8 +2,8 @@ package io.quorate.kafka;
 
 import io.quorate.client.Change;
 import io.quorate.client.PreparedStatement;
-import io.quorate.client.RequestError;
 import io.quorate.client.ResultPage;
+import io.quorate.client.ServerException;
 import io.quorate.client.Session;
 import io.quorate.client.Statement;
 import io.quorate.client.WholeRows;
@@ -216,7 +216,7 @@ final class ExpiryQueue {
                   .start(select.bindEncoded(new ArrayList<>(key.values())))
                   .thenApply(Optional::of)
                   .exceptionallyCompose(error ->
-                      error.getCause() instanceof RequestError refused
+                      error.getCause() instanceof ServerException refused
                               && WholeRows.isTooLarge(refused)
                           ? CompletableFuture.completedFuture(Optional.empty())
                           : CompletableFuture.failedFuture(error));

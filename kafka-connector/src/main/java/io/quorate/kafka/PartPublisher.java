@@ -3,7 +3,7 @@ package io.quorate.kafka;
 import io.quorate.client.Change;
 import io.quorate.client.ChangeFeed;
 import io.quorate.client.FeedPage;
-import io.quorate.client.InvalidCursorError;
+import io.quorate.client.InvalidCursorException;
 import io.quorate.client.Session;
 import io.quorate.client.Statement;
 import io.quorate.kafka.PublishedKeys.Removal;
@@ -194,7 +194,7 @@ final class PartPublisher {
   }
 
   private List<SourceRecord> failed(RuntimeException error) {
-    boolean isInvalid = error instanceof InvalidCursorError;
+    boolean isInvalid = error instanceof InvalidCursorException;
     if (ChangeFeed.isTransient(error) || (++errors < ERRORS_UNTIL_STOPPED && !isInvalid)) {
       LOG.warn("{} is trying again in a second: {}", part, error.toString());
       pollDueNanos = System.nanoTime() + RETRY_NANOS;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.quorate.client.ConnectionError;
+import io.quorate.client.ConnectionException;
 import io.quorate.client.Session;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -92,6 +92,6 @@ class EmbeddedNodeIT {
     }
     assertThat(ended.logFile().getParent()).doesNotExist();
     assertThatThrownBy(() -> Session.builder().contactPoint(ended.contactPoint()).build())
-        .isInstanceOf(ConnectionError.class);
+        .isInstanceOf(ConnectionException.class);
   }
 }

@@ -1,9 +1,9 @@
 package io.quorate.migrate.rows;
 
-import io.quorate.client.ConnectionError;
+import io.quorate.client.ConnectionException;
 import io.quorate.client.PreparedStatement;
-import io.quorate.client.RequestError;
 import io.quorate.client.ResultPage;
+import io.quorate.client.ServerException;
 import io.quorate.client.Session;
 import io.quorate.client.Statement;
 import io.quorate.protocol.ConsistencyLevel;
@@ -77,7 +77,7 @@ public final class CqlCluster {
   /**
    * Runs a statement that may be applied twice. The supplier is called for each attempt.
    *
-   * @throws RequestError if the cluster refuses the statement, or fails to read its rows
+   * @throws ServerException if the cluster refuses the statement, or fails to read its rows
    */
   ResultPage execute(Supplier<Statement> statement) {
     return execute(true, statement);
@@ -96,7 +96,7 @@ public final class CqlCluster {
         T answer = request.get();
         timedOut.set(0);
         return answer;
-      } catch (RequestError refused) {
+      } catch (ServerException refused) {
         switch (refused.code()) {
           // Cassandra 4 forgets a statement for a moment when another request prepares it too.
           case UNAVAILABLE, OVERLOADED, IS_BOOTSTRAPPING, UNPREPARED -> failure = refused;
@@ -116,7 +116,7 @@ public final class CqlCluster {
           }
           default -> throw refused;
         }
-      } catch (ConnectionError lost) {
+      } catch (ConnectionException lost) {
         failure = unknown(isIdempotent, lost);
       } finally {
         requests.release();

@@ -2,9 +2,9 @@ package io.quorate.migrate.rows;
 
 import io.quorate.client.KeyspaceSchema.ColumnKind;
 import io.quorate.client.PreparedStatement;
-import io.quorate.client.RequestError;
 import io.quorate.client.ResultPage;
 import io.quorate.client.Row;
+import io.quorate.client.ServerException;
 import io.quorate.client.Statement;
 import io.quorate.client.WholeRows;
 import io.quorate.client.WholeRows.Selectors;
@@ -86,7 +86,7 @@ public final class CqlRows implements TableRows {
     try {
       cluster.prepare(query);
       return true;
-    } catch (RequestError refused) {
+    } catch (ServerException refused) {
       if (refused.code() != ErrorCode.INVALID) {
         throw refused;
       }
@@ -211,7 +211,7 @@ public final class CqlRows implements TableRows {
     private ResultPage read() {
       try {
         return cluster.execute(this::nextAttempt);
-      } catch (RequestError refused) {
+      } catch (ServerException refused) {
         if (!WholeRows.isTooLarge(refused)) {
           throw refused;
         }

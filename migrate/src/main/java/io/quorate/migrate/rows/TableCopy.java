@@ -1,6 +1,6 @@
 package io.quorate.migrate.rows;
 
-import io.quorate.client.RequestError;
+import io.quorate.client.ServerException;
 import io.quorate.client.WholeRows;
 import io.quorate.migrate.rows.Findings.Count;
 import io.quorate.migrate.schema.Hidden;
@@ -97,7 +97,7 @@ public final class TableCopy extends TableWork {
       examined = after;
       try {
         join(after, last);
-      } catch (RequestError | InvalidValueException unreadable) {
+      } catch (ServerException | InvalidValueException unreadable) {
         long from = examined;
         long partTokens = (last - from) / PARTS;
         if (!isCausedByRows(unreadable)
@@ -117,7 +117,7 @@ public final class TableCopy extends TableWork {
     }
 
     private static boolean isCausedByRows(RuntimeException failure) {
-      return !(failure instanceof RequestError error)
+      return !(failure instanceof ServerException error)
           || error.code() == ErrorCode.READ_FAILURE
           || error.code() == ErrorCode.READ_TIMEOUT
           || WholeRows.isTooLarge(error);
@@ -189,7 +189,7 @@ public final class TableCopy extends TableWork {
     try {
       writer.writeTogether(newRows, nowMicros());
       findings.add(Count.COPIED, newRows.size());
-    } catch (RequestError | InvalidValueException _) {
+    } catch (ServerException | InvalidValueException _) {
       // The target refuses one of the rows, or batches of this size.
       newRows.forEach(this::resolve);
     }
@@ -206,7 +206,7 @@ public final class TableCopy extends TableWork {
           findings.report(Count.CHANGING, table, address, "a write that failed may still arrive");
         }
         return;
-      } catch (CqlCluster.UnknownOutcome | RequestError | InvalidValueException failure) {
+      } catch (CqlCluster.UnknownOutcome | ServerException | InvalidValueException failure) {
         if (!(failure instanceof CqlCluster.UnknownOutcome) || attempt == WRITE_ATTEMPTS) {
           findings.report(Count.FAILED, table, address, String.valueOf(failure.getMessage()));
           return;

@@ -1,6 +1,6 @@
 package io.quorate.migrate.rows;
 
-import io.quorate.client.RequestError;
+import io.quorate.client.ServerException;
 import io.quorate.migrate.rows.Findings.Count;
 import io.quorate.migrate.rows.RowDifference.Pair;
 import io.quorate.migrate.rows.StoredItem.PartitionDeletion;
@@ -146,7 +146,7 @@ public final class TableMerge extends TableWork {
         if (first != null) {
           removeCounters(partition, first, found);
         }
-      } catch (RequestError | InvalidValueException unreadable) {
+      } catch (ServerException | InvalidValueException unreadable) {
         findings.report(Count.FAILED, table, partition, String.valueOf(unreadable.getMessage()));
       }
     }
@@ -254,7 +254,7 @@ public final class TableMerge extends TableWork {
     try {
       writer.writeTogether(rows, MovedCell.UNKNOWN);
       findings.add(Count.COPIED, rows.size());
-    } catch (RequestError | InvalidValueException _) {
+    } catch (ServerException | InvalidValueException _) {
       // The target refuses one of the rows, or batches of this size.
       rows.forEach(row -> attempt(row.address(), () -> write(row)));
     }
@@ -265,7 +265,7 @@ public final class TableMerge extends TableWork {
       try {
         write.run();
         return;
-      } catch (CqlCluster.UnknownOutcome | RequestError | InvalidValueException failure) {
+      } catch (CqlCluster.UnknownOutcome | ServerException | InvalidValueException failure) {
         if (!(failure instanceof CqlCluster.UnknownOutcome) || attempt == WRITE_ATTEMPTS) {
           findings.report(Count.FAILED, table, address, String.valueOf(failure.getMessage()));
           return;

@@ -1,7 +1,7 @@
 package io.quorate.migrate.rows;
 
 import io.quorate.client.PreparedStatement;
-import io.quorate.client.RequestError;
+import io.quorate.client.ServerException;
 import io.quorate.client.Statement;
 import io.quorate.client.WholeRows;
 import io.quorate.migrate.rows.RowDifference.Pair;
@@ -63,7 +63,7 @@ final class TargetWriter {
   void write(RowDifference difference, long nowMicros, boolean overrides) {
     try {
       new Plan(difference, nowMicros, overrides, false).send();
-    } catch (RequestError refused) {
+    } catch (ServerException refused) {
       if (!WholeRows.isTooLarge(refused) || difference.stored() != null) {
         throw refused;
       }

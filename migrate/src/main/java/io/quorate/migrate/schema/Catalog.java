@@ -1,7 +1,7 @@
 package io.quorate.migrate.schema;
 
-import io.quorate.client.RequestError;
 import io.quorate.client.Row;
+import io.quorate.client.ServerException;
 import io.quorate.client.Session;
 import io.quorate.client.Statement;
 import io.quorate.protocol.ConsistencyLevel;
@@ -20,7 +20,7 @@ public interface Catalog {
   /**
    * Returns all rows of an answer.
    *
-   * @throws RequestError if the cluster refuses the query
+   * @throws ServerException if the cluster refuses the query
    */
   List<Entry> query(String cql);
 
@@ -28,7 +28,7 @@ public interface Catalog {
   default List<Entry> table(String name) {
     try {
       return query("SELECT * FROM " + name);
-    } catch (RequestError refused) {
+    } catch (ServerException refused) {
       if (refused.code() != ErrorCode.INVALID) {
         throw refused;
       }

@@ -1,6 +1,6 @@
 package io.quorate.migrate.schema;
 
-import io.quorate.client.RequestError;
+import io.quorate.client.ServerException;
 import io.quorate.migrate.schema.Catalog.Entry;
 import io.quorate.protocol.ErrorCode;
 import java.util.Collections;
@@ -35,7 +35,7 @@ public final class ClusterRoles {
           cluster.product() == ClusterFacts.Product.SCYLLADB
               && !catalog.table("system.roles").isEmpty();
       return new ClusterRoles(catalog, isInSystem ? "system" : "system_auth");
-    } catch (RequestError refused) {
+    } catch (ServerException refused) {
       throw new MigrationRefused(
           "cannot read the roles of %s (%s). %s, or add --no-roles"
               .formatted(

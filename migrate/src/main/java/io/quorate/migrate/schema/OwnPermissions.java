@@ -1,6 +1,6 @@
 package io.quorate.migrate.schema;
 
-import io.quorate.client.RequestError;
+import io.quorate.client.ServerException;
 import io.quorate.migrate.schema.Catalog.Entry;
 import java.util.ArrayList;
 import java.util.List;
@@ -57,7 +57,7 @@ public record OwnPermissions(String role, Standing standing, Set<String> granted
               .map(row -> row.text("permission") + " " + row.text("resource"))
               .collect(Collectors.toSet());
       return new OwnPermissions(role, Standing.ORDINARY, granted);
-    } catch (RequestError refused) {
+    } catch (ServerException refused) {
       String why = String.valueOf(refused.getMessage());
       if (why.contains("doesn't exist")) {
         return with("", Standing.ANONYMOUS); // the server has not asked for the login

@@ -1,6 +1,6 @@
 package io.quorate.migrate.schema;
 
-import io.quorate.client.RequestError;
+import io.quorate.client.ServerException;
 import io.quorate.migrate.schema.Catalog.Entry;
 import io.quorate.protocol.ErrorCode;
 import java.util.HashMap;
@@ -20,7 +20,7 @@ public final class SizeEstimates {
       catalog.table("system.size_estimates").stream()
           .collect(Collectors.groupingBy(row -> row.qualified("table_name")))
           .forEach((table, ranges) -> bytes.put(table, extrapolate(ranges)));
-    } catch (RequestError refused) {
+    } catch (ServerException refused) {
       if (refused.code() != ErrorCode.UNAUTHORIZED) {
         throw refused;
       }

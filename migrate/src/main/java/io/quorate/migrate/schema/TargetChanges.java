@@ -1,6 +1,6 @@
 package io.quorate.migrate.schema;
 
-import io.quorate.client.RequestError;
+import io.quorate.client.ServerException;
 import io.quorate.client.Session;
 import io.quorate.migrate.schema.Catalog.Entry;
 import java.time.Duration;
@@ -48,7 +48,7 @@ public final class TargetChanges {
   private Optional<String> attempt(TargetStatement statement) throws InterruptedException {
     try {
       session.execute(statement.cql());
-    } catch (RequestError refused) {
+    } catch (ServerException refused) {
       String why = TargetStatement.withoutHashes(String.valueOf(refused.getMessage()));
       return switch (refused.code()) {
         case INVALID, CONFIG_ERROR, SYNTAX_ERROR, SERVER_ERROR ->

@@ -1,7 +1,7 @@
 package io.quorate.tools.bench;
 
-import io.quorate.client.ConnectionError;
-import io.quorate.client.RequestError;
+import io.quorate.client.ConnectionException;
+import io.quorate.client.ServerException;
 import io.quorate.tools.cli.Pause;
 import java.util.Map;
 import java.util.SplittableRandom;
@@ -174,8 +174,8 @@ final class LoadGenerator {
 
   private static String kind(Throwable cause) {
     return switch (cause) {
-      case RequestError refused -> refused.code().name();
-      case ConnectionError unreached -> "CONNECTION";
+      case ServerException refused -> refused.code().name();
+      case ConnectionException unreached -> "CONNECTION";
       default -> cause.getClass().getSimpleName();
     };
   }

@@ -1,7 +1,7 @@
 package io.quorate.tools.cli;
 
-import io.quorate.client.ConnectionError;
-import io.quorate.client.RequestError;
+import io.quorate.client.ConnectionException;
+import io.quorate.client.ServerException;
 import io.quorate.migrate.files.BadFiles;
 import io.quorate.migrate.schema.MigrationRefused;
 import io.quorate.protocol.ConsistencyLevel;
@@ -12,7 +12,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Formats an exception in one line. That of a {@link RequestError} has the numbers of replicas that
+ * Formats an exception in one line. That of a {@link ServerException} has the numbers of replicas that
  * were required and that answered.
  */
 public final class ErrorText {
@@ -31,18 +31,18 @@ public final class ErrorText {
   public static String describe(Throwable failure) {
     String message =
         switch (failure) {
-          case RequestError refused -> of(refused);
+          case ServerException refused -> of(refused);
           case CommandFailed failed -> String.valueOf(failed.getMessage());
           case MigrationRefused refused -> String.valueOf(refused.getMessage());
           case BadFiles bad -> String.valueOf(bad.getMessage());
-          case ConnectionError unreached -> String.valueOf(unreached.getMessage());
+          case ConnectionException unreached -> String.valueOf(unreached.getMessage());
           case InvalidValueException invalid -> String.valueOf(invalid.getMessage());
           default -> "internal error: " + failure + " (set QUORATE_DEBUG=1 for a stack trace)";
         };
     return message.strip().replaceAll("\\s*\\R\\s*", "; ");
   }
 
-  public static String of(RequestError error) {
+  public static String of(ServerException error) {
     String kind = error.code().name().toLowerCase(Locale.ROOT).replace('_', ' ');
     return switch (error.details()) {
       // The cause is not the replicas of a row, but the metadata ring.

@@ -1,9 +1,9 @@
 package io.quorate.tools.cluster;
 
 import io.quorate.client.PreparedStatement;
-import io.quorate.client.RequestError;
 import io.quorate.client.ResultPage;
 import io.quorate.client.Row;
+import io.quorate.client.ServerException;
 import io.quorate.client.Session;
 import io.quorate.client.Statement;
 import io.quorate.node.api.Json.Named;
@@ -229,7 +229,7 @@ public final class SteadyLoad implements AutoCloseable {
 
   /** Returns whether a failed write may have been applied. */
   private static boolean isUnknown(Throwable failure) {
-    return !(failure instanceof RequestError refused)
+    return !(failure instanceof ServerException refused)
         || switch (refused.code()) {
           case WRITE_TIMEOUT, WRITE_FAILURE, CAS_WRITE_UNKNOWN, SERVER_ERROR -> true;
           default -> false;

@@ -1,7 +1,7 @@
 package io.quorate.tools.copy;
 
-import io.quorate.client.RequestError;
 import io.quorate.client.Row;
+import io.quorate.client.ServerException;
 import io.quorate.client.Session;
 import io.quorate.client.Statement;
 import io.quorate.protocol.ConsistencyLevel;
@@ -58,7 +58,7 @@ record CopyColumn(String name, Kind kind, boolean isCounter) {
       return rows("column_name FROM system_views.column_constraints", table, session).stream()
           .map(row -> text(row, "column_name"))
           .collect(Collectors.toSet());
-    } catch (RequestError refused) {
+    } catch (ServerException refused) {
       if (refused.code() != ErrorCode.INVALID) {
         throw refused;
       }

@@ -1,7 +1,7 @@
 package io.quorate.tools.copy;
 
-import io.quorate.client.ConnectionError;
-import io.quorate.client.RequestError;
+import io.quorate.client.ConnectionException;
+import io.quorate.client.ServerException;
 
 /** The rules by which {@code COPY} sends a request again. */
 final class CopyRetry {
@@ -16,19 +16,19 @@ final class CopyRetry {
    *     certainly not been applied
    */
   static boolean isUseful(Throwable failure, boolean isCounter) {
-    if (failure instanceof RequestError refused) {
+    if (failure instanceof ServerException refused) {
       return switch (refused.code()) {
         case UNAVAILABLE, OVERLOADED, IS_BOOTSTRAPPING -> true;
         case READ_TIMEOUT, READ_FAILURE, WRITE_TIMEOUT, WRITE_FAILURE -> !isCounter;
         default -> false;
       };
     }
-    return failure instanceof ConnectionError && !isCounter;
+    return failure instanceof ConnectionException && !isCounter;
   }
 
   /** Returns whether a write that has failed may have been applied nevertheless. */
   static boolean isUnknown(Throwable failure) {
-    if (failure instanceof RequestError refused) {
+    if (failure instanceof ServerException refused) {
       return switch (refused.code()) {
         case SERVER_ERROR, WRITE_TIMEOUT, WRITE_FAILURE, READ_TIMEOUT, READ_FAILURE -> true;
         default -> false;

@@ -1,10 +1,10 @@
 package io.quorate.tools.copy;
 
-import io.quorate.client.ConnectionError;
+import io.quorate.client.ConnectionException;
 import io.quorate.client.KeyspaceSchema.ColumnKind;
-import io.quorate.client.RequestError;
 import io.quorate.client.ResultPage;
 import io.quorate.client.Row;
+import io.quorate.client.ServerException;
 import io.quorate.client.Session;
 import io.quorate.client.Statement;
 import io.quorate.client.WholeRows;
@@ -233,7 +233,7 @@ public final class CopyTo {
     for (int attempt = 1; ; attempt++) {
       try {
         return session.execute(page.withConsistency(consistency));
-      } catch (RequestError | ConnectionError e) {
+      } catch (ServerException | ConnectionException e) {
         boolean isLast = attempt >= command.number(CopyOption.MAXATTEMPTS);
         if (isLast || !CopyRetry.isUseful(e, false)) {
           throw e;

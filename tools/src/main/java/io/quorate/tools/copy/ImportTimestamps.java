@@ -1,8 +1,8 @@
 package io.quorate.tools.copy;
 
-import io.quorate.client.ConnectionError;
-import io.quorate.client.RequestError;
+import io.quorate.client.ConnectionException;
 import io.quorate.client.Row;
+import io.quorate.client.ServerException;
 import io.quorate.client.Session;
 import io.quorate.client.Statement;
 import io.quorate.environment.TimeUuid;
@@ -49,7 +49,7 @@ final class ImportTimestamps {
     if (System.nanoTime() - readNanos > RENEWAL_NANOS) {
       try {
         lastMicros = Math.max(lastMicros, readMicros(session));
-      } catch (ConnectionError | RequestError e) {
+      } catch (ConnectionException | ServerException e) {
         // The last reading is still above the writes from before the import. If the node stays
         // away, the rows report that after their own retries.
       }

@@ -1,8 +1,8 @@
 package io.quorate.tools.copy;
 
-import io.quorate.client.ConnectionError;
+import io.quorate.client.ConnectionException;
 import io.quorate.client.PreparedStatement;
-import io.quorate.client.RequestError;
+import io.quorate.client.ServerException;
 import io.quorate.client.Session;
 import io.quorate.client.Statement;
 import io.quorate.protocol.BoundValues;
@@ -181,7 +181,7 @@ final class RowImporter {
       countError(parseErrors, CopyOption.MAXPARSEERRORS);
       refused.add(number, row, String.valueOf(e.getMessage()));
       return;
-    } catch (RequestError | ConnectionError e) {
+    } catch (ServerException | ConnectionException e) {
       countError(insertErrors, CopyOption.MAXINSERTERRORS);
       refused.add(number, row, ErrorText.describe(e));
       return;

@@ -1,9 +1,9 @@
 package io.quorate.tools.demo;
 
-import io.quorate.client.ConnectionError;
-import io.quorate.client.RequestError;
+import io.quorate.client.ConnectionException;
 import io.quorate.client.ResultPage;
 import io.quorate.client.Row;
+import io.quorate.client.ServerException;
 import io.quorate.client.Session;
 import io.quorate.client.Statement;
 import io.quorate.node.api.ClusterAnswers.NodeStatus;
@@ -118,7 +118,7 @@ final class PlaygroundNode {
     try {
       Row row = execute(select.withConsistency(ConsistencyLevel.ONE)).first();
       return row == null ? 0 : row.getLong("value");
-    } catch (CommandFailed | RequestError | ConnectionError noAnswer) {
+    } catch (CommandFailed | ServerException | ConnectionException noAnswer) {
       return null;
     }
   }
@@ -180,7 +180,7 @@ final class PlaygroundNode {
       if (phase == Phase.STARTING) {
         connect();
       }
-    } catch (CommandFailed | ConnectionError | RequestError noAnswer) {
+    } catch (CommandFailed | ConnectionException | ServerException noAnswer) {
       noticeExit(); // otherwise the node is still starting, and the next poll asks again
     }
   }

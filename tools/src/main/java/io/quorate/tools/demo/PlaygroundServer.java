@@ -3,8 +3,8 @@ package io.quorate.tools.demo;
 import com.sun.net.httpserver.Headers;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
-import io.quorate.client.ConnectionError;
-import io.quorate.client.RequestError;
+import io.quorate.client.ConnectionException;
+import io.quorate.client.ServerException;
 import io.quorate.node.api.Json;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.tools.cli.CommandFailed;
@@ -111,7 +111,7 @@ final class PlaygroundServer implements AutoCloseable {
       Reply reply;
       try {
         reply = isAllowed(exchange) ? route(exchange) : Reply.error(403, "open " + url());
-      } catch (CommandFailed | RequestError | ConnectionError e) {
+      } catch (CommandFailed | ServerException | ConnectionException e) {
         reply = Reply.error(400, ErrorText.describe(e));
       } catch (RuntimeException e) {
         reply = Reply.error(500, ErrorText.describe(e));

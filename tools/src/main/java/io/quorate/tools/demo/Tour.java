@@ -1,9 +1,9 @@
 package io.quorate.tools.demo;
 
-import io.quorate.client.ConnectionError;
-import io.quorate.client.RequestError;
+import io.quorate.client.ConnectionException;
 import io.quorate.client.ResultPage;
 import io.quorate.client.Row;
+import io.quorate.client.ServerException;
 import io.quorate.client.Session;
 import io.quorate.client.SessionBuilder;
 import io.quorate.client.Statement;
@@ -288,7 +288,7 @@ final class Tour implements AutoCloseable {
   }
 
   /** The result of a request; {@code error} is null if it succeeded. */
-  record Outcome(@Nullable RequestError error, String text) {
+  record Outcome(@Nullable ServerException error, String text) {
     @Override
     public String toString() {
       return text;
@@ -299,9 +299,9 @@ final class Tour implements AutoCloseable {
     try {
       request.run();
       return new Outcome(null, "done");
-    } catch (RequestError e) {
+    } catch (ServerException e) {
       return new Outcome(e, ErrorText.describe(e));
-    } catch (ConnectionError e) {
+    } catch (ConnectionException e) {
       throw new CommandFailed(ErrorText.describe(e), e);
     }
   }

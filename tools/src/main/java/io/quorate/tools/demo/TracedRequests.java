@@ -1,9 +1,9 @@
 package io.quorate.tools.demo;
 
-import io.quorate.client.ConnectionError;
-import io.quorate.client.RequestError;
+import io.quorate.client.ConnectionException;
 import io.quorate.client.ResultPage;
 import io.quorate.client.Row;
+import io.quorate.client.ServerException;
 import io.quorate.client.Statement;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.tools.cli.ErrorText;
@@ -31,7 +31,7 @@ final class TracedRequests {
     /** The request has timed out. A change may or may not have taken effect. */
     UNKNOWN;
 
-    static Outcome of(RequestError error) {
+    static Outcome of(ServerException error) {
       return switch (error.code()) {
         case READ_TIMEOUT, WRITE_TIMEOUT -> UNKNOWN;
         case ALREADY_EXISTS -> EXISTS;
@@ -95,9 +95,9 @@ final class TracedRequests {
     ResultPage page;
     try {
       page = ring.node(node).execute(statement.withTracing());
-    } catch (RequestError e) {
+    } catch (ServerException e) {
       return new Result(Outcome.of(e), ErrorText.describe(e), 0, allSteps(ring, node, e.traceId()));
-    } catch (ConnectionError e) {
+    } catch (ConnectionException e) {
       return new Result(Outcome.UNKNOWN, ErrorText.describe(e), 0, List.of());
     }
     Row row = page.first();

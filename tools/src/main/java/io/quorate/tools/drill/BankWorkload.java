@@ -1,9 +1,9 @@
 package io.quorate.tools.drill;
 
-import io.quorate.client.ConnectionError;
+import io.quorate.client.ConnectionException;
 import io.quorate.client.PreparedStatement;
-import io.quorate.client.RequestError;
 import io.quorate.client.Row;
+import io.quorate.client.ServerException;
 import io.quorate.client.Session;
 import io.quorate.client.Statement;
 import io.quorate.protocol.ConsistencyLevel;
@@ -134,7 +134,7 @@ final class BankWorkload implements AutoCloseable {
         } else {
           check();
         }
-      } catch (RequestError | ConnectionError failure) {
+      } catch (ServerException | ConnectionException failure) {
         failed(transfers, failure);
       }
       ended(begin);

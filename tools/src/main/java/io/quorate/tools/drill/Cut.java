@@ -1,7 +1,7 @@
 package io.quorate.tools.drill;
 
-import io.quorate.client.ConnectionError;
-import io.quorate.client.RequestError;
+import io.quorate.client.ConnectionException;
+import io.quorate.client.ServerException;
 import io.quorate.client.Session;
 import io.quorate.client.Statement;
 import io.quorate.protocol.ConsistencyLevel;
@@ -115,10 +115,10 @@ final class Cut extends Drill {
             Statement.of("SELECT v FROM " + Stage.TABLE + " WHERE id = " + i)
                 .withConsistency(ConsistencyLevel.QUORUM));
         said = "an answer";
-      } catch (RequestError e) {
+      } catch (ServerException e) {
         refused += e.code() == ErrorCode.UNAVAILABLE ? 1 : 0;
         said = ErrorText.describe(e);
-      } catch (ConnectionError e) {
+      } catch (ConnectionException e) {
         said = ErrorText.describe(e);
       }
       longestMillis = Math.max(longestMillis, (System.nanoTime() - begin) / 1e6);

@@ -1,7 +1,7 @@
 package io.quorate.tools.drill;
 
-import io.quorate.client.ConnectionError;
-import io.quorate.client.RequestError;
+import io.quorate.client.ConnectionException;
+import io.quorate.client.ServerException;
 import io.quorate.node.api.Json;
 import io.quorate.tools.cli.CommandFailed;
 import io.quorate.tools.cli.ErrorText;
@@ -196,7 +196,7 @@ public final class DrillCommand implements Callable<Integer> {
       try (Stage stage = new Stage(cluster, drill, first, network, rate, hold, report)) {
         drill.run(stage);
       }
-    } catch (CommandFailed | RequestError | ConnectionError e) {
+    } catch (CommandFailed | ServerException | ConnectionException e) {
       report.promise(false, "the drill was aborted: %s", ErrorText.describe(e));
     } finally {
       clear.run();

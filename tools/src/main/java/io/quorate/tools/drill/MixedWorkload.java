@@ -2,12 +2,12 @@ package io.quorate.tools.drill;
 
 import io.quorate.client.Change;
 import io.quorate.client.ChangeFeed;
-import io.quorate.client.ConnectionError;
+import io.quorate.client.ConnectionException;
 import io.quorate.client.FeedPage;
-import io.quorate.client.InvalidCursorError;
+import io.quorate.client.InvalidCursorException;
 import io.quorate.client.PrimaryKey;
-import io.quorate.client.RequestError;
 import io.quorate.client.Row;
+import io.quorate.client.ServerException;
 import io.quorate.client.Session;
 import io.quorate.client.SessionBuilder;
 import io.quorate.client.Statement;
@@ -194,10 +194,10 @@ final class MixedWorkload implements AutoCloseable {
     failed++;
     recentMicros.recordValue(FAILED_MICROS);
     boolean isBug =
-        failure instanceof RequestError error
+        failure instanceof ServerException error
             ? BUGS.contains(error.code())
                 && !ErrorText.describe(error).contains(Response.Failure.OLD_METADATA)
-            : !(failure instanceof ConnectionError);
+            : !(failure instanceof ConnectionException);
     bugs += isBug ? 1 : 0;
     errors.merge(ErrorText.describe(failure), 1, Integer::sum);
   }
@@ -240,7 +240,7 @@ final class MixedWorkload implements AutoCloseable {
   private boolean awaitEqualCopy() {
     try {
       return Stage.await(() -> consume() && Set.copyOf(copy.values()).equals(carts()));
-    } catch (InvalidCursorError failure) {
+    } catch (InvalidCursorException failure) {
       failed(failure);
       return false;
     }

@@ -1,7 +1,7 @@
 package io.quorate.tools.drill;
 
-import io.quorate.client.ConnectionError;
-import io.quorate.client.RequestError;
+import io.quorate.client.ConnectionException;
+import io.quorate.client.ServerException;
 import io.quorate.client.Session;
 import io.quorate.cql.request.BackdatedWrites;
 import io.quorate.environment.Bucket;
@@ -169,8 +169,8 @@ final class RestoreDrillCommand implements Callable<Integer> {
       } catch (CommandFailed
           | IOException
           | UncheckedIOException
-          | ConnectionError
-          | RequestError failure) {
+          | ConnectionException
+          | ServerException failure) {
         progress.println("the drill has failed: " + failure.getMessage());
         pause = pause.compareTo(RETRY) < 0 ? pause : RETRY;
       }

@@ -1,6 +1,6 @@
 package io.quorate.tools.migrate;
 
-import io.quorate.client.RequestError;
+import io.quorate.client.ServerException;
 import io.quorate.migrate.rows.CqlCluster;
 import io.quorate.migrate.rows.CqlRows;
 import io.quorate.migrate.rows.ReadRate;
@@ -142,7 +142,7 @@ final class MigrateCheckCommand implements Callable<Integer> {
         TableLayout layout = TableLayout.read(source.session(), table.keyspace(), table.schema());
         samples.put(
             table.toString(), ScanSample.take(new CqlRows(cluster, layout, rate), ONE_SAMPLE));
-      } catch (RequestError refused) {
+      } catch (ServerException refused) {
         if (refused.code() != ErrorCode.UNAUTHORIZED) { // the plan has named the permission
           String text =
               "the source cannot read it at " + options.sourceLevel + ": " + refused.getMessage();

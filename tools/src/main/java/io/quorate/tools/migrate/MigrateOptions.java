@@ -1,7 +1,7 @@
 package io.quorate.tools.migrate;
 
-import io.quorate.client.ConnectionError;
-import io.quorate.client.RequestError;
+import io.quorate.client.ConnectionException;
+import io.quorate.client.ServerException;
 import io.quorate.client.SessionBuilder;
 import io.quorate.migrate.schema.ChosenTables;
 import io.quorate.migrate.schema.MigratedCluster;
@@ -187,7 +187,7 @@ final class MigrateOptions {
     nodes.forEach(builder::contactPoint);
     try {
       return new ClusterLink(side, builder.build(), login, hasCertificate);
-    } catch (RequestError | ConnectionError e) {
+    } catch (ServerException | ConnectionException e) {
       throw new CommandFailed(side + ": " + ErrorText.describe(e), e);
     }
   }

@@ -2,7 +2,7 @@ package io.quorate.tools.shell;
 
 import io.quorate.client.Change;
 import io.quorate.client.ChangeFeed;
-import io.quorate.client.InvalidCursorError;
+import io.quorate.client.InvalidCursorException;
 import io.quorate.client.Row;
 import io.quorate.client.Session;
 import io.quorate.protocol.ColumnSpec;
@@ -80,7 +80,7 @@ record ChangeWatch(String select, boolean withRows, long limit) {
       }
     } catch (InterruptedException e) {
       screen.messages().println(); // after the ^C of the terminal
-    } catch (InvalidCursorError | IllegalArgumentException e) {
+    } catch (InvalidCursorException | IllegalArgumentException e) {
       throw new CommandFailed(String.valueOf(e.getMessage()), e);
     }
   }

@@ -1,9 +1,9 @@
 package io.quorate.tools.shell;
 
-import io.quorate.client.ConnectionError;
-import io.quorate.client.RequestError;
+import io.quorate.client.ConnectionException;
 import io.quorate.client.ResultPage;
 import io.quorate.client.Row;
+import io.quorate.client.ServerException;
 import io.quorate.client.Session;
 import io.quorate.client.SessionBuilder;
 import io.quorate.client.Statement;
@@ -206,7 +206,7 @@ final class Interpreter implements AutoCloseable {
 
   /** Adds "did you mean" to an error about an unknown name. */
   private RuntimeException withSimilarName(RuntimeException failure, String statement) {
-    if (!(failure instanceof RequestError refusal) || refusal.code() != ErrorCode.INVALID) {
+    if (!(failure instanceof ServerException refusal) || refusal.code() != ErrorCode.INVALID) {
       return failure;
     }
     try {
@@ -217,7 +217,7 @@ final class Interpreter implements AutoCloseable {
           : new CommandFailed(
               ErrorText.describe(failure) + "; did you mean " + ResultPrinter.escape(name) + "?",
               failure);
-    } catch (RequestError | ConnectionError e) {
+    } catch (ServerException | ConnectionException e) {
       failure.addSuppressed(e); // the error of the statement matters more
       return failure;
     }
@@ -352,7 +352,7 @@ final class Interpreter implements AutoCloseable {
     traceId = null;
     try {
       statement.run();
-    } catch (RequestError e) {
+    } catch (ServerException e) {
       traceId = e.traceId();
       printTrace();
       throw e;
@@ -367,7 +367,7 @@ final class Interpreter implements AutoCloseable {
     }
     try {
       new TracePrinter(session, out).print(traceId);
-    } catch (CommandFailed | RequestError | ConnectionError e) {
+    } catch (CommandFailed | ServerException | ConnectionException e) {
       out.println("the trace is not available: " + e.getMessage());
     }
   }
@@ -434,7 +434,7 @@ final class Interpreter implements AutoCloseable {
   private @Nullable Session batchSession() {
     try {
       return builder.copy().batchWorkload().build();
-    } catch (RequestError | ConnectionError e) {
+    } catch (ServerException | ConnectionException e) {
       new CopyProgress(screen).note("not as batch work: " + ErrorText.describe(e));
       return null;
     }
@@ -475,7 +475,7 @@ final class Interpreter implements AutoCloseable {
     long begin = System.nanoTime();
     try {
       return session.execute(statement);
-    } catch (RequestError e) {
+    } catch (ServerException e) {
       String explained =
           e.code() == ErrorCode.SYNTAX_ERROR
               ? SyntaxErrorText.of(statement.text(), line, String.valueOf(e.getMessage()))
@@ -484,7 +484,7 @@ final class Interpreter implements AutoCloseable {
         throw e;
       }
       throw new SyntaxFailure(explained, e);
-    } catch (ConnectionError e) {
+    } catch (ConnectionException e) {
       if (!e.isConnectionLost() && !e.isTimeout()) {
         throw e;
       }
@@ -504,9 +504,9 @@ final class Interpreter implements AutoCloseable {
     try (Session _ = builder.copy().build()) {
       return "the node accepts new connections, so it has restarted or dropped this one, or the"
           + " network has failed";
-    } catch (RequestError e) {
+    } catch (ServerException e) {
       return "the node now refuses this session (" + e.getMessage() + ")";
-    } catch (ConnectionError e) {
+    } catch (ConnectionException e) {
       return "the node has stopped, or cannot be reached (" + e.getMessage() + ")";
     }
   }

@@ -6,12 +6,12 @@ import static org.junit.jupiter.api.Assumptions.abort;
 
 import io.quorate.client.Change;
 import io.quorate.client.ChangeFeed;
-import io.quorate.client.ConnectionError;
+import io.quorate.client.ConnectionException;
 import io.quorate.client.FeedPage;
-import io.quorate.client.InvalidCursorError;
+import io.quorate.client.InvalidCursorException;
 import io.quorate.client.PrimaryKey;
-import io.quorate.client.RequestError;
 import io.quorate.client.Row;
+import io.quorate.client.ServerException;
 import io.quorate.client.Session;
 import io.quorate.node.Patience;
 import io.quorate.system.Clients;
@@ -190,7 +190,7 @@ class ChangeFeedTest {
     assertThat(catchUp(feed).getFirst().row()).hasToString("{id=1, a=new, v=null}");
     run("TRUNCATE altered");
     assertThatThrownBy(feed::next)
-        .isInstanceOf(InvalidCursorError.class)
+        .isInstanceOf(InvalidCursorException.class)
         .hasMessageContaining("store.altered was truncated");
   }
 
@@ -205,7 +205,7 @@ class ChangeFeedTest {
         create + " AND CLUSTERING ORDER BY (c DESC)",
         "INSERT INTO again (k, c) VALUES (0, 1)",
         "INSERT INTO again (k, c) VALUES (0, 9)");
-    assertThatThrownBy(feed::next).isInstanceOf(InvalidCursorError.class);
+    assertThatThrownBy(feed::next).isInstanceOf(InvalidCursorException.class);
     catchUp(feed.after(null));
 
     run("DELETE FROM again WHERE k = 0 AND c > 5");
@@ -237,7 +237,7 @@ class ChangeFeedTest {
   @Test
   void otherErrorsAreNotRetried() {
     assertThatThrownBy(session.changes("SELECT * FROM absent")::next)
-        .isInstanceOf(RequestError.class);
+        .isInstanceOf(ServerException.class);
     assertThatThrownBy(session.changes("SELECT customer, item AS it FROM carts")::next)
         .hasMessageEndingWith("without an alias and without JSON: select item");
     Thread.currentThread().interrupt();
@@ -246,7 +246,7 @@ class ChangeFeedTest {
     Session closed = Clients.connect(SharedNode.ADDRESS);
     closed.close();
     assertThatThrownBy(closed.changes("SELECT * FROM store.carts")::next)
-        .isInstanceOf(ConnectionError.class);
+        .isInstanceOf(ConnectionException.class);
   }
 
   @Test

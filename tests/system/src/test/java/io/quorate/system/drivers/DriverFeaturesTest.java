@@ -9,8 +9,8 @@ import io.quorate.client.KeyspaceSchema;
 import io.quorate.client.KeyspaceSchema.ColumnKind;
 import io.quorate.client.KeyspaceSchema.ColumnSchema;
 import io.quorate.client.KeyspaceSchema.TableSchema;
-import io.quorate.client.RequestError;
 import io.quorate.client.Row;
+import io.quorate.client.ServerException;
 import io.quorate.client.Session;
 import io.quorate.client.SessionBuilder;
 import io.quorate.client.Statement;
@@ -138,7 +138,7 @@ class DriverFeaturesTest {
     assertThatThrownBy(() ->
             session.execute(
                 Statement.batch(List.of(good, Statement.of("DELETE FROM no WHERE k = ?", 1)))))
-        .isInstanceOf(RequestError.class);
+        .isInstanceOf(ServerException.class);
     assertThatThrownBy(() -> Statement.batch(List.of(good.withTimestampMicros(1))))
         .hasMessageContaining("set them on the batch");
     assertThatThrownBy(() -> Statement.batch(Collections.nCopies(65_536, good)))
@@ -268,7 +268,7 @@ class DriverFeaturesTest {
   void aSubscriberGetsErrors() {
     Map.of(
             "SELECT v FROM none",
-            RequestError.class,
+            ServerException.class,
             "SELECT c FROM t",
             IllegalArgumentException.class)
         .forEach((query, error) -> {

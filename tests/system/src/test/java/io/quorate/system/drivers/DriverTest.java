@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.netty.buffer.ByteBuf;
 import io.quorate.client.CausalScope;
-import io.quorate.client.ConnectionError;
+import io.quorate.client.ConnectionException;
 import io.quorate.client.PreparedStatement;
-import io.quorate.client.RequestError;
 import io.quorate.client.ResultPage;
 import io.quorate.client.Row;
+import io.quorate.client.ServerException;
 import io.quorate.client.Session;
 import io.quorate.client.SessionBuilder;
 import io.quorate.client.Statement;
@@ -178,7 +178,7 @@ class DriverTest {
       ResultPage begun = own.execute(Statement.of(text).withPageSize(1));
 
       own.execute("USE PAIRS");
-      assertThatThrownBy(() -> own.execute("USE missing")).isInstanceOf(RequestError.class);
+      assertThatThrownBy(() -> own.execute("USE missing")).isInstanceOf(ServerException.class);
       assertThat(values(own, text)).containsExactly(2);
       assertThat(values(own, marked, 77)).containsExactly(2);
       assertThat(own.keyspace()).isEqualTo("pairs");
@@ -270,7 +270,7 @@ class DriverTest {
       Patience.await()
           .untilAsserted(() ->
               assertThatThrownBy(() -> only.execute("SELECT key FROM system.local"))
-                  .isInstanceOf(ConnectionError.class)
+                  .isInstanceOf(ConnectionException.class)
                   .hasMessage(
                       "no node is connected: cannot connect to "
                           + SUBNET.address(3)
@@ -279,7 +279,7 @@ class DriverTest {
       awaitUse(SUBNET.address(3));
       load.awaitProgress();
       Patience.await()
-          .ignoreExceptionsInstanceOf(ConnectionError.class)
+          .ignoreExceptionsInstanceOf(ConnectionException.class)
           .until(() -> only.execute("SELECT key FROM system.local").rows().size() == 1);
     }
   }
@@ -295,7 +295,7 @@ class DriverTest {
         // Only the timeout for connections can end this attempt.
         SessionBuilder hasty = connect(3).connectTimeout(SHORT).requestTimeout(Duration.ofDays(1));
         assertThatThrownBy(hasty::build)
-            .isInstanceOf(ConnectionError.class)
+            .isInstanceOf(ConnectionException.class)
             .hasMessage("no answer from " + SUBNET.address(3) + ":9042 in time");
       } finally {
         third.suspend(false);
@@ -373,16 +373,16 @@ class DriverTest {
   @Test
   void aFailedStartSaysWhatToCorrect() {
     assertThatThrownBy(() -> connect(8).contactPoint(SUBNET.address(9)).build())
-        .isInstanceOf(ConnectionError.class)
+        .isInstanceOf(ConnectionException.class)
         .hasMessage(
             "cannot connect to %s:9042: Connection refused; cannot connect to %s:9042: Connection refused",
             SUBNET.address(8), SUBNET.address(9));
     assertThatThrownBy(() -> connect(1).keyspace("nowhere").build())
-        .isInstanceOf(RequestError.class)
+        .isInstanceOf(ServerException.class)
         .hasMessageContaining("nowhere");
     for (int port : List.of(7000, 7080)) {
       assertThatThrownBy(() -> Session.builder().contactPoint(SUBNET.address(1), port).build())
-          .isInstanceOf(ConnectionError.class)
+          .isInstanceOf(ConnectionException.class)
           .hasMessageContaining("is " + port + " its port for CQL?");
     }
   }
@@ -392,7 +392,7 @@ class DriverTest {
     Session other = connect(1).build();
     other.close();
     assertThatThrownBy(() -> other.execute("SELECT key FROM system.local"))
-        .isInstanceOf(ConnectionError.class)
+        .isInstanceOf(ConnectionException.class)
         .hasMessage("the session is closed");
   }
 

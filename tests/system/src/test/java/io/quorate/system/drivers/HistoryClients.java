@@ -8,11 +8,11 @@ import static io.quorate.protocol.ConsistencyLevel.QUORUM;
 import static io.quorate.protocol.ConsistencyLevel.SERIAL;
 
 import io.quorate.client.CausalScope;
-import io.quorate.client.ConnectionError;
+import io.quorate.client.ConnectionException;
 import io.quorate.client.NodeMetrics;
-import io.quorate.client.RequestError;
 import io.quorate.client.ResultPage;
 import io.quorate.client.Row;
+import io.quorate.client.ServerException;
 import io.quorate.client.Session;
 import io.quorate.client.SessionBuilder;
 import io.quorate.client.Statement;
@@ -206,10 +206,10 @@ final class HistoryClients implements AutoCloseable {
         return Outcome.OK;
       } catch (RuntimeException e) {
         return switch (e instanceof CompletionException ? e.getCause() : e) {
-          case RequestError error when REFUSALS.contains(error.code()) -> Outcome.REFUSED;
-          case RequestError error when error.code().name().matches("(READ|WRITE|CAS)_.*") ->
+          case ServerException error when REFUSALS.contains(error.code()) -> Outcome.REFUSED;
+          case ServerException error when error.code().name().matches("(READ|WRITE|CAS)_.*") ->
               Outcome.UNKNOWN;
-          case ConnectionError _ -> Outcome.UNKNOWN;
+          case ConnectionException _ -> Outcome.UNKNOWN;
           default -> throw e;
         };
       } finally {
@@ -250,7 +250,7 @@ final class HistoryClients implements AutoCloseable {
     void execute(Session session, Statement write) {
       try {
         session.execute(write);
-      } catch (ConnectionError e) {
+      } catch (ConnectionException e) {
         if (!write.isIdempotent()) {
           unordered.add(value);
         }

@@ -3,16 +3,16 @@ package io.quorate.system.drivers;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Timer;
 import io.quorate.client.CausalScope;
-import io.quorate.client.ConnectionError;
+import io.quorate.client.ConnectionException;
 import io.quorate.client.KeyspaceSchema;
 import io.quorate.client.KeyspaceSchema.ColumnSchema;
 import io.quorate.client.Latencies;
 import io.quorate.client.NamedValues;
 import io.quorate.client.NodeMetrics;
 import io.quorate.client.PreparedStatement;
-import io.quorate.client.RequestError;
 import io.quorate.client.ResultPage;
 import io.quorate.client.Row;
+import io.quorate.client.ServerException;
 import io.quorate.client.Session;
 import io.quorate.client.SessionBuilder;
 import io.quorate.client.Statement;
@@ -178,9 +178,9 @@ final class JavaDriverExample {
   private void handleErrors(Statement statement) {
     try {
       session.execute(statement.withTimeout(Duration.ofSeconds(2)));
-    } catch (RequestError e) {
+    } catch (ServerException e) {
       out.println(e.code() + ": " + e.getMessage());
-    } catch (ConnectionError e) {
+    } catch (ConnectionException e) {
       out.println("no answer: " + e.getMessage());
     }
   }

@@ -16,8 +16,8 @@ import com.datastax.oss.driver.api.core.servererrors.OverloadedException;
 import com.datastax.oss.driver.api.core.servererrors.UnauthorizedException;
 import com.datastax.oss.driver.api.core.servererrors.WriteTimeoutException;
 import com.datastax.oss.driver.api.core.uuid.Uuids;
-import io.quorate.client.RequestError;
 import io.quorate.client.ResultPage;
+import io.quorate.client.ServerException;
 import io.quorate.client.Session;
 import io.quorate.client.Statement;
 import io.quorate.client.TransactionBuilder;
@@ -329,7 +329,7 @@ class TransactionDriversTest {
       // The timer of a node has steps of 16 ms, so a fast machine may complete a few of them.
       assertThatThrownBy(() -> IntStream.range(0, 100).forEach(_ -> session.execute(hasty)))
           .isInstanceOfSatisfying(
-              RequestError.class,
+              ServerException.class,
               error ->
                   assertThat(ErrorText.of(error)).startsWith("timeout: The transaction timed out"));
     }

@@ -3,7 +3,7 @@ package io.quorate.tools.demo;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorate.client.RequestError;
+import io.quorate.client.ServerException;
 import io.quorate.client.Statement;
 import io.quorate.node.Browser;
 import io.quorate.protocol.ConsistencyLevel;
@@ -143,7 +143,7 @@ class PlaygroundTest {
     press("Change the schema there", "refuses");
     PlaygroundNode minority = playground.ring().node("A");
     Statement quorumRead = shownRow().select().withConsistency(ConsistencyLevel.QUORUM);
-    assertThatThrownBy(() -> minority.execute(quorumRead)).isInstanceOf(RequestError.class);
+    assertThatThrownBy(() -> minority.execute(quorumRead)).isInstanceOf(ServerException.class);
     press("Try the majority", "stale row");
     String change = browser.text("#metadata .clients [data-name=D] text");
     shows("#logs [data-name=D]", change);

@@ -3,7 +3,7 @@ package io.quorate.tools.shell;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorate.client.RequestError;
+import io.quorate.client.ServerException;
 import io.quorate.client.Session;
 import io.quorate.node.Patience;
 import io.quorate.protocol.ConsistencyLevel;
@@ -69,7 +69,7 @@ class CopyTest {
         """);
     // A new cluster refuses TRUNCATE until all nodes are known to support it.
     Patience.await()
-        .ignoreExceptionsInstanceOf(RequestError.class)
+        .ignoreExceptionsInstanceOf(ServerException.class)
         .until(() -> run("TRUNCATE orders;").isEmpty());
   }
 
@@ -375,7 +375,7 @@ class CopyTest {
     String file = file("older.csv", "1,2,lamp\n");
     run("CONSISTENCY THREE;");
     assertThatThrownBy(() -> run("COPY orders TO '" + file + "' WITH MAXATTEMPTS = 1;"))
-        .isInstanceOf(RequestError.class);
+        .isInstanceOf(ServerException.class);
     run("CONSISTENCY ONE;");
     assertThat(Path.of(file)).hasContent("1,2,lamp\n");
     assertThat(Path.of(file + ".part")).doesNotExist();

@@ -4,7 +4,7 @@ package io.quorate.client;
  * No node has answered: no node could be reached, the connection broke, or the timeout passed. The
  * outcome of a write is then unknown.
  */
-public final class ConnectionError extends RuntimeException {
+public final class ConnectionException extends QuorateException {
   private static final long serialVersionUID = 1;
 
   private enum Kind {
@@ -15,34 +15,34 @@ public final class ConnectionError extends RuntimeException {
 
   private final Kind kind;
 
-  ConnectionError(String message) {
+  ConnectionException(String message) {
     this(message, Kind.OTHER);
   }
 
-  ConnectionError(String message, Throwable cause) {
+  ConnectionException(String message, Throwable cause) {
     super(message, cause);
     this.kind = Kind.OTHER;
   }
 
   /** Creates the same error with the stack trace of the current thread. */
-  ConnectionError(ConnectionError original) {
+  ConnectionException(ConnectionException original) {
     super(original.getMessage(), original);
     this.kind = original.kind;
   }
 
-  private ConnectionError(String message, Kind kind) {
+  private ConnectionException(String message, Kind kind) {
     super(message);
     this.kind = kind;
   }
 
   /** Creates the error for a request that was sent and got no answer in time. */
-  static ConnectionError timeout(String message) {
-    return new ConnectionError(message, Kind.TIMEOUT);
+  static ConnectionException timeout(String message) {
+    return new ConnectionException(message, Kind.TIMEOUT);
   }
 
   /** Creates the error for a request whose connection has ended before the answer. */
-  static ConnectionError lost(String message) {
-    return new ConnectionError(message, Kind.CONNECTION_LOST);
+  static ConnectionException lost(String message) {
+    return new ConnectionException(message, Kind.CONNECTION_LOST);
   }
 
   /** Returns whether the timeout passed while a node had the request. */

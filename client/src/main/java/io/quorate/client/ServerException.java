@@ -10,18 +10,18 @@ import org.jspecify.annotations.Nullable;
  * The cluster answered with an error. {@link #code} tells the kind, and {@link #details} the
  * numbers of replicas that answered and were required, if the error has them.
  */
-public final class RequestError extends RuntimeException {
+public final class ServerException extends QuorateException {
   private static final long serialVersionUID = 1;
 
   private final ErrorCode code;
   private final transient ErrorDetails details;
   private final @Nullable UUID traceId;
 
-  RequestError(Response.Failure failure) {
+  ServerException(Response.Failure failure) {
     this(failure, null);
   }
 
-  RequestError(Response.Failure failure, @Nullable UUID traceId) {
+  ServerException(Response.Failure failure, @Nullable UUID traceId) {
     super(failure.message());
     this.traceId = traceId;
     this.code = failure.code();
@@ -29,7 +29,7 @@ public final class RequestError extends RuntimeException {
   }
 
   /** Creates the same error with the stack trace of the current thread. */
-  RequestError(RequestError original) {
+  ServerException(ServerException original) {
     super(original.getMessage(), original);
     this.traceId = original.traceId;
     this.code = original.code;
