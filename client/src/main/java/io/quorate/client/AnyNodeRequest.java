@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A request that any node can answer and that changes no data: the preparation of a statement, or a
  * reading of the clock. If it fails for a reason that concerns one node alone, or if the node is
- * silent, the next node is tried. When no node is left, all of them are tried again after a pause,
+ * silent, the next node is tried. When no node is left, all of them are tried again after a backoff,
  * as in {@link Execution}.
  */
 final class AnyNodeRequest<T> {
@@ -23,7 +23,7 @@ final class AnyNodeRequest<T> {
   // Used by the last attempt alone.
   private Routes.Route nodes;
   private @Nullable NodePool node;
-  private int pauses;
+  private int rounds;
 
   private AnyNodeRequest(
       Cluster cluster,
@@ -59,7 +59,7 @@ final class AnyNodeRequest<T> {
    */
   private void tryNext(@Nullable RuntimeException last) {
     if (!future.isDone() && !sendToNext()) {
-      tryLater(last == null ? nodes.notConnected(node) : last);
+      retryAfterBackoff(last == null ? nodes.notConnected(node) : last);
     }
   }
 
@@ -77,9 +77,9 @@ final class AnyNodeRequest<T> {
     return true;
   }
 
-  private void tryLater(RuntimeException last) {
-    cluster.tryLater(
-        pauses++,
+  private void retryAfterBackoff(RuntimeException last) {
+    cluster.retryAfterBackoff(
+        rounds++,
         deadlineNanos,
         () -> {
           nodes = cluster.routeToAnyNode();
@@ -130,7 +130,7 @@ final class AnyNodeRequest<T> {
     }
 
     @Override
-    public boolean mayRepeatElsewhere() {
+    public boolean mayRetryElsewhere() {
       return true;
     }
   }

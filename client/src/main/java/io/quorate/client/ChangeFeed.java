@@ -149,7 +149,7 @@ public final class ChangeFeed {
   }
 
   /**
-   * Like {@link #next}, with at most one attempt and without pauses. So one thread can follow
+   * Like {@link #next}, with at most one attempt and no backoff. So one thread can follow
    * several feeds.
    *
    * @return null if the next page is not due yet, or after a transient error
@@ -180,7 +180,7 @@ public final class ChangeFeed {
       throw error;
     } else if (!Thread.currentThread().isInterrupted()) {
       onRetry.accept(error);
-      dueNanos = System.nanoTime() + RetryPauses.pauseNanos(failures);
+      dueNanos = System.nanoTime() + RetryBackoff.delayNanos(failures);
       failures = Math.min(failures + 1, MAX_DOUBLINGS);
     }
   }

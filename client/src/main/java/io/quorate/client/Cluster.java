@@ -38,7 +38,7 @@ final class Cluster {
   private final Map<InetSocketAddress, NodePool> pools = new ConcurrentHashMap<>();
   private final AtomicInteger rotation = new AtomicInteger();
   private final AtomicInteger anyNodeRotation = new AtomicInteger();
-  private final RepeatBudget repeatBudget = new RepeatBudget(rotation);
+  private final RetryBudget retryBudget = new RetryBudget(rotation);
   private final AtomicBoolean refreshScheduled = new AtomicBoolean();
   private volatile Routes routes = new Routes(TokenMap.NONE, "", Map.of());
   private final NodePool.Observer observer = new PoolObserver();
@@ -389,33 +389,33 @@ final class Cluster {
   }
 
   /**
-   * Lets a statement try all nodes again after a pause.
+   * Lets a statement try all nodes again after a backoff.
    *
-   * @param pauses the number of its pauses before this one
-   * @param giveUp runs instead if its time limit or the {@link RepeatBudget} do not allow it, or if
+   * @param rounds the number of earlier backoffs
+   * @param giveUp runs instead if its time limit or the {@link RetryBudget} do not allow it, or if
    *     the session is closed before
    */
-  void tryLater(int pauses, long deadlineNanos, Runnable task, Runnable giveUp) {
-    long pauseNanos = RetryPauses.pauseNanos(pauses);
-    if (RetryPauses.isAllowed(pauses, pauseNanos, deadlineNanos - System.nanoTime())
-        && repeatBudget.take()) {
-      later(pauseNanos, task, giveUp);
+  void retryAfterBackoff(int rounds, long deadlineNanos, Runnable task, Runnable giveUp) {
+    long delayNanos = RetryBackoff.delayNanos(rounds);
+    if (RetryBackoff.isAllowed(rounds, delayNanos, deadlineNanos - System.nanoTime())
+        && retryBudget.take()) {
+      later(delayNanos, task, giveUp);
     } else {
       giveUp.run();
     }
   }
 
   /** The budget that all statements share. */
-  RepeatBudget repeatBudget() {
-    return repeatBudget;
+  RetryBudget retryBudget() {
+    return retryBudget;
   }
 
   /**
-   * Runs a task on an event loop after a pause.
+   * Runs a task on an event loop after a backoff.
    *
    * @param cancelled runs instead if the session is closed before
    */
-  void later(long pauseNanos, Runnable task, Runnable cancelled) {
+  void later(long delayNanos, Runnable task, Runnable cancelled) {
     if (closed) {
       cancelled.run(); // an event loop that is ending may accept a timer, and never cancel it
       return;
@@ -423,7 +423,7 @@ final class Cluster {
     try {
       loops
           .next()
-          .schedule(task, pauseNanos, TimeUnit.NANOSECONDS)
+          .schedule(task, delayNanos, TimeUnit.NANOSECONDS)
           .addListener(timer -> {
             if (timer.isCancelled()) {
               cancelled.run();

@@ -39,7 +39,7 @@ import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One connection to one node. Each request has a stream id, which its response repeats. Requests
+ * One connection to one node. Each request has a stream id, which its response echoes. Requests
  * from one batch of work are sent with one write.
  *
  * <p>Owned by its event loop. {@link #send} may be called from any thread.
@@ -101,8 +101,8 @@ final class Connection {
       failed(error);
     }
 
-    /** Returns whether the request may be repeated on another node. */
-    default boolean mayRepeatElsewhere() {
+    /** Returns whether the request may be retried on another node. */
+    default boolean mayRetryElsewhere() {
       return false;
     }
 
@@ -521,7 +521,7 @@ final class Connection {
     }
   }
 
-  /** Fails all requests that can safely be repeated on another node. */
+  /** Fails all requests that can safely be retried on another node. */
   void abandon() {
     if (!loop.inEventLoop()) {
       loop.execute(this::abandon);
@@ -529,7 +529,7 @@ final class Connection {
     }
     for (int stream = 0; stream < nextStream; stream++) {
       Callback callback = waiting[stream];
-      if (callback != null && callback.mayRepeatElsewhere()) {
+      if (callback != null && callback.mayRetryElsewhere()) {
         waiting[stream] = ORPHAN;
         silence.forget(stream);
         callback.failed(new ConnectionException(text(address) + " is reported as down"));

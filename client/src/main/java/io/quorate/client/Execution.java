@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
  * executing it, the next node is tried. When the outcome is unknown, this is done only for
  * idempotent statements.
  *
- * <p>When no node is left, all of them are tried again after a pause ({@link RetryPauses}), as long
- * as the time limit and the {@link RepeatBudget} allow. After a refusal for overload, the nodes
+ * <p>When no node is left, all of them are tried again after a backoff ({@link RetryBackoff}), as long
+ * as the time limit and the {@link RetryBudget} allow. After a refusal for overload, the nodes
  * that refused requests for that reason a moment ago are skipped, so that the cluster is spared.
  *
  * <p>A node that reports too few replicas may itself be cut off from the cluster, so one other node
@@ -37,13 +37,13 @@ import org.jspecify.annotations.Nullable;
  * <p>An idempotent write has the same timestamp each time it is sent. Example: A is paused, and B
  * applies x = 1 instead. The application then writes x = 2. When A resumes, it applies x = 1 too,
  * but x = 2 stays, because its timestamp is newer. Conditional updates get a new timestamp each
- * time they are applied, so a silent node is no reason to repeat them.
+ * time they are applied, so a silent node is no reason to retry them.
  *
  * <p>A transaction has the same request id each time it is sent, so the cluster applies it once. It
- * is repeated when its outcome is unknown. One with {@code now()} or {@code uuid()} in a key cannot
- * have an id, so it is not repeated.
+ * is retried when its outcome is unknown. One with {@code now()} or {@code uuid()} in a key cannot
+ * have an id, so it is not retried.
  *
- * <p>If no repetition of a change gets the outcome, the first error is reported, because a later
+ * <p>If no retry of a change gets the outcome, the first error is reported, because a later
  * refusal does not mean that the change was not applied.
  */
 final class Execution implements Connection.Callback {
@@ -77,7 +77,7 @@ final class Execution implements Connection.Callback {
   private @Nullable ResultMetadata known;
 
   /** The number of times that all nodes have been tried in vain. */
-  private int pauses;
+  private int rounds;
 
   /** The trace of the last response; null if the statement is not traced. */
   private volatile @Nullable UUID traceId;
@@ -141,7 +141,7 @@ final class Execution implements Connection.Callback {
   private void sendFirst() {
     Connection first = nextConnection(false);
     if (first == null) {
-      tryLater(nodes.notConnected(node));
+      retryAfterBackoff(nodes.notConnected(node));
     } else {
       send(first);
     }
@@ -214,15 +214,15 @@ final class Execution implements Connection.Callback {
     if (isTooLate()) {
       fail(last);
     } else if (!sendToNext(skipsOverloaded)) {
-      tryLater(last);
+      retryAfterBackoff(last);
     }
   }
 
-  /** Tries all nodes again after a pause, or gives up. */
-  private void tryLater(RuntimeException last) {
+  /** Tries all nodes again after a backoff, or gives up. */
+  private void retryAfterBackoff(RuntimeException last) {
     Cluster cluster = session.cluster();
-    cluster.tryLater(
-        pauses++,
+    cluster.retryAfterBackoff(
+        rounds++,
         deadlineNanos,
         () -> {
           nodes = cluster.route(statement);
@@ -385,7 +385,7 @@ final class Execution implements Connection.Callback {
       // Another node would send it to the same replicas.
       ServerException error = new ServerException(failure, traceId);
       refusal = error;
-      tryLater(error);
+      retryAfterBackoff(error);
     } else if (concernsNode(code)) {
       ServerException error = new ServerException(failure, traceId);
       refusal = error;
@@ -397,12 +397,12 @@ final class Execution implements Connection.Callback {
 
   private void failedAtReplicas(ServerException error, boolean isUnknown) {
     // This must be known before the search for another node forgets the connection.
-    boolean isRepeated = isUnknown && isRepeatableTransaction();
+    boolean isRetried = isUnknown && isRetryableTransaction();
     if (mayAskAnother(error.code()) && !isTooLate() && sendToNext(false)) {
       return;
     }
-    if (isRepeated) {
-      tryLater(error);
+    if (isRetried) {
+      retryAfterBackoff(error);
     } else {
       fail(error);
     }
@@ -441,8 +441,8 @@ final class Execution implements Connection.Callback {
     boolean isUseful =
         switch (code) {
           case UNAVAILABLE -> true;
-          case READ_TIMEOUT, WRITE_TIMEOUT -> mayRepeatElsewhere();
-          case CAS_WRITE_UNKNOWN -> isRepeatableTransaction();
+          case READ_TIMEOUT, WRITE_TIMEOUT -> mayRetryElsewhere();
+          case CAS_WRITE_UNKNOWN -> isRetryableTransaction();
           default -> false;
         };
     boolean isFirst = !hasAskedAnother;
@@ -485,7 +485,7 @@ final class Execution implements Connection.Callback {
           }
 
           @Override
-          public boolean mayRepeatElsewhere() {
+          public boolean mayRetryElsewhere() {
             return true;
           }
         });
@@ -495,7 +495,7 @@ final class Execution implements Connection.Callback {
   public void failed(ConnectionException error) {
     health().unanswered(error);
     noteUnknownOutcome(error);
-    if (mayRepeatElsewhere()) {
+    if (mayRetryElsewhere()) {
       tryNext(error, false);
     } else {
       fail(error);
@@ -513,11 +513,11 @@ final class Execution implements Connection.Callback {
   }
 
   @Override
-  public boolean mayRepeatElsewhere() {
-    return statement.isIdempotent() || statement.isRead() || isRepeatableTransaction();
+  public boolean mayRetryElsewhere() {
+    return statement.isIdempotent() || statement.isRead() || isRetryableTransaction();
   }
 
-  private boolean isRepeatableTransaction() {
+  private boolean isRetryableTransaction() {
     Connection used = connection;
     return requestId != null && statement.isTransaction() && used != null && used.knowsRequestIds();
   }
@@ -534,7 +534,7 @@ final class Execution implements Connection.Callback {
     }
   }
 
-  /** A text without values may be a query that always takes long, so it is not repeated. */
+  /** A text without values may be a query that always takes long, so it is not retried. */
   @Override
   public void late(long waitedNanos) {
     PreparedStatement prepared = statement.prepared();
@@ -558,7 +558,7 @@ final class Execution implements Connection.Callback {
       return;
     }
     Connection other = next.connection(nodes.token());
-    if (other != null && session.cluster().repeatBudget().take()) {
+    if (other != null && session.cluster().retryBudget().take()) {
       hasCopy = true;
       wasCopied = true;
       next.health().speculating();

@@ -15,7 +15,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The connections to one node. A broken connection is replaced after a pause that grows from 50 ms
+ * The connections to one node. A broken connection is replaced after a backoff that grows from 50 ms
  * to 5 s, or immediately when the cluster reports the node as up. Safe for concurrent use.
  *
  * <p>With the first statement whose row is known, the pool begins to open a connection to each
@@ -190,7 +190,7 @@ final class NodePool {
 
   /**
    * Marks the node as down. Its connections may stay open for a long time, so requests that can
-   * safely be repeated are moved to other nodes now.
+   * safely be retried are moved to other nodes now.
    */
   void down() {
     isDown = true;

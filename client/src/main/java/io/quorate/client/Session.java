@@ -231,13 +231,13 @@ public final class Session implements AutoCloseable {
         });
   }
 
-  /** Prepares the texts of a batch. Like a single statement, it is repeated once for new types. */
+  /** Prepares the texts of a batch. Like a single statement, it is retried once for new types. */
   private CompletableFuture<ResultPage> bindAndExecuteBatch(
       Statement statement,
       BatchParts batch,
       @Nullable String inKeyspace,
       Call call,
-      boolean mayRepeat) {
+      boolean mayRetry) {
     Map<String, CompletableFuture<PreparedStatement>> byText = new HashMap<>();
     for (Statement part : batch.statements()) {
       if (part.isUnbound()) {
@@ -252,7 +252,7 @@ public final class Session implements AutoCloseable {
         .thenCompose(
             bound -> Execution.start(this, statement.with(bound).inKeyspace(inKeyspace), call))
         .exceptionallyCompose(error -> {
-          if (!mayRepeat
+          if (!mayRetry
               || byText.values().stream().noneMatch(each -> mayHaveOldTypes(error, each))) {
             return CompletableFuture.failedFuture(error);
           }

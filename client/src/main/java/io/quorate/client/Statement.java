@@ -337,7 +337,7 @@ public final class Statement {
    * often the application executes it. Each execution within five minutes gets the first answer.
    * Use this to learn the outcome after a time-out. It has no effect on other statements.
    *
-   * <p>Without this, each execution of a transaction is a new one. The driver itself repeats it
+   * <p>Without this, each execution of a transaction is a new one. The driver itself retries it
    * safely in any case.
    */
   public Statement once() {
@@ -368,7 +368,7 @@ public final class Statement {
    * the clock of the cluster, which takes a round trip.
    *
    * <p>Do not use this for statements that add to a counter, a list or, with {@code IF}, a value,
-   * nor for those that contain {@code now()} or {@code uuid()}. A repeated {@code TRUNCATE} or
+   * nor for those that contain {@code now()} or {@code uuid()}. A retried {@code TRUNCATE} or
    * conditional update can undo a later write.
    */
   public Statement idempotent() {

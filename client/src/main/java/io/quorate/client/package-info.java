@@ -32,7 +32,7 @@
  *       new addresses. {@code SessionTls}, {@code PasswordLogin}: the first steps of a connection.
  *       {@code NettyTransport}: the event loops and sockets of Netty.
  *   <li>{@code Execution}: the execution of a statement, with retries on other nodes. {@code
- *       RetryPauses}: the pauses between retries. {@code RepeatBudget}: limits them. {@code
+ *       RetryBackoff}: the delays between retries. {@code RetryBudget}: limits them. {@code
  *       TextKind}: tells reads, writes and transactions apart. {@code AnyNodeRequest}: prepares a
  *       statement or reads the clock.
  *   <li>{@code WriteOrder}, {@code TimestampGenerator}: the timestamps that keep writes in order.

@@ -55,17 +55,17 @@ class OverloadTest {
 
   /** A node can seem silent because it is overloaded. */
   @Test
-  void oneOfTenStatementsMayBeRepeatedForASilentNode() {
+  void oneOfTenStatementsMayBeRetriedForASilentNode() {
     AtomicInteger statements = new AtomicInteger(Integer.MAX_VALUE - 5_000);
-    RepeatBudget budget = new RepeatBudget(statements);
-    assertThat(repeated(budget)).isEqualTo(RepeatBudget.BURST);
+    RetryBudget budget = new RetryBudget(statements);
+    assertThat(retried(budget)).isEqualTo(RetryBudget.BURST);
     statements.addAndGet(50);
-    assertThat(repeated(budget)).isEqualTo(5);
+    assertThat(retried(budget)).isEqualTo(5);
     statements.addAndGet(1_000_000);
-    assertThat(repeated(budget)).isEqualTo(RepeatBudget.BURST);
+    assertThat(retried(budget)).isEqualTo(RetryBudget.BURST);
   }
 
-  private static int repeated(RepeatBudget budget) {
+  private static int retried(RetryBudget budget) {
     int count = 0;
     while (budget.take()) {
       count++;

@@ -40,7 +40,7 @@ class RefusalTest {
     return requests;
   }
 
-  /** The nodes have not executed it, so even an increment is safe to repeat. */
+  /** The nodes have not executed it, so even an increment is safe to retry. */
   @Test
   void aStatementIsTriedAgainAfterAPause() {
     AtomicInteger requests = refuse(5);
@@ -55,14 +55,14 @@ class RefusalTest {
         .isInstanceOf(ServerException.class)
         .hasMessage("too busy");
     assertThat(requests)
-        .hasValueBetween(RetryPauses.MAX_PAUSES + 1, 3 * (RetryPauses.MAX_PAUSES + 1));
+        .hasValueBetween(RetryBackoff.MAX_ROUNDS + 1, 3 * (RetryBackoff.MAX_ROUNDS + 1));
   }
 
   /** So the application gets the refusal of the node, and not a timeout. */
   @Test
   void noPauseEndsAfterTheTimeLimit() {
-    assertThat(RetryPauses.isAllowed(0, 10, 11)).isTrue();
-    assertThat(RetryPauses.isAllowed(0, 10, 10)).isFalse();
+    assertThat(RetryBackoff.isAllowed(0, 10, 11)).isTrue();
+    assertThat(RetryBackoff.isAllowed(0, 10, 10)).isFalse();
   }
 
   @Test
@@ -76,10 +76,10 @@ class RefusalTest {
 
   @Test
   void theDriverMakesPausesThatGrow() {
-    for (int number = 0; number < RetryPauses.MAX_PAUSES; number++) {
+    for (int number = 0; number < RetryBackoff.MAX_ROUNDS; number++) {
       long longest = TimeUnit.MILLISECONDS.toNanos(10L << number);
       for (int i = 0; i < 100; i++) {
-        assertThat(RetryPauses.pauseNanos(number)).isBetween(longest / 2, longest);
+        assertThat(RetryBackoff.delayNanos(number)).isBetween(longest / 2, longest);
       }
     }
   }

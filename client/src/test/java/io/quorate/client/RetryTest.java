@@ -76,7 +76,7 @@ class RetryTest {
 
   /** The first node may have executed the write. */
   @Test
-  void aWriteThatIsNotIdempotentIsNotRepeated() {
+  void aWriteThatIsNotIdempotentIsNotRetried() {
     for (int i = 0; i < 3; i++) {
       cluster.node(i).breaksConnections();
     }
@@ -88,7 +88,7 @@ class RetryTest {
 
   /** UNAVAILABLE would tell the application that nothing was written. */
   @Test
-  void aRefusedRepetitionOfAWriteDoesNotHideThatTheOutcomeIsUnknown() {
+  void aRefusedRetryOfAWriteDoesNotHideThatTheOutcomeIsUnknown() {
     for (int i = 0; i < 3; i++) {
       cluster
           .node(i)
@@ -133,7 +133,7 @@ class RetryTest {
     assertAnsweredByCopies();
   }
 
-  /** Without a copy, the driver would repeat the statement only after its connection has failed. */
+  /** Without a copy, the driver would retry the statement only after its connection has failed. */
   private void assertAnsweredByCopies() {
     Collection<NodeMetrics> nodes = session.metrics().values();
     assertThat(nodes).anyMatch(node -> node.speculativeRequests() > 0);
@@ -155,7 +155,7 @@ class RetryTest {
 
   /** The silent node executes the write later, and could so replace a newer value. */
   @Test
-  void aWriteThatWaitsForASilentNodeIsNotRepeated() {
+  void aWriteThatWaitsForASilentNodeIsNotRetried() {
     cluster.node(1).pause();
     executeOnEachNode(Statement.of("UPDATE t SET v = v + 1"));
     executeOnEachNode(Statement.of("UPDATE t SET v = 1 IF v = 0").idempotent());
@@ -222,7 +222,7 @@ class RetryTest {
 
   /** The node answers other requests meanwhile. */
   @Test
-  void aReadThatTakesLongIsNotRepeated() {
+  void aReadThatTakesLongIsNotRetried() {
     cluster.node(1).answers(request -> null);
     Statement read = Statement.of("SELECT v FROM t").withTimeout(Duration.ofSeconds(1));
     assertThatThrownBy(
@@ -240,7 +240,7 @@ class RetryTest {
   }
 
   @Test
-  void anErrorOfTheStatementIsNotRepeated() {
+  void anErrorOfTheStatementIsNotRetried() {
     answerEverywhere(new Response.Failure(ErrorCode.INVALID, "no such column"));
     assertThatThrownBy(() -> session.execute("SELECT w FROM t"))
         .isInstanceOf(ServerException.class)
@@ -374,7 +374,7 @@ class RetryTest {
             return withMetadata(after, true);
           });
     }
-    // The driver would repeat a read that fails.
+    // The driver would retry a read that fails.
     PreparedStatement update = session.prepare("UPDATE t SET v = 8 IF v = 9");
     CompletableFuture<ResultPage> first = session.executeAsync(update.bind());
     arrived.join();

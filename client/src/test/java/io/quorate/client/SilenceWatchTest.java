@@ -6,7 +6,7 @@ import io.quorate.client.SilenceWatch.Finding;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
-/** If this breaks, a short pause of a node delays requests, or requests are repeated needlessly. */
+/** If this breaks, a short pause of a node delays requests, or requests are retried needlessly. */
 class SilenceWatchTest {
   private final SilenceWatch watch = new SilenceWatch();
   private long now;
@@ -52,7 +52,7 @@ class SilenceWatchTest {
   void theIntervalFollowsTheUsualResponseTime() {
     assertThat(intervalMillis(20, 20)).isBetween(50L, 80L);
     assertThat(intervalMillis(1, 1)).isEqualTo(4);
-    assertThat(intervalMillis(1, 100)).isEqualTo(4); // one of a hundred is late, as after a pause
+    assertThat(intervalMillis(1, 100)).isEqualTo(4); // one of a hundred is late, as after a backoff
     assertThat(intervalMillis(3_000, 3_000)).isEqualTo(150);
   }
 

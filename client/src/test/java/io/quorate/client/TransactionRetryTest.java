@@ -52,7 +52,7 @@ class TransactionRetryTest {
   }
 
   @Test
-  void aTransactionIsRepeatedWithItsIdAndTheNextOneHasAnother() {
+  void aTransactionIsRetriedWithItsIdAndTheNextOneHasAnother() {
     try (Session session = connect(Response.VoidResult.INSTANCE)) {
       session.execute(TRANSACTION);
       assertThat(ids).hasSize(2).containsOnly(ids.get(0));
@@ -66,7 +66,7 @@ class TransactionRetryTest {
   }
 
   @Test
-  void aRefusedRepetitionDoesNotHideThatTheOutcomeIsUnknown() {
+  void aRefusedRetryDoesNotHideThatTheOutcomeIsUnknown() {
     Response unavailable =
         new Response.Failure(
             ErrorCode.UNAVAILABLE, "", new ErrorDetails.Unavailable(ConsistencyLevel.SERIAL, 2, 1));
@@ -78,7 +78,7 @@ class TransactionRetryTest {
 
   @ParameterizedTest
   @ValueSource(ints = {1, 3})
-  void aTransactionThatTimesOutIsRepeatedWhileThereIsTime(int nodes) {
+  void aTransactionThatTimesOutIsRetriedWhileThereIsTime(int nodes) {
     Response timeout =
         new Response.Failure(
             ErrorCode.WRITE_TIMEOUT,
@@ -100,7 +100,7 @@ class TransactionRetryTest {
   }
 
   @Test
-  void aServerThatIgnoresIdsGetsNoRepetition() {
+  void aServerThatIgnoresIdsGetsNoRetry() {
     cluster.ignoresRequestIds = true;
     try (Session session = connect(Response.VoidResult.INSTANCE)) {
       assertThatThrownBy(() -> session.execute(TRANSACTION)).isInstanceOf(ConnectionException.class);

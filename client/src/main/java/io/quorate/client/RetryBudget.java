@@ -3,14 +3,14 @@ package io.quorate.client;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Limits how many requests are sent to a second node while the first one is late, and how many are
- * sent again after a pause: together one for each ten statements, and {@value #BURST} more after a
- * quiet time. So an overloaded cluster does not get much more load. Safe for concurrent use.
+ * Limits speculative executions and retries after a backoff to one per ten statements, plus a burst
+ * of {@value #BURST}, so that they add little load to an overloaded cluster. Safe for concurrent
+ * use.
  */
-final class RepeatBudget {
+final class RetryBudget {
   static final int BURST = 100;
 
-  /** The number of statements that pay for one repeated request. */
+  /** The number of statements that pay for one retried request. */
   private static final int PRICE = 10;
 
   /** The number of statements of the session. It may overflow. */
@@ -19,12 +19,12 @@ final class RepeatBudget {
   /** The statements up to this number have been used to pay. */
   private final AtomicInteger spent;
 
-  RepeatBudget(AtomicInteger statements) {
+  RetryBudget(AtomicInteger statements) {
     this.statements = statements;
     this.spent = new AtomicInteger(statements.get() - BURST * PRICE);
   }
 
-  /** Returns whether one more request may be repeated. */
+  /** Returns whether one more request may be retried. */
   boolean take() {
     while (true) {
       int before = spent.get(); // read first, so it is never ahead of the statements
