@@ -198,7 +198,7 @@ public final class ChangeFeed {
    *     is the key of the static row
    */
   public PrimaryKey key(Object... values) {
-    return columns().key(values);
+    return columns().key(session.config().codecs(), values);
   }
 
   private FeedColumns columns() {

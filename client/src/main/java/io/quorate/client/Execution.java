@@ -308,7 +308,7 @@ final class Execution implements Connection.Callback {
     session.log().serverWarnings(Objects.requireNonNull(node).address(), statement, warnings);
     if (response instanceof Response.Result result) {
       health().succeeded();
-      succeeded(result, warnings, seen);
+      succeeded(Objects.requireNonNull(node), result, warnings, seen);
     } else if (response instanceof Response.Failure failure) {
       refused(failure);
     } else {
@@ -316,7 +316,7 @@ final class Execution implements Connection.Callback {
     }
   }
 
-  private void succeeded(
+  private void succeeded(NodePool coordinator,
       Response.Result result, List<String> warnings, @Nullable CausalContext context) {
     if (future.isDone()) {
       return; // the other node was faster
@@ -341,7 +341,7 @@ final class Execution implements Connection.Callback {
     }
     boolean hasMore = result instanceof Response.Rows rows && rows.pagingState() != null;
     Statement paged = hasMore ? statement.inKeyspace(keyspace) : statement;
-    future.complete(ResultPage.of(result, warnings, traceId, session, paged));
+    future.complete(ResultPage.of(coordinator.address(), result, warnings, traceId, session, paged));
   }
 
   /** Changes the keyspace of the session. Returns false after it has failed the statement. */
@@ -607,7 +607,7 @@ final class Execution implements Connection.Callback {
       session.log().serverWarnings(node.address(), statement, warnings);
       if (response instanceof Response.Result result) {
         node.health().succeeded();
-        succeeded(result, warnings, seen);
+        succeeded(node, result, warnings, seen);
       } else if (response instanceof Response.Failure failure) {
         node.health().refused(failure);
         if (!failure.isOfHotPartition()) {

@@ -115,7 +115,7 @@ final class FeedColumns {
     return values;
   }
 
-  PrimaryKey key(Object... values) {
+  PrimaryKey key(Codecs codecs, Object... values) {
     if (values.length != keyColumns.size() && values.length != partitionColumns) {
       throw new IllegalArgumentException(
           values.length
@@ -125,7 +125,8 @@ final class FeedColumns {
     List<byte[]> encoded = new ArrayList<>();
     for (Object value : values) {
       ColumnSpec column = keyColumns.get(encoded.size());
-      byte[] bytes = JavaValues.encode(column.type(), value);
+      byte[] bytes = codecs.encode(column, value);
+if (bytes == null) { throw new IllegalArgumentException("key column " + column.name() + " cannot be null"); }
       encoded.add(NormalForm.of(column.type(), bytes, 0, bytes.length));
     }
     return keyOf(encoded);

@@ -34,25 +34,43 @@ import org.jspecify.annotations.Nullable;
 public final class NamedValues {
   private final Map<String, @Nullable Object> byName = new LinkedHashMap<>();
 
+  private @Nullable Record record;
+
   /** Creates an empty set of values. */
   public NamedValues() {}
+
+  /**
+   * Takes the values from a record. Names match as in {@link Row#as}. Components without a marker
+   * are ignored, and {@link #set} adds or overrides values.
+   */
+  public static NamedValues of(Record record) {
+    NamedValues values = new NamedValues();
+    values.record = record;
+    return values;
+  }
 
   NamedValues copy() {
     NamedValues copy = new NamedValues();
     copy.byName.putAll(byName);
+copy.record = record;
     return copy;
   }
 
   /** Returns the value of each marker. */
   @Nullable Object[] inOrderOf(List<ColumnSpec> markers, String query) {
+    Map<String, @Nullable Object> all = byName;
+    if (record != null) {
+      all = RecordMapper.byColumn(record, markers.stream().map(ColumnSpec::name).toList());
+      all.putAll(byName);
+    }
     @Nullable Object[] values = new @Nullable Object[markers.size()];
     for (int i = 0; i < values.length; i++) {
       String name = markers.get(i).name();
-      if (!byName.containsKey(name)) {
+      if (!all.containsKey(name)) {
         throw new IllegalArgumentException(
             "there is no value for " + name + " in " + query + "; UNSET leaves a column as it is");
       }
-      values[i] = byName.get(name);
+      values[i] = all.get(name);
     }
     for (String name : byName.keySet()) {
       if (markers.stream().noneMatch(marker -> marker.name().equals(name))) {

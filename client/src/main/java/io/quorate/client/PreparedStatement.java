@@ -27,6 +27,7 @@ public final class PreparedStatement {
   private static final long RECENT_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   private final String query;
+  private final Codecs codecs;
 
   /** The keyspace of the session when the text was prepared. */
   private final @Nullable String defaultKeyspace;
@@ -45,7 +46,8 @@ public final class PreparedStatement {
   /** True if the markers have other types now. Its values would be stored as something else. */
   private volatile boolean isStale;
 
-  PreparedStatement(String query, @Nullable String defaultKeyspace, Response.Prepared response) {
+  PreparedStatement(String query, @Nullable String defaultKeyspace, Response.Prepared response, Codecs codecs) {
+this.codecs = codecs;
     this.query = query;
     this.defaultKeyspace = defaultKeyspace;
     this.id = response.statementId();
@@ -178,23 +180,9 @@ public final class PreparedStatement {
     }
     List<byte @Nullable []> encoded = new ArrayList<>(values.length);
     for (int i = 0; i < values.length; i++) {
-      encoded.add(encode(columns.get(i), values[i]));
+      encoded.add(Statement.UNSET.equals(values[i]) ? BoundValues.UNSET_VALUE : codecs.encode(columns.get(i), values[i]));
     }
     return bindEncoded(encoded);
-  }
-
-  private static byte @Nullable [] encode(ColumnSpec column, @Nullable Object value) {
-    if (value == null) {
-      return null;
-    }
-    if (Statement.UNSET.equals(value)) {
-      return BoundValues.UNSET_VALUE;
-    }
-    try {
-      return JavaValues.encode(column.type(), value);
-    } catch (InvalidValueException e) {
-      throw new InvalidValueException("column " + column.name() + ": " + e.getMessage(), e);
-    }
   }
 
   /**

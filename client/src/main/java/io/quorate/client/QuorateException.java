@@ -3,9 +3,8 @@ package io.quorate.client;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The base class of all failures that come from the cluster or the network. Misuse of the driver,
- * such as a value of the wrong type, throws {@link IllegalArgumentException} or {@link
- * IllegalStateException} instead.
+ * The base class of all failures that come from the cluster or the network. Misuse of the driver
+ * throws {@code InvalidValueException}, {@link IllegalArgumentException} or {@link IllegalStateException} instead.
  */
 public abstract sealed class QuorateException extends RuntimeException
     permits ConnectionException, InvalidCursorException, ServerException {

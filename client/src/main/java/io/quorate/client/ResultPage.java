@@ -1,5 +1,6 @@
 package io.quorate.client;
 
+import java.net.InetSocketAddress;
 import io.quorate.protocol.ColumnSpec;
 import io.quorate.protocol.ProtocolException;
 import io.quorate.protocol.Response;
@@ -32,9 +33,7 @@ import org.jspecify.annotations.Nullable;
  * #nextPageAsync} go on without blocking a thread. Immutable.
  */
 public final class ResultPage implements Iterable<Row> {
-  private static final ResultPage EMPTY =
-      new ResultPage(List.of(), List.of(), List.of(), null, null);
-
+  private final InetSocketAddress coordinator;
   private final List<ColumnSpec> columns;
   private final List<Row> rows;
   private final List<String> warnings;
@@ -45,12 +44,13 @@ public final class ResultPage implements Iterable<Row> {
 
   private record NextPage(Session session, Statement statement) {}
 
-  private ResultPage(
+  private ResultPage(InetSocketAddress coordinator,
       List<ColumnSpec> columns,
       List<Row> rows,
       List<String> warnings,
       @Nullable UUID traceId,
       @Nullable NextPage next) {
+this.coordinator = coordinator;
     this.columns = columns;
     this.rows = rows;
     this.warnings = warnings;
@@ -64,21 +64,19 @@ public final class ResultPage implements Iterable<Row> {
    * @param session executes the statement for the next page; null if there is none
    * @throws ProtocolException if the message is too short for its number of rows
    */
-  static ResultPage of(
+  static ResultPage of(InetSocketAddress coordinator,
       Response.Result response,
       List<String> warnings,
       @Nullable UUID traceId,
       @Nullable Session session,
       Statement statement) {
     if (!(response instanceof Response.Rows result)) {
-      return warnings.isEmpty() && traceId == null
-          ? EMPTY
-          : new ResultPage(List.of(), List.of(), warnings, traceId, null);
+      return new ResultPage(coordinator, List.of(), List.of(), warnings, traceId, null);
     }
     byte[] state = result.pagingState();
-    return new ResultPage(
+    return new ResultPage(coordinator, 
         result.metadata().columns(),
-        rows(result),
+        rows(result, session == null ? Codecs.BUILT_IN : session.config().codecs()),
         warnings,
         traceId,
         state == null || session == null
@@ -86,7 +84,7 @@ public final class ResultPage implements Iterable<Row> {
             : new NextPage(session, statement.withPagingState(state)));
   }
 
-  private static List<Row> rows(Response.Rows result) {
+  private static List<Row> rows(Response.Rows result, Codecs codecs) {
     List<ColumnSpec> columns = result.metadata().columns();
     int length = result.rowsLength();
     if (result.rowCount() < 0 || (long) result.rowCount() * columns.size() > length / 4) {
@@ -105,7 +103,7 @@ public final class ResultPage implements Iterable<Row> {
         }
         at = (int) end;
       }
-      rows.add(new Row(columns, result.rows(), offsets));
+      rows.add(new Row(columns, result.rows(), offsets, codecs));
     }
     return rows;
   }
@@ -116,7 +114,7 @@ public final class ResultPage implements Iterable<Row> {
         next == null
             ? null
             : new NextPage(next.session(), statement.withPagingState(pagingState()));
-    return new ResultPage(otherColumns, otherRows, warnings, traceId, then);
+    return new ResultPage(coordinator, otherColumns, otherRows, warnings, traceId, then);
   }
 
   private static ProtocolException damaged(Response.Rows result) {
@@ -154,7 +152,27 @@ public final class ResultPage implements Iterable<Row> {
         : CompletableFuture.completedFuture(rows.isEmpty() ? null : rows.get(0));
   }
 
-  /** The remarks of the server on the statement. */
+  /**
+   * Returns whether a conditional update or batch was applied. If an update was not, {@link #first}
+   * has the current values.
+   *
+   * @throws IllegalStateException if the result does not say, as for a plain write, a schema change
+   *     or a transaction
+   */
+  public boolean wasApplied() {
+    if (rows.isEmpty() || !columns.get(0).name().equals("[applied]")) {
+      throw new IllegalStateException(
+          "wasApplied needs the result of an INSERT, UPDATE, DELETE or batch with IF");
+    }
+    return rows.get(0).getBoolean("[applied]");
+  }
+
+  /** The node that returned this page, after any retries and speculative executions. */
+  public InetSocketAddress coordinator() {
+    return coordinator;
+  }
+
+  /** The server's warnings about the statement. */
   public List<String> warnings() {
     return warnings;
   }

@@ -1,5 +1,6 @@
 package io.quorate.client;
 
+import java.util.LinkedHashMap;
 import io.quorate.protocol.ColumnSpec;
 import io.quorate.protocol.types.BigEndian;
 import io.quorate.protocol.types.CqlDuration;
@@ -27,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A row of a result, or the fields of a tuple or of a value of a user type.
  *
- * <p>Each CQL type has one Java type:
+ * <p>Each CQL type has a standard Java type:
  *
  * <pre>
  * ascii, text       String           inet        InetAddress      list, vector  List
@@ -39,6 +40,11 @@ import org.jspecify.annotations.Nullable;
  * decimal           BigDecimal       timeuuid    UUID             boolean       Boolean
  * float, double     Float, Double
  * </pre>
+ *
+ * <p>{@link #get}, {@link #as} and the collection getters also convert to the other types that can
+ * be bound: an enum (text), a record (user type or tuple), an array (list or vector), {@code
+ * byte[]} (blob), an integer type that holds the value exactly, or a class with a {@link
+ * SessionBuilder#codec codec}. A value that does not fit throws {@code InvalidValueException}.
  *
  * <p><b>Null.</b> A method that returns an object returns null for null. A method that returns a
  * primitive type throws an {@link IllegalStateException}, because 0 or false could be mistaken for
@@ -56,13 +62,15 @@ public final class Row {
   private final List<ColumnSpec> columns;
   private final byte[] bytes;
   private final int[] offsets;
+  private final Codecs codecs;
 
   /**
    * Creates a row.
    *
    * @param offsets the offset of each value's length field, or {@link #MISSING}
    */
-  Row(List<ColumnSpec> columns, byte[] bytes, int[] offsets) {
+  Row(List<ColumnSpec> columns, byte[] bytes, int[] offsets, Codecs codecs) {
+    this.codecs = codecs;
     this.columns = columns;
     this.bytes = bytes;
     this.offsets = offsets;
@@ -73,10 +81,14 @@ public final class Row {
     return columns;
   }
 
+  Codecs codecs() {
+    return codecs;
+  }
+
   /** Returns a row with some adjacent values of this one. */
   Row part(List<ColumnSpec> partColumns, int first) {
     int[] places = Arrays.copyOfRange(offsets, first, first + partColumns.size());
-    return new Row(partColumns, bytes, places);
+    return new Row(partColumns, bytes, places, codecs);
   }
 
   private int index(String name) {
@@ -86,9 +98,7 @@ public final class Row {
       }
     }
     throw new IllegalArgumentException(
-        "there is no column "
-            + name
-            + " in the result, but "
+"the result has no column " + name + "; its columns are "
             + columns.stream().map(ColumnSpec::name).toList());
   }
 
@@ -126,10 +136,12 @@ public final class Row {
   }
 
   /** The value, or null. */
+  @SuppressWarnings("unchecked") // Class.cast would reject int.class
   public <T> @Nullable T get(int index, Class<T> type) {
     ColumnSpec column = columns.get(index);
-    checkType(column, column.type(), type);
-    return type.cast(value(index));
+    return type.isAssignableFrom(JavaValues.javaType(column.type()))
+        ? type.cast(value(index))
+        : (T) codecs.reader(column.type(), type, "column " + column.name()).read(value(index));
   }
 
   /** The value, or null. */
@@ -142,28 +154,14 @@ public final class Row {
     return Optional.ofNullable(get(name, type));
   }
 
-  /**
-   * Checks that a Java type is that of a value.
-   *
-   * @param type the type of the column, or of its elements
-   */
-  private static void checkType(ColumnSpec column, CqlType type, Class<?> wanted) {
-    Class<?> actual = JavaValues.javaType(type);
-    if (!wanted.isAssignableFrom(actual)) {
-      throw new IllegalArgumentException(
-          "column "
-              + column.name()
-              + (type.equals(column.type()) ? " is of type " : " has elements of type ")
-              + type
-              + ": read it as "
-              + actual.getSimpleName()
-              + ", not as "
-              + wanted.getSimpleName());
-    }
-  }
-
+  /** Does not convert: getInt on a bigint should fail at once, not when the values have grown. */
   private <T> T notNull(String name, Class<T> type) {
-    T value = get(name, type);
+    int index = index(name);
+    CqlType actual = columns.get(index).type();
+    if (JavaValues.javaType(actual) != type) {
+      throw Codecs.mismatch(actual, type.getSimpleName(), "column " + name);
+    }
+    T value = get(index, type);
     if (value == null) {
       throw new IllegalStateException(
           "column " + name + " is null: ask isNull first, or use getOptional");
@@ -257,82 +255,79 @@ public final class Row {
   }
 
   /** The elements of a list or vector; empty for null. */
-  @SuppressWarnings("unchecked") // checkParts
+  @SuppressWarnings("unchecked") // the elements were converted
   public <T> List<T> getList(String name, Class<T> elementType) {
-    List<?> list = get(name, List.class);
-    checkParts(name, elementType);
+    List<?> list = collection(name, List.class, elementType);
     return list == null ? List.of() : (List<T>) list;
   }
 
   /** The elements of a set, in their order; empty for null. */
-  @SuppressWarnings("unchecked") // checkParts
+  @SuppressWarnings("unchecked") // the elements were converted
   public <T> Set<T> getSet(String name, Class<T> elementType) {
-    Set<?> set = get(name, Set.class);
-    checkParts(name, elementType);
+    Set<?> set = collection(name, Set.class, elementType);
     return set == null ? Set.of() : (Set<T>) set;
   }
 
   /** The entries of a map, in the order of their keys; empty for null. */
-  @SuppressWarnings("unchecked") // checkParts
+  @SuppressWarnings("unchecked") // the elements were converted
   public <K, V> Map<K, V> getMap(String name, Class<K> keyType, Class<V> valueType) {
-    Map<?, ?> map = get(name, Map.class);
-    checkParts(name, keyType, valueType);
+    Map<?, ?> map = collection(name, Map.class, keyType, valueType);
     return map == null ? Map.of() : (Map<K, V>) map;
   }
 
-  /** Checks the types of the elements, or of the keys and values. */
-  private void checkParts(String name, Class<?>... wanted) {
-    ColumnSpec column = columns.get(index(name));
-    List<CqlType> parts = column.type().parts();
-    if (parts.size() != wanted.length) {
-      throw new IllegalArgumentException(
-          "column "
-              + name
-              + " is of type "
-              + column.type()
-              + ": read tuples with getTuple, and user types with getUdt");
+  private <C> @Nullable C collection(String name, Class<C> kind, Class<?>... parts) {
+    int index = index(name);
+    CqlType type = columns.get(index).type();
+    if (JavaValues.javaType(type) != kind || type instanceof TupleType || type instanceof UserType) {
+      throw Codecs.mismatch(type, kind.getSimpleName(), "column " + name);
     }
-    for (int i = 0; i < wanted.length; i++) {
-      checkType(column, parts.get(i), wanted[i]);
-    }
+    return kind.cast(codecs.collectionReader(type, parts, "column " + name).read(value(index)));
   }
 
   /** The fields of a tuple, or null. Their names are their positions: 0, 1 and so on. */
   public @Nullable Row getTuple(String name) {
-    int index = index(name);
-    if (!(columns.get(index).type() instanceof TupleType type)) {
-      throw new IllegalArgumentException(
-          "column " + name + " is of type " + columns.get(index).type() + ", which is no tuple");
-    }
-    List<ColumnSpec> fields = new ArrayList<>();
-    for (CqlType field : type.fieldTypes()) {
-      fields.add(new ColumnSpec("", "", Integer.toString(fields.size()), field));
-    }
-    return fields(index, fields);
+    return fields(name, TupleType.class, "a tuple");
   }
 
   /** The fields of a value of a user type, or null. */
   public @Nullable Row getUdt(String name) {
-    int index = index(name);
-    if (!(columns.get(index).type() instanceof UserType type)) {
-      throw new IllegalArgumentException(
-          "column "
-              + name
-              + " is of type "
-              + columns.get(index).type()
-              + ", which is no user type");
-    }
+    return fields(name, UserType.class, "a user type");
+  }
+
+  /** Describes the fields of a user type or a tuple as columns. */
+  static List<ColumnSpec> fieldsOf(CqlType type) {
     List<ColumnSpec> fields = new ArrayList<>();
-    for (String field : type.fieldNames()) {
+    for (CqlType field : type.parts()) {
+      int i = fields.size();
       fields.add(
-          new ColumnSpec(
-              type.keyspace(), type.name(), field, type.fieldTypes().get(fields.size())));
+          type instanceof UserType user
+              ? new ColumnSpec(user.keyspace(), user.name(), user.fieldNames().get(i), field)
+              : new ColumnSpec("", "", Integer.toString(i), field));
     }
-    return fields(index, fields);
+    return fields;
+  }
+
+  /** Returns whether {@link #fieldsOf} has made these columns from a tuple. */
+  static boolean isTuple(List<ColumnSpec> columns) {
+    return !columns.isEmpty() && columns.get(0).table().isEmpty() && columns.get(0).name().equals("0");
+  }
+
+  Map<String, @Nullable Object> byName() {
+    Map<String, @Nullable Object> values = new LinkedHashMap<>();
+    for (int i = 0; i < columns.size(); i++) {
+      values.put(columns.get(i).name(), value(i));
+    }
+    return values;
   }
 
   /** The fields have the same form as the values of a row: each has its length before it. */
-  private @Nullable Row fields(int index, List<ColumnSpec> fields) {
+  private @Nullable Row fields(String name, Class<? extends CqlType> kind, String wanted) {
+    int index = index(name);
+    CqlType type = columns.get(index).type();
+    if (!kind.isInstance(type)) {
+      throw Codecs.mismatch(type, wanted, "column " + name);
+    }
+    List<ColumnSpec> fields = fieldsOf(type);
     int length = length(index);
     if (length < 0) {
       return null;
@@ -343,21 +338,21 @@ public final class Row {
     for (int i = 0; i < places.length && cursor.next(); i++) {
       places[i] = cursor.offset() - 4;
     }
-    return new Row(fields, bytes, places);
+    return new Row(fields, bytes, places, codecs);
   }
 
   /**
    * Returns this row as a record. Each component gets the column of its name: {@code unitPrice}
    * gets {@code "unitPrice"}, {@code unit_price} or {@code unitprice}. Other columns are ignored.
    *
-   * <p>A component has the Java type of its column, its primitive type, or an {@link Optional} of
-   * it. A user type can be a record too, also inside a collection.
+   * <p>A component can have any type that {@link #get} accepts, or be an {@link Optional} or a
+   * collection of such types. {@link NamedValues#of} writes the record back.
    *
    * @throws IllegalArgumentException if a component has no column, or a wrong type
    * @throws IllegalStateException if the value for a primitive type is null
    */
   public <T extends Record> T as(Class<T> type) {
-    return RecordMapper.map(this, type);
+    return type.cast(RecordMapper.of(type, columns, codecs).create(this::value));
   }
 
   /** The values by name, such as {@code {id=1, name=Anna}}. */

@@ -324,7 +324,7 @@ public final class Session implements AutoCloseable {
         to -> new Request.Prepare(text.cql(), to.named(text.keyspace())),
         response -> {
           if (response instanceof Response.Prepared prepared) {
-            return new PreparedStatement(text.cql(), text.keyspace(), prepared);
+            return new PreparedStatement(text.cql(), text.keyspace(), prepared, config.codecs());
           }
           throw new ConnectionException("unexpected " + response);
         },

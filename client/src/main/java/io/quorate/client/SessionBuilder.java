@@ -1,5 +1,6 @@
 package io.quorate.client;
 
+import java.util.function.Function;
 import io.quorate.protocol.ConsistencyLevel;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -49,6 +50,7 @@ public final class SessionBuilder {
   private @Nullable PasswordLogin login;
   private @Nullable SessionTls encryption;
   private @Nullable StatementObserver observer;
+  private Codecs codecs = Codecs.BUILT_IN;
 
   SessionBuilder() {}
 
@@ -230,6 +232,25 @@ public final class SessionBuilder {
     return this;
   }
 
+  /**
+   * Registers a codec, which maps a class and its subclasses to a type that the driver knows. It
+   * applies wherever values are bound or read, including collections and records, except in columns
+   * whose standard Java type is that class. The functions never receive null, may run on any
+   * thread, and must not block.
+   *
+   * <pre>{@code
+   * builder.codec(ZoneId.class, String.class, ZoneId::getId, ZoneId::of);
+   * }</pre>
+   *
+   * @throws IllegalArgumentException if a class is primitive, or if the type, a subtype or a
+   *     supertype already has a codec
+   */
+  public <T, S> SessionBuilder codec(
+      Class<T> type, Class<S> storedAs, Function<T, S> encode, Function<S, T> decode) {
+    codecs = codecs.with(new Codecs.UserCodec<>(type, storedAs, encode, decode));
+    return this;
+  }
+
   /** Sets the observer of all statements, for metrics or tracing. */
   public SessionBuilder observer(StatementObserver observer) {
     this.observer = observer;
@@ -256,6 +277,7 @@ public final class SessionBuilder {
     copy.login = login;
     copy.encryption = encryption;
     copy.observer = observer;
+copy.codecs = codecs;
     return copy;
   }
 
@@ -293,6 +315,6 @@ public final class SessionBuilder {
         batchWorkload,
         login,
         encryption,
-        observer);
+        observer, codecs);
   }
 }

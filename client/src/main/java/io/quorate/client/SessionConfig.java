@@ -25,7 +25,7 @@ record SessionConfig(
     boolean batchWorkload,
     @Nullable PasswordLogin login,
     @Nullable SessionTls encryption,
-    @Nullable StatementObserver observer) {
+    @Nullable StatementObserver observer, Codecs codecs) {
 
   SessionConfig {
     contactPoints = List.copyOf(contactPoints);

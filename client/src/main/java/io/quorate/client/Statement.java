@@ -1,5 +1,6 @@
 package io.quorate.client;
 
+import java.time.Instant;
 import io.quorate.protocol.BoundValues;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.QueryParameters;
@@ -350,9 +351,7 @@ public final class Statement {
 
   /** Returns a timeuuid with the present time. Its 62 random bits make it unique. */
   static UUID newRequestId() {
-    long steps = 0x01B2_1DD2_1381_4000L + System.currentTimeMillis() * 10_000; // since 1582
-    long high = steps << 32 | (steps >>> 16 & 0xFFFF_0000L) | 0x1000 | (steps >>> 48 & 0x0FFF);
-    return new UUID(high, UUID.randomUUID().getLeastSignificantBits());
+    return Uuids.timeBased(Instant.ofEpochMilli(System.currentTimeMillis()));
   }
 
   /** Returns whether this may be sent again when its outcome is unknown. */

@@ -127,10 +127,10 @@ public final class WholeRows {
         values.add(join(parts, own, i));
       }
     }
-    return exists ? encode(columns, values) : null;
+    return exists ? encode(keys.codecs(), columns, values) : null;
   }
 
-  private static Row encode(List<ColumnSpec> columns, List<byte @Nullable []> values) {
+  private static Row encode(Codecs codecs, List<ColumnSpec> columns, List<byte @Nullable []> values) {
     ByteSink bytes = new ByteSink();
     int[] offsets = new int[values.size()];
     for (int i = 0; i < offsets.length; i++) {
@@ -142,7 +142,7 @@ public final class WholeRows {
         bytes.writeValue(value, 0, value.length);
       }
     }
-    return new Row(columns, bytes.array(), offsets);
+    return new Row(columns, bytes.array(), offsets, codecs);
   }
 
   /**

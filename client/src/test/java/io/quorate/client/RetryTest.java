@@ -141,6 +141,20 @@ class RetryTest {
   }
 
   @Test
+  void theCoordinatorOfAResultIsTheNodeThatAnswered() {
+    for (int i = 0; i < 3; i++) {
+      Response number = rows(COLUMNS, List.of(List.of(i)));
+      cluster.node(i).answers(request -> number);
+    }
+    cluster.node(1).pause();
+    for (CompletableFuture<ResultPage> read : executeOnEachNode(Statement.of("SELECT v FROM t"))) {
+      ResultPage page = read.join();
+      assertThat(page.coordinator()).isEqualTo(cluster.node(page.first().getInt("v")).address());
+    }
+    assertAnsweredByCopies();
+  }
+
+  @Test
   void newStatementsAvoidASilentNodeUntilItAnswers() {
     cluster.node(1).pause();
     executeOnEachNode(Statement.of("SELECT v FROM t")).forEach(CompletableFuture::join);

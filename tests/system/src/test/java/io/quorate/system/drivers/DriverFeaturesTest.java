@@ -1,5 +1,11 @@
 package io.quorate.system.drivers;
 
+import java.util.UUID;
+import java.util.stream.Stream;
+import java.time.Instant;
+import java.time.ZoneId;
+import io.quorate.client.NamedValues;
+import io.quorate.client.Uuids;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -179,9 +185,9 @@ class DriverFeaturesTest {
     assertThatThrownBy(() -> row.as(PrimitiveAge.class))
         .hasMessage("PrimitiveAge.age cannot hold null: use Integer or an Optional");
     assertThatThrownBy(() -> row.as(NumericTags.class))
-        .hasMessageStartingWith("NumericTags.tags cannot hold a value of type text: use String");
+        .hasMessageStartingWith("NumericTags.tags: cannot read text as Integer; use String");
     assertThatThrownBy(() -> session.execute("SELECT id FROM users").first().as(User.class))
-        .hasMessage("User.home needs a column home, but there are [id]");
+        .hasMessage("User.home matches none of the columns [id]");
   }
 
   @Test
@@ -332,5 +338,120 @@ class DriverFeaturesTest {
                 new CqlDuration(0, 0, 1_000_000_000)))
         .extracting(row -> row.getString("plan"))
         .contains("1, found by the partition key", ADDRESS, "LOCAL_ONE");
+  }
+
+  private enum Colour {
+    RED,
+    /** A constant with a body has a class of its own. */
+    GREEN {}
+  }
+
+  private record Point(int x, Optional<Colour> colour) {}
+
+  private record Place(Address address, ZoneId timeZone) {}
+
+  private record Trip(
+      int id,
+      Colour colour,
+      Optional<Place> start,
+      Map<Colour, List<Place>> stopsByLine,
+      Set<ZoneId> zones,
+      Point point,
+      List<Float> embedding,
+      Instant asNumber,
+      Instant asTime) {}
+
+  private static Session withCodecs() {
+    session.execute(
+        "CREATE KEYSPACE IF NOT EXISTS mapping WITH replication ="
+            + " {'class': 'SimpleStrategy', 'replication_factor': 1}");
+    return builder().keyspace("mapping")
+        .codec(ZoneId.class, String.class, ZoneId::getId, ZoneId::of)
+        .codec(Instant.class, Long.class, Instant::getEpochSecond, Instant::ofEpochSecond)
+        .copy()
+        .build();
+  }
+
+  @Test
+  void recordsEnumsOptionalsAndCodecsSurviveARoundTrip() {
+    try (Session own = withCodecs(); Session plain = builder().keyspace("mapping").build()) {
+      own.execute("CREATE TYPE address (zip_code int, street text)");
+      own.execute("CREATE TYPE place (address frozen<address>, timezone text)");
+      own.execute(
+          "CREATE TABLE trips (id bigint PRIMARY KEY, colour text, start place, zones set<text>,"
+              + " stops_by_line map<text, frozen<list<place>>>, point tuple<int, text>,"
+              + " embedding vector<float, 1>, as_number bigint, as_time timestamp)");
+      ZoneId oslo = ZoneId.of("Europe/Oslo");
+      Place place = new Place(new Address("a", null), oslo);
+      Instant time = Instant.ofEpochSecond(7);
+      Trip full = new Trip(1, Colour.GREEN, Optional.of(place), Map.of(Colour.RED, List.of(place)),
+              Set.of(oslo), new Point(3, Optional.of(Colour.RED)), List.of(0.5f), time, time);
+      Trip empty = new Trip(2, null, Optional.empty(), Map.of(), Set.of(), null, null, null, null);
+      String select = "SELECT * FROM trips WHERE id = ?";
+      for (Trip trip : List.of(full, empty)) {
+        own.execute(
+            "INSERT INTO trips (id, colour, start, zones, stops_by_line, point, embedding,"
+                + " as_number, as_time) VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?)",
+            NamedValues.of(trip));
+        assertThat(own.execute(select, trip.id()).first().as(Trip.class)).isEqualTo(trip);
+      }
+
+      Row stored = plain.execute(select, 1).first();
+      assertThat(stored.getString("colour")).isEqualTo("GREEN");
+      assertThat(stored.getLong("as_number")).isEqualTo(7);
+      assertThatThrownBy(() -> stored.as(Trip.class))
+          .hasMessage("Place.timeZone: cannot read text as ZoneId; use String");
+
+      own.execute(
+          "UPDATE trips SET start = ?, point = ?, zones = ? WHERE id = ?",
+          NamedValues.of(full).set("id", 3).set("start", stored.getUdt("start")).set("point", stored.getTuple("point")));
+      Row copy = own.execute(select, 3).first();
+      assertThat(copy.get("start", Place.class)).isEqualTo(place);
+      assertThat(copy.getTuple("point").as(Point.class)).isEqualTo(full.point());
+      assertThat(copy.getSet("zones", ZoneId.class)).containsExactly(oslo);
+      assertThatThrownBy(() -> own.execute("UPDATE trips SET start = ? WHERE id = 3", full.point()))
+          .hasMessageStartingWith("column start: Unknown field [x, colour]");
+    }
+  }
+
+  @Test
+  void arraysAndNumbersAreReadAsTheyWereWrittenAndNothingIsRounded() {
+    try (Session own = withCodecs()) {
+      own.execute("CREATE TABLE a (k bigint PRIMARY KEY, b blob, v vector<float, 2>, l list<text>,"
+          + " d double, e double, t text)");
+      own.execute("INSERT INTO a (k, b, v, l, d, e, t) VALUES (?, ?, ?, ?, ?, 0.1, 'no')",
+          300, new byte[] {1}, new float[] {1, 2}, Colour.values(), 0.1f);
+      Row row = own.execute("SELECT * FROM a").first();
+      assertThat(row.get("k", int.class)).isEqualTo(300);
+      assertThat(row.get("b", byte[].class)).containsExactly(1);
+      assertThat(row.get("v", float[].class)).containsExactly(1, 2);
+      assertThat(row.get("l", Colour[].class)).containsExactly(Colour.values());
+      assertThat(row.get("d", Float.class)).isEqualTo(0.1f);
+      assertThatThrownBy(() -> row.get("e", Float.class)).hasMessage("column e: Float cannot hold 0.1");
+      assertThatThrownBy(() -> row.get("k", Byte.class)).hasMessage("column k: Byte cannot hold 300");
+      assertThatThrownBy(() -> row.get("t", Colour.class)).hasMessage("column t: Colour has no constant 'no'");
+      assertThatThrownBy(() -> row.get("t", ZoneId.class)).hasMessageStartingWith("column t: the codec for ZoneId failed");
+    }
+  }
+
+  @Test
+  void onlyAConditionalUpdateSaysWhetherItWasApplied() {
+    assertThat(session.execute(INSERT + " IF NOT EXISTS", 77, 1, 1).wasApplied()).isTrue();
+    assertThat(session.execute(INSERT + " IF NOT EXISTS", 77, 1, 2).wasApplied()).isFalse();
+    assertThatThrownBy(session.execute(INSERT, 77, 1, 3)::wasApplied).isInstanceOf(IllegalStateException.class);
+  }
+
+  @Test
+  void theServerAgreesOnTheOrderAndTheTimeOfTimeUuids() {
+    try (Session own = withCodecs()) {
+      own.execute("CREATE TABLE ids (k timeuuid PRIMARY KEY, ids set<timeuuid>)");
+      Instant time = Instant.parse("1969-07-20T20:17:40.123Z");
+      List<UUID> ids = Stream.generate(Uuids::timeBased).limit(1_000).toList();
+      own.execute("INSERT INTO ids (k, ids) VALUES (?, ?)", Uuids.timeBased(time), Set.copyOf(ids));
+      Row row = own.execute("SELECT k, toTimestamp(k) AS time, ids FROM ids").first();
+      assertThat(row.getSet("ids", UUID.class)).containsExactlyElementsOf(ids);
+      assertThat(row.getInstant("time")).isEqualTo(time).isEqualTo(Uuids.timeOf(row.getUuid("k")));
+    }
+    assertThatThrownBy(() -> Uuids.timeBased(Instant.MAX)).hasMessageContaining("cannot hold");
   }
 }

@@ -197,10 +197,10 @@ class DriverValuesTest {
     Row row = one("SELECT n, k FROM numbers LIMIT 1");
     assertThatThrownBy(() -> row.getLong("n"))
         .isInstanceOf(IllegalArgumentException.class)
-        .hasMessage("column n is of type int: read it as Integer, not as Long");
+        .hasMessage("column n: cannot read int as Long; use Integer");
     assertThatThrownBy(() -> row.getInt("m"))
         .isInstanceOf(IllegalArgumentException.class)
-        .hasMessage("there is no column m in the result, but [n, k]");
+        .hasMessage("the result has no column m; its columns are [n, k]");
   }
 
   @Test

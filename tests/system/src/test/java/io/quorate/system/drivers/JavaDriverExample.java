@@ -1,5 +1,6 @@
 package io.quorate.system.drivers;
 
+import java.time.ZoneId;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Timer;
 import io.quorate.client.CausalScope;
@@ -58,6 +59,7 @@ final class JavaDriverExample {
     names();
     nulls();
     records();
+    codec(Session.builder());
     wrongType();
     levels();
     scope();
@@ -100,6 +102,10 @@ final class JavaDriverExample {
       int amount = order.getOptional("amount", Integer.class).orElse(1);
       out.println(amount + " desk");
     }
+  }
+
+  private static void codec(SessionBuilder builder) {
+    builder.codec(ZoneId.class, String.class, ZoneId::getId, ZoneId::of);
   }
 
   private void wrongType() {
@@ -202,6 +208,9 @@ final class JavaDriverExample {
     for (Row row : session.execute("SELECT * FROM orders WHERE customer = ?", "anna")) {
       out.println(row.as(Order.class));
     }
+    session.execute(
+        "INSERT INTO orders (customer, placed, item, amount) VALUES ('eve', '2026-12-03', ?, ?)",
+        NamedValues.of(new Order("sofa", Optional.empty())));
   }
 
   private void batch() {
