@@ -6,101 +6,147 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.Proxy;
 import java.net.ServerSocket;
+import java.net.URI;
+import java.net.URLConnection;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
+import java.util.HashSet;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
+import org.jspecify.annotations.Nullable;
 
 /**
- * A cluster of one node for tests. It listens on free ports of the loopback address, and keeps its
- * data in a temporary directory until it is closed. Any driver can use it. Safe for concurrent use.
+ * A node for tests, alone or in an {@link EmbeddedCluster}. It listens on free ports of the
+ * loopback address, and keeps its data in a temporary directory until it is closed. Any driver can
+ * use it. Safe for concurrent use.
  *
  * <p>The server is a resource of this library, and runs in a child process. So its libraries and
  * log settings do not meet those of the application. That process needs Java 25, which is looked
  * for in the usual directories; the variable {@code QUORATE_JAVA_HOME} names another one.
  */
 public final class EmbeddedNode implements AutoCloseable {
-  private static final int START_SECONDS = 120;
-  private static final int POLL_MILLIS = 20;
+  @SuppressWarnings("AddressSelection") // the default loopback address may be IPv6
+  static final InetAddress HOST = new InetSocketAddress("127.0.0.1", 0).getAddress();
 
-  /** Another process can take a port between the choice and the start. */
+  private static final int PATIENCE_MILLIS = 120_000;
+  private static final int POLL_MILLIS = 50;
   private static final int ATTEMPTS = 3;
 
-  private final Path directory;
+  private final Path java = ServerJava.find(System.getenv());
+  private final Path directory = Files.createTempDirectory("quorate-");
+  private final String datacenter;
   private final InetSocketAddress contactPoint;
-  private final Process process;
+  private final int adminPort;
 
-  private EmbeddedNode(Path java, Path directory) throws IOException {
-    this.directory = directory;
-    Path config = directory.resolve("quorate.yaml");
-    InetAddress host = InetAddress.getByAddress(new byte[] {127, 0, 0, 1});
-    // Both are open at once, so they are different.
-    try (ServerSocket cql = new ServerSocket(0, 1, host);
-        ServerSocket admin = new ServerSocket(0, 1, host)) {
-      contactPoint = new InetSocketAddress(host, cql.getLocalPort());
+  /** Null while the node is stopped. */
+  private @Nullable Process process;
+
+  /** The length of the log before the last launch. */
+  private int earlierLogChars;
+
+  interface Start<T> {
+    T attempt() throws IOException;
+  }
+
+  private static final class ExitedException extends IllegalStateException {
+    private static final long serialVersionUID = 1;
+
+    ExitedException(String log) {
+      super("an embedded node exited; its log:\n" + log);
+    }
+  }
+
+  /** Writes the files of a node, which takes two of the ports. The settings are YAML lines. */
+  EmbeddedNode(String datacenter, Iterator<Integer> ports, String settings) throws IOException {
+    this.datacenter = datacenter;
+    this.contactPoint = new InetSocketAddress(HOST, ports.next());
+    this.adminPort = ports.next();
+    try {
+      unpackServer(directory.resolve("lib"));
+      Files.createFile(logFile());
       Files.writeString(
-          config,
+          directory.resolve("quorate.yaml"),
           String.join(
               "\n",
               "cluster_name: embedded",
-              "listen_address: " + host.getHostAddress(),
-              "seeds: none",
-              "native_transport_port: " + cql.getLocalPort(),
-              "admin_port: " + admin.getLocalPort(),
-              "commitlog_sync: periodic",
+              "datacenter: " + datacenter,
+              "listen_address: " + HOST.getHostAddress(),
+              "native_transport_port: " + contactPoint.getPort(),
+              "admin_port: " + adminPort,
               "auto_snapshot_ttl: 0s",
-              "shards: 1"));
+              "shards: 1",
+              settings));
+    } catch (IOException e) {
+      close();
+      throw e;
     }
-    process =
-        new ProcessBuilder(
-                java.toString(),
-                "-Xmx256m",
-                "-XX:+UseSerialGC",
-                "-XX:TieredStopAtLevel=1",
-                "-XX:+ExitOnOutOfMemoryError",
-                "--enable-native-access=ALL-UNNAMED",
-                "--sun-misc-unsafe-memory-access=allow",
-                "-Dquorate.ends.with.parent=true",
-                "-cp",
-                unpackServer(directory.resolve("lib")) + File.separator + "*",
-                "io.quorate.node.NodeProcess",
-                config.toString())
-            .redirectErrorStream(true)
-            .redirectOutput(logFile().toFile())
-            .start();
   }
 
   /**
-   * Starts a node and waits until it serves clients.
+   * Starts a single-node cluster and waits until it serves clients.
    *
    * @throws IllegalStateException with the reason if it does not start
    */
   public static EmbeddedNode start() {
-    Path java = ServerJava.find(System.getenv());
-    try {
-      for (int attempt = 1; ; attempt++) {
-        EmbeddedNode node = new EmbeddedNode(java, Files.createTempDirectory("quorate-"));
-        if (node.awaitReady()) {
-          return node;
-        }
-        boolean isFinal = node.process.isAlive() || attempt == ATTEMPTS;
-        String output = node.output();
+    return retryingTakenPorts(() -> {
+      EmbeddedNode node =
+          new EmbeddedNode("datacenter1", freePorts(2), "seeds: none\ncommitlog_sync: periodic");
+      try {
+        node.launch();
+        await(List.of(node), "the node to start", node::isReady);
+        return node;
+      } catch (RuntimeException e) {
         node.close();
-        if (isFinal) {
-          throw new IllegalStateException("the embedded node did not start; its log:\n" + output);
-        }
+        throw e;
       }
-    } catch (IOException e) {
-      throw new UncheckedIOException("cannot start an embedded node: " + e, e);
+    });
+  }
+
+  /** Another process can take a port between its choice and the start. The node then exits. */
+  static <T> T retryingTakenPorts(Start<T> start) {
+    for (int attempt = 1; ; attempt++) {
+      try {
+        return start.attempt();
+      } catch (ExitedException e) {
+        if (attempt == ATTEMPTS) {
+          throw e;
+        }
+      } catch (IOException e) {
+        throw new UncheckedIOException("cannot start an embedded node: " + e, e);
+      }
     }
   }
 
-  private static Path unpackServer(Path lib) throws IOException {
+  static Iterator<Integer> freePorts(int count) throws IOException {
+    Set<Integer> ports = new HashSet<>();
+    while (ports.size() < count) {
+      try (ServerSocket free = new ServerSocket(0, 1, HOST)) {
+        ports.add(free.getLocalPort());
+      }
+    }
+    return ports.iterator();
+  }
+
+  static <T> T numbered(List<T> nodes, int number) {
+    if (number < 1 || number > nodes.size()) {
+      throw new IllegalArgumentException(
+          "there is no node " + number + ": nodes are numbered from 1 to " + nodes.size());
+    }
+    return nodes.get(number - 1);
+  }
+
+  private static void unpackServer(Path lib) throws IOException {
     InputStream server = EmbeddedNode.class.getResourceAsStream("server.zip");
     if (server == null) {
       throw new IOException("quorate-testing lacks its server; build it with 'mvn package'");
@@ -111,29 +157,94 @@ public final class EmbeddedNode implements AutoCloseable {
         Files.copy(jars, lib.resolve(jar.getName()));
       }
     }
-    return lib;
   }
 
-  /** Returns false if the process has ended, the time is over, or this thread is interrupted. */
-  private boolean awaitReady() throws IOException {
-    long deadlineNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(START_SECONDS);
+  /** Starts the process unless it has been started. */
+  synchronized void launch() {
+    if (isRunning()) {
+      return;
+    }
+    earlierLogChars = log().length();
     try {
-      while (!output().contains("ready: CQL at ")) {
-        if (process.waitFor(POLL_MILLIS, TimeUnit.MILLISECONDS)
-            || System.nanoTime() - deadlineNanos > 0) {
-          return false;
-        }
-      }
-      return true;
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      return false;
+      process =
+          new ProcessBuilder(
+                  java.toString(),
+                  "-Xmx256m",
+                  "-XX:+UseSerialGC",
+                  "-XX:TieredStopAtLevel=1",
+                  "-XX:+ExitOnOutOfMemoryError",
+                  "--enable-native-access=ALL-UNNAMED",
+                  "--sun-misc-unsafe-memory-access=allow",
+                  "-Dquorate.ends.with.parent=true",
+                  "-cp",
+                  directory.resolve("lib") + File.separator + "*",
+                  "io.quorate.node.NodeProcess",
+                  directory.resolve("quorate.yaml").toString())
+              .redirectErrorStream(true)
+              .redirectOutput(ProcessBuilder.Redirect.appendTo(logFile().toFile()))
+              .start();
+    } catch (IOException e) {
+      throw new UncheckedIOException("cannot run " + java, e);
     }
   }
 
-  /** The last character may be incomplete, which {@code Files.readString} would refuse. */
-  private String output() throws IOException {
-    return new String(Files.readAllBytes(logFile()), StandardCharsets.UTF_8);
+  synchronized boolean isRunning() {
+    return process != null;
+  }
+
+  /** Returns whether the node serves clients. Throws if its process has exited by itself. */
+  synchronized boolean isReady() {
+    if (process != null && !process.isAlive()) {
+      throw new ExitedException(log());
+    }
+    return log().indexOf("ready: CQL at ", earlierLogChars) >= 0;
+  }
+
+  synchronized void kill() {
+    if (process != null) {
+      process.destroyForcibly().onExit().join();
+      process = null;
+    }
+  }
+
+  /** Returns the node's view of the cluster, as JSON. */
+  String status() {
+    URI uri = URI.create("http://" + HOST.getHostAddress() + ":" + adminPort + "/v1/status");
+    try {
+      URLConnection connection = uri.toURL().openConnection(Proxy.NO_PROXY);
+      connection.setReadTimeout(PATIENCE_MILLIS);
+      try (InputStream in = connection.getInputStream()) {
+        return new String(in.readAllBytes(), StandardCharsets.UTF_8);
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException("cannot read " + uri + "; the node's log:\n" + log(), e);
+    }
+  }
+
+  /** Polls a condition. A timeout reports the logs of the nodes. */
+  static void await(List<EmbeddedNode> nodes, String event, BooleanSupplier condition) {
+    long deadlineNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(PATIENCE_MILLIS);
+    while (!condition.getAsBoolean()) {
+      if (System.nanoTime() - deadlineNanos > 0) {
+        String logs = nodes.stream().map(EmbeddedNode::log).collect(Collectors.joining("\n"));
+        throw new IllegalStateException("timed out waiting for " + event + "; logs:\n" + logs);
+      }
+      try {
+        Thread.sleep(POLL_MILLIS);
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
+        throw new IllegalStateException("interrupted while waiting for " + event, e);
+      }
+    }
+  }
+
+  /** The last character may be incomplete, which {@code Files.readString} would reject. */
+  private String log() {
+    try {
+      return new String(Files.readAllBytes(logFile()), StandardCharsets.UTF_8);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   /** The address for drivers. */
@@ -143,7 +254,7 @@ public final class EmbeddedNode implements AutoCloseable {
 
   /** The name that drivers ask for as their local data centre. */
   public String datacenter() {
-    return "datacenter1";
+    return datacenter;
   }
 
   /** The log of the server. It exists until the node is closed. */
@@ -154,7 +265,7 @@ public final class EmbeddedNode implements AutoCloseable {
   /** Stops the node and deletes its data. Does nothing if the node is closed already. */
   @Override
   public synchronized void close() {
-    process.destroyForcibly().onExit().join();
+    kill();
     if (!Files.exists(directory)) {
       return;
     }
