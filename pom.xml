@@ -30,6 +30,7 @@
     <module>node</module>
     <module>simulation</module>
     <module>testing</module>
+    <module>example</module>
     <module>tools</module>
     <module>tests/system</module>
     <module>tests/fuzz</module>
