@@ -9,9 +9,21 @@ import org.jspecify.annotations.Nullable;
  *
  * @param leader the leader of this term, or null when unknown
  * @param entries oldest first. Their commands are as the state machine gets them, without ids
+ * @param vote the candidate that this member voted for in this term, or null
+ * @param countdown null for a leader or a learner
  */
 public record LogTail(
-    RaftRole role, long term, @Nullable PeerId leader, long commitIndex, List<Entry> entries) {
+    RaftRole role,
+    long term,
+    @Nullable PeerId leader,
+    long commitIndex,
+    List<Entry> entries,
+    @Nullable PeerId vote,
+    @Nullable Countdown countdown) {
+  /**
+   * The election timer: the time left, and the randomized timeout to which a heartbeat resets it.
+   */
+  public record Countdown(long remainingNanos, long timeoutNanos) {}
 
   static LogTail of(RaftCore core, int maxEntries) {
     List<Entry> entries = new ArrayList<>();
@@ -24,6 +36,12 @@ public record LogTail(
               : entry);
     }
     return new LogTail(
-        core.role(), core.term(), core.leader(), core.commitIndex(), List.copyOf(entries));
+        core.role(),
+        core.term(),
+        core.leader(),
+        core.commitIndex(),
+        List.copyOf(entries),
+        core.votedFor(),
+        core.countdown());
   }
 }

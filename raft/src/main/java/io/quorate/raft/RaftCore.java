@@ -197,6 +197,19 @@ public class RaftCore {
     return role == RaftRole.LEADER;
   }
 
+  @Nullable PeerId votedFor() {
+    return vote;
+  }
+
+  /** Null for a leader or a learner, which start no election. */
+  LogTail.@Nullable Countdown countdown() {
+    return isLeader() || role == RaftRole.LEARNER
+        ? null
+        : new LogTail.Countdown(
+            Math.max(0, electionTimeoutTicks - electionElapsedTicks) * config.tickNanos(),
+            electionTimeoutTicks * config.tickNanos());
+  }
+
   /** The number of elections that this member has started since it was created. */
   public long electionCount() {
     return electionCount;

@@ -3,6 +3,7 @@ package io.quorate.node.admin;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.node.admin.AdminServer.Reply;
 import io.quorate.node.admin.AdminServer.Request;
+import io.quorate.node.api.RingAnswers.ElectionTimer;
 import io.quorate.node.api.RingAnswers.MemberState;
 import io.quorate.node.api.RingAnswers.RaftMember;
 import io.quorate.node.api.RingAnswers.RaftState;
@@ -96,7 +97,16 @@ final class MetadataRingApi {
                 tail.term(),
                 tail.leader(),
                 tail.commitIndex(),
-                tail.entries().stream().map(EntryText::describe).toList()));
+                tail.entries().stream().map(EntryText::describe).toList(),
+                tail.vote(),
+                timer(tail.countdown())));
+  }
+
+  private static @Nullable ElectionTimer timer(LogTail.@Nullable Countdown countdown) {
+    return countdown == null
+        ? null
+        : new ElectionTimer(
+            countdown.remainingNanos() / 1_000_000, countdown.timeoutNanos() / 1_000_000);
   }
 
   private Map<PeerId, NodeInfo> nodes() {

@@ -47,7 +47,12 @@ public interface RingAnswers {
       long term,
       @Nullable PeerId leader,
       long commitIndex,
-      List<DescribedEntry> entries) {}
+      List<DescribedEntry> entries,
+      @Nullable PeerId vote,
+      @Nullable ElectionTimer timer) {}
+
+  /** The time until a voter starts an election, unless a heartbeat resets it to the timeout. */
+  record ElectionTimer(long remainingMillis, long timeoutMillis) {}
 
   /**
    * @param change a few words for people, such as {@code CREATE TABLE}
