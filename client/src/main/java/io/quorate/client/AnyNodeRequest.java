@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * A request that any node can answer and that changes no data: the preparation of a statement, or a
  * reading of the clock. If it fails for a reason that concerns one node alone, or if the node is
- * silent, the next node is tried. When no node is left, all of them are tried again after a backoff,
- * as in {@link Execution}.
+ * silent, the next node is tried. When no node is left, all of them are tried again after a
+ * backoff, as in {@link Execution}.
  */
 final class AnyNodeRequest<T> {
   private final Cluster cluster;

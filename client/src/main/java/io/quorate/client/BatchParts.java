@@ -16,7 +16,7 @@ record BatchParts(Request.Batch.Kind kind, List<Statement> statements) {
     statements = List.copyOf(statements);
     if (statements.isEmpty() || statements.size() > MAX_STATEMENTS) {
       throw new IllegalArgumentException(
-          "a batch has 1 to " + MAX_STATEMENTS + " statements, not " + statements.size());
+          "a batch must have 1 to " + MAX_STATEMENTS + " statements, not " + statements.size());
     }
     for (Statement statement : statements) {
       if (statement.batch() != null) {
@@ -24,7 +24,7 @@ record BatchParts(Request.Batch.Kind kind, List<Statement> statements) {
       }
       if (statement.hasOptions()) {
         throw new IllegalArgumentException(
-            "a statement in a batch has no options of its own; set them on the batch: "
+            "a statement in a batch cannot have its own options; set them on the batch: "
                 + statement);
       }
     }

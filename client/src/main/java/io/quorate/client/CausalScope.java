@@ -49,7 +49,7 @@ public final class CausalScope {
     try {
       return CausalContext.of(Base64.getUrlDecoder().decode(text));
     } catch (IllegalArgumentException | ProtocolException e) {
-      throw new IllegalArgumentException("this is not the text of a causal scope: " + text, e);
+      throw new IllegalArgumentException("not a valid causal scope: " + text, e);
     }
   }
 

@@ -114,7 +114,7 @@ public final class ChangeFeed {
   /** Sets the number of changes after which a page ends. The default is 1,000. */
   public ChangeFeed pageSize(int changes) {
     if (changes < 1) {
-      throw new IllegalArgumentException("a page has 1 change or more, not " + changes);
+      throw new IllegalArgumentException("the page size must be at least 1, not " + changes);
     }
     pageSize = changes;
     return this;
@@ -149,8 +149,8 @@ public final class ChangeFeed {
   }
 
   /**
-   * Like {@link #next}, with at most one attempt and no backoff. So one thread can follow
-   * several feeds.
+   * Like {@link #next}, with at most one attempt and no backoff. So one thread can follow several
+   * feeds.
    *
    * @return null if the next page is not due yet, or after a transient error
    */

@@ -112,7 +112,8 @@ final class Cluster {
     }
     Connection connection = pool.connection();
     if (connection == null) {
-      throw new ConnectionException("the connection to " + Connection.text(contact) + " was closed");
+      throw new ConnectionException(
+          "the connection to " + Connection.text(contact) + " was closed");
     }
     BlockingCall.await(controlThrough(connection), config.requestTimeout().toMillis());
     awaitLocalNode();
@@ -302,7 +303,7 @@ final class Cluster {
           boolean gone = !known.contains(entry.getKey());
           if (gone) {
             entry.getValue().retire();
-            DriverLog.nodeChange(entry.getKey(), "is not in the cluster any more");
+            DriverLog.nodeChange(entry.getKey(), "is no longer in the cluster");
           }
           return gone;
         });

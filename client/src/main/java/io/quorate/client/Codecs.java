@@ -1,33 +1,34 @@
 package io.quorate.client;
 
-import java.util.List;
-import java.util.Map;
-import java.util.Set;
-import java.util.Optional;
-import java.util.ArrayList;
-import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
-import java.util.Collection;
-import java.util.Objects;
-import java.util.Arrays;
-import java.util.function.Function;
-import java.lang.reflect.Array;
-import java.lang.reflect.Type;
-import java.lang.reflect.ParameterizedType;
+import io.quorate.protocol.ColumnSpec;
+import io.quorate.protocol.types.CqlType;
+import io.quorate.protocol.types.CqlType.MapType;
+import io.quorate.protocol.types.CqlType.SetType;
+import io.quorate.protocol.types.CqlType.TupleType;
+import io.quorate.protocol.types.CqlType.UserType;
+import io.quorate.protocol.types.CqlType.VectorType;
+import io.quorate.protocol.types.InvalidValueException;
+import io.quorate.protocol.types.JavaValues;
 import java.lang.invoke.MethodType;
+import java.lang.reflect.Array;
+import java.lang.reflect.ParameterizedType;
+import java.lang.reflect.Type;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
-import io.quorate.protocol.ColumnSpec;
-import io.quorate.protocol.types.CqlType;
-import io.quorate.protocol.types.JavaValues;
-import io.quorate.protocol.types.InvalidValueException;
-import io.quorate.protocol.types.CqlType.UserType;
-import io.quorate.protocol.types.CqlType.TupleType;
-import io.quorate.protocol.types.CqlType.SetType;
-import io.quorate.protocol.types.CqlType.MapType;
-import io.quorate.protocol.types.CqlType.VectorType;
+
 /**
  * Converts between the application's types and the <em>standard</em> Java type of each CQL type
  * ({@link JavaValues}). {@link #standard} is the way to the database and {@link #reader} the way

@@ -373,7 +373,7 @@ final class Connection {
             } else {
               notOpened.accept(
                   new ConnectionException(
-                      error.getMessage() + "; is " + address.getPort() + " its port for CQL?"));
+                      error.getMessage() + "; is " + address.getPort() + " its CQL port?"));
             }
           }
         });
@@ -398,7 +398,7 @@ final class Connection {
           } else if (response instanceof Response.Failure failure) {
             refuse(failure);
           } else {
-            fail("requires another kind of login than by a password");
+            fail("requires an authentication method other than a password");
           }
         });
   }
@@ -478,7 +478,8 @@ final class Connection {
       } else if (callback != null && deadlineNanos[stream] - now < 0) {
         waiting[stream] = ORPHAN; // the id is free again when the late response arrives
         silence.forget(stream);
-        callback.failed(ConnectionException.timeout("no answer from " + text(address) + " in time"));
+        callback.failed(
+            ConnectionException.timeout("no answer from " + text(address) + " in time"));
       } else if (callback != null && now - sentNanos[stream] >= LATE_NANOS) {
         callback.late(now - sentNanos[stream]);
       }
@@ -563,9 +564,7 @@ final class Connection {
           if (error == null) {
             checkCluster(name);
           } else {
-            fail(
-                "did not tell the name of its cluster: "
-                    + BlockingCall.unwrapped(error).getMessage());
+            fail("did not report its cluster name: " + BlockingCall.unwrapped(error).getMessage());
           }
         });
   }
@@ -664,14 +663,15 @@ final class Connection {
   private void sendOnLoop(Request request, boolean traced, long deadline, Callback callback) {
     Channel open = channel;
     if (closed || open == null) {
-      callback.notSent(new ConnectionException("the connection to " + text(address) + " is closed"));
+      callback.notSent(
+          new ConnectionException("the connection to " + text(address) + " is closed"));
       return;
     }
     if (!flushScheduled) {
       batchNanos = System.nanoTime();
     }
     if (deadline - batchNanos < 0) {
-      callback.notSent(new ConnectionException("the time limit passed before the request was sent"));
+      callback.notSent(new ConnectionException("the request timed out before it was sent"));
       return;
     }
     int stream = takeStream();
@@ -756,7 +756,8 @@ final class Connection {
     closed = true;
     silence.heard(); // the end of the connection is news as well
     ConnectionException error =
-        ConnectionException.lost("the connection to " + text(address) + " was closed" + closeReason);
+        ConnectionException.lost(
+            "the connection to " + text(address) + " was closed" + closeReason);
     for (int stream = 0; stream < nextStream; stream++) {
       Callback callback = waiting[stream];
       waiting[stream] = null;

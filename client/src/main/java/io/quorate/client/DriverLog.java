@@ -36,7 +36,7 @@ final class DriverLog {
         }
         WARNINGS.log(Level.WARNING, line);
       } else if (count == MAX_WARNINGS_PER_MINUTE + 1) {
-        WARNINGS.log(Level.WARNING, "further warnings of this minute are not logged");
+        WARNINGS.log(Level.WARNING, "suppressing further warnings for this minute");
       }
     }
   }

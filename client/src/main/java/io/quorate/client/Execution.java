@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
  * executing it, the next node is tried. When the outcome is unknown, this is done only for
  * idempotent statements.
  *
- * <p>When no node is left, all of them are tried again after a backoff ({@link RetryBackoff}), as long
- * as the time limit and the {@link RetryBudget} allow. After a refusal for overload, the nodes
+ * <p>When no node is left, all of them are tried again after a backoff ({@link RetryBackoff}), as
+ * long as the time limit and the {@link RetryBudget} allow. After a refusal for overload, the nodes
  * that refused requests for that reason a moment ago are skipped, so that the cluster is spared.
  *
  * <p>A node that reports too few replicas may itself be cut off from the cluster, so one other node
@@ -43,8 +43,8 @@ import org.jspecify.annotations.Nullable;
  * is retried when its outcome is unknown. One with {@code now()} or {@code uuid()} in a key cannot
  * have an id, so it is not retried.
  *
- * <p>If no retry of a change gets the outcome, the first error is reported, because a later
- * refusal does not mean that the change was not applied.
+ * <p>If no retry of a change gets the outcome, the first error is reported, because a later refusal
+ * does not mean that the change was not applied.
  */
 final class Execution implements Connection.Callback {
   private final Session session;
@@ -186,7 +186,7 @@ final class Execution implements Connection.Callback {
         && (first.code() == ErrorCode.UNAVAILABLE || concernsNode(first.code()))) {
       noteUnknownOutcome(
           new ConnectionException(
-              "one node has refused the write, but another may apply it: " + first.getMessage(),
+              "one node rejected the write, but another may still apply it: " + first.getMessage(),
               first));
     }
     future.completeExceptionally(unknownOutcome == null || tellsOutcome ? error : unknownOutcome);
@@ -316,8 +316,11 @@ final class Execution implements Connection.Callback {
     }
   }
 
-  private void succeeded(NodePool coordinator,
-      Response.Result result, List<String> warnings, @Nullable CausalContext context) {
+  private void succeeded(
+      NodePool coordinator,
+      Response.Result result,
+      List<String> warnings,
+      @Nullable CausalContext context) {
     if (future.isDone()) {
       return; // the other node was faster
     }
@@ -326,8 +329,8 @@ final class Execution implements Connection.Callback {
       if (context == null) {
         fail(
             new ConnectionException(
-                "the node has executed the statement, but ignored its causal scope, because its"
-                    + " version has no causal scopes: upgrade all nodes, or use no scope"));
+                "the node executed the statement but ignored its causal scope, because its"
+                    + " version does not support scopes: upgrade all nodes, or remove the scope"));
         return;
       }
       scope.add(context);
@@ -341,7 +344,8 @@ final class Execution implements Connection.Callback {
     }
     boolean hasMore = result instanceof Response.Rows rows && rows.pagingState() != null;
     Statement paged = hasMore ? statement.inKeyspace(keyspace) : statement;
-    future.complete(ResultPage.of(coordinator.address(), result, warnings, traceId, session, paged));
+    future.complete(
+        ResultPage.of(coordinator.address(), result, warnings, traceId, session, paged));
   }
 
   /** Changes the keyspace of the session. Returns false after it has failed the statement. */
@@ -354,7 +358,7 @@ final class Execution implements Connection.Callback {
     used.close(); // it has another keyspace than the others now
     fail(
         new ConnectionException(
-            "USE needs version 5 of the protocol, and the node has version 4: open a session with"
+            "USE needs protocol version 5, but the node speaks version 4: open a session with"
                 + " keyspace(\""
                 + name
                 + "\")"));

@@ -6,7 +6,6 @@ import io.quorate.protocol.ColumnSpec;
 import io.quorate.protocol.types.ByteSink;
 import io.quorate.protocol.types.CompositeKey;
 import io.quorate.protocol.types.Identifiers;
-import io.quorate.protocol.types.JavaValues;
 import io.quorate.protocol.types.NormalForm;
 import io.quorate.protocol.types.RowKey;
 import java.util.ArrayList;
@@ -42,7 +41,7 @@ final class FeedColumns {
       int index = names.indexOf(column.name());
       if (index < 0) {
         throw new IllegalArgumentException(
-            "changes need all columns of the primary key, without an alias and without JSON: select "
+            "a change feed needs all primary key columns, without aliases or JSON: select "
                 + Identifiers.quoteIfNeeded(column.name()));
       }
       keyIndexes.add(index);
@@ -63,7 +62,8 @@ final class FeedColumns {
         session
             .schema(any.keyspace())
             .map(keyspace -> keyspace.tables().get(any.table()))
-            .orElseThrow(() -> new ConnectionException("a node does not know table " + any.table()));
+            .orElseThrow(
+                () -> new ConnectionException("a node does not know table " + any.table()));
     return new FeedColumns(table, selected);
   }
 
@@ -126,7 +126,9 @@ final class FeedColumns {
     for (Object value : values) {
       ColumnSpec column = keyColumns.get(encoded.size());
       byte[] bytes = codecs.encode(column, value);
-if (bytes == null) { throw new IllegalArgumentException("key column " + column.name() + " cannot be null"); }
+      if (bytes == null) {
+        throw new IllegalArgumentException("key column " + column.name() + " cannot be null");
+      }
       encoded.add(NormalForm.of(column.type(), bytes, 0, bytes.length));
     }
     return keyOf(encoded);

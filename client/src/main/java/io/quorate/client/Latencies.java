@@ -57,7 +57,7 @@ public final class Latencies {
    */
   public Duration percentile(double percent) {
     if (!(percent >= 0 && percent <= 100)) {
-      throw new IllegalArgumentException("a percentile is between 0 and 100, not " + percent);
+      throw new IllegalArgumentException("a percentile must be between 0 and 100, not " + percent);
     }
     long rank = Math.max(1, (long) Math.ceil(count * percent / 100));
     long seen = 0;

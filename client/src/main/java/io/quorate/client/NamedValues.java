@@ -52,7 +52,7 @@ public final class NamedValues {
   NamedValues copy() {
     NamedValues copy = new NamedValues();
     copy.byName.putAll(byName);
-copy.record = record;
+    copy.record = record;
     return copy;
   }
 
@@ -68,7 +68,7 @@ copy.record = record;
       String name = markers.get(i).name();
       if (!all.containsKey(name)) {
         throw new IllegalArgumentException(
-            "there is no value for " + name + " in " + query + "; UNSET leaves a column as it is");
+            "there is no value for " + name + " in " + query + "; UNSET leaves a column unchanged");
       }
       values[i] = all.get(name);
     }

@@ -15,8 +15,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The connections to one node. A broken connection is replaced after a backoff that grows from 50 ms
- * to 5 s, or immediately when the cluster reports the node as up. Safe for concurrent use.
+ * The connections to one node. A broken connection is replaced after a backoff that grows from 50
+ * ms to 5 s, or immediately when the cluster reports the node as up. Safe for concurrent use.
  *
  * <p>With the first statement whose row is known, the pool begins to open a connection to each
  * shard of the node. The node assigns new connections to its shards in turn, also those of other

@@ -43,6 +43,6 @@ final class ObservedExecution {
   }
 
   private static void log(RuntimeException e) {
-    LOG.log(System.Logger.Level.WARNING, "the observer of a statement has failed", e);
+    LOG.log(System.Logger.Level.WARNING, "a statement observer failed", e);
   }
 }

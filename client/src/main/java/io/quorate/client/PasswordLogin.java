@@ -8,7 +8,7 @@ record PasswordLogin(String user, String password) {
 
   PasswordLogin {
     if (user.isEmpty() || user.indexOf(0) >= 0 || password.indexOf(0) >= 0) {
-      throw new IllegalArgumentException("a login needs a name, and has no character NUL");
+      throw new IllegalArgumentException("credentials need a user name, and must not contain NUL");
     }
   }
 

@@ -11,7 +11,6 @@ import io.quorate.protocol.Response;
 import io.quorate.protocol.ResultMetadata;
 import io.quorate.protocol.types.ByteSink;
 import io.quorate.protocol.types.InvalidValueException;
-import io.quorate.protocol.types.JavaValues;
 import io.quorate.protocol.types.StoredValues;
 import java.util.ArrayList;
 import java.util.List;
@@ -46,8 +45,9 @@ public final class PreparedStatement {
   /** True if the markers have other types now. Its values would be stored as something else. */
   private volatile boolean isStale;
 
-  PreparedStatement(String query, @Nullable String defaultKeyspace, Response.Prepared response, Codecs codecs) {
-this.codecs = codecs;
+  PreparedStatement(
+      String query, @Nullable String defaultKeyspace, Response.Prepared response, Codecs codecs) {
+    this.codecs = codecs;
     this.query = query;
     this.defaultKeyspace = defaultKeyspace;
     this.id = response.statementId();
@@ -139,7 +139,7 @@ this.codecs = codecs;
     return new ServerException(
         new Response.Failure(
             ErrorCode.UNPREPARED,
-            "the types of its columns have changed, so prepare this statement again: " + query,
+            "the column types have changed, so prepare this statement again: " + query,
             new ErrorDetails.Unprepared(id)));
   }
 
@@ -180,7 +180,10 @@ this.codecs = codecs;
     }
     List<byte @Nullable []> encoded = new ArrayList<>(values.length);
     for (int i = 0; i < values.length; i++) {
-      encoded.add(Statement.UNSET.equals(values[i]) ? BoundValues.UNSET_VALUE : codecs.encode(columns.get(i), values[i]));
+      encoded.add(
+          Statement.UNSET.equals(values[i])
+              ? BoundValues.UNSET_VALUE
+              : codecs.encode(columns.get(i), values[i]));
     }
     return bindEncoded(encoded);
   }

@@ -4,7 +4,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The base class of all failures that come from the cluster or the network. Misuse of the driver
- * throws {@code InvalidValueException}, {@link IllegalArgumentException} or {@link IllegalStateException} instead.
+ * throws {@code InvalidValueException}, {@link IllegalArgumentException} or {@link
+ * IllegalStateException} instead.
  */
 public abstract sealed class QuorateException extends RuntimeException
     permits ConnectionException, InvalidCursorException, ServerException {

@@ -1,19 +1,20 @@
 package io.quorate.client;
 
-import java.util.List;
-import java.util.Map;
+import io.quorate.protocol.ColumnSpec;
+import java.lang.reflect.Constructor;
+import java.lang.reflect.InaccessibleObjectException;
+import java.lang.reflect.Method;
+import java.lang.reflect.RecordComponent;
+import java.lang.reflect.Type;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Locale;
-import java.util.function.IntFunction;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicReference;
-import java.lang.reflect.Type;
-import java.lang.reflect.RecordComponent;
-import java.lang.reflect.Constructor;
-import java.lang.reflect.Method;
-import java.lang.reflect.InaccessibleObjectException;
+import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
-import io.quorate.protocol.ColumnSpec;
+
 /**
  * Maps records to and from rows, user types and tuples, as {@link Row#as} describes. Names and
  * types are checked once per result, so a mistake shows even if the value is null. Safe for

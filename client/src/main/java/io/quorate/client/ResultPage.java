@@ -1,10 +1,10 @@
 package io.quorate.client;
 
-import java.net.InetSocketAddress;
 import io.quorate.protocol.ColumnSpec;
 import io.quorate.protocol.ProtocolException;
 import io.quorate.protocol.Response;
 import io.quorate.protocol.types.BigEndian;
+import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -44,13 +44,14 @@ public final class ResultPage implements Iterable<Row> {
 
   private record NextPage(Session session, Statement statement) {}
 
-  private ResultPage(InetSocketAddress coordinator,
+  private ResultPage(
+      InetSocketAddress coordinator,
       List<ColumnSpec> columns,
       List<Row> rows,
       List<String> warnings,
       @Nullable UUID traceId,
       @Nullable NextPage next) {
-this.coordinator = coordinator;
+    this.coordinator = coordinator;
     this.columns = columns;
     this.rows = rows;
     this.warnings = warnings;
@@ -64,7 +65,8 @@ this.coordinator = coordinator;
    * @param session executes the statement for the next page; null if there is none
    * @throws ProtocolException if the message is too short for its number of rows
    */
-  static ResultPage of(InetSocketAddress coordinator,
+  static ResultPage of(
+      InetSocketAddress coordinator,
       Response.Result response,
       List<String> warnings,
       @Nullable UUID traceId,
@@ -74,7 +76,8 @@ this.coordinator = coordinator;
       return new ResultPage(coordinator, List.of(), List.of(), warnings, traceId, null);
     }
     byte[] state = result.pagingState();
-    return new ResultPage(coordinator, 
+    return new ResultPage(
+        coordinator,
         result.metadata().columns(),
         rows(result, session == null ? Codecs.BUILT_IN : session.config().codecs()),
         warnings,
@@ -220,7 +223,7 @@ this.coordinator = coordinator;
 
   private NextPage request() {
     if (next == null) {
-      throw new NoSuchElementException("this is the last page; hasNextPage tells it");
+      throw new NoSuchElementException("this is the last page; check hasNextPage first");
     }
     return next;
   }

@@ -1,6 +1,5 @@
 package io.quorate.client;
 
-import java.util.LinkedHashMap;
 import io.quorate.protocol.ColumnSpec;
 import io.quorate.protocol.types.BigEndian;
 import io.quorate.protocol.types.CqlDuration;
@@ -18,6 +17,7 @@ import java.time.LocalDate;
 import java.time.LocalTime;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -98,7 +98,9 @@ public final class Row {
       }
     }
     throw new IllegalArgumentException(
-"the result has no column " + name + "; its columns are "
+        "the result has no column "
+            + name
+            + "; its columns are "
             + columns.stream().map(ColumnSpec::name).toList());
   }
 
@@ -164,7 +166,7 @@ public final class Row {
     T value = get(index, type);
     if (value == null) {
       throw new IllegalStateException(
-          "column " + name + " is null: ask isNull first, or use getOptional");
+          "column " + name + " is null: check isNull first, or use getOptional");
     }
     return value;
   }
@@ -278,7 +280,9 @@ public final class Row {
   private <C> @Nullable C collection(String name, Class<C> kind, Class<?>... parts) {
     int index = index(name);
     CqlType type = columns.get(index).type();
-    if (JavaValues.javaType(type) != kind || type instanceof TupleType || type instanceof UserType) {
+    if (JavaValues.javaType(type) != kind
+        || type instanceof TupleType
+        || type instanceof UserType) {
       throw Codecs.mismatch(type, kind.getSimpleName(), "column " + name);
     }
     return kind.cast(codecs.collectionReader(type, parts, "column " + name).read(value(index)));
@@ -309,7 +313,9 @@ public final class Row {
 
   /** Returns whether {@link #fieldsOf} has made these columns from a tuple. */
   static boolean isTuple(List<ColumnSpec> columns) {
-    return !columns.isEmpty() && columns.get(0).table().isEmpty() && columns.get(0).name().equals("0");
+    return !columns.isEmpty()
+        && columns.get(0).table().isEmpty()
+        && columns.get(0).name().equals("0");
   }
 
   Map<String, @Nullable Object> byName() {

@@ -50,7 +50,7 @@ final class RowSubscription implements Flow.Subscription {
   @Override
   public void request(long count) {
     if (count <= 0) {
-      failure = new IllegalArgumentException("request 1 row or more (rule 3.9), not " + count);
+      failure = new IllegalArgumentException("request at least 1 row (rule 3.9), not " + count);
     } else {
       demand.updateAndGet(before -> before + count < 0 ? Long.MAX_VALUE : before + count);
     }

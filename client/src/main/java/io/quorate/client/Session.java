@@ -282,7 +282,8 @@ public final class Session implements AutoCloseable {
         Math.max(0, deadlineNanos - System.nanoTime()),
         () ->
             waiting.completeExceptionally(
-                new ConnectionException("the statement was not prepared in time, and not executed")),
+                new ConnectionException(
+                    "the statement was not prepared in time, so it was not executed")),
         () -> waiting.completeExceptionally(closedError()));
     return waiting;
   }
@@ -334,7 +335,7 @@ public final class Session implements AutoCloseable {
   private <T> T await(CompletableFuture<T> future, long limitMillis) {
     if (cluster.isOwnThread()) {
       throw new IllegalStateException(
-          "this thread receives the responses, so it must not wait for one: call the method whose"
+          "blocking calls are not allowed on a driver thread: call the method whose"
               + " name ends with Async");
     }
     return BlockingCall.await(future, limitMillis);

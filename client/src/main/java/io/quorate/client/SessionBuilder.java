@@ -1,12 +1,12 @@
 package io.quorate.client;
 
-import java.util.function.Function;
 import io.quorate.protocol.ConsistencyLevel;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import javax.net.ssl.SSLContext;
@@ -75,7 +75,9 @@ public final class SessionBuilder {
       return contactPoint(address.strip(), DEFAULT_PORT);
     }
     throw new IllegalArgumentException(
-        "'" + address + "' is not one contact point: write host, host:port or [IPv6 address]:port");
+        "'"
+            + address
+            + "' is not a valid contact point: use host, host:port or [IPv6 address]:port");
   }
 
   /** Adds a node with another port than 9042. */
@@ -169,7 +171,7 @@ public final class SessionBuilder {
   /** Sets the number of rows that a page has at most. The default is 5,000. */
   public SessionBuilder pageSize(int rows) {
     if (rows < 1) {
-      throw new IllegalArgumentException("a page has 1 row or more, not " + rows);
+      throw new IllegalArgumentException("the page size must be at least 1, not " + rows);
     }
     pageSize = rows;
     return this;
@@ -181,7 +183,7 @@ public final class SessionBuilder {
    */
   public SessionBuilder connectionsPerNode(int count) {
     if (count < 1) {
-      throw new IllegalArgumentException("a node has 1 connection or more, not " + count);
+      throw new IllegalArgumentException("connectionsPerNode must be at least 1, not " + count);
     }
     connectionsPerNode = count;
     return this;
@@ -277,7 +279,7 @@ public final class SessionBuilder {
     copy.login = login;
     copy.encryption = encryption;
     copy.observer = observer;
-copy.codecs = codecs;
+    copy.codecs = codecs;
     return copy;
   }
 
@@ -315,6 +317,7 @@ copy.codecs = codecs;
         batchWorkload,
         login,
         encryption,
-        observer, codecs);
+        observer,
+        codecs);
   }
 }

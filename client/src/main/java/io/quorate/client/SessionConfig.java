@@ -25,7 +25,8 @@ record SessionConfig(
     boolean batchWorkload,
     @Nullable PasswordLogin login,
     @Nullable SessionTls encryption,
-    @Nullable StatementObserver observer, Codecs codecs) {
+    @Nullable StatementObserver observer,
+    Codecs codecs) {
 
   SessionConfig {
     contactPoints = List.copyOf(contactPoints);

@@ -1,11 +1,11 @@
 package io.quorate.client;
 
-import java.time.Instant;
 import io.quorate.protocol.BoundValues;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.QueryParameters;
 import io.quorate.protocol.Request;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
@@ -239,7 +239,7 @@ public final class Statement {
   static ConsistencyLevel checkSerial(ConsistencyLevel level) {
     if (!level.isSerial()) {
       throw new IllegalArgumentException(
-          "a condition is decided at SERIAL or LOCAL_SERIAL, not at " + level);
+          "the serial consistency level must be SERIAL or LOCAL_SERIAL, not " + level);
     }
     return level;
   }

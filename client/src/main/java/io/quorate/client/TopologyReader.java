@@ -136,7 +136,9 @@ final class TopologyReader {
           @Override
           public void responded(Response response, List<String> warnings) {
             if (response instanceof Response.Result result) {
-              future.complete(ResultPage.of(connection.address(), result, warnings, null, null, Statement.of(text)));
+              future.complete(
+                  ResultPage.of(
+                      connection.address(), result, warnings, null, null, Statement.of(text)));
             } else if (response instanceof Response.Failure failure) {
               future.completeExceptionally(new ServerException(failure));
             } else {

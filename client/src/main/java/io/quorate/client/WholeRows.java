@@ -130,7 +130,8 @@ public final class WholeRows {
     return exists ? encode(keys.codecs(), columns, values) : null;
   }
 
-  private static Row encode(Codecs codecs, List<ColumnSpec> columns, List<byte @Nullable []> values) {
+  private static Row encode(
+      Codecs codecs, List<ColumnSpec> columns, List<byte @Nullable []> values) {
     ByteSink bytes = new ByteSink();
     int[] offsets = new int[values.size()];
     for (int i = 0; i < offsets.length; i++) {

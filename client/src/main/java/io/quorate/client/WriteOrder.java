@@ -139,7 +139,7 @@ final class WriteOrder {
       throw new ServerException(
           new Response.Failure(
               ErrorCode.IS_BOOTSTRAPPING,
-              "the node gives no timestamps, because its clock is wrong: see nodetool status"));
+              "the node cannot issue timestamps because its clock is wrong: see nodetool status"));
     }
     return OptionalLong.of(micros);
   }
@@ -158,7 +158,8 @@ final class WriteOrder {
       CompletableFuture<Long> timestamp = write.timestamp();
       if (write.deadlineNanos() - now < 0 && !timestamp.isDone()) {
         timestamp.completeExceptionally(
-            new ConnectionException("no node gave a timestamp in time, so the write was not sent"));
+            new ConnectionException(
+                "no node issued a timestamp in time, so the write was not sent"));
       }
     }
     synchronized (this) {

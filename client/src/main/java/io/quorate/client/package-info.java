@@ -14,14 +14,16 @@
  *       io.quorate.client.FeedPage}, {@link io.quorate.client.Change}, {@link
  *       io.quorate.client.PrimaryKey}: its results, from {@code FeedColumns}. {@link
  *       io.quorate.client.InvalidCursorException}: changes may be lost.
- *   <li>{@code BatchParts}: the statements of a batch. {@code Codecs}, {@code RecordMapper}: convert values to and from the types of the application. {@link io.quorate.client.Uuids}: time UUIDs.
- *       {@code RowSubscription}: rows as a reactive stream.
+ *   <li>{@code BatchParts}: the statements of a batch. {@code Codecs}, {@code RecordMapper}:
+ *       convert values to and from the types of the application. {@link io.quorate.client.Uuids}:
+ *       time UUIDs. {@code RowSubscription}: rows as a reactive stream.
  *   <li>{@link io.quorate.client.KeyspaceSchema}: tables and columns, from {@code SchemaReader}.
  *   <li>{@link io.quorate.client.StatementObserver}: the hook for metrics and tracing, which {@code
  *       ObservedExecution} calls.
  *   <li>{@link io.quorate.client.CausalScope}: lets users find their own writes at ONE.
  *   <li>{@link io.quorate.client.ServerException}: an error that the cluster returned. {@link
- *       io.quorate.client.ConnectionException}: no node has answered. Both extend {@link io.quorate.client.QuorateException}.
+ *       io.quorate.client.ConnectionException}: no node has answered. Both extend {@link
+ *       io.quorate.client.QuorateException}.
  *   <li>{@link io.quorate.client.NodeMetrics}, {@link io.quorate.client.Latencies}: the requests to
  *       each node, counted.
  *   <li>{@link io.quorate.client.NodeListener}: is told when nodes go up or down. {@code

@@ -34,7 +34,7 @@ class CausalScopeTest {
     for (String text : List.of("?", "AAAA", scope(A).text().substring(3))) {
       assertThatThrownBy(() -> CausalScope.of(text))
           .isInstanceOf(IllegalArgumentException.class)
-          .hasMessageStartingWith("this is not the text of a causal scope");
+          .hasMessageStartingWith("not a valid causal scope");
     }
   }
 

@@ -46,7 +46,7 @@ class DriverLogTest {
     capture(warnings);
     cluster.warnings = Collections.nCopies(100, "too large");
     session.execute("UPDATE t SET v = 'secret'");
-    assertThat(lines).hasSize(61).last().asString().contains("not logged");
+    assertThat(lines).hasSize(61).last().asString().contains("suppressing further warnings");
     assertThat(lines.peek()).endsWith("warns: too large");
   }
 }

@@ -87,7 +87,8 @@ class LocalDatacenterTest {
       session.cluster().onSchemaChange(readAgain::countDown);
       local.stop();
       readAgain.await();
-      assertThatThrownBy(() -> session.execute(LOCAL_WRITE)).isInstanceOf(ConnectionException.class);
+      assertThatThrownBy(() -> session.execute(LOCAL_WRITE))
+          .isInstanceOf(ConnectionException.class);
       assertThat(remote.asked()).isZero();
     }
   }

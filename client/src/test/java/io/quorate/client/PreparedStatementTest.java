@@ -24,7 +24,8 @@ class PreparedStatementTest {
     return new PreparedStatement(
             "INSERT",
             null,
-            new Response.Prepared(new Md5(1, 2), told, List.of(), ResultMetadata.EMPTY, false), Codecs.BUILT_IN)
+            new Response.Prepared(new Md5(1, 2), told, List.of(), ResultMetadata.EMPTY, false),
+            Codecs.BUILT_IN)
         .fits(now);
   }
 

@@ -120,7 +120,7 @@ class RetryTest {
           });
     }
     assertThatThrownBy(() -> session.execute(Statement.of("UPDATE t SET v = 1").idempotent()))
-        .hasMessageContaining("another may apply it");
+        .hasMessageContaining("another may still apply it");
   }
 
   /** A garbage collection can pause a node. Its connections stay open. */
@@ -352,7 +352,7 @@ class RetryTest {
     PreparedStatement insert = session.prepare("INSERT INTO t (v) VALUES (?)");
     changeId(List.of(column("v", Scalar.FLOAT)));
     assertThatThrownBy(() -> session.execute(insert.bind(7)))
-        .hasMessageContaining("the types of its columns have changed");
+        .hasMessageContaining("the column types have changed");
   }
 
   @Test

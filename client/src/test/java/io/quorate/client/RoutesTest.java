@@ -80,7 +80,8 @@ class RoutesTest {
                 new ResultMetadata(List.of(ScriptedCluster.column("k", Scalar.INT))),
                 List.of(0),
                 ResultMetadata.EMPTY,
-                isConditional), Codecs.BUILT_IN);
+                isConditional),
+            Codecs.BUILT_IN);
     return IntStream.range(0, 12)
         .mapToObj(turn -> routes.of(update.bind(7), false, turn).next().address())
         .collect(Collectors.toSet());

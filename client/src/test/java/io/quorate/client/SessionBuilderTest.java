@@ -31,6 +31,6 @@ class SessionBuilderTest {
   void anotherTextIsRefused(String text) {
     assertThatIllegalArgumentException()
         .isThrownBy(() -> Session.builder().contactPoint(text))
-        .withMessageContaining("'" + text + "' is not one contact point");
+        .withMessageContaining("'" + text + "' is not a valid contact point");
   }
 }

@@ -224,7 +224,8 @@ class TextWithValuesTest {
     assertThatThrownBy(() -> session.execute(INSERT, 1))
         .hasMessage("1 values for 2 markers of " + INSERT);
     assertThatThrownBy(() -> session.execute(INSERT, new NamedValues().setInt("id", 1)))
-        .hasMessage("there is no value for name in " + INSERT + "; UNSET leaves a column as it is");
+        .hasMessage(
+            "there is no value for name in " + INSERT + "; UNSET leaves a column unchanged");
     NamedValues tooMany = new NamedValues().set("id", 1).set("name", null).set("nmae", "anna");
     assertThatThrownBy(() -> session.execute(INSERT, tooMany))
         .hasMessage("there is no marker nmae in " + INSERT);

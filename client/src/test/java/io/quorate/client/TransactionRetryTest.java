@@ -71,7 +71,8 @@ class TransactionRetryTest {
         new Response.Failure(
             ErrorCode.UNAVAILABLE, "", new ErrorDetails.Unavailable(ConsistencyLevel.SERIAL, 2, 1));
     try (Session session = connect(unavailable)) {
-      assertThatThrownBy(() -> session.execute(TRANSACTION)).isInstanceOf(ConnectionException.class);
+      assertThatThrownBy(() -> session.execute(TRANSACTION))
+          .isInstanceOf(ConnectionException.class);
       assertThat(ids).hasSizeGreaterThan(1);
     }
   }
@@ -103,7 +104,8 @@ class TransactionRetryTest {
   void aServerThatIgnoresIdsGetsNoRetry() {
     cluster.ignoresRequestIds = true;
     try (Session session = connect(Response.VoidResult.INSTANCE)) {
-      assertThatThrownBy(() -> session.execute(TRANSACTION)).isInstanceOf(ConnectionException.class);
+      assertThatThrownBy(() -> session.execute(TRANSACTION))
+          .isInstanceOf(ConnectionException.class);
       assertThat(ids).hasSize(1);
     }
   }

@@ -12,8 +12,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Formats an exception in one line. That of a {@link ServerException} has the numbers of replicas that
- * were required and that answered.
+ * Formats an exception in one line. That of a {@link ServerException} has the numbers of replicas
+ * that were required and that answered.
  */
 public final class ErrorText {
   private static final Pattern REPLICAS_FAILED =

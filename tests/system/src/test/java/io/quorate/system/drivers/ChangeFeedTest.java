@@ -239,7 +239,7 @@ class ChangeFeedTest {
     assertThatThrownBy(session.changes("SELECT * FROM absent")::next)
         .isInstanceOf(ServerException.class);
     assertThatThrownBy(session.changes("SELECT customer, item AS it FROM carts")::next)
-        .hasMessageEndingWith("without an alias and without JSON: select item");
+        .hasMessageEndingWith("without aliases or JSON: select item");
     Thread.currentThread().interrupt();
     assertThatThrownBy(session.changes("SELECT * FROM carts")::next)
         .isInstanceOf(InterruptedException.class);

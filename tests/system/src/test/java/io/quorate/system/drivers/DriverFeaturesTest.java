@@ -1,11 +1,5 @@
 package io.quorate.system.drivers;
 
-import java.util.UUID;
-import java.util.stream.Stream;
-import java.time.Instant;
-import java.time.ZoneId;
-import io.quorate.client.NamedValues;
-import io.quorate.client.Uuids;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -15,29 +9,35 @@ import io.quorate.client.KeyspaceSchema;
 import io.quorate.client.KeyspaceSchema.ColumnKind;
 import io.quorate.client.KeyspaceSchema.ColumnSchema;
 import io.quorate.client.KeyspaceSchema.TableSchema;
+import io.quorate.client.NamedValues;
 import io.quorate.client.Row;
 import io.quorate.client.ServerException;
 import io.quorate.client.Session;
 import io.quorate.client.SessionBuilder;
 import io.quorate.client.Statement;
 import io.quorate.client.StatementObserver;
+import io.quorate.client.Uuids;
 import io.quorate.node.Patience;
 import io.quorate.protocol.types.CqlDuration;
 import io.quorate.protocol.types.InvalidValueException;
 import io.quorate.system.Clients;
 import io.quorate.system.SharedNode;
+import java.time.Instant;
+import java.time.ZoneId;
 import java.time.temporal.ChronoUnit;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Flow;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -365,7 +365,8 @@ class DriverFeaturesTest {
     session.execute(
         "CREATE KEYSPACE IF NOT EXISTS mapping WITH replication ="
             + " {'class': 'SimpleStrategy', 'replication_factor': 1}");
-    return builder().keyspace("mapping")
+    return builder()
+        .keyspace("mapping")
         .codec(ZoneId.class, String.class, ZoneId::getId, ZoneId::of)
         .codec(Instant.class, Long.class, Instant::getEpochSecond, Instant::ofEpochSecond)
         .copy()
@@ -374,7 +375,8 @@ class DriverFeaturesTest {
 
   @Test
   void recordsEnumsOptionalsAndCodecsSurviveARoundTrip() {
-    try (Session own = withCodecs(); Session plain = builder().keyspace("mapping").build()) {
+    try (Session own = withCodecs();
+        Session plain = builder().keyspace("mapping").build()) {
       own.execute("CREATE TYPE address (zip_code int, street text)");
       own.execute("CREATE TYPE place (address frozen<address>, timezone text)");
       own.execute(
@@ -384,8 +386,17 @@ class DriverFeaturesTest {
       ZoneId oslo = ZoneId.of("Europe/Oslo");
       Place place = new Place(new Address("a", null), oslo);
       Instant time = Instant.ofEpochSecond(7);
-      Trip full = new Trip(1, Colour.GREEN, Optional.of(place), Map.of(Colour.RED, List.of(place)),
-              Set.of(oslo), new Point(3, Optional.of(Colour.RED)), List.of(0.5f), time, time);
+      Trip full =
+          new Trip(
+              1,
+              Colour.GREEN,
+              Optional.of(place),
+              Map.of(Colour.RED, List.of(place)),
+              Set.of(oslo),
+              new Point(3, Optional.of(Colour.RED)),
+              List.of(0.5f),
+              time,
+              time);
       Trip empty = new Trip(2, null, Optional.empty(), Map.of(), Set.of(), null, null, null, null);
       String select = "SELECT * FROM trips WHERE id = ?";
       for (Trip trip : List.of(full, empty)) {
@@ -404,7 +415,10 @@ class DriverFeaturesTest {
 
       own.execute(
           "UPDATE trips SET start = ?, point = ?, zones = ? WHERE id = ?",
-          NamedValues.of(full).set("id", 3).set("start", stored.getUdt("start")).set("point", stored.getTuple("point")));
+          NamedValues.of(full)
+              .set("id", 3)
+              .set("start", stored.getUdt("start"))
+              .set("point", stored.getTuple("point")));
       Row copy = own.execute(select, 3).first();
       assertThat(copy.get("start", Place.class)).isEqualTo(place);
       assertThat(copy.getTuple("point").as(Point.class)).isEqualTo(full.point());
@@ -417,20 +431,30 @@ class DriverFeaturesTest {
   @Test
   void arraysAndNumbersAreReadAsTheyWereWrittenAndNothingIsRounded() {
     try (Session own = withCodecs()) {
-      own.execute("CREATE TABLE a (k bigint PRIMARY KEY, b blob, v vector<float, 2>, l list<text>,"
-          + " d double, e double, t text)");
-      own.execute("INSERT INTO a (k, b, v, l, d, e, t) VALUES (?, ?, ?, ?, ?, 0.1, 'no')",
-          300, new byte[] {1}, new float[] {1, 2}, Colour.values(), 0.1f);
+      own.execute(
+          "CREATE TABLE a (k bigint PRIMARY KEY, b blob, v vector<float, 2>, l list<text>,"
+              + " d double, e double, t text)");
+      own.execute(
+          "INSERT INTO a (k, b, v, l, d, e, t) VALUES (?, ?, ?, ?, ?, 0.1, 'no')",
+          300,
+          new byte[] {1},
+          new float[] {1, 2},
+          Colour.values(),
+          0.1f);
       Row row = own.execute("SELECT * FROM a").first();
       assertThat(row.get("k", int.class)).isEqualTo(300);
       assertThat(row.get("b", byte[].class)).containsExactly(1);
       assertThat(row.get("v", float[].class)).containsExactly(1, 2);
       assertThat(row.get("l", Colour[].class)).containsExactly(Colour.values());
       assertThat(row.get("d", Float.class)).isEqualTo(0.1f);
-      assertThatThrownBy(() -> row.get("e", Float.class)).hasMessage("column e: Float cannot hold 0.1");
-      assertThatThrownBy(() -> row.get("k", Byte.class)).hasMessage("column k: Byte cannot hold 300");
-      assertThatThrownBy(() -> row.get("t", Colour.class)).hasMessage("column t: Colour has no constant 'no'");
-      assertThatThrownBy(() -> row.get("t", ZoneId.class)).hasMessageStartingWith("column t: the codec for ZoneId failed");
+      assertThatThrownBy(() -> row.get("e", Float.class))
+          .hasMessage("column e: Float cannot hold 0.1");
+      assertThatThrownBy(() -> row.get("k", Byte.class))
+          .hasMessage("column k: Byte cannot hold 300");
+      assertThatThrownBy(() -> row.get("t", Colour.class))
+          .hasMessage("column t: Colour has no constant 'no'");
+      assertThatThrownBy(() -> row.get("t", ZoneId.class))
+          .hasMessageStartingWith("column t: the codec for ZoneId failed");
     }
   }
 
@@ -438,7 +462,8 @@ class DriverFeaturesTest {
   void onlyAConditionalUpdateSaysWhetherItWasApplied() {
     assertThat(session.execute(INSERT + " IF NOT EXISTS", 77, 1, 1).wasApplied()).isTrue();
     assertThat(session.execute(INSERT + " IF NOT EXISTS", 77, 1, 2).wasApplied()).isFalse();
-    assertThatThrownBy(session.execute(INSERT, 77, 1, 3)::wasApplied).isInstanceOf(IllegalStateException.class);
+    assertThatThrownBy(session.execute(INSERT, 77, 1, 3)::wasApplied)
+        .isInstanceOf(IllegalStateException.class);
   }
 
   @Test

@@ -383,7 +383,7 @@ class DriverTest {
     for (int port : List.of(7000, 7080)) {
       assertThatThrownBy(() -> Session.builder().contactPoint(SUBNET.address(1), port).build())
           .isInstanceOf(ConnectionException.class)
-          .hasMessageContaining("is " + port + " its port for CQL?");
+          .hasMessageContaining("is " + port + " its CQL port?");
     }
   }
 

@@ -182,7 +182,7 @@ class DriverValuesTest {
       String name = names.get(i);
       assertThatThrownBy(() -> getter.apply(name))
           .isInstanceOf(IllegalStateException.class)
-          .hasMessage("column " + name + " is null: ask isNull first, or use getOptional");
+          .hasMessage("column " + name + " is null: check isNull first, or use getOptional");
     }
     assertThat(row.isNull("text")).isTrue();
     assertThat(row.getString("text")).isNull();
@@ -243,6 +243,6 @@ class DriverValuesTest {
     assertThat(answer.getBoolean("[applied]")).isFalse();
     assertThat(answer.getString("text")).isEqualTo("old");
     assertThatThrownBy(() -> write.withSerialConsistency(ConsistencyLevel.QUORUM))
-        .hasMessage("a condition is decided at SERIAL or LOCAL_SERIAL, not at QUORUM");
+        .hasMessage("the serial consistency level must be SERIAL or LOCAL_SERIAL, not QUORUM");
   }
 }
