@@ -25,6 +25,7 @@ markdown_extensions:
 nav:
   - Home: README.md
   - User guide: [] # hooks.py fills this from docs/guide/README.md
+  - Playground: docs/playground/recorded.html
   - Reference:
       - docs/cql.md
       - docs/limits.md

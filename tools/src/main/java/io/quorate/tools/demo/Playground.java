@@ -85,7 +85,7 @@ final class Playground implements AutoCloseable {
     synchronized (this) {
       requireOpen();
       if (isStarting) {
-        throw new CommandFailed("the nodes are starting already");
+        throw new CommandFailed("the nodes are already starting");
       }
       isStarting = true;
     }
@@ -194,7 +194,7 @@ final class Playground implements AutoCloseable {
 
   private synchronized void requireOpen() {
     if (isClosed) {
-      throw new CommandFailed("the playground has ended");
+      throw new CommandFailed("the playground has stopped");
     }
   }
 

@@ -3,17 +3,21 @@ package io.quorate.tools.demo;
 import io.quorate.client.Statement;
 import io.quorate.node.api.NodeAnswers.DeletedHints;
 import io.quorate.node.api.RingAnswers.DescribedEntry;
+import io.quorate.node.api.RingAnswers.ElectionTimer;
 import io.quorate.node.api.RingAnswers.RecentLog;
 import io.quorate.node.api.TableAnswers.Endpoints;
 import io.quorate.tools.cli.AtOnce;
 import io.quorate.tools.cli.CommandFailed;
 import io.quorate.tools.demo.Playground.Layout;
 import io.quorate.tools.demo.PlaygroundNode.Phase;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -69,13 +73,31 @@ final class PlaygroundRing {
       long term,
       @Nullable String leader,
       long commitIndex,
-      List<DescribedEntry> entries) {}
+      List<DescribedEntry> entries,
+      @Nullable String vote,
+      @Nullable ElectionTimer timer) {
+    RaftView withoutTimer() {
+      return new RaftView(role, term, leader, commitIndex, entries, vote, null);
+    }
+
+    RaftView withoutEntries() {
+      return new RaftView(role, term, leader, commitIndex, List.of(), vote, timer);
+    }
+  }
+
+  /** The nodes that answered, by name, some time after a cut. Their logs are left out. */
+  record ElectionSample(long millis, Map<String, RaftView> nodes) {}
+
+  private static final Duration ELECTION_LIMIT = Duration.ofSeconds(30);
+
+  /** One tick of Raft. */
+  private static final Duration ELECTION_POLL = Duration.ofMillis(50);
 
   private final Layout layout;
   private final List<PlaygroundNode> nodes;
   private final Map<String, Long> tokens;
 
-  /** The last logs of one moment, by the address of their node. Guarded by this. */
+  /** The last logs of one moment, by the name of their node. Guarded by this. */
   private final Map<String, RaftView> logs = new HashMap<>();
 
   private @Nullable Placement placement;
@@ -171,7 +193,10 @@ final class PlaygroundRing {
     boolean isReady = !tokens.isEmpty();
     if (isReady) { // until then, the thread that starts the nodes polls them
       poll();
-      StableSample.of(() -> AtOnce.map(nodes, PlaygroundNode::log)).ifPresent(this::adopt);
+      StableSample.of(
+              this::raftViews,
+              views -> views.values().stream().map(RaftView::withoutTimer).toList())
+          .ifPresent(this::adopt);
       if (placement == null || !placement.row().equals(row)) {
         placement = nodes.stream().anyMatch(PlaygroundNode::isRunning) ? place(row) : null;
       }
@@ -180,15 +205,49 @@ final class PlaygroundRing {
     return new View(layout, isReady, AtOnce.map(nodes, node -> view(node, placed)), cuts, placed);
   }
 
-  private void adopt(List<Optional<RecentLog>> answers) {
-    logs.replaceAll(
-        (_, old) -> new RaftView(null, old.term(), null, old.commitIndex(), old.entries()));
-    for (RecentLog log : answers.stream().flatMap(Optional::stream).toList()) {
-      String leader = log.leader() == null ? null : nameOf(log.leader().toString());
-      logs.put(
-          log.self().toString(),
-          new RaftView(log.role(), log.term(), leader, log.commitIndex(), log.entries()));
+  private void adopt(Map<String, RaftView> answers) {
+    logs.replaceAll((_, old) ->
+        new RaftView(null, old.term(), null, old.commitIndex(), old.entries(), null, null));
+    logs.putAll(answers);
+  }
+
+  private Map<String, RaftView> raftViews() {
+    Map<String, RaftView> views = new TreeMap<>();
+    for (Optional<RecentLog> answer : AtOnce.map(nodes, PlaygroundNode::log)) {
+      answer.ifPresent(log -> views.put(nameOf(log.self().toString()), raftView(log)));
     }
+    return views;
+  }
+
+  private RaftView raftView(RecentLog log) {
+    String leader = log.leader() == null ? null : nameOf(log.leader().toString());
+    String vote = log.vote() == null ? null : nameOf(log.vote().toString());
+    return new RaftView(
+        log.role(), log.term(), leader, log.commitIndex(), log.entries(), vote, log.timer());
+  }
+
+  /**
+   * Cuts the leader off, and samples the nodes until all others follow a leader of a later term. An
+   * election takes less than a second, so the page's own polling would miss it.
+   */
+  synchronized List<ElectionSample> watchElection(Runnable cut) throws InterruptedException {
+    long oldTerm = raftViews().values().stream().mapToLong(RaftView::term).max().orElse(0);
+    List<ElectionSample> samples = new ArrayList<>();
+    cut.run();
+    for (long start = System.nanoTime(); System.nanoTime() - start < ELECTION_LIMIT.toNanos(); ) {
+      Map<String, RaftView> views = raftViews();
+      views.replaceAll((_, view) -> view.withoutEntries());
+      samples.add(new ElectionSample((System.nanoTime() - start) / 1_000_000, views));
+      long led =
+          views.values().stream()
+              .filter(view -> view.term() > oldTerm && view.leader() != null)
+              .count();
+      if (led >= nodes.size() - 1) {
+        return samples;
+      }
+      Thread.sleep(ELECTION_POLL);
+    }
+    throw new CommandFailed("no new leader after " + ELECTION_LIMIT.toSeconds() + " s");
   }
 
   private NodeView view(PlaygroundNode node, @Nullable Placement placed) {
@@ -206,6 +265,6 @@ final class PlaygroundRing {
         placed != null && placed.replicas().contains(name)
             ? node.copy(placed.row().select())
             : null,
-        logs.get(node.address()));
+        logs.get(name));
   }
 }

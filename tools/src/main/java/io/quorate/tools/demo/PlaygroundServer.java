@@ -38,6 +38,7 @@ import java.util.stream.Stream;
  *   GET  /placement?table=&amp;key=    the replicas of a row
  *   POST /cluster?layout=          replaces the nodes by empty ones
  *   POST /links?cut=AB,AC          cuts these links, and heals the others
+ *   POST /election?cut=            the same, and returns samples of the election that follows
  *   POST /node?node=&amp;action=       kills, pauses, slows or heals a node
  *   POST /lead?node=               makes a node the leader of the metadata ring
  *   POST /write?node=&amp;table=&amp;key=&amp;level=&amp;value=
@@ -157,6 +158,7 @@ final class PlaygroundServer implements AutoCloseable {
         playground.cut(given.links());
         yield Reply.DONE;
       }
+      case "POST /election" -> Reply.json(ring.watchElection(() -> playground.cut(given.links())));
       case "POST /node" -> {
         playground.apply(given.node(), given.oneOf("action", List.of(Action.values())));
         yield Reply.DONE;
@@ -220,11 +222,11 @@ final class PlaygroundServer implements AutoCloseable {
     }
 
     String table() {
-      return matching("table", "[a-z][a-z0-9]{0,19}", "up to 20 small letters and digits");
+      return matching("table", "[a-z][a-z0-9]{0,19}", "up to 20 lowercase letters and digits");
     }
 
     RowKey row() {
-      return new RowKey(table(), matching("key", ".{1,40}", "a text of 1 to 40 characters"));
+      return new RowKey(table(), matching("key", ".{1,40}", "1 to 40 characters long"));
     }
 
     long value() {

@@ -1,6 +1,7 @@
 package io.quorate.tools.demo;
 
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
@@ -17,12 +18,16 @@ final class StableSample {
 
   private StableSample() {}
 
-  /** Returns the answers of two equal rounds; empty if the nodes keep changing. */
-  static <T> Optional<T> of(Supplier<T> round) {
+  /**
+   * Returns the later of two equal rounds; empty if the nodes keep changing.
+   *
+   * @param compared selects the part of a round that must be equal
+   */
+  static <T> Optional<T> of(Supplier<T> round, Function<T, ?> compared) {
     T before = round.get();
     for (int rounds = 1; rounds < MAX_ROUNDS; rounds++) {
       T after = round.get();
-      if (after.equals(before)) {
+      if (compared.apply(after).equals(compared.apply(before))) {
         return Optional.of(after);
       }
       before = after;

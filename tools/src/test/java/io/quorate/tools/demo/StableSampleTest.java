@@ -25,11 +25,11 @@ class StableSampleTest {
 
   @Test
   void twoEqualRoundsHaveAStateOfOneMoment() {
-    assertThat(StableSample.of(logsThatGrowUpTo(9))).contains(List.of(9, 9));
+    assertThat(StableSample.of(logsThatGrowUpTo(9), all -> all)).contains(List.of(9, 9));
   }
 
   @Test
   void logsThatKeepGrowingGiveNoSample() {
-    assertThat(StableSample.of(logsThatGrowUpTo(Integer.MAX_VALUE))).isEmpty();
+    assertThat(StableSample.of(logsThatGrowUpTo(Integer.MAX_VALUE), all -> all)).isEmpty();
   }
 }

@@ -108,7 +108,7 @@ class PlaygroundTest {
     press("Two rings", "replicas");
     press("Write the row", "QUORUM");
     shows("#verdict", "The write reached B, C and D");
-    press("Write another key", "other replicas");
+    press("Write another key", "different replicas");
     shows("#verdict", "The write reached A, D and E");
     press("Create a table", "One leader");
     String change = browser.text("#metadata .clients text");
@@ -138,7 +138,7 @@ class PlaygroundTest {
     press("Partition", "network splits");
     shows("#leader", "A leads");
     press("Split the network", "The majority has elected");
-    press("Write in the minority", "takes the write");
+    press("Write in the minority", "accepts the write");
     assertThat(copies()).containsExactly(2L, 1L, 1L);
     press("Change the schema there", "refuses");
     PlaygroundNode minority = playground.ring().node("A");
@@ -151,6 +151,28 @@ class PlaygroundTest {
     press("Heal the network", "needs a majority");
     assertThat(copies()).containsExactly(2L, 2L, 2L);
     shows("#logs [data-name=A]", change);
+  }
+
+  @Test
+  void anAcknowledgedWriteIsLostWhereRaftRefusesTheSecondWriter() throws Exception {
+    press("AP and CP", "same seat");
+    press("Anna goes first", "acknowledge");
+    press("Ben does the same", "two owners");
+    assertThat(copies()).containsExactly(3L, 2L, 2L);
+    press("Heal the network", "is gone");
+    assertThat(copies()).containsExactly(3L, 3L, 3L);
+    shows("#metadata .clients [data-name=A]", "already exists");
+  }
+
+  @Test
+  void anElectionShowsTimersAndAMajorityOfVotes() throws Exception {
+    press("Election", "election timer");
+    browser.await(() -> assertThat(browser.texts("#metadata .timer")).hasSize(4));
+    press("Cut off the leader", "won term");
+    assertThat(browser.text("#caption")).containsPattern("^[B-E] won .* [34] of 5 votes");
+    shows("#metadata .nodes .leader", "voted for itself");
+    press("Heal the network", "becomes a follower");
+    shows("#metadata .nodes [data-name=A]", "follower");
   }
 
   @Test
@@ -229,7 +251,7 @@ class PlaygroundTest {
     press("Cut off Europe", "refuses");
     press("Use LOCAL_QUORUM", "stale");
     assertThat(copies()).containsExactly(1L, 1L, 2L);
-    press("Heal the network", "equal again");
+    press("Heal the network", "agree again");
     assertThat(copies()).containsExactly(2L, 2L, 2L);
   }
 
@@ -251,7 +273,7 @@ class PlaygroundTest {
     assertThat(send("POST /node?node=F&action=HEAL", own, origin))
         .endsWith("node must be a letter from A to E");
     assertThat(send("POST /create-table?node=A&table=a%20b", own, origin))
-        .endsWith("table must be up to 20 small letters and digits");
+        .endsWith("table must be up to 20 lowercase letters and digits");
     assertThat(send("GET /", own, "")).contains("default-src 'none'").doesNotContain("unsafe");
   }
 

@@ -6,6 +6,7 @@ export const NAMES = [...'ABCDE'];
 export const LINKS = NAMES.flatMap((one, index) => NAMES.slice(index + 1).map((other) => one + other));
 
 const PATIENCE_MILLIS = 180_000;
+const WORDS = 'lamp book sofa desk mug bike kite vase drum hat pen rug tent fan cup map bell sock'.split(' ');
 
 export const stage = {
   /** The last answer of `/state`. */
@@ -43,14 +44,13 @@ export async function until(what, condition) {
   await refreshed();
   while (!await condition(stage.state)) {
     say(`Waiting for ${text()}`, 'waiting');
-    if (Date.now() > deadline) throw new Error(`waited in vain for ${text()}`);
+    if (Date.now() > deadline) throw new Error(`timed out waiting for ${text()}`);
     await sleep(200);
   }
 }
 
 /** Returns a key with at least these replicas. The tokens, and so the keys, differ between clusters. */
-export async function keyOn(replicas) {
-  const words = 'lamp book sofa desk mug bike kite vase drum hat pen rug tent fan cup map bell sock'.split(' ');
+export async function keyOn(replicas, words = WORDS) {
   for (let index = 0; index < 500; index++) {
     const key = words[index % words.length] + (Math.floor(index / words.length) || '');
     if ((await get('placement', {table: 'items', key})).replicas.join('').startsWith(replicas)) return key;

@@ -1,7 +1,7 @@
 // The data ring: the place of a key, the value on each replica, and the messages of requests.
 
 import {isCut, isRunning, node, refreshed, stage} from './cluster.js';
-import {byId, post, say, svg} from './page.js';
+import {byId, pause, post, say, svg} from './page.js';
 import {HOP_MILLIS, Ring, at, onCircle, pill} from './ring.js';
 import {outline, showSets} from './sets.js';
 
@@ -12,13 +12,16 @@ let shown = {row: '', values: {}, hints: {}};
 let sets = {write: null, read: null};
 let lastWritten = 0;
 
+/** Names that a scene gives to the first versions of its row. */
+let names = [];
+
 /** The values that the last read has replaced, by node. */
 let repaired = {};
 
 /** Counts the starts and the ends of requests. It is odd while one is shown. */
 export let requestPhase = 0;
 
-const label = (value) => value === 0 ? 'empty' : stage.row.table === 'items' ? `v${value}` : `${value}`;
+const label = (value) => value === 0 ? 'empty' : stage.row.table === 'items' ? names[value - 1] ?? `v${value}` : `${value}`;
 const newest = () => Math.max(0, ...Object.values(shown.values).filter(Boolean));
 
 function copy(name) {
@@ -99,7 +102,8 @@ export function clearRequests() {
   draw();
 }
 
-export function showRow(table, key) {
+export function showRow(table, key, versionNames = []) {
+  names = versionNames;
   stage.row = {table, key};
   byId('key').value = table === 'items' ? key : '';
   lastWritten = 0;
@@ -125,7 +129,6 @@ function needs(level, coordinator) {
  */
 async function replay(coordinator, kind, {steps, value}, set, answer) {
   const delivered = {};
-  const pause = (millis) => document.body.animate({}, millis).finished;
   const store = (name) => {
     shown.values[name] = value;
     draw();
@@ -204,13 +207,17 @@ async function request(kind, coordinator, level, value) {
 }
 
 /** Writes the next version of the row. Returns the result, with the nodes that it has reached. */
-export async function write(coordinator, level) {
-  clearRequests();
+export async function write(coordinator, level, {keepsClients} = {}) {
+  if (!keepsClients) clearRequests();
   const value = Math.max(lastWritten, newest()) + 1;
   const result = await request('write', coordinator, level, value);
   if (result.outcome !== 'REFUSED') lastWritten = value;
   return result;
 }
+
+/** Marks an acknowledged write that no replica has any more. */
+export const showLost = (coordinator, level, value) =>
+  ring.client(coordinator, `write ${label(value)} at ${level}`, '✕ silently lost', 'bad');
 
 export function read(coordinator, level) {
   sets.read = null;

@@ -58,7 +58,7 @@ async function runStep(title, index) {
   const {run, text, button} = steps[index];
   showPosition(title, index);
   if (button) say(button, 'waiting');
-  if (!await exclusively(run)) return offer('Start the scene again', () => open(title));
+  if (!await exclusively(run)) return offer('Restart the scene', () => open(title));
   say(typeof text === 'string' ? text : text());
   const following = TITLES[TITLES.indexOf(title) + 1];
   if (index + 1 < steps.length) offer(steps[index + 1].button, () => runStep(title, index + 1));
@@ -106,7 +106,7 @@ function showButtons() {
 const choose = (name) => play(() => void (stage.chosen = name));
 
 function toggle(action, isOn) {
-  say(`Waiting for the new state of ${stage.chosen}`, 'waiting');
+  say(`Waiting for ${stage.chosen} to change state`, 'waiting');
   return post('node', {node: stage.chosen, action: isOn(node(stage.chosen)) ? 'HEAL' : action}).then(refreshed);
 }
 

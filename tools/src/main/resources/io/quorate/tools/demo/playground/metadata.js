@@ -1,8 +1,8 @@
-// The metadata ring: the leader, the Raft log of each node, and schema changes.
+// The metadata ring: the leader, elections, the Raft log of each node, and schema changes.
 
-import {isRunning, leaderOf, node, refreshed, stage} from './cluster.js';
-import {byId, html, post, say, svg} from './page.js';
-import {Ring, pill} from './ring.js';
+import {NAMES, isRunning, leaderOf, linksAround, node, refreshed, stage} from './cluster.js';
+import {byId, html, pause, post, say, svg} from './page.js';
+import {HOP_MILLIS, Ring, pill} from './ring.js';
 
 const COLUMNS = 4;
 const TABLES = ['orders', 'carts', 'users', 'prices', 'stores', 'posts', 'likes', 'tags'];
@@ -11,15 +11,33 @@ const ring = new Ring(document.querySelector('#metadata .ring'));
 let previous = null;
 let tables = 0;
 
+/** True while an election is replayed. New states are not drawn meanwhile. */
+let isReplaying = false;
+
+/** The votes of later terms are shown. */
+let votesAfterTerm = Infinity;
+
 export const lastIndex = ({raft}) => raft?.entries.at(-1)?.index ?? 0;
 const follows = (each, leader) => each !== leader && isRunning(each) && each.raft?.leader === leader?.name && !!leader;
 
+/** The election timer as an arc, and its remaining time or the node's vote. */
+function electionState({name, raft}) {
+  if (!raft || document.body.dataset.scene !== 'Election') return [];
+  const {timer, vote, term} = raft;
+  const text = vote && term > votesAfterTerm ? `voted for ${vote === name ? 'itself' : vote}` : timer && `${timer.remaining_millis} ms`;
+  return [
+    timer ? svg('circle', {class: 'timer', r: 29, pathLength: timer.timeout_millis, 'stroke-dasharray': `${timer.remaining_millis} ${timer.timeout_millis}`}) : [],
+    text ? pill(text, 48, 'lead') : [],
+  ].flat();
+}
+
 function look(each, leader) {
   const crown = svg('path', {class: 'crown', d: 'M-14-27-17-45-8-37 0-49 8-37 17-45 14-27Z'});
-  if (each === leader) return ['leader', crown, pill('leader', 26, 'lead')];
-  if (follows(each, leader)) return ['follower', pill('follower', 26, 'follow')];
-  const text = {undefined: 'no report', LEADER: 'old leader', CANDIDATE: 'candidate'}[each.raft?.role];
-  return ['other', pill(text ?? 'no leader', 26, 'bad')];
+  const election = electionState(each);
+  if (each === leader) return ['leader', ...election, crown, pill('leader', 26, 'lead')];
+  if (follows(each, leader) || isReplaying && each.raft?.role === 'FOLLOWER') return ['follower', ...election, pill('follower', 26, 'follow')];
+  const text = {undefined: 'no report', LEADER: 'old leader', CANDIDATE: 'candidate', PRE_CANDIDATE: isReplaying && 'pre-vote'}[each.raft?.role];
+  return ['other', ...election, pill(text || 'no leader', 26, 'bad')];
 }
 
 const isRound = (entry) => entry.change === 'repair round';
@@ -85,6 +103,7 @@ function draw(state) {
  * Until they arrive, they are not shown as committed. The entries of repair rounds just appear.
  */
 export async function showMetadata(state) {
+  if (isReplaying) return;
   const before = previous?.is_ready && state.is_ready ? previous : state;
   previous = state;
   const leader = leaderOf(state);
@@ -103,26 +122,79 @@ export async function showMetadata(state) {
   draw(state);
 }
 
-export const clearChanges = () => ring.clearClients();
+export function clearChanges() {
+  votesAfterTerm = Infinity;
+  ring.clearClients();
+}
 
-/** A table that was refused is tried again under the same name. */
-export async function createTable(coordinator) {
+/** Replays the votes of one term, by voter. A candidate votes for itself, and asks all others. */
+async function replayVotes(term, votes, show) {
+  const candidates = NAMES.filter((name) => votes[name] === name);
+  say(`Term ${term}: *${candidates.join(' and ')}* timed out and asked for votes. Each node has one vote per term.`, 'waiting');
+  for (const name of candidates) show(name, {role: 'CANDIDATE', term, vote: name});
+  await pause(2 * HOP_MILLIS);
+  await Promise.all(candidates.flatMap((candidate) => NAMES.filter((name) => name !== candidate).map(async (voter) => {
+    await ring.send(candidate, voter, 'entry', 'vote?');
+    if (votes[voter] !== candidate) return;
+    show(voter, {role: 'FOLLOWER', term, vote: candidate});
+    await pause(HOP_MILLIS);
+    await ring.send(voter, candidate, 'entry answer', 'yes');
+  })));
+}
+
+/** Cuts the leader off, and replays the election in slow motion. Returns its result. */
+export async function replayElection() {
+  const before = structuredClone(stage.state);
+  const old = leaderOf(before);
+  const state = {...before, cuts: linksAround(old.name)};
+  const show = (name, raft) => {
+    const {entries, commit_index} = node(name, state).raft;
+    node(name, state).raft = {...raft, entries, commit_index};
+    draw(state);
+  };
+  let term = votesAfterTerm = old.raft.term;
+  isReplaying = true;
+  try {
+    const samples = await post('election', {cut: state.cuts.join(',')});
+    const votesIn = (wanted) => Object.fromEntries(samples.flatMap(({nodes}) => Object.entries(nodes))
+      .filter(([, raft]) => raft.term === wanted && raft.vote).map(([name, raft]) => [name, raft.vote]));
+    await refreshed();
+    say('In slow motion: the heartbeats have stopped, so the *election timers* run down.', 'waiting');
+    for (const [index, {millis, nodes}] of samples.entries()) {
+      await pause((millis - (samples[index - 1]?.millis ?? millis)) * HOP_MILLIS / 100);
+      const newest = Math.max(...Object.values(nodes).map((raft) => raft.term));
+      if (newest > term) await replayVotes(term = newest, votesIn(newest), show);
+      for (const [name, raft] of Object.entries(nodes)) {
+        if (raft.term >= node(name, state).raft.term) show(name, raft);
+      }
+    }
+    const winner = Object.values(samples.at(-1).nodes).find((raft) => raft.term === term && raft.leader).leader;
+    return {winner, term, votes: Object.values(votesIn(term)).filter((vote) => vote === winner).length, millis: samples.at(-1).millis};
+  } finally {
+    isReplaying = false;
+  }
+}
+
+/** Without a `name`, takes the next unused one. A refused table keeps its name for the retry. */
+export async function createTable(coordinator, name) {
   let table, result;
   stage.chosen = coordinator;
   say('Waiting for 3 of the 5 nodes to store the new table in their logs', 'waiting');
   ring.client(coordinator, 'create table');
   try {
     do { // an earlier visit of the page may have taken the name
-      table = TABLES[tables % TABLES.length] + (Math.floor(tables / TABLES.length) || '');
+      table = name ?? TABLES[tables % TABLES.length] + (Math.floor(tables / TABLES.length) || '');
       result = await post('create-table', {node: coordinator, table});
-      if (result.outcome !== 'REFUSED') tables++;
-    } while (result.outcome === 'EXISTS');
+      if (!name && result.outcome !== 'REFUSED') tables++;
+    } while (!name && result.outcome === 'EXISTS');
   } catch (error) {
     ring.clearClients();
     throw error;
   }
   await refreshed();
-  const [text, kind] = {DONE: ['✓ committed', 'good'], REFUSED: ['✕ refused', 'bad'], UNKNOWN: ['? timed out', 'bad']}[result.outcome];
+  const [text, kind] = {
+    DONE: ['✓ committed', 'good'], REFUSED: ['✕ refused', 'bad'], EXISTS: ['✕ already exists', 'bad'], UNKNOWN: ['? timed out', 'bad'],
+  }[result.outcome];
   ring.client(coordinator, `create table ${table}`, text, kind);
-  return result;
+  return {...result, table};
 }

@@ -18,6 +18,9 @@ export const svg = (tag, attributes, ...children) =>
 
 export const sleep = (millis) => new Promise((resolve) => setTimeout(resolve, millis));
 
+/** Like `sleep`, but on the clock of the animations. */
+export const pause = (millis) => document.body.animate({}, millis).finished;
+
 /** Returns "A" or "A, B and C". */
 export const list = (names) => new Intl.ListFormat('en-GB').format(names.toSorted());
 

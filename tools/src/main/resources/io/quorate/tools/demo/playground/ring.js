@@ -1,7 +1,7 @@
 // The drawing that both rings share: five nodes, their links, the cuts, clients and messages.
 
 import {LINKS, NAMES, isCut, isRunning, node, stage} from './cluster.js';
-import {list, svg} from './page.js';
+import {list, pause, svg} from './page.js';
 
 /** The circle of each data centre, the angle of each node on it, and the place of its client. */
 const LAYOUTS = {
@@ -164,8 +164,6 @@ export class Ring {
     const share = isCut(from, to) ? this.#cutAt(from, to) : 1;
     const width = Math.max(16, 12 + 7.5 * text.length);
     const height = text ? 22 : 16;
-    const message = this.layers.messages.appendChild(svg('g', {class: kind},
-      svg('rect', {x: -width / 2, y: -height / 2, width, height, rx: height / 2}), svg('text', {}, text)));
     const [one, other] = [from, to].map((name) => this.place(name));
     // A message keeps its distance from both nodes, so that their letters stay readable.
     const margin = (22 + width / 2) / Math.hypot(one[0] - other[0], one[1] - other[1]);
@@ -173,8 +171,11 @@ export class Ring {
       const [x, y] = between(one, other, part);
       return `translate(${x}px, ${y}px)`;
     });
-    await message.animate({transform: [start, end]}, {duration: HOP_MILLIS, easing: 'ease-in-out', fill: 'forwards'}).finished;
-    if (share < 1) await message.animate({opacity: [1, 1, 0]}, HOP_MILLIS / 2).finished;
+    // The style sheet moves the message, so that a recording of the elements includes the motion.
+    const style = {'--from': start, '--to': end, '--hop': `${HOP_MILLIS}ms`};
+    const message = this.layers.messages.appendChild(svg('g', {class: share < 1 ? `${kind} dropped` : kind, style},
+      svg('rect', {x: -width / 2, y: -height / 2, width, height, rx: height / 2}), svg('text', {}, text)));
+    await pause(share < 1 ? 1.5 * HOP_MILLIS : HOP_MILLIS);
     message.remove();
     return share === 1;
   }

@@ -2,9 +2,9 @@
 // done what the text says. `only` names the ring that a step is about.
 
 import {NAMES, isRunning, keyOn, leaderOf, linksAround, node, refreshed, stage, until} from './cluster.js';
-import {clearRequests, read, resetRow, showRow, write} from './data.js';
+import {clearRequests, read, resetRow, showLost, showRow, write} from './data.js';
 import {runClients, showLedger} from './ledger.js';
-import {clearChanges, createTable, lastIndex} from './metadata.js';
+import {clearChanges, createTable, lastIndex, replayElection} from './metadata.js';
 import {byId, post, say} from './page.js';
 
 export const cut = (links) => post('links', {cut: links.join(',')}).then(refreshed);
@@ -27,14 +27,14 @@ const untilLogsAreEqual = () => until('all Raft logs to catch up', (state) => le
 const untilNoHints = () => until('the hints to be delivered', ({nodes}) => nodes.every(({hints}) => hints === 0));
 
 export async function healAll() {
-  say('Waiting for the links and the nodes to be back', 'waiting');
+  say('Waiting for the links and nodes to recover', 'waiting');
   const faulty = stage.state.nodes.filter((each) => !isRunning(each) || each.is_slow);
   await Promise.all([cut([]), ...faulty.map(({name}) => post('node', {node: name, action: 'HEAL'}))]);
-  await untilSides('gossip to tell all nodes that the others are up', NAMES.join(''));
+  await untilSides('gossip to mark all nodes as up', NAMES.join(''));
 }
 
 /** Begins a scene with healthy nodes, and version 1 of a row on the given replicas. */
-async function prepare(replicas, layout = 'ONE_DATACENTER') {
+async function prepare(replicas, {layout = 'ONE_DATACENTER', keys, versionNames} = {}) {
   clearRequests();
   clearChanges();
   showLedger();
@@ -51,7 +51,7 @@ async function prepare(replicas, layout = 'ONE_DATACENTER') {
   }
   await healAll();
   say('Waiting for the first version of a row', 'waiting');
-  showRow('items', await keyOn(replicas));
+  showRow('items', await keyOn(replicas, keys), versionNames);
   await until('the first version of a row', resetRow);
   await untilNoHints();
 }
@@ -61,26 +61,46 @@ async function expect(result, wanted) {
   const found = await result;
   for (const [name, value] of Object.entries(wanted)) {
     if (found[name] !== value) {
-      throw new Error(found.error ?? `the scene expected ${name} ${value}, and the cluster gave ${found[name]}`);
+      throw new Error(found.error ?? `the scene expected ${name} ${value}, but got ${found[name]}`);
     }
   }
+  return found;
 }
 
 const total = async (...run) => ({total: await runClients(...run)});
 const leader = () => leaderOf(stage.state)?.name;
 const europe = () => stage.state.placement.replicas.includes('D') ? {replica: 'D', other: 'E'} : {replica: 'E', other: 'D'};
 
+async function lead(name) {
+  await until(`${name} to become the leader`, async () => {
+    // The leader may change between the question and the request. Then the loop asks again.
+    if (leader() !== name) await post('lead', {node: name}).catch(console.warn).then(refreshed);
+    return leader() === name;
+  });
+  await untilLogsAreEqual();
+}
+
+async function split() {
+  await cut(linksAround('AB'));
+  await until('a leader on the majority side', () =>
+    [...'CDE'].includes(leader()) && [...'AB'].every((name) => !node(name).raft.leader));
+  await untilSides('gossip to detect the partition', 'AB', 'CDE');
+}
+
+/** Results that a later step or caption needs. */
+let contested, election;
+
 export const SCENES = {
   'Two rings': [
     {
       run: () => prepare('BCD'), only: 'data',
-      text: 'Five real nodes run on your machine. A key is hashed to a place on the ring. ' +
+      text: 'These are five real nodes. A key hashes to a position on the ring. ' +
         'The next three nodes store its row: they are its *replicas*.',
     },
     {
       button: 'Write the row', only: 'data',
       run: () => expect(write('A', 'QUORUM'), {outcome: 'DONE', nodes: 'BCD'}),
-      text: 'Any node takes a write, and sends it to all replicas. At *QUORUM* it waits for two of the three.',
+      text: 'Any node can coordinate a write, and sends it to all replicas. At *QUORUM* it waits for two of the three.',
     },
     {
       button: 'Write another key', only: 'data',
@@ -89,7 +109,7 @@ export const SCENES = {
         await until('the first version of another row', resetRow);
         await expect(write('B', 'QUORUM'), {outcome: 'DONE', nodes: 'ADE'});
       },
-      text: 'Another key has other replicas. Rows need *no leader*.',
+      text: 'A different key has different replicas. Rows need *no leader*.',
     },
     {
       button: 'Create a table', only: 'metadata',
@@ -99,7 +119,7 @@ export const SCENES = {
         await expect(createTable(leader()), {outcome: 'DONE'});
         await untilLogsAreEqual();
       },
-      text: 'The same five nodes keep the schema with Raft. *One leader* adds each change to a log. ' +
+      text: 'The same five nodes replicate the schema with Raft. *One leader* appends each change to a log. ' +
         'The change is committed when three of the five have it.',
     },
   ],
@@ -121,7 +141,7 @@ export const SCENES = {
     {
       button: 'Read from one', only: 'data',
       run: () => expect(read('D', 'ONE'), {value: 1, nodes: 'D'}),
-      text: 'With *R = 1*, the read can ask just the replica that the write has missed. It returns a *stale* version.',
+      text: 'With *R = 1*, the read may ask only the replica that missed the write. It returns a *stale* version.',
     },
     {
       button: 'Read from two', only: 'data',
@@ -132,32 +152,19 @@ export const SCENES = {
   ],
   'Partition': [
     {
-      run: async () => {
-        await prepare('BCD');
-        await until('A to take the leadership', async () => {
-          // The leader may change between the question and the request. Then the loop asks again.
-          if (leader() !== 'A') await post('lead', {node: 'A'}).catch(console.warn).then(refreshed);
-          return leader() === 'A';
-        });
-        await untilLogsAreEqual();
-      },
+      run: () => prepare('BCD').then(() => lead('A')),
       text: 'The same five nodes, twice: rows on the left, the schema on the right. What if the network splits?',
     },
     {
       button: 'Split the network',
-      run: async () => {
-        await cut(linksAround('AB'));
-        await until('the majority to elect a leader', () =>
-          [...'CDE'].includes(leader()) && [...'AB'].every((name) => !node(name).raft.leader));
-        await untilSides('gossip to notice the partition', 'AB', 'CDE');
-      },
+      run: split,
       text: () => `The majority has elected *${leader()}*. The minority has too few votes for a leader. The rows never had one.`,
     },
     {
       button: 'Write in the minority',
       run: () => expect(write('A', 'ONE'), {outcome: 'DONE', nodes: 'B'}),
-      text: 'The minority *takes the write*: ONE needs just one replica. ' +
-        'Later the newest version will win, so A keeps it for C and D, as hints.',
+      text: 'The minority *accepts the write*: ONE needs just one replica. ' +
+        'A stores hints for C and D.',
     },
     {
       button: 'Change the schema there',
@@ -183,24 +190,87 @@ export const SCENES = {
         await untilNoHints();
         await untilLogsAreEqual();
       },
-      text: 'The rows have merged: the newest version has won. The logs have caught up.\n' +
-        '*In a partition, rows at ONE stay available but may be stale; the schema stays consistent but needs a majority.*',
+      text: 'The replicas have converged on the newest version, and the logs have caught up.\n' +
+        '*Rows at ONE stay available but may be stale (AP). The schema needs a majority (CP).*',
+    },
+  ],
+  'AP and CP': [
+    {
+      run: () => prepare('BCD', {keys: ['seat'], versionNames: ['free', 'Anna', 'Ben']}).then(split),
+      text: 'The network is split. Anna reaches only the majority, and Ben only the minority. ' +
+        'Both want the *same seat*, and both want to create the *same table*.',
+    },
+    {
+      button: 'Anna goes first',
+      run: async () => {
+        await expect(write('D', 'ONE'), {outcome: 'DONE', nodes: 'CD'});
+        contested = await expect(createTable('D'), {outcome: 'DONE'});
+      },
+      text: 'Anna books the seat and creates the table. Both rings acknowledge her.',
+    },
+    {
+      button: 'Ben does the same',
+      run: async () => {
+        await expect(write('A', 'ONE', {keepsClients: true}), {outcome: 'DONE', nodes: 'B'});
+        await expect(createTable('A', contested.table), {outcome: 'REFUSED'});
+      },
+      text: '*AP*, available in a partition: the data ring accepts Ben too, so the seat has two owners.\n' +
+        '*CP*, consistent in a partition: Raft has no majority on Ben’s side, so it refuses him.',
+    },
+    {
+      button: 'Heal the network',
+      run: async () => {
+        await healAll();
+        await untilCopies('the replicas to converge', 3);
+        await untilNoHints();
+        await untilLogsAreEqual();
+        showLost('D', 'ONE', 2);
+        await expect(createTable('A', contested.table), {outcome: 'EXISTS'});
+      },
+      text: '*AP:* the last write wins. *Anna’s acknowledged write is gone*, and nobody tells her.\n' +
+        '*CP:* her table survives. Ben’s retry comes second in the log, and fails. For rows, IF gives this guarantee.',
+    },
+  ],
+  'Election': [
+    {
+      run: () => prepare('BCD').then(() => lead('A')), only: 'metadata',
+      text: 'Each follower has an *election timer*, set at random between 500 and 1,000 ms. ' +
+        'The leader’s heartbeats reset it ten times a second.',
+    },
+    {
+      button: 'Cut off the leader', only: 'metadata',
+      run: async () => {
+        await lead('A');
+        election = await replayElection();
+        await until('the old leader to step down', () => !node('A').raft.leader);
+      },
+      text: () => `*${election.winner}* won term ${election.term} with *${election.votes} of 5 votes*, ${election.millis} ms after the cut. ` +
+        'The old leader keeps timing out, but cannot win a vote alone.',
+    },
+    {
+      button: 'Heal the network', only: 'metadata',
+      run: async () => {
+        await healAll();
+        await untilLogsAreEqual();
+      },
+      text: 'The old leader sees the higher term and becomes a follower. ' +
+        'Any two majorities overlap, so *a term never has two leaders*.',
     },
   ],
   'Catching up': [
     {
       run: () => prepare('BCD'), only: 'data',
-      text: 'How does a replica get a write that it has missed?',
+      text: 'How does a replica get a write that it missed?',
     },
     {
       button: 'Kill D, then write', only: 'data',
       run: async () => {
         await post('node', {node: 'D', action: 'KILL'});
-        await untilSides('gossip to notice that D is down', 'ABCE');
+        await untilSides('gossip to detect that D is down', 'ABCE');
         await expect(write('A', 'QUORUM'), {outcome: 'DONE', nodes: 'BC'});
         await until('A to store a hint', () => node('A').hints > 0);
       },
-      text: 'D’s process is dead, and QUORUM still works. A keeps the write for D as a *hint*.',
+      text: 'D’s process is dead, but QUORUM still works. A keeps the write for D as a *hint*.',
     },
     {
       button: 'Restart D', only: 'data',
@@ -217,7 +287,7 @@ export const SCENES = {
       button: 'Lose a hint', only: 'data',
       run: async () => {
         await cut(linksAround('D'));
-        await untilSides('gossip to notice that D is cut off', 'ABCE', 'D');
+        await untilSides('gossip to detect that D is cut off', 'ABCE', 'D');
         await expect(write('A', 'QUORUM'), {outcome: 'DONE', nodes: 'BC'});
         await until('A to store a hint', () => node('A').hints > 0);
         await post('lose-hints');
@@ -232,7 +302,7 @@ export const SCENES = {
         await healAll();
         await untilCopies('a repair round to compare the replicas. It usually begins within 10 seconds', 3);
       },
-      text: 'In a repair round, the replicas have compared their rows, and D has caught up. That is *anti-entropy*.',
+      text: 'In a repair round, the replicas compared their rows, and D caught up. That is *anti-entropy*.',
     },
   ],
   'Lost updates': [
@@ -258,14 +328,14 @@ export const SCENES = {
   ],
   'Two data centres': [
     {
-      run: () => prepare('BC', 'TWO_DATACENTERS'),
+      run: () => prepare('BC', {layout: 'TWO_DATACENTERS'}),
       text: 'Each data centre has its own ring. This row has two replicas in America, and one in Europe.',
     },
     {
       button: 'Cut off Europe',
       run: async () => {
         await cut(linksAround('DE'));
-        await untilSides('gossip to notice the partition', 'ABC', 'DE');
+        await untilSides('gossip to detect the partition', 'ABC', 'DE');
         await until('a leader in America', () => [...'ABC'].includes(leader()));
         await expect(write(europe().other, 'QUORUM'), {outcome: 'REFUSED'});
       },
@@ -289,7 +359,7 @@ export const SCENES = {
         await untilNoHints();
         await untilLogsAreEqual();
       },
-      text: 'The hints have carried the write to America. All replicas are equal again.',
+      text: 'The hints have carried the write to America. All replicas agree again.',
     },
   ],
 };

@@ -26,7 +26,7 @@ function verdict(write, read, replicas) {
   if (!write) return [`The read asked ${list(read.nodes)}`, ''];
   const shared = read.nodes.filter((name) => write.nodes.includes(name));
   if (shared.length === 0) {
-    return read.value === write.value ? ['No overlap, but the write came later', ''] : ['No overlap: the read is stale', 'bad'];
+    return read.value === write.value ? ['No overlap; the write arrived later', ''] : ['No overlap: the read is stale', 'bad'];
   }
   return write.needs + read.needs > replicas.length
     ? [`They must overlap: here in ${list(shared)}`, 'good'] : ['They overlap, but only by luck', ''];
