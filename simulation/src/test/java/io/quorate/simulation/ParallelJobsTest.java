@@ -2,6 +2,7 @@ package io.quorate.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.coordinator.repair.TableRepair;
 import io.quorate.environment.Answer;
 import io.quorate.environment.Done;
 import io.quorate.environment.simulated.SimulatedHost;
@@ -107,7 +108,8 @@ class ParallelJobsTest {
       measure(
           "repair",
           () -> {
-            StorageTask task = node.parts().repair().tables().add(table, false, () -> {});
+            StorageTask task =
+                node.parts().repair().tables().add(TableRepair.Scope.ofAll(table, false), () -> {});
             await(() -> task.outcome() != null);
             assertThat(task.outcome()).isEqualTo("no differences");
             assertThat(task.doneBytes())

@@ -136,6 +136,12 @@ final class AdminServer {
       return Objects.requireNonNullElse(parameter(name), otherwise);
     }
 
+    /** Returns the items of a comma-separated parameter; none if it is missing. */
+    List<String> list(String name) {
+      String value = parameter(name);
+      return value == null ? List.of() : List.of(value.split(",", -1));
+    }
+
     /** Returns a parameter that is a number from 0, or refuses the request. */
     long number(String name, long otherwise) {
       String text = parameter(name);

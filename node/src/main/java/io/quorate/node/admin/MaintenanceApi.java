@@ -1,8 +1,10 @@
 package io.quorate.node.admin;
 
+import io.quorate.coordinator.repair.TableRepair;
 import io.quorate.environment.Answer;
 import io.quorate.environment.FileFailure;
 import io.quorate.metadata.ClusterMetadata;
+import io.quorate.metadata.NodeInfo;
 import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.node.admin.AdminServer.Reply;
 import io.quorate.node.admin.AdminServer.Request;
@@ -12,6 +14,7 @@ import io.quorate.node.api.TaskAnswers.StartedTasks;
 import io.quorate.node.api.TaskAnswers.Task;
 import io.quorate.node.api.TaskAnswers.Work;
 import io.quorate.node.core.NodeCore;
+import io.quorate.node.metadata.NodeLookup;
 import io.quorate.node.monitor.OwnMetrics;
 import io.quorate.node.ownership.Cleanup;
 import io.quorate.node.ownership.Rebuild;
@@ -25,6 +28,8 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
@@ -40,7 +45,11 @@ import java.util.function.Supplier;
  *   POST /v1/compact  /v1/cleanup  /v1/scrub  /v1/verify  /v1/upgradesstables
  *        ?keyspace=&amp;table=&amp;wait=   with wait=false answers at once with the IDs of the tasks
  *   POST /v1/repair  the same, and primary=true for rows whose first replica is this node
+ *   POST /v1/upgradesstables/all  also rewrites the SSTables that are up to date
+ *   POST /v1/repair/part?start_token=&amp;end_token=&amp;datacenters=&amp;nodes=&amp;skip_down=
  * </pre>
+ *
+ * <p>The last two are separate routes because release 0.2.0 ignores parameters that it lacks.
  */
 final class MaintenanceApi {
   private final NodeCore node;
@@ -78,7 +87,11 @@ final class MaintenanceApi {
         "/v1/upgradesstables",
         each((table, ended) -> maintenance().upgrade(table.id(), Answer.ended(ended))));
     server.post("/v1/cleanup", this::cleanup);
+    server.post(
+        "/v1/upgradesstables/all",
+        each((table, ended) -> maintenance().upgradeAll(table.id(), Answer.ended(ended))));
     server.post("/v1/repair", this::repair);
+    server.post("/v1/repair/part", this::repair);
   }
 
   /** Needs current and durable metadata, for the reasons that {@link Cleanup} gives. */
@@ -103,7 +116,70 @@ final class MaintenanceApi {
 
   private void repair(Request request, Consumer<Reply> reply) {
     boolean onlyFirstReplica = request.isTrue("primary");
-    each((table, ended) -> repairs.add(table.id(), onlyFirstReplica, ended)).handle(request, reply);
+    List<TokenRange> tokens = repairedTokens(request);
+    Set<UUID> excluded = excludedReplicas(request);
+    Action action =
+        (table, ended) ->
+            repairs.add(
+                new TableRepair.Scope(
+                    table.id(), tokens, onlyFirstReplica, TableRepair.Kind.COMPLETE, excluded),
+                ended);
+    each(action).handle(request, reply);
+  }
+
+  /** Returns the range (start, end], which may wrap around. This node must replicate all of it. */
+  private List<TokenRange> repairedTokens(Request request) {
+    if (request.parameter("start_token") == null && request.parameter("end_token") == null) {
+      return List.of(TokenRange.ALL);
+    }
+    long start = Long.parseLong(request.required("start_token"));
+    long end = Long.parseLong(request.required("end_token"));
+    if (start == end) {
+      throw new IllegalArgumentException("the start and end tokens must differ");
+    }
+    List<TokenRange> tokens =
+        start < end
+            ? List.of(new TokenRange(start + 1, end))
+            : TokenRange.complement(List.of(new TokenRange(end + 1, start)));
+    ClusterMetadata metadata = node.metadata();
+    for (String keyspace :
+        TablesApi.wanted(metadata, request).stream()
+            .map(TableMetadata::keyspace)
+            .distinct()
+            .toList()) {
+      List<TokenRange> owned = TokenRange.union(metadata.readTokens(node.hostId(), keyspace));
+      if (!tokens.stream().allMatch(it -> TokenRange.allContain(owned, it.first(), it.last()))) {
+        throw new IllegalArgumentException(
+            "this node does not replicate that whole range; see 'describering " + keyspace + "'");
+      }
+    }
+    return tokens;
+  }
+
+  private Set<UUID> excludedReplicas(Request request) {
+    ClusterMetadata metadata = node.metadata();
+    List<String> datacenters = request.list("datacenters");
+    for (String name : datacenters) {
+      if (metadata.members().stream().noneMatch(member -> member.datacenter().equals(name))) {
+        throw new IllegalArgumentException("there is no data centre '" + name + "'");
+      }
+    }
+    List<UUID> named =
+        request.list("nodes").stream()
+            .map(name -> NodeLookup.find(metadata, name).hostId())
+            .toList();
+    Set<UUID> excluded = new TreeSet<>();
+    for (NodeInfo member : metadata.members()) {
+      if ((!datacenters.isEmpty() && !datacenters.contains(member.datacenter()))
+          || (!named.isEmpty() && !named.contains(member.hostId()))
+          || (request.isTrue("skip_down") && !node.isAlive(member.hostId()))) {
+        excluded.add(member.hostId());
+      }
+    }
+    if (excluded.contains(node.hostId())) {
+      throw new IllegalArgumentException("the repair must include the contacted node");
+    }
+    return excluded;
   }
 
   private Maintenance maintenance() {

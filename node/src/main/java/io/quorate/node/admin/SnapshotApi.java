@@ -43,6 +43,7 @@ import java.util.function.Predicate;
  *
  * <pre>
  *   POST /v1/snapshot?name=&amp;keyspace=&amp;table=&amp;series=&amp;keep=&amp;ttl_seconds=
+ *        keyspace may also be a list of keyspaces and tables: shop,bank.accounts
  *   GET  /v1/snapshots
  *   GET  /v1/auto-snapshots
  *   POST /v1/auto-snapshots/clear?name=   of a snapshot, a keyspace or a table; or all=true
@@ -154,13 +155,17 @@ final class SnapshotApi {
   }
 
   private void create(Request request, Consumer<Reply> reply) {
+    List<String> names = request.list("keyspace");
+    String cluster = node.config().clusterName();
     SnapshotContents contents =
-        SnapshotContents.of(
-            node.metadata(),
-            node.hostId(),
-            node.config().clusterName(),
-            request.parameter("keyspace"),
-            request.parameter("table"));
+        names.size() > 1
+            ? SnapshotContents.ofSeveral(node.metadata(), node.hostId(), cluster, names)
+            : SnapshotContents.of(
+                node.metadata(),
+                node.hostId(),
+                cluster,
+                request.parameter("keyspace"),
+                request.parameter("table"));
     String series = request.parameterOr("series", "");
     int keep = request.count("keep", 0);
     if (keep > 0 && series.isEmpty()) {

@@ -18,6 +18,7 @@ import io.quorate.node.api.ClusterAnswers.Status;
 import io.quorate.node.api.NodeAnswers.DeletedHints;
 import io.quorate.node.api.NodeAnswers.HintCounts;
 import io.quorate.node.api.NodeAnswers.InfoAnswer;
+import io.quorate.node.api.NodeAnswers.PendingHints;
 import io.quorate.node.api.NodeAnswers.Versions;
 import io.quorate.node.config.ReleaseVersion;
 import io.quorate.node.core.NodeCore;
@@ -48,7 +49,7 @@ import org.jspecify.annotations.Nullable;
  * <pre>
  *   GET  /health/live  /health/ready  /metrics
  *   GET  /v1/status?keyspace=  /v1/info  /v1/ring?keyspace=  /v1/describecluster
- *        /v1/gossip  /v1/version
+ *        /v1/gossip  /v1/version  /v1/seeds  /v1/hints
  *   POST /v1/hints/truncate?node=      deletes the hints for a node, or for all nodes
  * </pre>
  */
@@ -92,6 +93,8 @@ final class StatusApi {
     server.get(
         "/v1/version",
         AdminServer.json(request -> new Versions(NodeInfo.CASSANDRA_VERSION, ReleaseVersion.OWN)));
+    server.get("/v1/seeds", AdminServer.json(request -> node.config().seeds()));
+    server.get("/v1/hints", AdminServer.json(request -> pendingHints()));
     server.post("/v1/hints/truncate", this::truncateHints);
   }
 
@@ -200,6 +203,18 @@ final class StatusApi {
         nodes,
         RepairStatus.of(node, parts.repair().rounds()),
         problems.ofThisNode().stream().map(Problem::what).toList());
+  }
+
+  private List<PendingHints> pendingHints() {
+    return parts.data().hints().stats().targets().stream()
+        .filter(each -> each.hints() > 0)
+        .map(each -> {
+          NodeInfo target = node.metadata().member(each.target());
+          Endpoint address = target == null ? null : target.internode();
+          return new PendingHints(
+              each.target(), address, each.hints(), each.bytes(), each.oldestMillis());
+        })
+        .toList();
   }
 
   private void truncateHints(Request request, Consumer<Reply> reply) {

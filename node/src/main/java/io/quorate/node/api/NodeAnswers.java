@@ -2,6 +2,7 @@ package io.quorate.node.api;
 
 import io.quorate.cql.system.SettingsTable.Setting;
 import io.quorate.environment.Background;
+import io.quorate.environment.Endpoint;
 import io.quorate.node.api.Json.Inline;
 import io.quorate.node.clients.ConnectedClient;
 import io.quorate.node.keys.Encryption;
@@ -50,6 +51,15 @@ public interface NodeAnswers {
 
   /** {@code /v1/hints/truncate}. */
   record DeletedHints(long deleted) {}
+
+  /**
+   * The hints that a node stores for one other node.
+   *
+   * @param address null if that node has left the cluster
+   * @param oldestMillis the wall time of the oldest hint
+   */
+  record PendingHints(
+      UUID hostId, @Nullable Endpoint address, long hints, long bytes, long oldestMillis) {}
 
   /** {@code /v1/clients}. */
   record ClientList(boolean acceptsClients, List<ConnectedClient> connections) {}

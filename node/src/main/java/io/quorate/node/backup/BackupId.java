@@ -22,7 +22,7 @@ public record BackupId(String name, long number) {
   }
 
   /** Returns null if the text has another form. */
-  static @Nullable BackupId parse(String text) {
+  public static @Nullable BackupId parse(String text) {
     Matcher parts = TEXT.matcher(text);
     return parts.matches() ? new BackupId(parts.group(1), Long.parseLong(parts.group(2))) : null;
   }

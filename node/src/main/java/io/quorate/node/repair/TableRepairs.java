@@ -7,7 +7,6 @@ import io.quorate.coordinator.repair.TableRepair.Scope;
 import io.quorate.environment.Shard;
 import io.quorate.sstable.table.StorageTask;
 import java.util.ArrayDeque;
-import java.util.UUID;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
@@ -44,14 +43,12 @@ public final class TableRepairs {
   }
 
   /**
-   * Adds a complete repair of a table to the queue. It is a task, which shows its progress and can
-   * be cancelled.
+   * Adds an operator's repair to the queue. It is a task, which shows its progress and can be
+   * cancelled.
    *
-   * @param onlyFirstReplica whether to repair only the rows whose first replica is this node
    * @param ended called on the shard when the task is over
    */
-  public StorageTask add(UUID table, boolean onlyFirstReplica, Runnable ended) {
-    Scope scope = Scope.ofAll(table, onlyFirstReplica);
+  public StorageTask add(Scope scope, Runnable ended) {
     return add(scope, true, () -> false, token -> {}, report -> ended.run());
   }
 

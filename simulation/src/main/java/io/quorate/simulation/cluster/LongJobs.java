@@ -1,6 +1,7 @@
 package io.quorate.simulation.cluster;
 
 import io.quorate.coordinator.index.ColumnIndex;
+import io.quorate.coordinator.repair.TableRepair;
 import io.quorate.environment.Answer;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.environment.simulated.SimulatedWorld;
@@ -126,7 +127,7 @@ public final class LongJobs {
             .allMatch(node.coordinator()::isAlive)) {
           return false;
         }
-        task = node.parts().repair().tables().add(TABLE, false, () -> {});
+        task = node.parts().repair().tables().add(TableRepair.Scope.ofAll(TABLE, false), () -> {});
         isLost = () -> !node.equals(cluster.process(via));
       } else if (task.state() == StorageTask.State.DONE) {
         return true;

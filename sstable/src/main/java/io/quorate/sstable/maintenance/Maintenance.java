@@ -156,6 +156,11 @@ public final class Maintenance {
                 || sstable.indexes().stream().anyMatch(index -> table.index(index) == null));
   }
 
+  /** Like {@link #upgrade}, for every SSTable. */
+  public StorageTask upgradeAll(UUID tableId, Answer<Done, IOException> answer) {
+    return rewriteEach(StorageTask.Kind.UPGRADE, tableId, answer, (table, sstable) -> true);
+  }
+
   /** Rewrites SSTables that lack a secondary index. */
   void buildIndexes(UUID tableId, Answer<Done, IOException> answer) {
     rewriteEach(StorageTask.Kind.INDEX_BUILD, tableId, answer, compaction::needsIndexBuild);

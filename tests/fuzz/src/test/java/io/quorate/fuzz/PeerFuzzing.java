@@ -1,6 +1,7 @@
 package io.quorate.fuzz;
 
 import io.quorate.coordinator.internode.Verb;
+import io.quorate.coordinator.repair.TableRepair;
 import io.quorate.fuzz.FuzzTarget.Parser;
 import io.quorate.metadata.codec.MetadataCodec;
 import io.quorate.protocol.ConsistencyLevel;
@@ -57,8 +58,12 @@ final class PeerFuzzing {
   private static void repair(FuzzedNodes nodes) {
     boolean[] hasEnded = {false};
     UUID table = nodes.first().metadata().table("k", "t").id();
-    nodes.onFirst(
-        () -> nodes.firstParts().repair().tables().add(table, false, () -> hasEnded[0] = true));
+    nodes.onFirst(() ->
+        nodes
+            .firstParts()
+            .repair()
+            .tables()
+            .add(TableRepair.Scope.ofAll(table, false), () -> hasEnded[0] = true));
     nodes.await(() -> hasEnded[0]);
   }
 
