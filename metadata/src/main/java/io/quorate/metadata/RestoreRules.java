@@ -131,7 +131,7 @@ final class RestoreRules {
     if (!down.isEmpty() && !order.isPartial()) {
       return "nothing was done: these nodes are down: "
           + down.stream().map(metadata::addressOf).collect(Collectors.joining(", "))
-          + "; start them, or use --partial to go on without them";
+          + "; start them, or use --partial to continue without them";
     }
     return nodes.isEmpty() ? "nothing was done: no node that stores rows takes part" : null;
   }

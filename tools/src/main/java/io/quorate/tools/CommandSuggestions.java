@@ -22,7 +22,9 @@ final class CommandSuggestions {
           "clearsnapshot",
           "commit",
           "decommission",
+          "disableautocompaction",
           "disablebinary",
+          "disablehandoff",
           "down",
           "drain",
           "import",
@@ -30,8 +32,10 @@ final class CommandSuggestions {
           "removenode",
           "restore",
           "skip",
+          "stop",
           "truncatehints",
           "--accept-data-loss",
+          "--all",
           "--force",
           "--yes");
 

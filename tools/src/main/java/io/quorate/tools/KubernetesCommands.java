@@ -27,7 +27,7 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 /** {@code quorate kubernetes}: the steps that the Helm chart runs in its pods. */
-@Command(name = "kubernetes", hidden = true, description = "Steps of the Helm chart.")
+@Command(name = "kubernetes", hidden = true, description = "Helper commands for the Helm chart.")
 final class KubernetesCommands {
   private static final String ZONE_LABEL = "topology.kubernetes.io/zone";
   private static final Path API_FILES = Path.of("/run/kubernetes-api");
@@ -65,7 +65,7 @@ final class KubernetesCommands {
     spec.commandLine().getOut().println(zone);
   }
 
-  @Command(description = "Decommissions the nodes of the pods that a StatefulSet is about to lose.")
+  @Command(description = "Decommissions the nodes that a StatefulSet scale-down will remove.")
   int shrink(
       @Parameters(paramLabel = "STATEFUL_SET") String name,
       @Parameters(paramLabel = "REPLICAS") int replicas) {

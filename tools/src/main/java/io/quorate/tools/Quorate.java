@@ -3,6 +3,7 @@ package io.quorate.tools;
 import io.quorate.tools.bench.BenchCommand;
 import io.quorate.tools.cli.CommandFailed;
 import io.quorate.tools.cli.ErrorText;
+import io.quorate.tools.cli.TextWidth;
 import io.quorate.tools.cli.UserTerminal;
 import io.quorate.tools.cluster.CertificatesCommand;
 import io.quorate.tools.cluster.DownCommand;
@@ -11,7 +12,6 @@ import io.quorate.tools.cluster.UpCommand;
 import io.quorate.tools.demo.DemoCommand;
 import io.quorate.tools.drill.DrillCommand;
 import io.quorate.tools.migrate.MigrateCommand;
-import io.quorate.tools.nodetool.CassandraCommands;
 import io.quorate.tools.nodetool.NodeTool;
 import io.quorate.tools.shell.ShellCommand;
 import io.quorate.tools.sim.LabCommand;
@@ -42,7 +42,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
     footer = {
       "",
       "Start with: quorate up; then: quorate shell, quorate nodetool status, quorate down.",
-      "quorate help COMMAND tells more. Exit codes: 0 done, 1 failed, 2 bad usage."
+      "For details: quorate help COMMAND. Exit codes: 0 done, 1 failed, 2 bad usage."
     })
 public final class Quorate implements Callable<Integer> {
   private static final List<Class<?>> COMMANDS =
@@ -87,6 +87,15 @@ public final class Quorate implements Callable<Integer> {
     CommandLine nodetool = line.getSubcommands().get("nodetool");
     if (nodetool != null) {
       Subcommands.add(nodetool, NodeTool.commands(), rest);
+      NodeToolHelp.install(nodetool);
+      CassandraOptions.addTo(nodetool.getCommandSpec());
+      nodetool.getSubcommands().values().stream()
+          .distinct() // a command is also listed under its aliases
+          .forEach(command -> CassandraOptions.addTo(command.getCommandSpec()));
+    }
+    CommandLine shell = line.getSubcommands().get("shell");
+    if (shell != null) {
+      CassandraOptions.addTo(shell.getCommandSpec().versionProvider(new Version()));
     }
     line.addSubcommand(new CommandLine.HelpCommand());
     line.getCommandSpec()
@@ -99,6 +108,7 @@ public final class Quorate implements Callable<Integer> {
     line.setExecutionStrategy(parsed -> {
       refuseMisplacedOptions(parsed);
       refuseUndecodedText(parsed);
+      CassandraOptions.check(parsed);
       return new CommandLine.RunLast().execute(parsed);
     });
     line.setExecutionExceptionHandler(Quorate::failed);
@@ -142,7 +152,7 @@ public final class Quorate implements Callable<Integer> {
           throw new ParameterException(
               below.commandLine(), "'" + below.name() + "' has no option " + given.longestName());
         }
-        if (own != null && !own.inherited() && !own.usageHelp()) {
+        if (own != null && !own.inherited() && !own.usageHelp() && !own.hidden()) {
           throw new ParameterException(
               below.commandLine(), "put " + given.longestName() + " after '" + below.name() + "'");
         }
@@ -157,20 +167,38 @@ public final class Quorate implements Callable<Integer> {
   }
 
   private static int failed(Exception failure, CommandLine command, ParseResult parsed) {
-    command.getErr().println(command.getColorScheme().errorText(ErrorText.describe(failure)));
+    String text = fitted(command, ErrorText.describe(failure));
+    command.getErr().println(command.getColorScheme().errorText(text));
     if (System.getenv("QUORATE_DEBUG") != null) {
       failure.printStackTrace(command.getErr());
     }
     return CommandLine.ExitCode.SOFTWARE;
   }
 
+  /** Prints a message on the standard error. */
+  static void say(CommandLine command, String message) {
+    command.getErr().println(fitted(command, message));
+    command.getErr().flush();
+  }
+
+  /** Wraps a message for a terminal. A script gets it on one line. */
+  private static String fitted(CommandLine command, String message) {
+    return UserTerminal.isPresent()
+        ? TextWidth.wrap(message, command.getUsageHelpWidth())
+        : message;
+  }
+
   private static int misused(ParameterException failure, String[] arguments) {
     CommandLine line = failure.getCommandLine();
     PrintWriter err = line.getErr();
-    boolean isNodeTool = line.getCommandSpec().userObject() instanceof NodeTool;
-    String instead = isNodeTool ? CassandraCommands.message(arguments) : null;
+    CommandLine nodetool = line.getCommandSpec().root().subcommands().get("nodetool");
+    List<String> words = List.of(arguments);
+    String instead =
+        nodetool != null && words.indexOf("nodetool") == 0
+            ? CassandraCommands.message(Subcommands.named(nodetool, words.subList(1, words.size())))
+            : null;
     if (instead != null) {
-      err.println(instead);
+      say(line, instead);
       return CommandLine.ExitCode.USAGE;
     }
     List<String> suggestions = List.of();
@@ -179,7 +207,11 @@ public final class Quorate implements Callable<Integer> {
       suggestions = CommandSuggestions.of(mistake);
       unknown = CommandSuggestions.unknownCommand(mistake);
     }
-    err.println(unknown == null ? failure.getMessage() : "there is no command '" + unknown + "'");
+    say(
+        line,
+        unknown == null
+            ? String.valueOf(failure.getMessage())
+            : "there is no command '" + unknown + "'");
     err.println(
         suggestions.isEmpty()
             ? "Try: " + line.getCommandSpec().qualifiedName() + " --help"
@@ -229,9 +261,10 @@ public final class Quorate implements Callable<Integer> {
   @Command(
       name = "startup-cache",
       description = {
-        "Makes the AOT cache beside the jars, which halves the start time of servers.",
-        "A build and the Debian package do this, too. It takes 15 seconds and runs three nodes on free ports of the"
-            + " loopback address. The JVM ignores the cache when the jars or the JDK have changed."
+        "Builds the AOT cache, which halves server startup time.",
+        "The build and the Debian package run this for you. It takes 15 seconds and"
+            + " starts three nodes on free loopback ports. The JVM ignores the cache once the"
+            + " jars or the JDK change."
       })
   static final class StartupCacheUsage implements Callable<Integer> {
     @Override

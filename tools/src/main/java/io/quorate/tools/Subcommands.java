@@ -36,15 +36,25 @@ final class Subcommands {
     return List.of();
   }
 
-  /** Skips the options that take one value, such as {@code -h HOST}. */
+  /** Returns the subcommand that the arguments name or ask help for; empty if there is none. */
+  static String named(CommandLine parent, List<String> arguments) {
+    return arguments.stream()
+        .skip(indexAfterOptions(parent, arguments))
+        .dropWhile("help"::equals)
+        .findFirst()
+        .orElse("");
+  }
+
+  /** Skips the parent's options, such as {@code -h HOST}, {@code --port=7080} or {@code --ssl}. */
   private static int indexAfterOptions(CommandLine parent, List<String> arguments) {
     int index = 0;
     while (index < arguments.size()) {
-      OptionSpec option = parent.getCommandSpec().optionsMap().get(arguments.get(index));
-      if (option == null || option.arity().min() != 1) {
+      String[] parts = arguments.get(index).split("=", 2);
+      OptionSpec option = parent.getCommandSpec().optionsMap().get(parts[0]);
+      if (option == null) {
         break;
       }
-      index += 2;
+      index += parts.length == 2 ? 1 : 1 + option.arity().min();
     }
     return index;
   }

@@ -6,6 +6,8 @@
  *       exit code here.
  *   <li>{@code Subcommands}: gives the parser only the command that it needs. {@code
  *       CommandSuggestions}: the names that a user may have meant.
+ *   <li>{@code CassandraCommands}, {@code CassandraOptions}: explain the parts of Cassandra's
+ *       nodetool and cqlsh that Quorate lacks. {@code NodeToolHelp}: groups commands by task.
  *   <li>{@link io.quorate.tools.TrainingRun}: makes the startup cache.
  *   <li>{@code KubernetesCommands}: steps of the Helm chart.
  * </ul>

@@ -61,6 +61,7 @@ class QuorateTest {
     assertThat(run("drill", "restore", "-h", "127.255.255.254")).isEqualTo(1);
     assertThat(err.toString()).contains("127.255.255.254");
     assertThat(run("drill", "restore", "-h", "10.0.0.1", "10.0.0.2")).isEqualTo(2);
+    assertThat(run("shell", "-h", "10.0.0.1")).isEqualTo(2);
     assertThat(run("migrate", "verify", "-h", "10.0.0.1")).isEqualTo(2);
     assertThat(run("-h", "10.0.0.1", "nodetool", "status")).isEqualTo(2);
     assertThat(run("bench", "-h", "10.0.0.1", "suite")).isEqualTo(2);
@@ -73,7 +74,9 @@ class QuorateTest {
 
   private static void assertShortHost(CommandLine line) {
     var options = line.getCommandSpec().optionsMap();
-    assertThat(options.get("-h")).as(line.getCommandName()).isSameAs(options.get("--host"));
+    if (!line.getCommandName().equals("shell")) { // which refuses cqlsh's -h with an explanation
+      assertThat(options.get("-h")).as(line.getCommandName()).isSameAs(options.get("--host"));
+    }
     line.getSubcommands().values().stream()
         .filter(below -> !below.getCommandSpec().helpCommand())
         .forEach(QuorateTest::assertShortHost);

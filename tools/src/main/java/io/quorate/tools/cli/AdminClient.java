@@ -157,8 +157,9 @@ public final class AdminClient {
     try {
       return askOnce(method, path, parameters);
     } catch (ConnectException | UnknownHostException e) {
+      String hint = port == 7199 ? "; that is Cassandra's JMX port, so try without -p" : "";
       throw new CommandFailed(
-          "no node answers at " + host + ":" + port + " (" + reason(e) + ")", e);
+          "no node answers at " + host + ":" + port + " (" + reason(e) + ")" + hint, e);
     } catch (SocketTimeoutException e) {
       throw new CommandFailed("the node at " + host + ":" + port + " did not answer in time", e);
     } catch (SSLException e) {
@@ -177,7 +178,7 @@ public final class AdminClient {
   private static String tlsReason(SSLException failure) {
     for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
       if (cause instanceof CertPathBuilderException) {
-        return "its certificate is not from a trusted authority; name that with --ca";
+        return "its certificate is not from a trusted authority; specify the CA with --ca";
       }
     }
     return String.valueOf(failure.getMessage());
@@ -199,7 +200,7 @@ public final class AdminClient {
       throw new CommandFailed("a token is sent to " + host + " only with TLS: add --ssl");
     }
     if (!token.strip().matches("\\p{Graph}+")) { // the JDK's exception would show it
-      throw new CommandFailed("QUORATE_TOKEN has a character that no token has");
+      throw new CommandFailed("QUORATE_TOKEN contains an invalid character");
     }
     return "Bearer " + token.strip();
   }

@@ -40,4 +40,10 @@ public record Screen(
   public String paint(Colour colour, String text) {
     return hasColours ? colour.of(text).toAnsi() : text;
   }
+
+  /** Prints a message among the results, with line breaks between words. */
+  public void say(Colour colour, String message) {
+    out.println(paint(colour, TextWidth.wrap(message, columns.getAsInt())));
+    out.flush();
+  }
 }

@@ -21,7 +21,7 @@ public record TableName(String keyspace, String table) {
   public static TableName parse(String text, @Nullable String currentKeyspace) {
     Matcher parts = TEXT.matcher(text);
     if (!parts.matches()) {
-      throw new CommandFailed("'" + text + "' is not the name of a table");
+      throw new CommandFailed("'" + text + "' is not a table name");
     }
     String keyspace = parts.group(1) == null ? currentKeyspace : unquoted(parts.group(1));
     if (keyspace == null) {

@@ -16,7 +16,7 @@ public final class TimeSpan implements CommandLine.ITypeConverter<Long> {
     Matcher parts = TEXT.matcher(text);
     if (!parts.matches()) {
       throw new CommandLine.TypeConversionException(
-          "a time with its unit is expected, such as 15m, 6h or 7d");
+          "expected a duration with a unit, such as 15m, 6h or 7d");
     }
     return Long.parseLong(parts.group(1)) * UNIT_SECONDS.get(UNITS.indexOf(parts.group(2)));
   }

@@ -10,7 +10,7 @@
  *   <li>{@code HostPort}, {@code TimeSpan}, {@code TableName}, {@code FileName}: parse what users
  *       type.
  *   <li>{@code TextTable}, {@code Amounts}, {@code ResultPrinter}: format tables, numbers and the
- *       rows of a result.
+ *       rows of a result. {@code TextWidth} measures and wraps text.
  *   <li>{@code UserTerminal}: the terminal, if there is one. {@code Screen} and {@code Colour}: the
  *       output of the shell and of {@code COPY}.
  *   <li>{@code OutputOption}: chooses between a table and JSON.

@@ -27,16 +27,16 @@ import picocli.CommandLine.Spec;
     name = "certificates",
     sortOptions = false,
     description = {
-      "Makes a certificate authority, and certificates for nodes and clients.",
-      "If the directory already has an authority, that one issues them. So run the command again to"
-          + " add or renew certificates."
+      "Creates a certificate authority, and node and client certificates.",
+      "An existing authority in the directory is reused, so rerun the command to add or"
+          + " renew certificates."
     })
 public final class CertificatesCommand implements Callable<Integer> {
   private static final int MAX_DAYS = 3_650;
   private static final Pattern HOSTS = Pattern.compile("[\\w*.:-]+(,[\\w*.:-]+)*");
   private static final Pattern IDENTITY = Pattern.compile("\\w[\\w.:/@-]*");
 
-  @Option(names = "--dir", description = "directory for the files (default: ${DEFAULT-VALUE})")
+  @Option(names = "--dir", description = "output directory (default: ${DEFAULT-VALUE})")
   private Path dir = Path.of("certificates");
 
   @Option(
@@ -53,7 +53,7 @@ public final class CertificatesCommand implements Callable<Integer> {
       description = "the name of a client, or a URI such as spiffe://shop/web; may be repeated")
   private List<String> clients = new ArrayList<>();
 
-  @Option(names = "--days", description = "how long they are valid (default: ${DEFAULT-VALUE})")
+  @Option(names = "--days", description = "validity period (default: ${DEFAULT-VALUE})")
   private int days = 365;
 
   @Spec private CommandSpec spec = CommandSpec.create();

@@ -23,7 +23,7 @@ public record Contact(String host, int nativePort, int adminPort) {
 
   /** The same for the commands that also find the {@link InstalledNode}. */
   public static final String DEFAULT_OR_INSTALLED =
-      "a running node in .quorate, the node of this server, or else 127.0.0.1";
+      "a running node in .quorate, this server's node, or 127.0.0.1";
 
   /** The CQL port of a host that is named without a port. */
   public static final int NATIVE_PORT = 9042;

@@ -10,6 +10,7 @@ import io.quorate.tools.cli.UserTerminal;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.Map;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
@@ -32,7 +33,7 @@ public final class CredentialOptions {
       names = {"-pw", "--password"},
       paramLabel = "PASSWORD",
       scope = ScopeType.INHERIT,
-      description = "the password; other users of this machine can see it, unlike QUORATE_PASSWORD")
+      description = "the password; visible to other local users, unlike QUORATE_PASSWORD")
   private @Nullable String password;
 
   @Option(
@@ -52,14 +53,14 @@ public final class CredentialOptions {
       names = "--ca",
       paramLabel = "FILE",
       scope = ScopeType.INHERIT,
-      description = "the authority of the nodes' certificates (or QUORATE_CA_FILE)")
+      description = "the CA that signed the node certificates (or QUORATE_CA_FILE)")
   private @Nullable Path ca;
 
   @Option(
       names = "--certificate",
       paramLabel = "FILE",
       scope = ScopeType.INHERIT,
-      description = "your own certificate (or QUORATE_CERTIFICATE_FILE)")
+      description = "the client certificate (or QUORATE_CERTIFICATE_FILE)")
   private @Nullable Path certificate;
 
   @Option(
@@ -84,6 +85,31 @@ public final class CredentialOptions {
     password = given;
   }
 
+  /** Takes the login from a credentials file of cqlsh. Options take precedence over the file. */
+  public void readCqlshCredentials(Path file) {
+    Map<String, String> values = new HashMap<>();
+    try {
+      String section = "";
+      for (String line : Files.readAllLines(file)) {
+        String[] parts = line.strip().split("\\s*[=:]\\s*", 2);
+        section = parts[0].startsWith("[") ? parts[0] : section;
+        if (parts.length == 2 && section.equalsIgnoreCase("[PlainTextAuthProvider]")) {
+          values.put(parts[0], parts[1]);
+        }
+      }
+    } catch (IOException e) {
+      throw new CommandFailed(FileFailure.describe(e), e);
+    }
+    String name = values.get("username");
+    if (name == null) {
+      throw new CommandFailed(file + " has no username under [PlainTextAuthProvider]");
+    }
+    user = user == null ? name : user;
+    if (name.equals(user) && password == null && passwordFile == null) {
+      password = values.get("password");
+    }
+  }
+
   /**
    * Reads the files, and may ask for the password.
    *
@@ -104,7 +130,7 @@ public final class CredentialOptions {
             name, password(name, path(passwordFile, "QUORATE_PASSWORD_FILE")), token, tls);
       }
       if (password != null || passwordFile != null) {
-        throw new CommandFailed("a password needs the name of its role: add -u ROLE");
+        throw new CommandFailed("a password needs a role: add -u ROLE");
       }
       return token == null && ownCertificate == null
           ? local.with(tls)

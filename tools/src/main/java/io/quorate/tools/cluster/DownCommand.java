@@ -12,13 +12,9 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
 /** {@code quorate down}. */
-@Command(
-    name = "down",
-    description = "Stops the cluster that 'up' has started. Keeps the data: 'up' starts it again.")
+@Command(name = "down", description = "Stops a cluster started with 'up', and keeps its data.")
 public final class DownCommand implements Callable<Integer> {
-  @Option(
-      names = "--dir",
-      description = "where the cluster's files are (default: ${DEFAULT-VALUE})")
+  @Option(names = "--dir", description = "cluster directory (default: ${DEFAULT-VALUE})")
   private Path dir = Contact.DEFAULT_DIRECTORY;
 
   @Option(names = "--node", paramLabel = "N", description = "stop only this node")

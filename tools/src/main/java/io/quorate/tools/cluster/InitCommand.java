@@ -49,7 +49,7 @@ import picocli.CommandLine.Spec;
     name = "init",
     sortOptions = false,
     description = {
-      "Writes the configuration, the secrets and the certificates of a new cluster on servers.",
+      "Generates the configuration, secrets and certificates for a production cluster.",
       "Each server gets a directory with the files for its /etc/quorate. The command contacts no"
           + " server, and overwrites nothing."
     },
@@ -69,7 +69,7 @@ public final class InitCommand implements Callable<Integer> {
   @Parameters(
       index = "0",
       paramLabel = "NAME",
-      description = "the name of the cluster; it is final")
+      description = "the cluster name, which cannot be changed later")
   private String name = "";
 
   @Parameters(
@@ -77,8 +77,8 @@ public final class InitCommand implements Callable<Integer> {
       arity = "1..1000",
       paramLabel = "SERVER",
       description =
-          "ADDRESS[,HOST...][=RACK]: the IP address of a server, further names for its certificate,"
-              + " and its rack (default: rack1 to rack3, in turn)")
+          "ADDRESS[,HOST...][=RACK]: a server's IP address, additional certificate names,"
+              + " and rack (default: rack1 to rack3, in turn)")
   private List<String> given = new ArrayList<>();
 
   @Option(
@@ -91,19 +91,19 @@ public final class InitCommand implements Callable<Integer> {
   @Option(
       names = "--s3-credentials-file",
       paramLabel = "FILE",
-      description = "is copied for each server (default: the role of its machine)")
+      description = "copied to each server (default: use the machine's IAM role)")
   private @Nullable Path credentialsFile;
 
-  @Option(names = "--heap", description = "largest heap of each node (default: 25%% of the memory)")
+  @Option(names = "--heap", description = "maximum heap per node (default: 25%% of memory)")
   private String heap = "25%";
 
   @Option(
       names = "--set",
       paramLabel = "KEY=VALUE",
-      description = "a key of quorate.yaml for all nodes, such as datacenter=eu; may be repeated")
+      description = "a quorate.yaml setting for all nodes, such as datacenter=eu; may be repeated")
   private Map<String, String> overrides = new LinkedHashMap<>();
 
-  @Option(names = "--dir", description = "the new directory for the files (default: NAME)")
+  @Option(names = "--dir", description = "output directory, which must not exist (default: NAME)")
   private @Nullable Path dir;
 
   @Mixin private OutputOption output = new OutputOption();
@@ -132,7 +132,7 @@ public final class InitCommand implements Callable<Integer> {
     Usage.require(
         spec,
         !NetUtil.isValidIpV4Address(name),
-        "the first word is the name of the cluster, not a server");
+        "the first argument is the cluster name, not a server");
     Usage.require(
         spec,
         heap.matches("[1-9]\\d{0,5}[mMgG]|[1-9]\\d?%"),
@@ -157,7 +157,7 @@ public final class InitCommand implements Callable<Integer> {
     }
     if (Files.exists(directory, LinkOption.NOFOLLOW_LINKS)) {
       throw new CommandFailed(
-          directory + " exists, and may have the keys of a cluster: choose another --dir");
+          directory + " exists, and may contain a cluster's keys: choose another --dir");
     }
     try {
       write(directory, yamls, Objects.requireNonNull(first));

@@ -23,7 +23,7 @@ public record Latency(int roundTripMillis) {
     public Latency convert(String text) {
       Matcher parts = TEXT.matcher(text);
       if (!parts.matches()) {
-        throw new TypeConversionException("a time below 10s is expected, such as 100ms, 1s or 0");
+        throw new TypeConversionException("expected a duration below 10s, such as 100ms, 1s or 0");
       }
       int number = Integer.parseInt(text.replaceAll("\\D", ""));
       return new Latency(parts.group(2) == null ? number : number * 1_000);

@@ -132,7 +132,7 @@ public final class LocalCluster {
           FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
       if (channel.tryLock() == null) {
         out.println(
-            "waiting for another command that starts the cluster in " + relative(directory));
+            "waiting for another command that is starting the cluster in " + relative(directory));
         out.flush();
         channel.lock();
       }

@@ -110,7 +110,7 @@ record NodeAddresses(
       }
     }
     throw new CommandFailed(
-        "%s has no %d free ports in a row from %d on; choose other ports"
+        "%s has no %d consecutive free ports starting at %d; choose other ports"
             .formatted(LOOPBACK, count, wanted));
   }
 

@@ -24,8 +24,8 @@ public final class ProfileOption {
       paramLabel = "NAME",
       scope = ScopeType.INHERIT,
       description =
-          "the cluster and the login in ~/.config/quorate/NAME.yaml, or in a file whose name ends"
-              + " with .yaml (or QUORATE_PROFILE, but not for bench and migrate)")
+          "use the cluster and login in ~/.config/quorate/NAME.yaml, or in the given .yaml"
+              + " file (or QUORATE_PROFILE, except for bench and migrate)")
   private @Nullable String name;
 
   private final Map<String, String> variables;

@@ -41,7 +41,7 @@ public final class Suspension {
     try {
       result = (int) KILL.invokeExact(Math.clamp(pid, 1, Integer.MAX_VALUE), signal);
     } catch (Throwable e) {
-      throw new IllegalStateException("a call of the C library failed", e);
+      throw new IllegalStateException("a C library call failed", e);
     }
     if (result != 0) {
       throw new CommandFailed(

@@ -33,11 +33,10 @@ import picocli.CommandLine.Spec;
     sortOptions = false,
     description = {
       "Starts a cluster on this machine and waits until all nodes are healthy.",
-      "Nodes listen on 127.0.0.1, 127.0.0.2 and so on; if these are in use, a new cluster gets"
-          + " other addresses and prints them. On a machine with only 127.0.0.1, such as a Mac,"
-          + " each node gets ports of its own. If the directory already has a cluster,"
-          + " starts the nodes that are down and keeps the data; a higher --nodes adds nodes,"
-          + " which join it."
+      "Nodes listen on 127.0.0.1, 127.0.0.2 and so on, or on other addresses if those"
+          + " are taken. Where only 127.0.0.1 exists, as on a Mac, each node gets its own"
+          + " ports. For an existing cluster, restarts the stopped nodes with their data; a"
+          + " higher --nodes adds nodes."
     })
 public final class UpCommand implements Callable<Integer> {
   private static final String DEFAULT_HEAP = "512m";
@@ -52,7 +51,7 @@ public final class UpCommand implements Callable<Integer> {
   @Option(names = "--nodes", paramLabel = "N", description = "number of nodes (default: 3)")
   private @Nullable Integer nodes;
 
-  @Option(names = "--dir", description = "directory of the cluster (default: ${DEFAULT-VALUE})")
+  @Option(names = "--dir", description = "cluster directory (default: ${DEFAULT-VALUE})")
   private Path dir = Contact.DEFAULT_DIRECTORY;
 
   @Option(names = "--node", paramLabel = "N", description = "start only this node")
@@ -60,7 +59,7 @@ public final class UpCommand implements Callable<Integer> {
 
   @Option(
       names = "--secure",
-      description = "demand passwords and TLS; makes the certificates and the password of 'admin'")
+      description = "require passwords and TLS; generates certificates and the 'admin' password")
   private boolean secure;
 
   @Option(
@@ -74,13 +73,14 @@ public final class UpCommand implements Callable<Integer> {
       names = "--latency",
       paramLabel = "TIME",
       converter = Latency.Converter.class,
-      description = "round trip between the data centres, such as 100ms; stays until --latency 0")
+      description =
+          "round-trip time between data centres, such as 100ms; persists until --latency 0")
   private @Nullable Latency latency;
 
   @Option(
       names = "--cql-port",
       paramLabel = "PORT",
-      description = "port for CQL (default: ${DEFAULT-VALUE})")
+      description = "CQL port (default: ${DEFAULT-VALUE})")
   private int cqlPort = NodeAddresses.DEFAULT.nativePort();
 
   @Option(
@@ -92,7 +92,7 @@ public final class UpCommand implements Callable<Integer> {
   @Option(
       names = "--internode-port",
       paramLabel = "PORT",
-      description = "port for messages between nodes (default: ${DEFAULT-VALUE})")
+      description = "internode port (default: ${DEFAULT-VALUE})")
   private int internodePort = NodeAddresses.DEFAULT.internodePort();
 
   @Option(
@@ -104,12 +104,12 @@ public final class UpCommand implements Callable<Integer> {
   @Option(
       names = "--set",
       paramLabel = "KEY=VALUE",
-      description = "sets a configuration key for all nodes that are started; may be repeated")
+      description = "a setting for the nodes being started; may be repeated")
   private Map<String, String> overrides = new LinkedHashMap<>();
 
   @Option(
       names = "--heap",
-      description = "largest heap of each node that is started (default: " + DEFAULT_HEAP + ")")
+      description = "maximum heap for the nodes being started (default: " + DEFAULT_HEAP + ")")
   private @Nullable String heap;
 
   @Option(
@@ -172,7 +172,7 @@ public final class UpCommand implements Callable<Integer> {
               + Launcher.command()
               + " down"
               + dirOption(dir)
-              + ", then repeat this command");
+              + ", then rerun this command");
     }
     nodes.forEach(one -> one.reconfigure(ClusterSecrets.SETTINGS));
   }
@@ -193,7 +193,7 @@ public final class UpCommand implements Callable<Integer> {
       return "";
     }
     return String.format(
-        "not applied to running nodes: %s (%s)%nto apply: %s down%s%s, then repeat this"
+        "not applied to running nodes: %s (%s)%nto apply: %s down%s%s, then rerun this"
             + " command%n",
         String.join(", ", options),
         names(running),
@@ -221,7 +221,7 @@ public final class UpCommand implements Callable<Integer> {
     if (datacenters.isEmpty()) {
       datacenters = List.of(nodes != null ? nodes : there > 0 ? there : 3);
     } else if (nodes != null) {
-      throw misuse("--nodes and --dcs exclude each other");
+      throw misuse("--nodes and --dcs are mutually exclusive");
     }
     Map<String, String> settings = new LinkedHashMap<>(defaults);
     settings.putAll(overrides);

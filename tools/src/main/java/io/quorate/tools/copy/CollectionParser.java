@@ -191,7 +191,7 @@ final class CollectionParser {
       char c = text.charAt(position++);
       if (c == quote && !isAt(quote)) {
         if (value.codePoints().anyMatch(code -> Character.getType(code) == Character.SURROGATE)) {
-          throw new InvalidValueException("a text has half of a surrogate pair");
+          throw new InvalidValueException("a string contains an unpaired surrogate");
         }
         return value.toString();
       }

@@ -101,7 +101,7 @@ record CopyColumn(String name, Kind kind, boolean isCounter) {
     List<String> wanted = names.isEmpty() ? List.copyOf(byName.keySet()) : names;
     for (String name : skipped) {
       if (!wanted.contains(name)) {
-        throw new CommandFailed("SKIPCOLS names " + name + ", which is no column of the file");
+        throw new CommandFailed("SKIPCOLS names " + name + ", which is not a column of the file");
       }
       byName.put(name, new CopyColumn(name, Kind.SKIPPED, false));
     }

@@ -180,7 +180,7 @@ public record CopyCommand(
             "COPY has no option " + name + "; it has " + String.join(", ", CopyOption.NAMES));
       }
       if (!CopyOption.valueOf(name).accepts(value)) {
-        throw new CommandFailed("'" + value + "' is no value for the option " + name);
+        throw new CommandFailed("'" + value + "' is not a valid value for the option " + name);
       }
       options.put(CopyOption.valueOf(name), value);
     }

@@ -144,7 +144,10 @@ public final class CopyTo {
         } while (hasRow());
         if (Files.exists(Path.of(file + "." + number))) {
           progress.note(
-              file + "." + number + " is not of this export: delete it and those after it");
+              file
+                  + "."
+                  + number
+                  + " is left over from another export: delete it and the files after it");
         }
       }
     } catch (CharacterCodingException e) {

@@ -128,7 +128,7 @@ public final class CsvReader implements AutoCloseable {
     for (c = next(); isQuoted || !isEnd(c); c = next()) {
       if (c < 0) {
         throw new CommandFailed(
-            "the value that begins in line " + valueLine + " has no closing quote");
+            "the value that begins on line " + valueLine + " has no closing quote");
       }
       if (wasQuoted && !isQuoted) {
         notValid("text follows a closing quote");
@@ -251,7 +251,7 @@ public final class CsvReader implements AutoCloseable {
     text.append((char) c);
     if (text.length() > MAX_ROW_LENGTH) {
       throw new CommandFailed(
-          "the row that begins in line "
+          "the row that begins on line "
               + firstLine
               + " is too long: a closing quote may be missing, or Java needs more memory"
               + " (QUORATE_JAVA_OPTS=-Xmx8g)");

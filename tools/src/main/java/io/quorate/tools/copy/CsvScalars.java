@@ -99,7 +99,7 @@ final class CsvScalars {
   private String format(Instant time, TimeFormat format) {
     String text = format.format(time);
     if (!time.equals(format.parse(text))) {
-      notes.accept("DATETIMEFORMAT leaves out a part of some timestamps");
+      notes.accept("DATETIMEFORMAT omits part of some timestamps");
     }
     return text;
   }
@@ -190,7 +190,7 @@ final class CsvScalars {
     if (time != null
         ? !time.equals(time.truncatedTo(ChronoUnit.MILLIS))
         : BELOW_MILLIS.matcher(text).find()) {
-      notes.accept("some timestamps have parts of a millisecond, which are cut off");
+      notes.accept("some timestamps were truncated to milliseconds");
     }
     byte[] bytes = time != null ? JavaValues.encode(Scalar.TIMESTAMP, time) : timestampOfCql(text);
     checkZone(text, Instant.ofEpochMilli(ByteBuffer.wrap(bytes).getLong()));

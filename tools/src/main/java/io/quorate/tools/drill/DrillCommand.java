@@ -33,13 +33,13 @@ import picocli.CommandLine.Spec;
     sortOptions = false,
     subcommands = RestoreDrillCommand.class,
     description = {
-      "Causes faults in a new cluster under load, and measures the effects.",
+      "Injects faults into a new cluster under load, and measures the effects.",
       "Drills: leader-killed, cut, slow-node, rolling-restart, all-killed, rack-replaced,"
           + " disk-lost, bank, congested-link, slow-disk, aging; by default all."
           + " Prints a timeline, request metrics and the checked guarantees; fails when one was"
           + " violated, but not for a missed speed goal."
           + " The drill 'cut' needs root and the command 'ip'.",
-      "'drill restore' tries a backup instead."
+      "'drill restore' tests a backup instead."
     })
 public final class DrillCommand implements Callable<Integer> {
   @Parameters(
@@ -64,17 +64,20 @@ public final class DrillCommand implements Callable<Integer> {
       names = "--rate",
       paramLabel = "N",
       description =
-          "requests a second of each load; slow-disk sends a tenth, and congested-link has its"
-              + " own rate (default: ${DEFAULT-VALUE})")
+          "requests per second for each workload; slow-disk sends a tenth, and"
+              + " congested-link has its own rate (default: ${DEFAULT-VALUE})")
   private int rate = 200;
 
   @Option(
       names = "--times",
       paramLabel = "N",
-      description = "disk-lost: how often the disk is lost (default: ${DEFAULT-VALUE})")
+      description = "disk-lost: how many times the disk is lost (default: ${DEFAULT-VALUE})")
   private int times = 10;
 
-  @Option(names = "--chart", paramLabel = "FILE", description = "aging: draw its figures as SVG")
+  @Option(
+      names = "--chart",
+      paramLabel = "FILE",
+      description = "aging: plot the measurements as SVG")
   private @Nullable Path chart;
 
   @Option(
@@ -83,7 +86,7 @@ public final class DrillCommand implements Callable<Integer> {
           "address of the first node; the others get the next ones (default: 127.0.0.1 if free)")
   private @Nullable String address;
 
-  @Option(names = "--heap", description = "largest heap of a node (default: ${DEFAULT-VALUE})")
+  @Option(names = "--heap", description = "maximum heap per node (default: ${DEFAULT-VALUE})")
   private String heap = "512m";
 
   @Mixin private OutputOption output = new OutputOption();

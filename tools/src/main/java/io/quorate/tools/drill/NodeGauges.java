@@ -36,7 +36,8 @@ final class NodeGauges {
     String metrics = Stage.admin(node).get("/metrics", Map.of());
     List<MatchResult> heap = HEAP.matcher(dump).results().toList();
     if (heap.isEmpty()) {
-      throw new CommandFailed("jcmd did not tell the heap of " + node.name() + ": " + dump.strip());
+      throw new CommandFailed(
+          "jcmd did not report the heap of " + node.name() + ": " + dump.strip());
     }
     double committedBytes = heap.stream().mapToLong(it -> Long.parseLong(it.group(1)) << 10).sum();
     double usedBytes = heap.stream().mapToLong(it -> Long.parseLong(it.group(2)) << 10).sum();

@@ -66,11 +66,11 @@ import picocli.CommandLine.Spec;
     name = "restore",
     sortOptions = false,
     description = {
-      "Restores the newest backup into a new node on this machine, and compares its rows with"
-          + " those of the running cluster.",
-      "Prints how long the restore took and what the backup lacks. Fails when it lacks rows that"
-          + " are older than the backup. Changes no data in the running cluster. Its metrics show"
-          + " the time of the last successful drill."
+      "Restores the newest backup into a temporary local node, and compares it with the"
+          + " running cluster.",
+      "Reports the restore time and any differences, and fails if rows older than the"
+          + " backup are missing. Changes no data in the running cluster, whose metrics"
+          + " record the last successful drill."
     })
 final class RestoreDrillCommand implements Callable<Integer> {
   private static final Duration START_LIMIT = Duration.ofSeconds(60);
@@ -112,12 +112,12 @@ final class RestoreDrillCommand implements Callable<Integer> {
       names = "--every",
       paramLabel = "TIME",
       converter = TimeSpan.class,
-      description = "keep running, and repeat the drill after this time, such as 7d")
+      description = "keep running, and repeat the drill at this interval, such as 7d")
   private @Nullable Long everySeconds;
 
   @Option(
       names = "--heap",
-      description = "largest heap of the new node (default: ${DEFAULT-VALUE})")
+      description = "maximum heap of the temporary node (default: ${DEFAULT-VALUE})")
   private String heap = "1g";
 
   @Option(names = "--key-file", paramLabel = "FILE", description = "keys of an encrypted backup")
@@ -346,7 +346,7 @@ final class RestoreDrillCommand implements Callable<Integer> {
       throw new CommandFailed(
           "this machine has no directory "
               + directory
-              + ": name the place of the backups with --from");
+              + ": specify the backup location with --from");
     }
     return Map.of("backup_directory", Json.write(directory.toString()));
   }

@@ -266,7 +266,8 @@ final class FileMigration implements AutoCloseable {
     checkpoint.endPass();
     if (result.failed() + result.changing() > 0) {
       throw new CommandFailed(
-          "some rows may not have been moved. They are named in %s. A run with the same files tries them again"
+          ("some rows may not have been moved. They are listed in %s. Rerun with the same"
+                  + " files to retry them")
               .formatted(migration.report()));
     }
     for (Job job : jobs) {

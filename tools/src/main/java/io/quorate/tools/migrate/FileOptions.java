@@ -44,8 +44,7 @@ final class FileOptions {
       names = "--reader",
       paramLabel = "DIRECTORY",
       scope = ScopeType.INHERIT,
-      description =
-          "with --files: the reader of SSTables (default: " + READER + " beside quorate.jar)")
+      description = "with --files: the SSTable reader (default: " + READER + " beside quorate.jar)")
   private @Nullable Path reader;
 
   boolean areGiven() {

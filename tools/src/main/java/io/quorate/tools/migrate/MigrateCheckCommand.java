@@ -37,7 +37,8 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "check",
     description =
-        "Show what would move, what would be converted, and what cannot move. Without --to, the target is taken to be an empty Quorate cluster.")
+        "Shows what would move, be converted, or be left behind. Without --to, assumes an"
+            + " empty Quorate cluster.")
 final class MigrateCheckCommand implements Callable<Integer> {
   private static final Duration ALL_SAMPLES = Duration.ofSeconds(5);
   private static final Duration ONE_SAMPLE = Duration.ofSeconds(1);

@@ -21,7 +21,7 @@ import picocli.CommandLine.Spec;
 /** Copies a cluster, and repeats the copy until the target is equal or comes no closer. */
 @Command(
     name = "migrate",
-    description = "Move schema, roles and rows from Cassandra or ScyllaDB, or back.",
+    description = "Moves schema, roles and rows from Cassandra or ScyllaDB, or back.",
     subcommands = {
       MigrateCheckCommand.class,
       MigrateVerifyCommand.class,
@@ -29,9 +29,9 @@ import picocli.CommandLine.Spec;
     },
     exitCodeListHeading = "Exit codes:%n",
     exitCodeList = {
-      "0:the target is equal to the source, in what the last line names",
+      "0:everything compared is equal; the last line says what that was",
       "1:some rows could not be moved, or another error",
-      "3:the source still changes: pause its writers, and add --last",
+      "3:the source is still changing: pause its writers, and add --last",
       "4:something cannot move, differs or cannot be seen: see --accept"
     })
 public final class MigrateCommand implements Callable<Integer> {
@@ -48,7 +48,8 @@ public final class MigrateCommand implements Callable<Integer> {
   @Option(
       names = "--last",
       description =
-          "nobody writes to the source any more, so a pass that checks its writes is the last one; with --files: no more files follow")
+          "writes to the source have stopped, so finish after one verified pass; with"
+              + " --files: these are the final files")
   private boolean isLast;
 
   @Option(

@@ -37,7 +37,7 @@ final class MigrateOptions {
       split = ",",
       paramLabel = "HOST[:PORT]",
       scope = ScopeType.INHERIT,
-      description = "nodes of the source, which is only read")
+      description = "source nodes, which are only read")
   List<String> from = new ArrayList<>();
 
   @Option(
@@ -45,7 +45,7 @@ final class MigrateOptions {
       split = ",",
       paramLabel = "HOST[:PORT]",
       scope = ScopeType.INHERIT,
-      description = "nodes of the target (default: " + Contact.DEFAULT + ")")
+      description = "target nodes (default: " + Contact.DEFAULT + ")")
   List<String> to = new ArrayList<>();
 
   @Mixin FileOptions files = new FileOptions();
@@ -58,20 +58,20 @@ final class MigrateOptions {
       split = ",",
       paramLabel = "KEYSPACE[.TABLE]",
       scope = ScopeType.INHERIT,
-      description = "these keyspaces and tables (default: all but those of the system)")
+      description = "only these keyspaces and tables (default: all non-system ones)")
   List<String> only = new ArrayList<>();
 
   @Option(
       names = "--datacenter",
       paramLabel = "OLD=NEW",
       scope = ScopeType.INHERIT,
-      description = "the name of a data centre in the target; OLD= leaves it out")
+      description = "rename a data centre in the target; OLD= omits it")
   private Map<String, String> datacenters = new HashMap<>();
 
   @Option(
       names = "--no-roles",
       scope = ScopeType.INHERIT,
-      description = "leave out roles, passwords and permissions")
+      description = "skip roles, passwords and permissions")
   private boolean skipsRoles;
 
   @Option(
@@ -79,43 +79,42 @@ final class MigrateOptions {
       split = ",",
       paramLabel = "NAME",
       scope = ScopeType.INHERIT,
-      description = "what cannot move, differs or cannot be seen, and you can do without; or all")
+      description = "reported items that you can do without, or 'all'")
   private List<String> accepted = new ArrayList<>();
 
   @Option(
       names = "--from-consistency",
       paramLabel = "LEVEL",
       scope = ScopeType.INHERIT,
-      description = "for reads of the source (default: ${DEFAULT-VALUE})")
+      description = "consistency level for the source (default: ${DEFAULT-VALUE})")
   ConsistencyLevel sourceLevel = ConsistencyLevel.QUORUM;
 
   @Option(
       names = "--consistency",
       paramLabel = "LEVEL",
       scope = ScopeType.INHERIT,
-      description = "for the target (default: ${DEFAULT-VALUE})")
+      description = "consistency level for the target (default: ${DEFAULT-VALUE})")
   ConsistencyLevel targetLevel = ConsistencyLevel.QUORUM;
 
   @Option(
       names = "--parallel",
       paramLabel = "N",
       scope = ScopeType.INHERIT,
-      description = "token ranges that are read at the same time (default: ${DEFAULT-VALUE})")
+      description = "token ranges to read concurrently (default: ${DEFAULT-VALUE})")
   int parallelism = 4;
 
   @Option(
       names = "--rate",
       paramLabel = "MIB",
       scope = ScopeType.INHERIT,
-      description =
-          "MiB that are read from the source in a second; 0 means no limit (default: ${DEFAULT-VALUE})")
+      description = "source read limit in MiB/s; 0 for no limit (default: ${DEFAULT-VALUE})")
   double rateMebibytes = 32;
 
   @Option(
       names = "--state",
       paramLabel = "DIRECTORY",
       scope = ScopeType.INHERIT,
-      description = "for the progress and the report (default: ${DEFAULT-VALUE})")
+      description = "directory for checkpoints and the report (default: ${DEFAULT-VALUE})")
   Path state = Path.of("quorate-migration");
 
   @Option(

@@ -16,7 +16,7 @@ import picocli.CommandLine.Spec;
 /** Ends a migration that is not to be finished. It needs only the target. */
 @Command(
     name = "release",
-    description = "Give up a migration, and let the target purge its tombstones again.")
+    description = "Abandons a migration, so that the target purges tombstones again.")
 final class MigrateReleaseCommand implements Callable<Integer> {
   @Spec private CommandSpec spec = CommandSpec.create();
   @ParentCommand private MigrateCommand parent = new MigrateCommand();

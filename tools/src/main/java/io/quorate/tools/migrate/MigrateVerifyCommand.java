@@ -15,14 +15,12 @@ import picocli.CommandLine.Spec;
 /** Compares all rows of two clusters. */
 @Command(
     name = "verify",
-    description = "Compare the values, write times and TTLs of both clusters.")
+    description = "Compares the values, write times and TTLs of both clusters.")
 final class MigrateVerifyCommand implements Callable<Integer> {
   @Spec private CommandSpec spec = CommandSpec.create();
   @ParentCommand private MigrateCommand parent = new MigrateCommand();
 
-  @Option(
-      names = "--fix",
-      description = "make the rows of the target equal; rows that the source lacks are deleted")
+  @Option(names = "--fix", description = "make the target match the source, deleting extra rows")
   private boolean fixes;
 
   @Option(

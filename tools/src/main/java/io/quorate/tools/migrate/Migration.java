@@ -203,7 +203,7 @@ final class Migration implements AutoCloseable {
   /** Explains why the work has stopped, and returns the exit code. */
   private int stopped(Hidden.NotAccepted stop) {
     remark(List.of(stop.remark()));
-    say("the copy has stopped before these rows. The same command continues it");
+    say("the copy stopped before these rows. Rerun the command to resume");
     return conclusion().exitCode();
   }
 
@@ -236,7 +236,7 @@ final class Migration implements AutoCloseable {
             options.state.resolve("lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
     if (file.tryLock() == null) {
       file.close();
-      throw new CommandFailed("another migration runs with the state in " + options.state);
+      throw new CommandFailed("another migration is running with the state in " + options.state);
     }
     return file;
   }

@@ -45,14 +45,14 @@ final class SourceLogin {
       names = "--from-ca",
       paramLabel = "FILE",
       scope = ScopeType.INHERIT,
-      description = "the authority of the source's certificates")
+      description = "the CA that signed the source's certificates")
   private @Nullable Path ca;
 
   @Option(
       names = "--from-certificate",
       paramLabel = "FILE",
       scope = ScopeType.INHERIT,
-      description = "your own certificate for the source")
+      description = "the client certificate for the source")
   private @Nullable Path certificate;
 
   @Option(
@@ -68,7 +68,7 @@ final class SourceLogin {
       throw new CommandFailed("give both --from-certificate and --from-key, or neither");
     }
     if (user == null && passwordFile != null) {
-      throw new CommandFailed("a password needs the name of its role: add --from-username ROLE");
+      throw new CommandFailed("a password needs a role: add --from-username ROLE");
     }
     try {
       CertifiedKey own =

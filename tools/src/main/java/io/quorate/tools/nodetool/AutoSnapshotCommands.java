@@ -20,9 +20,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code nodetool autosnapshot}. Each command concerns all nodes. */
-@Command(
-    name = "autosnapshot",
-    description = "Undoes a TRUNCATE or DROP, from the snapshots that the nodes took before it.")
+@Command(name = "autosnapshot", description = "Undoes a TRUNCATE or DROP.")
 final class AutoSnapshotCommands extends CommandGroup {
   private static final String PATH = "/v1/auto-snapshots";
   private static final int ANSWER_MILLIS = 60_000;
@@ -39,9 +37,7 @@ final class AutoSnapshotCommands extends CommandGroup {
     return requireAllNodes("the list lacks");
   }
 
-  @Command(
-      sortOptions = false,
-      description = "Brings back the rows, indexes, views and permissions of an auto snapshot.")
+  @Command(sortOptions = false, description = "Restores rows, indexes, views and permissions.")
   int restore(
       @Parameters(index = "0", paramLabel = "NAME", description = NAMES) String name,
       @Parameters(
@@ -54,9 +50,11 @@ final class AutoSnapshotCommands extends CommandGroup {
           @Nullable String newName,
       @Option(names = "--replace", description = RestoreCommand.REPLACE) boolean replaces,
       @Option(names = "--merge", description = RestoreCommand.MERGE) boolean merges,
-      @Option(names = "--partial", description = "go on when nodes are down, or lack the snapshot")
+      @Option(
+              names = "--partial",
+              description = "proceed even if nodes are down or lack the snapshot")
           boolean partial,
-      @Option(names = "--no-roles", description = "do not bring back the permissions")
+      @Option(names = "--no-roles", description = "do not restore permissions")
           boolean withoutRoles) {
     if (replaces && merges) {
       throw new CommandFailed("--replace discards the present rows: it excludes --merge");

@@ -30,8 +30,8 @@ import picocli.CommandLine.Parameters;
     name = "backup",
     sortOptions = false,
     description = {
-      "Backs up the whole cluster, and shows the progress. The backup goes on if this command is interrupted.",
-      "The subcommands schedule, list, verify and delete backups."
+      "Backs up the whole cluster.",
+      "The backup continues if this command is interrupted."
     })
 final class BackupCommand extends CommandGroup {
   private static final long PAUSE_MILLIS = 200;
@@ -58,7 +58,7 @@ final class BackupCommand extends CommandGroup {
 
   @Option(
       names = "--partial",
-      description = "go on although so many nodes are down that writes may be missing")
+      description = "proceed even if so many nodes are down that writes may be missing")
   private boolean partial;
 
   @Override
@@ -106,10 +106,10 @@ final class BackupCommand extends CommandGroup {
         status = nodetool().node().get("/v1/backup/status", BackupStatus.class);
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();
-        throw new CommandFailed("interrupted; the backup goes on, see 'nodetool backup status'");
+        throw new CommandFailed("interrupted; the backup continues, see 'nodetool backup status'");
       } catch (CommandFailed e) {
         throw new CommandFailed(
-            e.getMessage() + "; the backup goes on, see 'nodetool backup status' at another node",
+            e.getMessage() + "; the backup continues, see 'nodetool backup status' on another node",
             e);
       }
     }
@@ -125,7 +125,7 @@ final class BackupCommand extends CommandGroup {
     return nodetool().show("/v1/backup/status", BackupStatus.class, BackupReports::status);
   }
 
-  @Command(description = "Lists the backups. A new cluster lists those that it finds in the store.")
+  @Command(description = "Lists the backups in the store.")
   int list(
       @Option(
               names = "--from",
@@ -140,15 +140,15 @@ final class BackupCommand extends CommandGroup {
   @Command(
       sortOptions = false,
       description = {
-        "Lets the cluster make backups by itself, and delete the old ones.",
-        "Backups that you have made by name stay until you delete them."
+        "Schedules backups and their retention.",
+        "Named backups are kept until you delete them."
       })
   int schedule(
       @Option(
               names = "--every",
               paramLabel = "TIME",
               converter = TimeSpan.class,
-              description = "time between two backups, such as 15m, 6h or 1d")
+              description = "backup interval, such as 15m, 6h or 1d")
           @Nullable Long everySeconds,
       @Option(
               names = "--at",
@@ -165,9 +165,9 @@ final class BackupCommand extends CommandGroup {
               names = "--keep-days",
               paramLabel = "DAYS",
               defaultValue = "0",
-              description = "also keep the first backup of each of so many days")
+              description = "also keep each day's first backup for this many days")
           int keepDays,
-      @Option(names = "--off", description = "make and delete no more backups") boolean off) {
+      @Option(names = "--off", description = "disable the schedule") boolean off) {
     if (off ? everySeconds != null || keep != null : everySeconds == null || keep == null) {
       throw new CommandLine.ParameterException(
           commandLine(), "give --every and --keep, or only --off");
@@ -187,8 +187,7 @@ final class BackupCommand extends CommandGroup {
     return nodetool().print(command("schedule", parameters), BackupReports::status);
   }
 
-  @Command(
-      description = "Reads all files of a backup from the store, and compares their checksums.")
+  @Command(description = "Verifies a backup's checksums.")
   int verify(
       @Parameters(paramLabel = "NAME") String backup,
       @Option(
@@ -209,7 +208,7 @@ final class BackupCommand extends CommandGroup {
     return result.problems().isEmpty() ? 0 : 1;
   }
 
-  @Command(description = "Deletes a backup. Files that other backups need stay in the store.")
+  @Command(description = "Deletes a backup, keeping shared files.")
   int delete(
       @Parameters(paramLabel = "NAME") String backup,
       @Option(
@@ -222,7 +221,7 @@ final class BackupCommand extends CommandGroup {
     return nodetool().print(status, any -> "backup " + backup + " is deleted\n");
   }
 
-  @Command(description = "Gives up the running backup, and deletes its uploads.")
+  @Command(description = "Cancels the running backup.")
   int cancel() {
     return nodetool().print(command("cancel", Map.of()), any -> "the backup is cancelled\n");
   }
@@ -230,8 +229,9 @@ final class BackupCommand extends CommandGroup {
   @Command(
       name = "take-over",
       description = {
-        "Lets this cluster use the configured place of backups, with the backups in it.",
-        "The cluster that has used it can no longer write there. The schedule of this cluster deletes the old scheduled backups."
+        "Takes ownership of the backup location.",
+        "The previous owner can no longer write there, and this cluster's schedule"
+            + " expires the old scheduled backups."
       })
   int takeOver() {
     return nodetool().print(command("take-over", Map.of()), BackupReports::status);

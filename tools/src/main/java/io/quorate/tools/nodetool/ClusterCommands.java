@@ -13,17 +13,14 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code nodetool cluster}: changes of ownership. */
-@Command(
-    name = "cluster",
-    description = "Nodes that join, leave or move: status, plan, commit, cancel, skip.")
+@Command(name = "cluster", description = "Plans and controls ownership changes.")
 final class ClusterCommands extends CommandGroup {
-  @Command(description = "Shows the changes of ownership in progress.")
+  @Command(description = "Shows the changes in progress.")
   int status() {
     return nodetool().print(nodetool().watch().current(), OwnershipReports::status);
   }
 
-  @Command(
-      description = "Cancels a change of ownership, while reads still go to the previous owners.")
+  @Command(description = "Cancels a change before reads switch to the new owners.")
   int cancel(
       @Parameters(
               arity = "0..1",
@@ -34,10 +31,10 @@ final class ClusterCommands extends CommandGroup {
         .act(
             "/v1/transition/cancel",
             change == null ? Map.of() : Map.of("change", change),
-            "cancelled; the nodes remove the fetched rows by themselves");
+            "cancelled; the nodes remove the fetched rows automatically");
   }
 
-  @Command(description = "Stops waiting for a dead node that will not come back.")
+  @Command(description = "Stops waiting for a dead node.")
   int skip(
       @Parameters(paramLabel = "HOST_ID|ADDRESS") String dead,
       @Option(
@@ -55,8 +52,8 @@ final class ClusterCommands extends CommandGroup {
 
   @Command(
       description = {
-        "Shows the effect of a change: join, decommission, removenode, replace, move.",
-        "A move concerns the contacted node (-h); so does a decommission without a node."
+        "Previews a join, decommission, removenode, replace or move.",
+        "A move applies to the contacted node (-h), as does a decommission without a" + " node."
       })
   int plan(
       @Parameters(index = "0", paramLabel = "KIND") String kind,
@@ -84,8 +81,7 @@ final class ClusterCommands extends CommandGroup {
     return nodetool().show("/v1/transition/plan", parameters, Plan.class, OwnershipReports::plan);
   }
 
-  @Command(
-      description = "Makes a change, and waits until it is done: decommission, removenode, move.")
+  @Command(description = "Runs a decommission, removenode or move.")
   int commit(
       @Parameters(index = "0", paramLabel = "KIND") String kind,
       @Parameters(arity = "0..*", index = "1..*", paramLabel = "HOST_ID|ADDRESS")
@@ -95,7 +91,8 @@ final class ClusterCommands extends CommandGroup {
           boolean force,
       @Option(names = NodeTool.ACCEPT_DATA_LOSS, description = NodeTool.ACCEPTS_DATA_LOSS)
           boolean acceptDataLoss,
-      @Option(names = "--no-wait", description = "do not wait until it is done") boolean noWait) {
+      @Option(names = "--no-wait", description = "return without waiting for completion")
+          boolean noWait) {
     switch (kind) {
       case "decommission":
         refuseNodes(kind, nodes);

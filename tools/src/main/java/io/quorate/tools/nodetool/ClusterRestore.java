@@ -20,7 +20,7 @@ public final class ClusterRestore {
   private static final long FIRST_PAUSE_MILLIS = 20;
   private static final long MAX_PAUSE_MILLIS = 500;
   private static final String GOES_ON =
-      "the restore goes on: see 'nodetool restore --status' at any node";
+      "the restore continues: see 'nodetool restore --status' on any node";
 
   private final AdminClient node;
   private final PrintWriter progress;

@@ -42,8 +42,8 @@ import picocli.CommandLine.ParentCommand;
 @Command(
     name = "debug-zip",
     description = {
-      "Collects the state of all nodes in one file, for a bug report.",
-      "It has the schema and the addresses, but no rows, keys, roles, passwords or logs."
+      "Collects diagnostics for a bug report.",
+      "Includes the schema and addresses, but no rows, keys, roles, passwords or logs."
     })
 final class DebugZipCommand implements Callable<Integer> {
   private static final int ANSWER_MILLIS = 10_000;
@@ -107,7 +107,7 @@ final class DebugZipCommand implements Callable<Integer> {
         add(zip, "missing.txt", () -> String.join("\n", missing) + "\n");
       }
     } catch (FileAlreadyExistsException e) {
-      throw new CommandFailed(file + " exists already; delete it, or name another file", e);
+      throw new CommandFailed(file + " already exists; delete it, or name another file", e);
     } catch (IOException e) {
       throw new CommandFailed("cannot write " + file + ": " + e, e);
     }

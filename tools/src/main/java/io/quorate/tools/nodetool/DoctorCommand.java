@@ -22,8 +22,8 @@ import picocli.CommandLine.ParentCommand;
 @Command(
     name = "doctor",
     description = {
-      "Checks all nodes against the production checklist, and says what to change.",
-      "Shows the sizes of their machines, and the limits that follow from them.",
+      "Checks all nodes against the production checklist.",
+      "Recommends changes, and shows machine sizes and the resulting limits.",
       "Changes nothing. Exits with 1 if it finds a problem."
     })
 final class DoctorCommand implements Callable<Integer> {

@@ -38,7 +38,7 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "sstabledump",
     description = {
-      "Prints an SSTable as JSON, one line for each row or deletion.",
+      "Prints an SSTable as JSON lines.",
       "Reads the file on this machine, and asks the node for the table's columns."
     })
 final class DumpCommand implements Callable<Integer> {
@@ -51,10 +51,10 @@ final class DumpCommand implements Callable<Integer> {
   @Option(
       names = "--table",
       paramLabel = "KEYSPACE.TABLE",
-      description = "the table of a file that is not in the directory of its table")
+      description = "the table, if the file is outside its table directory")
   private @Nullable String tableName;
 
-  @Option(names = "--raw", description = "ask no node: print ids of columns, and values as bytes")
+  @Option(names = "--raw", description = "work offline: print column IDs and raw bytes")
   private boolean isRaw;
 
   @Option(

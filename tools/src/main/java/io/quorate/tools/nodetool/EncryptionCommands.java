@@ -8,29 +8,28 @@ import io.quorate.node.keys.Encryption;
 import io.quorate.tools.cli.Amounts;
 import io.quorate.tools.cli.TextTable;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import picocli.CommandLine.Command;
 
 /** {@code nodetool encryption}: the encryption of a node's files. */
-@Command(
-    name = "encryption",
-    description = "The encryption of a node's files: status, rotate, rewrite.")
+@Command(name = "encryption", description = "Manages encryption at rest.")
 final class EncryptionCommands extends CommandGroup {
 
-  @Command(description = "Shows the keys, and the files that need each of them.")
+  @Command(description = "Shows the keys and the files that use them.")
   int status() {
     return nodetool().show("/v1/encryption", EncryptionStatus.class, EncryptionCommands::report);
   }
 
-  @Command(description = "Reads the keys again, and puts all files under the last one.")
+  @Command(description = "Reloads the keys and switches all files to the newest.")
   int rotate() {
     Task task = nodetool().awaitSuccess("/v1/encryption/rotate", Map.of());
     return nodetool().print(task, done -> done.outcome() + "\n");
   }
 
-  @Command(description = "Rewrites the SSTables from the time before encryption was switched on.")
+  @Command(description = "Encrypts the remaining plaintext SSTables.")
   int rewrite() {
-    return nodetool().work("/v1/encryption/rewrite", "encrypted", new HashMap<>());
+    return nodetool().work("/v1/encryption/rewrite", "encrypted", List.of(new HashMap<>()));
   }
 
   private static String report(EncryptionStatus status) {

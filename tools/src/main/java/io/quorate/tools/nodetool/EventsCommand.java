@@ -18,9 +18,7 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.ParentCommand;
 
 /** {@code nodetool events}: the last events of the cluster, the newest one last. */
-@Command(
-    name = "events",
-    description = "Shows the last events of the cluster: restarts, elections, joins and others.")
+@Command(name = "events", description = "Lists recent restarts, elections and other events.")
 final class EventsCommand implements Callable<Integer> {
   @ParentCommand private @Nullable NodeTool parent;
 

@@ -10,23 +10,20 @@ import picocli.CommandLine.Option;
 /**
  * {@code nodetool metadata}: the metadata ring, and its recovery after the loss of its majority.
  */
-@Command(
-    name = "metadata",
-    description = "The metadata ring as seen by all nodes: status, recover.")
+@Command(name = "metadata", description = "Diagnoses and recovers the metadata ring.")
 final class MetadataCommands extends CommandGroup {
-  @Command(description = "Shows the ring as each node sees it, and whether its majority is lost.")
+  @Command(description = "Shows each node's view of the ring.")
   int status() {
     return nodetool().show("/v1/metadata", Survey.class, MetadataReports::status);
   }
 
   @Command(
       description = {
-        "Replaces a ring that has lost its majority for good by a new one, which starts from the"
-            + " remaining entries.",
+        "Rebuilds a ring that has permanently lost its majority.",
         "Without --yes, only shows the changes that would be lost."
       })
   int recover(
-      @Option(names = "--yes", description = "do it; the lost voters can never rejoin")
+      @Option(names = "--yes", description = "proceed; the lost voters can never rejoin")
           boolean isCertain) {
     if (isCertain) {
       return nodetool()

@@ -1,5 +1,6 @@
 package io.quorate.tools.nodetool;
 
+import io.quorate.environment.Endpoint;
 import io.quorate.node.api.ClusterAnswers.Description;
 import io.quorate.node.api.ClusterAnswers.GossipState;
 import io.quorate.node.api.ClusterAnswers.RingToken;
@@ -7,56 +8,44 @@ import io.quorate.node.api.Json;
 import io.quorate.node.api.NodeAnswers.ClientList;
 import io.quorate.node.api.NodeAnswers.DeletedHints;
 import io.quorate.node.api.NodeAnswers.InfoAnswer;
+import io.quorate.node.api.NodeAnswers.PendingHints;
 import io.quorate.node.api.NodeAnswers.Threads;
 import io.quorate.node.api.NodeAnswers.Versions;
 import io.quorate.node.api.OwnershipAnswers.Begun;
 import io.quorate.node.api.OwnershipAnswers.Changes;
 import io.quorate.node.api.RingAnswers.RaftState;
 import io.quorate.node.api.RingAnswers.Transfer;
-import io.quorate.node.api.SnapshotAnswers.Cleared;
-import io.quorate.node.api.SnapshotAnswers.Created;
-import io.quorate.node.api.SnapshotAnswers.Exported;
-import io.quorate.node.api.SnapshotAnswers.ListedSnapshot;
-import io.quorate.node.api.SnapshotAnswers.Verified;
-import io.quorate.node.api.TableAnswers.Endpoints;
-import io.quorate.node.api.TableAnswers.Flushed;
-import io.quorate.node.api.TableAnswers.Largest;
-import io.quorate.node.api.TableAnswers.PartitionFiles;
 import io.quorate.node.api.TableAnswers.RequestDistributions;
-import io.quorate.node.api.TableAnswers.TableDistributions;
-import io.quorate.node.api.TableAnswers.TableInfo;
-import io.quorate.node.api.TableAnswers.TopPartitions;
-import io.quorate.node.api.TaskAnswers.Compactions;
-import io.quorate.node.api.TaskAnswers.EndedCompaction;
 import io.quorate.node.api.TaskAnswers.StartedTasks;
 import io.quorate.node.api.TaskAnswers.Task;
 import io.quorate.node.api.TransactionAnswers.TransactionLoad;
-import io.quorate.node.config.LogLevels;
-import io.quorate.sstable.snapshot.SnapshotImport.Imported;
 import io.quorate.tools.cli.AdminClient;
 import io.quorate.tools.cli.ClientCredentials;
 import io.quorate.tools.cli.CommandFailed;
+import io.quorate.tools.cli.Usage;
 import io.quorate.tools.cluster.Contact;
 import io.quorate.tools.cluster.CredentialOptions;
 import io.quorate.tools.cluster.ProfileOption;
 import java.io.PrintWriter;
 import java.lang.reflect.AnnotatedElement;
+import java.net.InetSocketAddress;
 import java.nio.file.Path;
-import java.time.LocalDateTime;
-import java.time.ZoneId;
-import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
-import java.util.SortedMap;
-import java.util.TreeMap;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.function.Function;
-import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.snakeyaml.engine.v2.api.Dump;
+import org.snakeyaml.engine.v2.api.DumpSettings;
+import org.snakeyaml.engine.v2.api.Load;
+import org.snakeyaml.engine.v2.api.LoadSettings;
+import org.snakeyaml.engine.v2.common.FlowStyle;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -69,15 +58,19 @@ import picocli.CommandLine.Spec;
 /** {@code quorate nodetool}. Most commands send one request to the admin interface of one node. */
 @Command(
     name = "nodetool",
-    description = "Shows the state of nodes, and administers them.",
-    footer = {"", "A table is named KEYSPACE TABLE or KEYSPACE.TABLE."},
+    description = "Monitors and administers nodes.",
+    footer = {
+      "",
+      "'nodetool help COMMAND' shows the arguments of a command. The other commands",
+      "and options of Cassandra's nodetool explain what to use instead."
+    },
     addMethodSubcommands = false)
 public final class NodeTool implements Callable<Integer> {
   /** Label of an argument that names a keyspace, or a table if no further argument does. */
   static final String TABLES = "KEYSPACE[.TABLE]";
 
   /** Description of directories for exports. */
-  static final String EXPORT_DIRECTORY = "in the node's backup_directory; a relative path";
+  static final String EXPORT_DIRECTORY = "a path relative to the node's backup_directory";
 
   /** Read timeout. Flushing much data takes long. */
   static final int ANSWER_MILLIS = 10 * 60 * 1_000;
@@ -88,10 +81,17 @@ public final class NodeTool implements Callable<Integer> {
   }
 
   @Option(
-      names = {"-h", "-H", "--host"},
+      names = {"-h", "--host"},
       scope = ScopeType.INHERIT,
       description = "the node to contact (default: " + Contact.DEFAULT_OR_INSTALLED + ")")
   private @Nullable String host;
+
+  /** Not inherited: after a command, {@code -H} is Cassandra's {@code --human-readable}. */
+  @Option(
+      names = "-H",
+      paramLabel = "HOST",
+      description = "same as -h, but only before the command")
+  private @Nullable String leadingHost;
 
   @Option(
       names = {"-p", "--port"},
@@ -102,7 +102,7 @@ public final class NodeTool implements Callable<Integer> {
   @Option(
       names = "--dir",
       scope = ScopeType.INHERIT,
-      description = "the cluster that 'up --dir' has started there")
+      description = "directory of a cluster started with 'up --dir'")
   private @Nullable Path dir;
 
   @Option(
@@ -120,7 +120,70 @@ public final class NodeTool implements Callable<Integer> {
   /** Null until the first request, so that the password is asked for once. */
   private @Nullable ClientCredentials credentials;
 
-  /** Returns the classes and the methods that are subcommands, in the order of the help. */
+  /** True if JSON answers are converted to YAML. */
+  private boolean printsYaml;
+
+  /** A mixin that connects a command in a static method to its {@link NodeTool}. */
+  @Command
+  static class Invocation {
+    @Spec(Spec.Target.MIXEE)
+    private CommandSpec command = CommandSpec.create();
+
+    final NodeTool nodetool() {
+      return (NodeTool) command.parent().userObject();
+    }
+
+    final AdminClient node() {
+      return nodetool().node();
+    }
+
+    final void require(boolean isValid, String message) {
+      Usage.require(command, isValid, message);
+    }
+  }
+
+  /** Cassandra's option for machine-readable output. */
+  static final class FormatOption {
+    private enum Syntax {
+      JSON,
+      YAML
+    }
+
+    @Option(
+        names = {"-F", "--format"},
+        description = "json or yaml, with Quorate's field names")
+    private @Nullable Syntax format;
+
+    NodeTool appliedTo(NodeTool nodetool) {
+      if (format != null) {
+        nodetool.output = Output.JSON;
+        nodetool.printsYaml = format == Syntax.YAML;
+      }
+      return nodetool;
+    }
+  }
+
+  /** Cassandra's option for host names. */
+  static final class ResolveOption {
+    @Option(
+        names = {"-r", "--resolve-ip"},
+        description = "show host names instead of IP addresses")
+    private boolean resolves;
+
+    private final Map<String, String> names = new HashMap<>();
+
+    /** Returns an address with its host name, if that was requested and DNS has one. */
+    Endpoint shown(Endpoint node) {
+      return resolves
+          ? new Endpoint(
+              names.computeIfAbsent(
+                  node.host(), host -> new InetSocketAddress(host, 0).getHostName()),
+              node.port())
+          : node;
+    }
+  }
+
+  /** Returns the classes and the methods that are subcommands. */
   public static List<AnnotatedElement> commands() {
     List<AnnotatedElement> commands =
         new ArrayList<>(
@@ -142,7 +205,11 @@ public final class NodeTool implements Callable<Integer> {
                 EventsCommand.class,
                 DebugZipCommand.class,
                 DumpCommand.class));
-    commands.addAll(CommandLine.getCommandMethods(NodeTool.class, null));
+    for (Class<?> owner :
+        List.of(
+            NodeTool.class, TableCommands.class, SnapshotCommands.class, SettingShortcuts.class)) {
+      commands.addAll(CommandLine.getCommandMethods(owner, null));
+    }
     return commands;
   }
 
@@ -168,6 +235,11 @@ public final class NodeTool implements Callable<Integer> {
 
   /** Fills in the parts of the address that were not given. */
   private void resolveAddress() {
+    if (leadingHost != null) {
+      Usage.require(spec, host == null, "-h and -H both name the host: give only one");
+      host = leadingHost;
+      leadingHost = null;
+    }
     if ((host == null && port == null) || profile.isChosen(dir)) {
       Contact contact = profile.contact(dir);
       host = Objects.requireNonNullElse(host, contact.host());
@@ -223,16 +295,30 @@ public final class NodeTool implements Callable<Integer> {
 
   private int print(String text) {
     PrintWriter out = spec.commandLine().getOut();
-    out.print(text);
+    out.print(printsYaml ? yaml(text) : text);
     out.flush();
     return CommandLine.ExitCode.OK;
   }
 
+  private static String yaml(String json) {
+    Object tree =
+        new Load(LoadSettings.builder().setCodePointLimit(Integer.MAX_VALUE).build())
+            .loadFromString(json);
+    return new Dump(DumpSettings.builder().setDefaultFlowStyle(FlowStyle.BLOCK).build())
+        .dumpToString(tree);
+  }
+
   /** Starts tasks on tables and waits until they are over. Fails if one of them failed. */
-  int work(String path, String done, Map<String, String> parameters) {
-    parameters.put("wait", "false");
-    StartedTasks begun = node().post(path, parameters, StartedTasks.class);
-    List<Task> tasks = awaitEnd(begun.tasks());
+  int work(String path, String done, List<Map<String, String>> requests) {
+    List<Long> ids = new ArrayList<>();
+    int tables = 0;
+    for (Map<String, String> parameters : requests) {
+      parameters.put("wait", "false");
+      StartedTasks begun = node().post(path, parameters, StartedTasks.class);
+      ids.addAll(begun.tasks());
+      tables += Objects.requireNonNullElse(begun.tables(), begun.tasks().size());
+    }
+    List<Task> tasks = awaitEnd(ids);
     if (printsJson()) {
       return showTasks(tasks);
     }
@@ -243,7 +329,7 @@ public final class NodeTool implements Callable<Integer> {
     if (failed > 0) {
       throw new CommandFailed(failed + " of " + tasks.size() + " tasks did not succeed");
     }
-    return print(tableCount(done, Objects.requireNonNullElse(begun.tables(), tasks.size())));
+    return print(done + " " + SnapshotReports.count(tables, "table") + "\n");
   }
 
   List<Task> awaitEnd(List<Long> ids) {
@@ -288,7 +374,7 @@ public final class NodeTool implements Callable<Integer> {
     return parameters;
   }
 
-  @Command(description = "Shows the help of a command.")
+  @Command(description = "Shows help for a command.")
   int help(@Parameters(arity = "0..*", paramLabel = "COMMAND") @Nullable List<String> words) {
     CommandLine line = spec.commandLine();
     for (String word : words == null ? List.<String>of() : words) {
@@ -302,14 +388,15 @@ public final class NodeTool implements Callable<Integer> {
     return CommandLine.ExitCode.OK;
   }
 
-  @Command(description = "Shows the nodes, as all of them see each other: status, load, share.")
+  @Command(description = "Shows each node's status, load and ownership.")
   int status(
       @Parameters(
               arity = "0..1",
               paramLabel = "KEYSPACE",
-              description = "show each node's share of its rows, with replicas")
-          @Nullable String keyspace) {
-    return showCluster(keyspace, StatusReport::of);
+              description = "show effective ownership of this keyspace, counting replicas")
+          @Nullable String keyspace,
+      @Mixin ResolveOption names) {
+    return showCluster(keyspace, cluster -> StatusReport.of(cluster, names::shown));
   }
 
   /** Shows the state of the cluster, as all nodes see it. */
@@ -318,17 +405,55 @@ public final class NodeTool implements Callable<Integer> {
     return print(ClusterStatus.ask(node, tables(keyspace, null)), report);
   }
 
-  @Command(description = "Shows the token ring; with a keyspace, the replicas of each range.")
-  int ring(@Parameters(arity = "0..1", paramLabel = "KEYSPACE") @Nullable String keyspace) {
-    return show("/v1/ring", tables(keyspace, null), RingToken[].class, Reports::ring);
+  @Command(description = "Shows the token ring.")
+  int ring(
+      @Parameters(arity = "0..1", paramLabel = "KEYSPACE") @Nullable String keyspace,
+      @Mixin ResolveOption names) {
+    return show(
+        "/v1/ring",
+        tables(keyspace, null),
+        RingToken[].class,
+        ring -> Reports.ring(ring, names::shown));
   }
 
-  @Command(description = "Shows a node: version, memory, hints, repairs.")
-  int info() {
-    return show("/v1/info", InfoAnswer.class, Reports::info);
+  @Command(description = "Shows a keyspace's token ranges and replicas.")
+  int describering(@Parameters(paramLabel = "KEYSPACE") String keyspace) {
+    return show("/v1/ring", Map.of("keyspace", keyspace), RingToken[].class, Reports::ranges);
   }
 
-  @Command(description = "Shows the version of a node.")
+  private record InfoWithTokens(@Json.Inline InfoAnswer info, List<String> tokens) {}
+
+  @Command(description = "Shows a node's version, memory, hints and health.")
+  int info(
+      @Option(
+              names = {"-T", "--tokens"},
+              description = "also list its tokens")
+          boolean listsTokens) {
+    if (!listsTokens) {
+      return show("/v1/info", InfoAnswer.class, Reports::info);
+    }
+    InfoAnswer info = node().get("/v1/info", InfoAnswer.class);
+    List<String> tokens =
+        Stream.of(node().get("/v1/ring", RingToken[].class))
+            .filter(token -> token.hostId().equals(info.hostId()))
+            .map(RingToken::token)
+            .toList();
+    Reports.Lines lines = new Reports.Lines();
+    tokens.forEach(token -> lines.add("Token", token));
+    return print(new InfoWithTokens(info, tokens), _ -> Reports.info(info) + lines);
+  }
+
+  @Command(description = "Shows garbage collections since startup.")
+  int gcstats() {
+    return print(ServiceReports.collectors(node().get("/metrics", Map.of())), ServiceReports::gc);
+  }
+
+  @Command(description = "Shows coordinator latencies since startup.")
+  int proxyhistograms() {
+    return show("/v1/proxyhistograms", RequestDistributions.class, HistogramReports::requests);
+  }
+
+  @Command(description = "Shows a node's version.")
   int version() {
     return show(
         "/v1/version",
@@ -342,27 +467,27 @@ public final class NodeTool implements Callable<Integer> {
     return show("/v1/clients", ClientList.class, ServiceReports::clients);
   }
 
-  @Command(description = "Shows transactions: outcomes, waits, hot rows, the oldest intent.")
+  @Command(description = "Shows transaction outcomes, waits and hot rows.")
   int transactions() {
     return show("/v1/transactions", TransactionLoad.class, TransactionReport::of);
   }
 
-  @Command(description = "Shows shards, background threads, and the work that waits for them.")
-  int tpstats() {
-    return show("/v1/threads", Threads.class, ServiceReports::threads);
+  @Command(description = "Shows shard and thread pool queues.")
+  int tpstats(@Mixin FormatOption format) {
+    return format.appliedTo(this).show("/v1/threads", Threads.class, ServiceReports::threads);
   }
 
-  @Command(description = "Closes the port for clients, until 'enablebinary' or a restart.")
+  @Command(description = "Closes the client port.")
   int disablebinary() {
     return act("/v1/clients/refuse", Map.of(), "the port for clients is closed");
   }
 
-  @Command(description = "Opens the port for clients again.")
+  @Command(description = "Reopens the client port.")
   int enablebinary() {
     return act("/v1/clients/accept", Map.of(), "the port for clients is open");
   }
 
-  @Command(description = "Shows whether the port for clients is open.")
+  @Command(description = "Shows whether the client port is open.")
   int statusbinary() {
     return show(
         "/v1/clients",
@@ -370,66 +495,10 @@ public final class NodeTool implements Callable<Integer> {
         answer -> answer.acceptsClients() ? "running\n" : "not running\n");
   }
 
-  @Command(description = "Shows the loggers that have a level of their own.")
-  int getlogginglevels() {
-    return show("/v1/loglevels", Map.class, ServiceReports::loggingLevels);
-  }
-
   @Command(
       description = {
-        "Changes what a node logs, until it restarts: sets log_levels with --local.",
-        "Without LEVEL, sets the logger back. Without arguments, sets all loggers back."
-      })
-  int setlogginglevel(
-      @Parameters(
-              arity = "0..1",
-              index = "0",
-              paramLabel = "LOGGER",
-              description = "a class as in the log, the full name of a class or package, or ROOT")
-          @Nullable String logger,
-      @Parameters(
-              arity = "0..1",
-              index = "1",
-              paramLabel = "LEVEL",
-              description = "ALL, TRACE, DEBUG, INFO, WARN, ERROR or OFF")
-          @Nullable String level) {
-    String levels = null;
-    if (logger != null) {
-      SortedMap<String, String> wanted =
-          new TreeMap<>(LogLevels.parse(SettingsCommands.value(node(), "log_levels")));
-      wanted.keySet().removeIf(name -> name.equals(logger) || name.endsWith("." + logger));
-      if (level != null) {
-        wanted.put(logger, level);
-      }
-      levels = LogLevels.format(wanted);
-    }
-    SettingsCommands.post(node(), "log_levels", levels, true);
-    return getlogginglevels();
-  }
-
-  @Command(description = "Shows the share of requests that a node traces unasked.")
-  int gettraceprobability() {
-    double share = Double.parseDouble(SettingsCommands.value(node(), "trace_probability"));
-    return print(
-        Map.of("trace_probability", share), any -> "Current trace probability: " + share + "\n");
-  }
-
-  @Command(
-      description = {
-        "Traces a share of the requests to a node: sets trace_probability with --local.",
-        "Read the traces from the tables system_traces.sessions and events."
-      })
-  int settraceprobability(
-      @Parameters(paramLabel = "PROBABILITY", description = "from 0 to 1, such as 0.001")
-          String probability) {
-    SettingsCommands.post(node(), "trace_probability", probability, true);
-    return gettraceprobability();
-  }
-
-  @Command(
-      description = {
-        "Deletes the hints that a node keeps for other nodes, or for one of them.",
-        "The other nodes get the writes in these hints only when the rows are read."
+        "Deletes the hints for one node or all.",
+        "Those nodes then get the missed writes only through repair."
       })
   int truncatehints(
       @Parameters(arity = "0..1", paramLabel = "HOST_ID|ADDRESS") @Nullable String target) {
@@ -440,188 +509,66 @@ public final class NodeTool implements Callable<Integer> {
         answer -> "deleted " + SnapshotReports.count(answer.deleted(), "hint") + "\n");
   }
 
-  @Command(description = "Shows the cluster: name, schema versions, keyspaces.")
+  @Command(description = "Shows the cluster name, schema versions and keyspaces.")
   int describecluster() {
     return show("/v1/describecluster", Description.class, Reports::describeCluster);
   }
 
-  @Command(description = "Shows the gossip state of all nodes, as one node knows it.")
-  int gossipinfo() {
-    return show("/v1/gossip", GossipState[].class, Reports::gossip);
-  }
-
-  @Command(description = "Writes memtables to disk: of all tables, a keyspace or a table.")
-  int flush(@Mixin TableArguments chosen) {
-    return act(
-        "/v1/flush",
-        chosen.parameters(),
-        Flushed.class,
-        answer -> tableCount("flushed", answer.tables()));
-  }
-
-  @Command(description = "Compacts all tables, a keyspace or a table.")
-  int compact(@Mixin TableArguments chosen) {
-    return work("/v1/compact", "compacted", chosen.parameters());
-  }
-
-  @Command(description = "Removes rows that the node no longer owns, before it does so by itself.")
-  int cleanup(@Mixin TableArguments chosen) {
-    return work("/v1/cleanup", "cleaned", chosen.parameters());
-  }
-
-  @Command(description = "Checks every block on disk, and quarantines damaged files.")
-  int verify(@Mixin TableArguments chosen) {
-    return work("/v1/verify", "verified", chosen.parameters());
-  }
-
-  @Command(description = "Recovers the readable rows of damaged files.")
-  int scrub(@Mixin TableArguments chosen) {
-    return work("/v1/scrub", "scrubbed", chosen.parameters());
-  }
-
-  @Command(description = "Rewrites files that were written with other settings.")
-  int upgradesstables(@Mixin TableArguments chosen) {
-    return work("/v1/upgradesstables", "upgraded", chosen.parameters());
-  }
-
-  @Command(description = "Shows running and pending compactions, and totals.")
-  int compactionstats() {
-    return show("/v1/compactionstats", Compactions.class, Reports::compactionStats);
-  }
-
-  @Command(description = "Shows the last compactions since the start of the node.")
-  int compactionhistory() {
-    return show("/v1/compactionhistory", EndedCompaction[].class, ServiceReports::compactions);
-  }
-
-  @Command(
-      description = "Limits the read rate of compaction: sets compaction_throughput with --local.")
-  int setcompactionthroughput(
-      @Parameters(paramLabel = "MIB_PER_SECOND", description = "0 for no limit") long mib) {
-    return print(
-        SettingsCommands.post(node(), "compaction_throughput", Long.toString(mib), true),
-        SettingsCommands::changed);
-  }
-
-  private static String tableCount(String done, int tables) {
-    return done + " " + SnapshotReports.count(tables, "table") + "\n";
-  }
-
-  @Command(description = "Shows size and state of all tables, a keyspace or a table.")
-  int tablestats(@Mixin TableArguments chosen) {
-    return show("/v1/tables", chosen.parameters(), TableInfo[].class, Reports::tableStats);
-  }
-
-  @Command(description = "Shows the partitions that get most of the requests to a node.")
-  int toppartitions(
-      @Option(
-              names = "-k",
-              description = "their number (default: ${DEFAULT-VALUE})",
-              defaultValue = "10")
-          int count,
-      @Mixin TableArguments chosen) {
-    Map<String, String> parameters = chosen.parameters();
-    parameters.put("count", Integer.toString(count));
-    return show("/v1/toppartitions", parameters, TopPartitions.class, TopReport::partitions);
-  }
-
-  @Command(description = "Shows the largest partitions, rows and collections.")
-  int largest(
-      @Option(
-              names = "-k",
-              description =
-                  "their number by size, by items and by tombstones (default: ${DEFAULT-VALUE})",
-              defaultValue = "5")
-          int count,
-      @Mixin TableArguments chosen) {
-    Map<String, String> parameters = chosen.parameters();
-    parameters.put("count", Integer.toString(count));
-    return show("/v1/largest", parameters, Largest[].class, LargestReport::of);
-  }
-
-  @Command(
-      description = {
-        "Shows the latencies of tables on a node, and the sizes of their partitions.",
-        "The latencies are those since the start of the node."
-      })
-  int tablehistograms(@Mixin TableArguments chosen) {
+  @Command(description = "Shows a node's gossip state.")
+  int gossipinfo(@Mixin ResolveOption names) {
     return show(
-        "/v1/tablehistograms",
-        chosen.parameters(),
-        TableDistributions[].class,
-        HistogramReports::tables);
+        "/v1/gossip", GossipState[].class, members -> Reports.gossip(members, names::shown));
   }
 
-  @Command(
-      description = {
-        "Shows the latencies of the requests that a node has coordinated.",
-        "The latencies are those since the start of the node."
-      })
-  int proxyhistograms() {
-    return show("/v1/proxyhistograms", RequestDistributions.class, HistogramReports::requests);
+  @Command(description = "Shows whether gossip is running.")
+  int statusgossip() {
+    // Draining stops gossip, and every later state follows a drain.
+    boolean runs =
+        Set.of("JOINING", "NORMAL").contains(node().get("/v1/info", InfoAnswer.class).state());
+    return print(Map.of("running", runs), _ -> runs ? "running\n" : "not running\n");
   }
 
-  @Command(
-      description = "Shows the replicas of a partition key; separate the parts of a key by ':'.")
-  int getendpoints(
-      @Parameters(index = "0", paramLabel = TABLES) String keyspace,
-      @Parameters(arity = "0..1", index = "1", paramLabel = "TABLE") @Nullable String table,
-      @Parameters(arity = "0..1", index = "2", paramLabel = "KEY") @Nullable String key) {
+  @Command(description = "Shows each node's suspicion level (phi).")
+  int failuredetector() {
+    return show("/v1/gossip", GossipState[].class, Reports::suspicion);
+  }
+
+  @Command(description = "Lists the seed nodes.")
+  int getseeds() {
     return show(
-        "/v1/endpoints",
-        partition("getendpoints", keyspace, table, key),
-        Endpoints.class,
-        Reports::endpoints);
+        "/v1/seeds",
+        Endpoint[].class,
+        seeds -> seeds.length == 0 ? "no seeds\n" : Reports.lines("", List.of(seeds)));
   }
 
-  @Command(description = "Shows the SSTables of a node that have a partition key.")
-  int getsstables(
-      @Parameters(index = "0", paramLabel = TABLES) String keyspace,
-      @Parameters(arity = "0..1", index = "1", paramLabel = "TABLE") @Nullable String table,
-      @Parameters(arity = "0..1", index = "2", paramLabel = "KEY") @Nullable String key) {
-    return show(
-        "/v1/sstables",
-        partition("getsstables", keyspace, table, key),
-        PartitionFiles.class,
-        answer ->
-            answer.sstables().stream().map(path -> path + "\n").collect(Collectors.joining()));
+  @Command(description = "Lists undelivered hints by target node.")
+  int listpendinghints() {
+    return show("/v1/hints", PendingHints[].class, ServiceReports::hints);
   }
 
-  /**
-   * Returns the request parameters for {@code KEYSPACE TABLE KEY} or {@code KEYSPACE.TABLE KEY}.
-   */
-  private Map<String, String> partition(
-      String command, String keyspace, @Nullable String table, @Nullable String key) {
-    boolean isDotted = key == null && keyspace.contains(".");
-    String wanted = isDotted ? table : key;
-    if (wanted == null) {
-      throw new CommandLine.ParameterException(
-          spec.commandLine().getSubcommands().get(command),
-          "name a table and a key: " + command + " KEYSPACE TABLE KEY");
-    }
-    Map<String, String> parameters = tables(keyspace, isDotted ? null : table);
-    parameters.put("key", wanted);
-    return parameters;
+  @Command(description = "Same as 'repair status'.")
+  int autorepairstatus() {
+    return showCluster(null, RepairReport::of);
   }
 
-  @Command(description = "Stops accepting requests, completes the running ones, and flushes.")
+  @Command(description = "Stops serving requests and flushes.")
   int drain() {
     return act("/v1/drain", Map.of(), "drained");
   }
 
-  @Command(
-      description = "Shows the state of a node in the cluster, and the data that it is streaming.")
+  @Command(description = "Shows streaming progress.")
   int netstats() {
     return show("/v1/transition", Changes.class, OwnershipReports::netStats);
   }
 
-  @Command(
-      description =
-          "Streams the rows of the contacted node to other nodes, and removes it from the cluster.")
+  @Command(description = "Streams a live node's rows away and removes it.")
   int decommission(
-      @Option(names = "--force", description = "even if too few nodes remain for all replicas")
+      @Option(
+              names = {"-f", "--force"},
+              description = "even if too few nodes remain for all replicas")
           boolean force,
-      @Option(names = "--no-wait", description = "do not wait until it is done") boolean noWait) {
+      @Option(names = "--no-wait", description = "return without waiting for completion")
+          boolean noWait) {
     return begin(
         "/v1/decommission",
         Map.of("force", Boolean.toString(force)),
@@ -631,12 +578,19 @@ public final class NodeTool implements Callable<Integer> {
 
   @Command(
       description = {
-        "Streams the rows that the contacted node owns from another data centre.",
-        "A new data centre does not need it: the change of replication copies the rows."
+        "Streams a node's rows from another data centre.",
+        "Not needed for a new data centre: changing the replication copies the rows."
       })
   int rebuild(
       @Parameters(index = "0", paramLabel = "SOURCE_DC") String source,
-      @Parameters(arity = "0..1", index = "1", paramLabel = "KEYSPACE") @Nullable String keyspace) {
+      @Parameters(arity = "0..1", index = "1", paramLabel = "KEYSPACE") @Nullable String argument,
+      @Option(
+              names = {"-ks", "--keyspace"},
+              paramLabel = "KEYSPACE",
+              description = "only this keyspace")
+          @Nullable String option) {
+    Usage.require(spec, argument == null || option == null, "name the keyspace only once");
+    String keyspace = argument == null ? option : argument;
     Map<String, String> parameters = new LinkedHashMap<>(Map.of("source", source));
     if (keyspace != null) {
       parameters.put("keyspace", keyspace);
@@ -646,15 +600,25 @@ public final class NodeTool implements Callable<Integer> {
 
   @Command(
       description = {
-        "Removes dead nodes. The other replicas copy the rows to their new owners.",
-        "Name all dead nodes at once, so that each row moves only once."
+        "Removes dead nodes and re-replicates their rows.",
+        "Name all dead nodes at once, so that each row moves only once.",
+        "'removenode status' shows the progress."
       })
   int removenode(
       @Parameters(arity = "1..*", paramLabel = "HOST_ID|ADDRESS") List<String> gone,
       @Option(names = "--force", description = "even if too few nodes remain for all replicas")
           boolean force,
       @Option(names = ACCEPT_DATA_LOSS, description = ACCEPTS_DATA_LOSS) boolean acceptDataLoss,
-      @Option(names = "--no-wait", description = "do not wait until it is done") boolean noWait) {
+      @Option(names = "--no-wait", description = "return without waiting for completion")
+          boolean noWait) {
+    if (gone.equals(List.of("status"))) {
+      return print(watch().current(), OwnershipReports::status);
+    }
+    Usage.require(
+        spec,
+        !gone.contains("force"),
+        "Quorate has no 'removenode force': a removal always restores the replicas. If it is"
+            + " waiting for another dead node, use 'cluster skip'");
     Map<String, String> parameters = new LinkedHashMap<>();
     parameters.put("node", String.join(",", gone));
     parameters.put("force", Boolean.toString(force));
@@ -687,127 +651,16 @@ public final class NodeTool implements Callable<Integer> {
     return new TransitionWatch(node(), spec.commandLine().getErr());
   }
 
-  @Command(
-      description = {
-        "Takes a snapshot of a node's tables, by hard links.",
-        "For all nodes of the cluster: nodetool backup."
-      })
-  int snapshot(
-      @Option(
-              names = {"-t", "--tag"},
-              paramLabel = "NAME",
-              description = "name of the snapshot (default: the time)")
-          @Nullable String tag,
-      @Option(names = "--series", description = "name of a series of snapshots, for --keep")
-          @Nullable String series,
-      @Option(
-              names = "--keep",
-              description = "number of snapshots of the series to keep; older ones are cleared")
-          int keep,
-      @Option(names = "--ttl", description = "seconds after which the node clears it") long ttl,
-      @Mixin TableArguments chosen) {
-    Map<String, String> parameters = chosen.parameters();
-    parameters.put(
-        "name",
-        tag != null
-            ? tag
-            : DateTimeFormatter.ofPattern("uuuuMMdd-HHmmss", Locale.ROOT)
-                .format(LocalDateTime.now(ZoneId.systemDefault())));
-    if (series != null) {
-      parameters.put("series", series);
-    }
-    parameters.put("keep", Integer.toString(keep));
-    parameters.put("ttl_seconds", Long.toString(ttl));
-    return act("/v1/snapshot", parameters, Created.class, SnapshotReports::made);
-  }
-
-  @Command(description = "Shows the snapshots of a node.")
-  int listsnapshots() {
-    return show("/v1/snapshots", ListedSnapshot[].class, SnapshotReports::list);
-  }
-
-  @Command(description = "Removes a snapshot.")
-  int clearsnapshot(@Parameters(paramLabel = "NAME") String name) {
-    return act(
-        "/v1/snapshots/clear",
-        Map.of("name", name),
-        Cleared.class,
-        answer -> "cleared snapshot " + answer.snapshot() + "\n");
-  }
-
-  @Command(description = "Checks each file of a snapshot against its checksum.")
-  int verifysnapshot(@Parameters(paramLabel = "NAME") String name) {
-    Verified verified =
-        snapshotWork(
-            "/v1/snapshots/verify",
-            new LinkedHashMap<>(Map.of("name", name)),
-            Verified.class,
-            SnapshotReports::verified);
-    return verified.problems().isEmpty() ? CommandLine.ExitCode.OK : CommandLine.ExitCode.SOFTWARE;
-  }
-
-  /** Starts a task on a snapshot, waits until it is over, and prints its result. */
-  private <T> T snapshotWork(
-      String path, Map<String, String> parameters, Class<T> type, Function<T, String> report) {
-    parameters.put("wait", "false");
-    T result = TaskWatch.result(awaitSuccess(path, parameters), type);
-    print(result, report);
-    return result;
-  }
-
-  @Command(
-      description = {
-        "Copies a node's snapshot to a directory on its machine.",
-        "For all nodes of the cluster: nodetool backup."
-      })
-  int export(
-      @Parameters(index = "0", paramLabel = "SNAPSHOT") String name,
-      @Parameters(index = "1", paramLabel = "DIR", description = EXPORT_DIRECTORY) String directory,
-      @Option(
-              names = "--since",
-              paramLabel = "SNAPSHOT",
-              description = "an earlier snapshot in DIR, whose files are not copied again")
-          @Nullable String since) {
-    Map<String, String> parameters = new LinkedHashMap<>();
-    parameters.put("name", name);
-    parameters.put("directory", directory);
-    if (since != null) {
-      parameters.put("since", since);
-    }
-    snapshotWork("/v1/snapshots/export", parameters, Exported.class, SnapshotReports::exported);
-    return CommandLine.ExitCode.OK;
-  }
-
-  @Command(
-      name = "import",
-      description = {
-        "Imports the rows that the node owns from the exports of a snapshot in DIR.",
-        "For all nodes of the cluster: nodetool restore."
-      })
-  int importSnapshot(
-      @Parameters(index = "0", paramLabel = "DIR", description = EXPORT_DIRECTORY) String directory,
-      @Parameters(index = "1", paramLabel = "SNAPSHOT") String name,
-      @Parameters(arity = "0..1", index = "2", paramLabel = TABLES) @Nullable String keyspace,
-      @Parameters(arity = "0..1", index = "3", paramLabel = "TABLE") @Nullable String table,
-      @Option(names = "--merge", description = RestoreCommand.MERGE) boolean merges) {
-    Map<String, String> parameters = tables(keyspace, table);
-    parameters.put("name", name);
-    parameters.put("directory", directory);
-    parameters.put("merge", Boolean.toString(merges));
-    snapshotWork("/v1/snapshots/import", parameters, Imported.class, SnapshotReports::imported);
-    return CommandLine.ExitCode.OK;
-  }
-
   /** {@code nodetool raft}: the metadata ring. */
-  @Command(name = "raft", description = "The metadata ring: status, transfer.")
+  @Command(name = "raft", description = "Inspects the metadata ring's Raft group.")
   static final class Raft extends CommandGroup {
 
-    @Command(description = "Shows leader, term, log, and the members with their progress.")
+    @Command(description = "Shows the leader, term, log and members.")
     int status() {
       return nodetool().show("/v1/raft", RaftState.class, MetadataReports::raft);
     }
 
-    @Command(description = "Transfers leadership to a voter. Must be sent to the leader.")
+    @Command(description = "Makes the contacted leader hand over to a voter.")
     int transfer(@Parameters(paramLabel = "HOST:PORT") String to) {
       return nodetool()
           .act(

@@ -37,7 +37,7 @@ public final class OwnershipReports {
       lines.add(
           "Behind",
           addresses(List.of(behind))
-              + " has missed a change. It catches up by itself when it is up");
+              + " has missed a change. It catches up automatically when it is back");
     }
     if (!answer.waiting().isEmpty() || !answer.behind().isEmpty()) {
       parts.add(lines.toString());

@@ -7,6 +7,7 @@ import io.quorate.node.api.ClusterAnswers.RingToken;
 import io.quorate.node.api.NodeAnswers.HintCounts;
 import io.quorate.node.api.NodeAnswers.InfoAnswer;
 import io.quorate.node.api.TableAnswers.Endpoints;
+import io.quorate.node.api.TableAnswers.Largest;
 import io.quorate.node.api.TableAnswers.TableInfo;
 import io.quorate.node.api.TableAnswers.TableSize;
 import io.quorate.node.api.TaskAnswers.Compactions;
@@ -15,12 +16,17 @@ import io.quorate.node.keys.TlsStatus;
 import io.quorate.sstable.maintenance.CompactionStats;
 import io.quorate.tools.cli.Amounts;
 import io.quorate.tools.cli.TextTable;
+import io.quorate.tools.cli.TextWidth;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Objects;
+import java.util.StringJoiner;
+import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
@@ -28,6 +34,9 @@ import java.util.stream.Collectors;
 final class Reports {
   /** The greatest length of a line, in columns. */
   private static final int WIDTH = 80;
+
+  /** The width that the other columns of {@link #largest} leave for the key. */
+  private static final int KEY_WIDTH = 44;
 
   private Reports() {}
 
@@ -48,21 +57,33 @@ final class Reports {
     return nodes.stream().map(Endpoint::brief).toList();
   }
 
-  static String ring(RingToken[] ring) {
+  static String ring(RingToken[] ring, UnaryOperator<Endpoint> shown) {
     boolean hasReplicas = Arrays.stream(ring).anyMatch(t -> t.replicas() != null);
     TextTable table =
         hasReplicas
             ? new TextTable("Token", "Address", "Status", "State", "Replicas")
             : new TextTable("Token", "Address", "Status", "State", "Datacenter", "Rack");
     for (RingToken token : ring) {
-      String host = token.address().brief();
+      String host = shown.apply(token.address()).brief();
       String state = ringState(token);
       if (token.replicas() != null) {
-        String replicas = String.join(" ", hosts(token.replicas()));
+        String replicas = String.join(" ", hosts(token.replicas().stream().map(shown).toList()));
         table.row(token.token(), host, token.status(), state, replicas);
       } else {
         table.row(token.token(), host, token.status(), state, token.datacenter(), token.rack());
       }
+    }
+    return table.toString();
+  }
+
+  /** Each range starts after the previous token, so the first range wraps around. */
+  static String ranges(RingToken[] ring) {
+    TextTable table = new TextTable("Start (exclusive)", "End", "Replicas");
+    for (int i = 0; i < ring.length; i++) {
+      table.row(
+          ring[Math.floorMod(i - 1, ring.length)].token(),
+          ring[i].token(),
+          String.join(" ", hosts(Objects.requireNonNullElse(ring[i].replicas(), List.of()))));
     }
     return table.toString();
   }
@@ -188,10 +209,24 @@ final class Reports {
     return out.toString();
   }
 
-  static String gossip(GossipState[] members) {
+  static String suspicion(GossipState[] members) {
+    TextTable table = new TextTable("Endpoint", "Status", "Phi");
+    for (GossipState member : members) {
+      table.row(
+          member.address().isEmpty() ? member.hostId() : host(member.address()),
+          member.alive() ? "UP" : "DOWN",
+          String.format(Locale.ROOT, "%.2f", member.phi()));
+    }
+    return table.toString();
+  }
+
+  static String gossip(GossipState[] members, UnaryOperator<Endpoint> shown) {
     StringBuilder out = new StringBuilder();
     for (GossipState member : members) {
-      out.append(member.address().isEmpty() ? "(unknown address)" : member.address());
+      out.append(
+          member.address().isEmpty()
+              ? "(unknown address)"
+              : shown.apply(Endpoint.parse(member.address(), Endpoint.INTERNODE_PORT)));
       out.append(member.alive() ? "  UP\n" : "  DOWN\n");
       Lines lines = new Lines();
       lines.add("  host_id", member.hostId());
@@ -220,8 +255,7 @@ final class Reports {
     List<String> remarks = new ArrayList<>();
     for (TableInfo table : tables) {
       String name = table.keyspace() + "." + table.table();
-      TableSize size =
-          Objects.requireNonNullElse(table.size(), new TableSize(0, 0, 0, 0, 0, 0, 0, 0, null));
+      TableSize size = size(table);
       text.row(
           name,
           Amounts.bytes(size.memtableBytes()),
@@ -242,12 +276,46 @@ final class Reports {
     return text + String.join("", remarks);
   }
 
+  static TableSize size(TableInfo table) {
+    return Objects.requireNonNullElse(table.size(), new TableSize(0, 0, 0, 0, 0, 0, 0, 0, null));
+  }
+
   /** As in Cassandra, a smaller ratio is better. */
   private static String compressionRatio(TableSize size) {
     Long uncompressed = size.uncompressedBytes();
     return uncompressed == null || uncompressed == 0
         ? "-"
         : String.format(Locale.ROOT, "%.2f", (double) size.diskBytes() / uncompressed);
+  }
+
+  static String largest(Largest[] answer) {
+    if (answer.length == 0) {
+      return "the SSTables of this node have no large partition, row or collection\n";
+    }
+    Map<String, TextTable> sections = new LinkedHashMap<>();
+    for (Largest each : answer) {
+      String title = each.kind() + "s of " + each.keyspace() + "." + each.table();
+      sections
+          .computeIfAbsent(title, _ -> new TextTable("Size", items(each), "Tombstones", "Key"))
+          .row(
+              Amounts.bytes(each.bytes()),
+              Amounts.count(each.items()),
+              Amounts.count(each.tombstones()),
+              cut(
+                  (each.column() == null ? "" : each.column() + " where ") + each.key(),
+                  KEY_WIDTH));
+    }
+    StringJoiner text = new StringJoiner("\n");
+    sections.forEach((title, table) -> text.add(title + "\n" + table));
+    return text.toString();
+  }
+
+  private static String items(Largest largest) {
+    return switch (largest.kind()) {
+      case "partition" -> "Rows";
+      case "row" -> "Cells";
+      default -> "Elements";
+    };
   }
 
   static String tasks(List<Task> tasks) {
@@ -315,20 +383,7 @@ final class Reports {
 
   /** Breaks a text at spaces, so that it fills the columns from {@code indent} to 80. */
   static String wrapped(int indent, String text) {
-    StringBuilder out = new StringBuilder();
-    int column = indent;
-    for (String word : text.split(" ")) {
-      if (column > indent && column + 1 + word.length() > WIDTH) {
-        out.append('\n').append(" ".repeat(indent));
-        column = indent;
-      } else if (column > indent) {
-        out.append(' ');
-        column++;
-      }
-      out.append(word);
-      column += word.length();
-    }
-    return out.toString();
+    return String.join("\n" + " ".repeat(indent), TextWidth.lines(text.strip(), WIDTH - indent));
   }
 
   /** Lines of names and values, with the values aligned. */

@@ -91,7 +91,7 @@ final class RestoreByRequests {
       throw new CommandFailed(
           "nothing was done: these nodes are down: "
               + String.join(", ", down.values())
-              + "; start them, or use --partial to go on without them");
+              + "; start them, or use --partial to continue without them");
     }
   }
 
@@ -364,7 +364,7 @@ final class RestoreByRequests {
       throw new CommandFailed(
           "no rows were restored: "
               + String.join("; ", lacking)
-              + "; copy it there, or use --partial to go on without it");
+              + "; copy it there, or use --partial to continue without it");
     }
     lacking.forEach(this::report);
   }
@@ -379,8 +379,7 @@ final class RestoreByRequests {
     List<String> failures = importEverywhere(onlyVerify).failures();
     if (!failures.isEmpty()) {
       String why = String.join("; ", failures);
-      String advice =
-          why.contains("--merge") ? "" : "; use --partial to go on without damaged files";
+      String advice = why.contains("--merge") ? "" : "; use --partial to skip damaged files";
       throw new CommandFailed("no rows were restored: " + why + advice);
     }
   }

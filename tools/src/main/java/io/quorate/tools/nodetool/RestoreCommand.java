@@ -27,16 +27,18 @@ import picocli.CommandLine.ParentCommand;
     name = "restore",
     sortOptions = false,
     description = {
-      "Restores a backup or a point in time, on all nodes of the cluster.",
-      "Creates missing keyspaces, types, tables, columns and indexes. A new cluster also gets the roles and settings. Present rows stay, unless --replace is given.",
-      "The nodes go on if this command ends. The same command follows the running restore.",
+      "Restores a backup or a point in time on all nodes.",
+      "Creates missing keyspaces, types, tables, columns and indexes. A new cluster"
+          + " also gets the roles and settings. Existing rows are kept unless you pass"
+          + " --replace.",
+      "The restore continues if this command is interrupted; rerun it to reattach.",
       "",
       "  nodetool restore monday",
       "  nodetool restore monday shop.orders --as orders_monday",
       "  nodetool restore --to 2026-12-18T16:36:23Z shop.orders --replace"
     })
 final class RestoreCommand implements Callable<Integer> {
-  static final String MERGE = "go on although rows that were deleted since can come back";
+  static final String MERGE = "proceed even though deleted rows may reappear";
   static final String REPLACE = "truncate the restored tables first";
   static final String AS = "restore under another name: KEYSPACE, TABLE or KEYSPACE.TABLE";
 
@@ -47,13 +49,14 @@ final class RestoreCommand implements Callable<Integer> {
       paramLabel = "NAME " + NodeTool.TABLES,
       hideParamSyntax = true,
       description =
-          "the backup, and perhaps a keyspace or table; with --to and --times only the keyspace or table")
+          "the backup, and optionally a keyspace or table; omit the backup with --to and"
+              + " --times")
   private List<String> words = new ArrayList<>();
 
   @Option(
       names = "--to",
       paramLabel = "TIME",
-      description = "restore the state at a time with its zone, or 'latest'")
+      description = "the time to restore, with its zone, or 'latest'")
   private @Nullable String time;
 
   @Option(names = "--times", description = "only show the times that can be restored")
@@ -62,7 +65,7 @@ final class RestoreCommand implements Callable<Integer> {
   @Option(
       names = "--backup",
       paramLabel = "NAME",
-      description = "with --to: begin at this backup, not at the last one before the time")
+      description = "with --to: start from this backup instead of the closest one")
   private @Nullable String backup;
 
   @Option(names = "--as", paramLabel = "NAME", description = AS)
@@ -91,7 +94,7 @@ final class RestoreCommand implements Callable<Integer> {
 
   @Option(
       names = "--partial",
-      description = "go on when nodes are down, or files or archived writes are missing or damaged")
+      description = "proceed despite down nodes, or missing or damaged files and logs")
   private boolean partial;
 
   @Option(names = "--merge", description = MERGE)
@@ -100,7 +103,7 @@ final class RestoreCommand implements Callable<Integer> {
   @Option(names = "--status", description = "only show the running restore, or the last one")
   private boolean showsStatus;
 
-  @Option(names = "--cancel", description = "end the running restore; its changes so far stay")
+  @Option(names = "--cancel", description = "stop the running restore without undoing it")
   private boolean cancels;
 
   @Override

@@ -4,6 +4,7 @@ import static io.quorate.tools.nodetool.Reports.cut;
 
 import io.quorate.environment.Background;
 import io.quorate.node.api.NodeAnswers.ClientList;
+import io.quorate.node.api.NodeAnswers.PendingHints;
 import io.quorate.node.api.NodeAnswers.ShardLoad;
 import io.quorate.node.api.NodeAnswers.ShardRequests;
 import io.quorate.node.api.NodeAnswers.Threads;
@@ -16,6 +17,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /** Formats the answers of a node about its clients, its threads and its compactions. */
@@ -90,7 +92,7 @@ final class ServiceReports {
 
   static String compactions(EndedCompaction[] answer) {
     if (answer.length == 0) {
-      return "no compaction has ended since the node started\n";
+      return "no compaction has finished since the node started\n";
     }
     TextTable table = new TextTable("Ended", "Table", "Files", "Read", "Written", "Took");
     for (EndedCompaction compaction : answer) {
@@ -108,6 +110,53 @@ final class ServiceReports {
   static String loggingLevels(Map<?, ?> levels) {
     TextTable table = new TextTable("Logger", "Level");
     levels.forEach(table::row);
+    return table.toString();
+  }
+
+  static String hints(PendingHints[] targets) {
+    TextTable table = new TextTable("Target", "Hints", "Size", "Oldest");
+    for (PendingHints each : targets) {
+      table.row(
+          each.address() == null ? each.hostId() : each.address().brief(),
+          Amounts.count(each.hints()),
+          Amounts.bytes(each.bytes()),
+          SnapshotReports.time(each.oldestMillis()));
+    }
+    return table.isEmpty() ? "no pending hints\n" : table.toString();
+  }
+
+  /** The work of one garbage collector since the node started. */
+  record GcTotals(String collector, long collections, double seconds) {}
+
+  /** Extracts the garbage collectors from metrics in the Prometheus text format. */
+  static List<GcTotals> collectors(String metrics) {
+    Map<String, Double> seconds = byCollector(metrics, "sum");
+    return byCollector(metrics, "count").entrySet().stream()
+        .map(count ->
+            new GcTotals(
+                count.getKey(),
+                count.getValue().longValue(),
+                seconds.getOrDefault(count.getKey(), 0.0)))
+        .toList();
+  }
+
+  private static Map<String, Double> byCollector(String metrics, String suffix) {
+    Map<String, Double> values = new TreeMap<>();
+    Pattern.compile("(?m)^jvm_gc_collection_seconds_" + suffix + "\\{gc=\"([^\"]+)\".*} (\\S+)$")
+        .matcher(metrics)
+        .results()
+        .forEach(line -> values.put(line.group(1), Double.valueOf(line.group(2))));
+    return values;
+  }
+
+  static String gc(List<GcTotals> collectors) {
+    TextTable table = new TextTable("Collector", "Collections", "Time");
+    for (GcTotals each : collectors) {
+      table.row(
+          each.collector(),
+          Amounts.count(each.collections()),
+          String.format(Locale.ROOT, "%.3fs", each.seconds()));
+    }
     return table.toString();
   }
 }

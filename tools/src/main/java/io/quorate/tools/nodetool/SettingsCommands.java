@@ -23,7 +23,7 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 
 /** {@code nodetool settings}: the keys of {@code quorate.yaml} that can change at run time. */
-@Command(name = "settings", description = "Settings that change at run time: list, set, reset.")
+@Command(name = "settings", description = "Manages runtime settings.")
 final class SettingsCommands extends CommandGroup {
   private static final String PATH = "/v1/settings";
 
@@ -46,9 +46,9 @@ final class SettingsCommands extends CommandGroup {
   /** The result of a local change at one of all nodes. */
   record AtNode(String address, @Nullable Setting setting, @Nullable String failure) {}
 
-  @Command(description = "Shows the settings of a node, and where their values come from.")
+  @Command(description = "Shows a node's settings and their origins.")
   int list(
-      @Option(names = "--changed", description = "only those that were set at run time")
+      @Option(names = "--changed", description = "only settings changed at run time")
           boolean onlyChanged) {
     List<Setting> shown =
         Stream.of(nodetool().node().get(PATH, Setting[].class))
@@ -57,7 +57,7 @@ final class SettingsCommands extends CommandGroup {
     return nodetool().print(shown, SettingsCommands::table);
   }
 
-  @Command(description = "Sets a value for the whole cluster. It replaces that of quorate.yaml.")
+  @Command(description = "Overrides quorate.yaml for the whole cluster.")
   int set(
       @Parameters(index = "0", paramLabel = "KEY") String key,
       @Parameters(index = "1", paramLabel = "VALUE", description = "as in quorate.yaml")
@@ -66,7 +66,7 @@ final class SettingsCommands extends CommandGroup {
     return change(key, value, scope);
   }
 
-  @Command(description = "Ends the value that 'set' with the same options has given to a setting.")
+  @Command(description = "Undoes a 'set' made with the same options.")
   int reset(@Parameters(paramLabel = "KEY") String key, @Mixin Scope scope) {
     return change(key, null, scope);
   }
@@ -170,7 +170,7 @@ final class SettingsCommands extends CommandGroup {
     };
   }
 
-  private static String table(List<Setting> settings) {
+  static String table(List<Setting> settings) {
     if (settings.isEmpty()) {
       return "No setting was changed at run time.\n";
     }

@@ -124,7 +124,7 @@ final class SnapshotReports {
     }
     return out
         + Reports.lines("", restore.notes())
-        + Reports.lines("down; repeat the restore when it is up: ", restore.down());
+        + Reports.lines("down; rerun the restore when it is up: ", restore.down());
   }
 
   static String count(long count, String what) {

@@ -1,5 +1,6 @@
 package io.quorate.tools.nodetool;
 
+import io.quorate.environment.Endpoint;
 import io.quorate.node.api.ClusterAnswers.NodeStatus;
 import io.quorate.node.api.ClusterAnswers.Status;
 import io.quorate.node.monitor.SomeNames;
@@ -14,13 +15,14 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.function.UnaryOperator;
 
 /** Formats the state of the cluster. */
 final class StatusReport {
 
   private StatusReport() {}
 
-  static String of(ClusterStatus cluster) {
+  static String of(ClusterStatus cluster, UnaryOperator<Endpoint> shown) {
     Status status = cluster.status();
     List<NodeStatus> nodes = status.nodes();
     Set<UUID> silent = new HashSet<>();
@@ -28,7 +30,7 @@ final class StatusReport {
         .filter(answer -> answer.failure() != null)
         .forEach(answer -> silent.add(answer.hostId()));
     StringBuilder out = new StringBuilder();
-    datacenters(nodes, silent)
+    datacenters(nodes, silent, shown)
         .forEach((name, table) -> {
           String title = "Datacenter: " + name;
           out.append(title).append('\n').append("=".repeat(title.length())).append('\n');
@@ -51,7 +53,8 @@ final class StatusReport {
     return out.toString();
   }
 
-  private static Map<String, TextTable> datacenters(List<NodeStatus> nodes, Set<UUID> silent) {
+  private static Map<String, TextTable> datacenters(
+      List<NodeStatus> nodes, Set<UUID> silent, UnaryOperator<Endpoint> shown) {
     Map<String, TextTable> datacenters = new TreeMap<>();
     // Behind forwarded ports, as in Docker, clients reach all nodes at one host.
     boolean sharesHosts =
@@ -65,7 +68,9 @@ final class StatusReport {
               letters(node)
                   + (silent.contains(node.hostId()) ? "*" : "")
                   + (node.trouble() == null ? "" : "!"),
-              sharesHosts ? node.address().brief() : node.nativeAddress().host(),
+              sharesHosts
+                  ? shown.apply(node.address()).brief()
+                  : shown.apply(node.nativeAddress()).host(),
               Amounts.bytes(node.loadBytes()),
               node.role().equals("witness") ? "witness" : Amounts.percent(node.owns()),
               node.hostId(),

@@ -10,14 +10,14 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
 /** {@code nodetool tasks}: long-running tasks of a node. */
-@Command(name = "tasks", description = "Long-running tasks of a node: list, watch, cancel.")
+@Command(name = "tasks", description = "Manages a node's long-running tasks.")
 final class TaskCommands extends CommandGroup {
-  @Command(description = "Shows running tasks, and the last that have ended.")
+  @Command(description = "Lists running and recent tasks.")
   int list() {
     return nodetool().show("/v1/tasks", Task[].class, tasks -> Reports.tasks(List.of(tasks)));
   }
 
-  @Command(description = "Waits until a task is over, or all tasks that are running now.")
+  @Command(description = "Waits for one task or all.")
   int watch(@Parameters(arity = "0..1", paramLabel = "ID") @Nullable Long id) {
     AdminClient node = nodetool().node();
     List<Long> ids =
@@ -30,7 +30,7 @@ final class TaskCommands extends CommandGroup {
     return nodetool().showTasks(nodetool().awaitEnd(ids));
   }
 
-  @Command(description = "Cancels a task. Changes that it has not completed have no effect.")
+  @Command(description = "Cancels a task, discarding unfinished work.")
   int cancel(@Parameters(paramLabel = "ID") long id) {
     return nodetool()
         .act(

@@ -83,6 +83,6 @@ final class TaskWatch {
             + over
             + " of "
             + tasks.size()
-            + " tasks are over");
+            + " tasks finished");
   }
 }

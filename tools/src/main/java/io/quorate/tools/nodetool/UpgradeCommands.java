@@ -8,7 +8,7 @@ import java.util.Map;
 import picocli.CommandLine.Command;
 
 /** {@code nodetool upgrade}. */
-@Command(name = "upgrade", description = "Shows the versions of the nodes, and the next step.")
+@Command(name = "upgrade", description = "Shows node versions and the next upgrade step.")
 final class UpgradeCommands extends CommandGroup {
   private static final int LISTED_NODES = 3;
 
@@ -19,7 +19,7 @@ final class UpgradeCommands extends CommandGroup {
 
   @Command(
       name = "finalize",
-      description = "Switches on the features of the new version. Then no node can go back.")
+      description = "Enables the new version's features; prevents rollback.")
   int finalizeUpgrade() {
     return nodetool().act("/v1/upgrade/finalize", Map.of(), Upgrade.class, UpgradeCommands::report);
   }
@@ -32,7 +32,7 @@ final class UpgradeCommands extends CommandGroup {
     }
     String next =
         switch (upgrade.state()) {
-          case "MIXED" -> "next: restart the other nodes with the new version, one after the other";
+          case "MIXED" -> "next: restart the other nodes with the new version, one at a time";
           case "UPGRADED" -> "next: 'nodetool upgrade finalize'. Until then, the nodes can go back";
           case "FINAL" -> "nothing to do: all features of this version are on";
           default ->

@@ -2,8 +2,9 @@
  * {@code nodetool}: administration of nodes and clusters through the admin interface.
  *
  * <ul>
- *   <li>{@link io.quorate.tools.nodetool.NodeTool}: the root command and most commands for one
- *       node.
+ *   <li>{@link io.quorate.tools.nodetool.NodeTool}: the root command and the commands for a node as
+ *       a whole. {@code TableCommands}, {@code SnapshotCommands} and {@code SettingShortcuts} have
+ *       the other single-node commands.
  *   <li>{@code ClusterCommands}, {@code MetadataCommands}, {@code TaskCommands}, {@code
  *       SettingsCommands}: groups of subcommands.
  *   <li>{@code ClusterStatus}: asks all nodes for the state of the others. {@code StatusReport}
@@ -13,7 +14,6 @@
  *   <li>{@code EventsCommand}: the last events of the cluster.
  *   <li>{@code DumpCommand}: reads an SSTable. {@code SSTableJson} prints its entries.
  *   <li>{@code DebugZipCommand}: the state of all nodes in one file, for a bug report.
- *   <li>{@code CassandraCommands}: answers to commands of Cassandra that Quorate does not have.
  *   <li>{@code BackupLease}: keeps a backup from being deleted while a command reads it.
  *   <li>{@code BackupCommand}, {@code RestoreCommand}, {@code ClusterRestore}: backup and restore
  *       of the whole cluster. {@code RestoreByRequests}: a restore before an upgrade is finalized.

@@ -13,6 +13,7 @@ import io.quorate.tools.cli.ErrorText;
 import io.quorate.tools.cli.ResultPrinter;
 import io.quorate.tools.cli.Screen;
 import io.quorate.tools.cli.TableName;
+import io.quorate.tools.cli.TextWidth;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;

@@ -11,30 +11,29 @@ import java.util.Map;
 final class HelpText {
   private static final String OVERVIEW =
       """
-      Statements are CQL and end with a semicolon. The Tab key completes words.
+      CQL statements end with a semicolon; shell commands need none. Tab completes.
       HELP SELECT shows the syntax of a statement with an example.
 
-      Commands of the shell end with the line:
-        DESCRIBE ...            keyspaces, tables, views and types, as CQL
-        USE keyspace            the keyspace of names without one
-        LOGIN role              continues as another role
-        CONSISTENCY [level]     the number of replicas that have to answer
-        SERIAL CONSISTENCY ...  the replicas that decide on IF
-        EXPAND ON|OFF|AUTO      one value per line; AUTO does this for wide rows
-        PAGING ON|OFF|rows      the rows per page
-        FORMAT TABLE|JSON|CSV   the format of results
-        TRACING ON|OFF          the steps of each statement, with their times
-        SOURCE 'file'           runs the statements of a file
-        CAPTURE 'file'|OFF      writes results into a file
-        SHOW VERSION|HOST       the versions, or the node that answers
-        SHOW SESSION id         a trace
-        \\d table, \\du           a table without its default options; the roles
-        \\e                      edits the last input in your editor
-        \\watch [seconds [runs]] repeats the last SELECT
-        WATCH table             prints the changes of a table until Ctrl-C
+        DESCRIBE ...            show keyspaces, tables, views and types as CQL
+        USE keyspace            set the default keyspace
+        LOGIN role              switch to another role
+        CONSISTENCY [level]     set how many replicas must respond
+        SERIAL CONSISTENCY ...  set the consistency level of IF conditions
+        EXPAND ON|OFF|AUTO      print one value per line (AUTO: for wide rows)
+        PAGING ON|OFF|rows      pause after each screen, never, or after n rows
+        FORMAT TABLE|JSON|CSV   set the result format
+        TRACING ON|OFF          trace each statement
+        SOURCE 'file'           run a script
+        CAPTURE 'file'|OFF      append results to a file
+        COPY ... TO|FROM ...;   export or import CSV
+        SHOW VERSION|HOST       show the versions, or the connected node
+        SHOW REPLICAS token     show the nodes that store a token
+        SHOW SESSION id         show a trace
+        \\d table, \\du           describe a table briefly; list roles
+        \\e                      edit the last input in your editor
+        \\watch [seconds [runs]] rerun the last SELECT
+        WATCH table             follow a table's changes until Ctrl-C
         CLEAR, EXIT
-
-      COPY table TO 'file'; and COPY table FROM 'file'; write and read CSV files.
       """;
 
   /** A topic begins with its name at the left margin. Its last lines are an example. */
@@ -48,16 +47,16 @@ final class HelpText {
         WHERE names the whole partition key or a column with an index. Otherwise
         it needs ALLOW FILTERING, which reads all rows.
         ORDER BY column ANN OF [0.1, ...] LIMIT n finds the nearest vectors. After
-        it, WITH ann_options = {'rerank_k': 100} or {'exact': true} misses fewer.
-        CHANGES AFTER cursor | null | NOW, behind the table, reads a page of its
+        it, WITH ann_options = {'rerank_k': 100} or {'exact': true} improves recall.
+        CHANGES AFTER cursor | null | NOW, after the table, reads a page of its
         change feed; see HELP WATCH.
       Example:
         SELECT item, amount FROM shop.orders WHERE customer = 'anna' LIMIT 10;
 
       EXPLAIN
         EXPLAIN SELECT ...
-        Shows the partitions, indexes, filters and replicas of a query, and does not
-        run it. TRACING ON shows the steps of a statement that runs.
+        Shows the partitions, indexes, filters and replicas of a query without
+        running it. TRACING ON shows the steps of a statement that runs.
       Example:
         EXPLAIN SELECT * FROM shop.orders WHERE customer = 'anna';
 
@@ -84,7 +83,7 @@ final class HelpText {
 
       BEGIN BATCH
         BEGIN [UNLOGGED | COUNTER] BATCH statement; ... APPLY BATCH
-        In the end, all changes of the batch are applied or none.
+        A logged batch is eventually applied in full, or not at all.
       Example:
         BEGIN BATCH
           INSERT INTO shop.users (name, email) VALUES ('ben', 'ben@example.org');
@@ -98,7 +97,7 @@ final class HelpText {
           [IF condition THEN change; ... [ELSE IF ...] [ELSE change; ...] END IF]
           [change; ...]
         COMMIT TRANSACTION
-        Reads and changes rows of several partitions as one step. The result
+        Reads and changes rows in several partitions atomically. The result
         shows the values before the changes.
       Example:
         BEGIN TRANSACTION
@@ -130,7 +129,7 @@ final class HelpText {
 
       CREATE KEYSPACE
         CREATE KEYSPACE [IF NOT EXISTS] name WITH replication = {...}
-        The replication says how many nodes of each data centre store a row.
+        The replication factor is the number of copies in each data centre.
       Example:
         CREATE KEYSPACE shop WITH replication =
             {'class': 'NetworkTopologyStrategy', 'datacenter1': 3};
@@ -150,7 +149,7 @@ final class HelpText {
         CREATE TABLE [IF NOT EXISTS] table (column type, ..., PRIMARY KEY (...))
             [WITH option = value AND ...]
         The first column of the key is the partition key: its rows are stored
-        together. The others sort them.
+        together. The other key columns sort the rows within a partition.
       Example:
         CREATE TABLE shop.orders (customer text, placed timestamp, item text,
             amount int, PRIMARY KEY (customer, placed))
@@ -165,7 +164,7 @@ final class HelpText {
 
       CHECK
         column type [NOT NULL] [CHECK condition AND ...]
-        Each value that is written must meet the conditions: column < value,
+        Every written value must meet the conditions: column < value,
         LENGTH() < n, OCTET_LENGTH() < n, REGEXP() = 'pattern', JSON(), NOT NULL.
       Example:
         ALTER TABLE shop.orders ALTER amount CHECK amount > 0;
@@ -257,7 +256,7 @@ final class HelpText {
         Permissions: SELECT, MODIFY, CREATE, ALTER, DROP, AUTHORIZE, DESCRIBE,
             UNMASK, SELECT_MASKED
         Resources: ALL KEYSPACES, KEYSPACE name, TABLE table, ALL ROLES, ROLE name,
-            ALL NODES (the admin port: SELECT to look, MODIFY to change)
+            ALL NODES (the admin port: SELECT to view, MODIFY to change)
       Example:
         GRANT SELECT, MODIFY ON KEYSPACE shop TO anna;
 
@@ -299,11 +298,11 @@ final class HelpText {
         ENCODING              'utf8' (default), 'latin1', ...
         DELIMITER, QUOTE, ESCAPE, NULL    the format; ',' '"' '\\' '' by default
         DATETIMEFORMAT, BOOLSTYLE, DECIMALSEP, THOUSANDSSEP    as in cqlsh
-        BEGINTOKEN, ENDTOKEN  the part of the table that is written
+        BEGINTOKEN, ENDTOKEN  the token range to export
         MAXOUTPUTSIZE         rows per file of COPY TO
         PAGESIZE              rows per request of COPY TO
-        MAXREQUESTS           rows that COPY FROM writes at the same time
-        SKIPROWS, MAXROWS, SKIPCOLS    the part of the file that is read
+        MAXREQUESTS           concurrent writes of COPY FROM
+        SKIPROWS, MAXROWS, SKIPCOLS    the part of the file to import
         TTL, INGESTRATE       seconds until rows expire; rows per second
         MAXPARSEERRORS, MAXINSERTERRORS, MAXATTEMPTS    when COPY FROM gives up
         ERRFILE               the file for refused rows; increments of counters that
@@ -331,6 +330,7 @@ final class HelpText {
 
       PAGING
         PAGING [ON | OFF | rows]
+        ON pauses after each screen; a number pauses after that many rows.
       Example:
         PAGING 50
 
@@ -341,8 +341,8 @@ final class HelpText {
 
       TRACING
         TRACING [ON | OFF]
-        ON prints after each statement which replicas were asked, and when they
-        have answered. Of a result with several pages, the first one is traced.
+        ON shows which replicas each statement contacted, and when they responded.
+        Only the first page of a result is traced.
       Example:
         TRACING ON
 
@@ -350,7 +350,7 @@ final class HelpText {
         WATCH [ALL] table | SELECT column, ... FROM table [LIMIT changes]
         Prints the change feed of a table WITH cdc = true, until Ctrl-C or the
         limit. ALL begins with the existing rows. With FORMAT JSON, each change is
-        an object in one line.
+        an object on one line.
       Example:
         WATCH shop.orders
 
@@ -361,12 +361,12 @@ final class HelpText {
 
       CAPTURE
         CAPTURE 'file' | OFF
-        Results are added to the file, and not shown.
+        Results are appended to the file instead of being shown.
       Example:
         CAPTURE 'orders.txt'
 
       SHOW
-        SHOW VERSION | HOST | SESSION id
+        SHOW VERSION | HOST | SESSION id | REPLICAS token [keyspace]
       Example:
         SHOW HOST
       """;

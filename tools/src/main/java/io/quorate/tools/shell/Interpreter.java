@@ -31,9 +31,11 @@ import java.io.InputStream;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
+import java.util.Set;
 import java.util.UUID;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -44,6 +46,7 @@ import org.jspecify.annotations.Nullable;
 /** Runs CQL statements and the shell's own commands. Used by one thread. */
 final class Interpreter implements AutoCloseable {
   private static final int MAX_SOURCE_DEPTH = 16;
+  private static final int MAX_WARNINGS = 100;
 
   private static final Pattern SCHEMA_CHANGE =
       Pattern.compile("(CREATE|ALTER|DROP)\\b.*", Pattern.CASE_INSENSITIVE | Pattern.DOTALL);
@@ -60,8 +63,10 @@ final class Interpreter implements AutoCloseable {
   private final Settings settings;
   private final Capture capture;
   private final SchemaCache schemaCache = new SchemaCache();
-  private SessionBuilder builder;
-  private Session session;
+  private final ShellSession session;
+
+  /** Null if the output is not a terminal that can page. */
+  private @Nullable ScreenPager pager;
 
   /** Asks the user for a password; null in a script. */
   private @Nullable Supplier<String> passwordPrompt;
@@ -93,9 +98,8 @@ final class Interpreter implements AutoCloseable {
    */
   Interpreter(
       SessionBuilder builder, ConsistencyLevel consistency, ResultFormat format, Screen screen) {
-    this.builder = builder;
-    this.session = builder.build();
-    this.keyspace = session.keyspace();
+    this.session = new ShellSession(builder, note -> screen.say(Colour.WARNING, note));
+    this.keyspace = session.current().keyspace();
     this.settings = new Settings(consistency, format);
     this.screen = screen;
     this.out = screen.out();
@@ -106,6 +110,24 @@ final class Interpreter implements AutoCloseable {
 
   void askPasswordsWith(Supplier<String> prompt) {
     passwordPrompt = prompt;
+  }
+
+  /** Lets the shell move to another node. A script stays with the node that it names. */
+  void failOverWith(SessionBuilder withoutContactPoint) {
+    session.enableFailover(withoutContactPoint);
+  }
+
+  /** Enables paging by screenfuls. The screen must write through this pager. */
+  void pageWith(ScreenPager output) {
+    pager = output;
+  }
+
+  private void paged(Runnable command) {
+    if (pager != null && settings.pagesByScreen()) {
+      pager.page(command);
+    } else {
+      command.run();
+    }
   }
 
   void askRowsWith(Supplier<String> prompt) {
@@ -123,13 +145,13 @@ final class Interpreter implements AutoCloseable {
 
   /** The names that completion offers. */
   SchemaNames schema() {
-    return schemaCache.names(session);
+    return schemaCache.names(session.current());
   }
 
   /** A script needs no completion. */
   private void refreshSchema() {
     if (screen.isInteractive()) {
-      schemaCache.refresh(session);
+      schemaCache.refresh(session.current());
     }
   }
 
@@ -211,7 +233,8 @@ final class Interpreter implements AutoCloseable {
     }
     try {
       String error = String.valueOf(refusal.getMessage());
-      String name = SimilarName.of(error, statement, keyspace, () -> SchemaNames.read(session));
+      String name =
+          SimilarName.of(error, statement, keyspace, () -> SchemaNames.read(session.current()));
       return name == null
           ? failure
           : new CommandFailed(
@@ -246,7 +269,7 @@ final class Interpreter implements AutoCloseable {
     String argument = plain.substring(words[0].length()).strip();
     switch (words[0].toUpperCase(Locale.ROOT)) {
       case "EXIT", "QUIT" -> ended = true;
-      case "HELP", "?" -> out.print(HelpText.of(argument));
+      case "HELP", "?" -> paged(() -> out.print(HelpText.of(argument)));
       case "CLEAR", "CLS" -> out.print("\u001b[H\u001b[2J");
       case "CONSISTENCY", "EXPAND", "FORMAT", "PAGING", "SERIAL", "TRACING" ->
           out.println(settings.run(words));
@@ -257,13 +280,14 @@ final class Interpreter implements AutoCloseable {
       case "LOGIN" -> logIn(argument);
       case "COPY" -> copy(plain, rows);
       case "WATCH" ->
-          ChangeWatch.parse(argument).run(session, settings.format(), screen, capture.target());
-      case "\\D" -> describeBriefly(argument);
+          ChangeWatch.parse(argument)
+              .run(session.connected(), settings.format(), screen, capture.target());
+      case "\\D" -> paged(() -> describeBriefly(argument));
       case "\\E" -> throw new CommandFailed("\\e works only at the prompt, on a line of its own");
       case "\\WATCH" -> watch(Watch.parse(argument));
       default -> {
         // The place of a syntax error is that in the text of the user, with its comments.
-        traced(() -> query(plain.equals(typed) ? statement : plain, line));
+        traced(() -> paged(() -> query(plain.equals(typed) ? statement : plain, line)));
         if (words[0].equalsIgnoreCase("SELECT")) {
           lastSelect = statement;
         } else if (SCHEMA_CHANGE.matcher(plain).matches()) {
@@ -309,12 +333,18 @@ final class Interpreter implements AutoCloseable {
   private void show(String argument) {
     String what = argument.toUpperCase(Locale.ROOT);
     if (what.startsWith("SESSION")) {
-      new TracePrinter(session, out).print(sessionId(argument));
+      new TracePrinter(session.connected(), out).print(sessionId(argument));
+      return;
+    }
+    if (what.startsWith("REPLICAS")) {
+      String arguments = argument.substring("REPLICAS".length()).strip();
+      out.print(PeerTables.replicas(session.connected(), arguments));
       return;
     }
     if (!what.equals("VERSION") && !what.equals("HOST")) {
       throw new CommandFailed(
-          "SHOW takes VERSION, HOST or SESSION id; DESCRIBE shows keyspaces and tables");
+          "SHOW takes VERSION, HOST, REPLICAS token or SESSION id;"
+              + " DESCRIBE shows keyspaces and tables");
     }
     Statement query =
         Statement.of(
@@ -322,7 +352,7 @@ final class Interpreter implements AutoCloseable {
                 + " FROM system.local");
     Row local = Objects.requireNonNull(session.execute(query).first());
     if (what.equals("HOST")) {
-      String host = session.nodes().iterator().next().toString().replaceFirst(".*/", "");
+      String host = session.current().nodes().iterator().next().toString().replaceFirst(".*/", "");
       out.println("connected to " + local.value("cluster_name") + " at " + host);
       return;
     }
@@ -366,7 +396,7 @@ final class Interpreter implements AutoCloseable {
       return;
     }
     try {
-      new TracePrinter(session, out).print(traceId);
+      new TracePrinter(session.connected(), out).print(traceId);
     } catch (CommandFailed | ServerException | ConnectionException e) {
       out.println("the trace is not available: " + e.getMessage());
     }
@@ -378,7 +408,7 @@ final class Interpreter implements AutoCloseable {
       throw new CommandFailed("USE takes the name of a keyspace");
     }
     String name = TableName.unquoted(words[1]);
-    reconnect(builder.copy().keyspace(name));
+    reconnect(builder -> builder.keyspace(name));
   }
 
   private void logIn(String arguments) {
@@ -394,7 +424,7 @@ final class Interpreter implements AutoCloseable {
     } else {
       throw new CommandFailed("in a script, LOGIN also takes the password: LOGIN anna 'password'");
     }
-    reconnect(builder.copy().credentials(withoutQuotes(login.group(1)), password));
+    reconnect(builder -> builder.credentials(withoutQuotes(login.group(1)), password));
   }
 
   private static String withoutQuotes(String text) {
@@ -403,13 +433,9 @@ final class Interpreter implements AutoCloseable {
         : text;
   }
 
-  /** Replaces the session. If the new one cannot be opened, the old one stays as it is. */
-  private void reconnect(SessionBuilder changed) {
-    Session opened = changed.build();
-    session.close();
-    session = opened;
-    builder = changed;
-    keyspace = opened.keyspace();
+  private void reconnect(UnaryOperator<SessionBuilder> setting) {
+    session.change(setting);
+    keyspace = session.current().keyspace();
     refreshSchema();
   }
 
@@ -424,8 +450,9 @@ final class Interpreter implements AutoCloseable {
         command.isImport() && file == null && following == null && !isInputFree
             ? typedRows()
             : following;
+    Session usual = session.connected();
     try (Session batch = batchSession()) {
-      Session used = batch == null ? session : batch;
+      Session used = batch == null ? usual : batch;
       CtrlC.interrupts(!screen.isInteractive(), () -> copy(command, rows, used));
     }
   }
@@ -433,7 +460,7 @@ final class Interpreter implements AutoCloseable {
   /** Returns null if a second session is refused, for example after a change of the password. */
   private @Nullable Session batchSession() {
     try {
-      return builder.copy().batchWorkload().build();
+      return session.openBatchSession();
     } catch (ServerException | ConnectionException e) {
       new CopyProgress(screen).note("not as batch work: " + ErrorText.describe(e));
       return null;
@@ -484,30 +511,8 @@ final class Interpreter implements AutoCloseable {
         throw e;
       }
       throw new SyntaxFailure(explained, e);
-    } catch (ConnectionException e) {
-      if (!e.isConnectionLost() && !e.isTimeout()) {
-        throw e;
-      }
-      String why = e.isTimeout() ? "" : "; " + stateOfNode();
-      throw new CommandFailed(
-          e.getMessage()
-              + why
-              + "; the outcome of the statement is unknown: it may have been executed",
-          e);
     } finally {
       waitedNanos += System.nanoTime() - begin;
-    }
-  }
-
-  /** The protocol gives no reason for the end of a connection, so a new connection finds it out. */
-  private String stateOfNode() {
-    try (Session _ = builder.copy().build()) {
-      return "the node accepts new connections, so it has restarted or dropped this one, or the"
-          + " network has failed";
-    } catch (ServerException e) {
-      return "the node now refuses this session (" + e.getMessage() + ")";
-    } catch (ConnectionException e) {
-      return "the node has stopped, or cannot be reached (" + e.getMessage() + ")";
     }
   }
 
@@ -528,18 +533,22 @@ final class Interpreter implements AutoCloseable {
     }
     ResultPrinter printer = columns.isEmpty() ? rows -> {} : printer(columns, target);
     long count = 0;
-    while (true) {
-      printer.page(page.rows());
-      count += page.rows().size();
-      byte[] next = page.pagingState();
-      if (next == null || !target.wantsMore().getAsBoolean()) {
-        break;
+    Set<String> warnings = new LinkedHashSet<>();
+    try {
+      while (true) {
+        page.warnings().stream().limit(MAX_WARNINGS - warnings.size()).forEach(warnings::add);
+        printer.page(page.rows());
+        count += page.rows().size();
+        byte[] next = page.pagingState();
+        if (next == null || !target.wantsMore().getAsBoolean()) {
+          break;
+        }
+        page = execute(query.withPagingState(next), line);
       }
-      page = execute(query.withPagingState(next), line);
+      printer.end();
+    } finally { // even if the reader has quit
+      warnings.forEach(warning -> screen.say(Colour.WARNING, "warning: " + warning));
     }
-    printer.end();
-    page.warnings()
-        .forEach(warning -> out.println(screen.paint(Colour.WARNING, "warning: " + warning)));
     summarize(columns, count, target);
   }
 

@@ -18,6 +18,7 @@ final class Settings {
   private ResultFormat format;
   private Expansion expansion = Expansion.AUTO;
   private int pageSize = DEFAULT_PAGE_SIZE;
+  private boolean pagesByScreen = true;
   private boolean isTracing;
 
   Settings(ConsistencyLevel consistency, ResultFormat format) {
@@ -43,6 +44,11 @@ final class Settings {
 
   int pageSize() {
     return pageSize;
+  }
+
+  /** Returns whether results pause after each screenful, and not after each page of rows. */
+  boolean pagesByScreen() {
+    return pagesByScreen;
   }
 
   boolean isTracing() {
@@ -108,6 +114,10 @@ final class Settings {
       pageSize = value.equals("ON") ? DEFAULT_PAGE_SIZE : NO_PAGES;
     } else if (!value.isEmpty()) {
       throw new CommandFailed("PAGING takes ON, OFF or the number of rows");
+    }
+    pagesByScreen = value.isEmpty() ? pagesByScreen : value.equals("ON");
+    if (pagesByScreen) {
+      return "paging is on";
     }
     return pageSize == NO_PAGES ? "paging is off" : "paging is on, rows per page: " + pageSize;
   }

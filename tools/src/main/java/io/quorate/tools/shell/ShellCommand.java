@@ -10,6 +10,7 @@ import io.quorate.tools.cli.CommandFailed;
 import io.quorate.tools.cli.ErrorText;
 import io.quorate.tools.cli.HostPort;
 import io.quorate.tools.cli.Screen;
+import io.quorate.tools.cli.Usage;
 import io.quorate.tools.cli.UserTerminal;
 import io.quorate.tools.cluster.Contact;
 import io.quorate.tools.cluster.CredentialOptions;
@@ -24,6 +25,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jline.reader.CompletingParsedLine;
 import org.jline.reader.EOFError;
 import org.jline.reader.EndOfFileException;
@@ -34,6 +36,7 @@ import org.jline.reader.ParsedLine;
 import org.jline.reader.Parser;
 import org.jline.reader.UserInterruptException;
 import org.jline.reader.impl.DefaultHighlighter;
+import org.jline.terminal.Attributes;
 import org.jline.terminal.Terminal;
 import org.jline.terminal.TerminalBuilder;
 import org.jspecify.annotations.Nullable;
@@ -51,8 +54,9 @@ import picocli.CommandLine.Spec;
     name = "shell",
     sortOptions = false,
     description = {
-      "Runs CQL statements: typed, or from a file, a pipe or an option.",
-      "Connects to one node only. A script stops at the first error."
+      "Runs CQL statements interactively or from a script.",
+      "An interactive shell moves to another node if its node fails."
+          + " A script stays on one node and stops at the first error."
     })
 public final class ShellCommand implements Callable<Integer> {
 
@@ -75,7 +79,7 @@ public final class ShellCommand implements Callable<Integer> {
       description = "its port, as in cqlsh (default: 9042)")
   private @Nullable Integer port;
 
-  @Option(names = "--dir", description = "the cluster that 'up --dir' has started there")
+  @Option(names = "--dir", description = "directory of a cluster started with 'up --dir'")
   private @Nullable Path dir;
 
   @Option(
@@ -87,7 +91,7 @@ public final class ShellCommand implements Callable<Integer> {
   @Option(
       names = {"-f", "--file"},
       paramLabel = "FILE",
-      description = "run the statements of this file and exit")
+      description = "run this script and exit")
   private @Nullable Path file;
 
   @Option(
@@ -107,7 +111,7 @@ public final class ShellCommand implements Callable<Integer> {
   @Option(
       names = {"--timeout", "--request-timeout"},
       paramLabel = "SECONDS",
-      description = "time limit of a statement (default: ${DEFAULT-VALUE})")
+      description = "request timeout (default: ${DEFAULT-VALUE})")
   private int timeoutSeconds = 20;
 
   @Option(
@@ -120,8 +124,43 @@ public final class ShellCommand implements Callable<Integer> {
 
   @Mixin private CredentialOptions login = new CredentialOptions();
 
-  @Option(names = "-p", paramLabel = "PASSWORD", description = "as --password, for users of cqlsh")
+  @Option(names = "-p", paramLabel = "PASSWORD", description = "same as --password, as in cqlsh")
   private @Nullable String password;
+
+  @Option(
+      names = "--credentials",
+      paramLabel = "FILE",
+      description = "a cqlsh credentials file with username and password")
+  private @Nullable Path credentialsFile;
+
+  @Option(
+      names = "--connect-timeout",
+      paramLabel = "SECONDS",
+      description = "connection timeout (default: ${DEFAULT-VALUE})")
+  private int connectSeconds = 5;
+
+  @Option(
+      names = {"-C", "--color"},
+      description = "always use colours")
+  private boolean forcesColours;
+
+  @Option(names = "--no-color", description = "never use colours")
+  private boolean forbidsColours;
+
+  @Option(
+      names = {"-t", "--tty"},
+      description = "prompt even without a terminal")
+  private boolean forcesPrompt;
+
+  @Option(names = "--disable-history", description = "do not read or write the history file")
+  private boolean forgetsHistory;
+
+  @Option(
+      names = {"-v", "--version"},
+      versionHelp = true,
+      description = "print the version and exit")
+  @SuppressWarnings("UnusedVariable") // picocli prints the version
+  private boolean printsVersion;
 
   @Spec private CommandSpec spec = CommandSpec.create();
 
@@ -130,6 +169,11 @@ public final class ShellCommand implements Callable<Integer> {
     if (password != null) {
       login.password(password);
     }
+    if (credentialsFile != null) {
+      login.readCqlshCredentials(credentialsFile);
+    }
+    Usage.require(spec, timeoutSeconds > 0 && connectSeconds > 0, "a timeout must be positive");
+    Usage.require(spec, !forcesColours || !forbidsColours, "give either --color or --no-color");
     if (node == null) {
       Contact contact = profile.contact(dir);
       node = new Endpoint(contact.host(), contact.nativePort()).toString();
@@ -140,20 +184,25 @@ public final class ShellCommand implements Callable<Integer> {
         profile
             .credentials(login, dir, address.getHostString(), address.getPort())
             .session()
-            .contactPoint(address)
+            .connectTimeout(Duration.ofSeconds(connectSeconds))
             .onlyContactPoints()
             .requestTimeout(Duration.ofSeconds(timeoutSeconds));
     if (keyspace != null) {
       builder.keyspace(keyspace);
     }
-    boolean typed = cql == null && file == null && UserTerminal.isPresent();
+    boolean typed = cql == null && file == null && (forcesPrompt || UserTerminal.isPresent());
     if (typed) {
-      type(builder);
+      type(builder, address);
     } else {
       Screen screen =
           Screen.ofScript(
               spec.commandLine().getOut(), spec.commandLine().getErr(), UserTerminal.isPresent());
-      try (Interpreter interpreter = new Interpreter(builder, consistency, format, screen)) {
+      try (Interpreter interpreter =
+          new Interpreter(
+              builder.contactPoint(address),
+              consistency,
+              format,
+              forcesColours ? screen.withColours() : screen)) {
         if (cql != null) {
           interpreter.runAll(cql);
         } else if (file != null) {
@@ -169,16 +218,32 @@ public final class ShellCommand implements Callable<Integer> {
     return ExitCode.OK;
   }
 
-  private void type(SessionBuilder builder) throws IOException {
-    try (Terminal terminal = TerminalBuilder.builder().system(true).build()) {
-      PrintWriter out = terminal.writer();
+  private void type(SessionBuilder builder, InetSocketAddress address) throws IOException {
+    try (Terminal terminal = TerminalBuilder.builder().system(true).dumb(true).build()) {
+      ScreenPager pager =
+          new ScreenPager(
+              terminal.writer(),
+              () -> terminal.getSize().getRows(),
+              () -> columns(terminal),
+              () -> readKey(terminal));
+      PrintWriter out = new PrintWriter(pager);
       LineReader reader = plainReader(terminal).build();
-      Screen plain = Screen.ofPerson(out, () -> columns(terminal), () -> wantsMore(reader));
-      Screen screen =
-          Colour.areWanted(terminal.getType(), System.getenv()) ? plain.withColours() : plain;
+      Screen plain =
+          Screen.ofPerson(
+              out, () -> columns(terminal), () -> pager.isActive() || wantsMore(reader));
+      boolean hasColours =
+          forcesColours
+              || (!forbidsColours && Colour.areWanted(terminal.getType(), System.getenv()));
+      Screen screen = hasColours ? plain.withColours() : plain;
       Thread shell = Thread.currentThread();
       terminal.handle(Terminal.Signal.INT, signal -> shell.interrupt());
-      try (Interpreter interpreter = new Interpreter(builder, consistency, format, screen)) {
+      try (Interpreter interpreter =
+          new Interpreter(builder.copy().contactPoint(address), consistency, format, screen)) {
+        interpreter.failOverWith(builder);
+        if (terminal.getSize().getRows() > 0
+            && !terminal.getType().startsWith(Terminal.TYPE_DUMB)) {
+          interpreter.pageWith(pager);
+        }
         interpreter.askPasswordsWith(() -> reader.readLine("Password: ", '\0'));
         interpreter.askRowsWith(() -> readRow(reader));
         out.println("Quorate shell at " + node + ". HELP lists commands; EXIT quits.");
@@ -268,10 +333,10 @@ public final class ShellCommand implements Callable<Integer> {
       throw e;
     } catch (SyntaxFailure e) {
       String[] lines = String.valueOf(e.getMessage()).split("\n", 2);
-      lines[0] = screen.paint(Colour.ERROR, lines[0]);
-      screen.out().println(String.join("\n", lines));
+      screen.say(Colour.ERROR, lines[0]);
+      Stream.of(lines).skip(1).forEach(screen.out()::println);
     } catch (RuntimeException e) {
-      screen.out().println(screen.paint(Colour.ERROR, ErrorText.describe(e)));
+      screen.say(Colour.ERROR, ErrorText.describe(e));
     } finally {
       Thread.interrupted(); // Ctrl-C has ended the statement
     }
@@ -292,6 +357,19 @@ public final class ShellCommand implements Callable<Integer> {
     return columns > 0 ? columns : DEFAULT_COLUMNS;
   }
 
+  /** Waits for one key. Returns -1 for Ctrl-C, Ctrl-D and a closed terminal. */
+  private static int readKey(Terminal terminal) {
+    Attributes before = terminal.enterRawMode();
+    try {
+      int key = terminal.reader().read();
+      return key == 'C' - '@' || key == 'D' - '@' ? -1 : key;
+    } catch (IOException _) {
+      return -1; // Ctrl-C interrupts the read
+    } finally {
+      terminal.setAttributes(before);
+    }
+  }
+
   private static boolean wantsMore(LineReader reader) {
     try {
       return !reader.readLine("--- Enter for more, q to stop ---").strip().equals("q");
@@ -308,9 +386,7 @@ public final class ShellCommand implements Callable<Integer> {
         .option(LineReader.Option.DISABLE_EVENT_EXPANSION, true);
   }
 
-  private static LineReader statementReader(
-      Terminal terminal, Interpreter interpreter, Screen screen) {
-    LineReaderBuilder builder = plainReader(terminal);
+  private static void useHistoryFile(LineReaderBuilder builder) {
     Path history = inHome(".quorate_history");
     try {
       PrivateFiles.createFile(history);
@@ -319,6 +395,13 @@ public final class ShellCommand implements Callable<Integer> {
       }
     } catch (IOException _) {
       // The user of a service may have no home. The history then lasts as long as the shell.
+    }
+  }
+
+  private LineReader statementReader(Terminal terminal, Interpreter interpreter, Screen screen) {
+    LineReaderBuilder builder = plainReader(terminal);
+    if (!forgetsHistory) {
+      useHistoryFile(builder);
     }
     return builder
         .history(new DiscreetHistory())

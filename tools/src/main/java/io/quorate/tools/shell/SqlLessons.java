@@ -35,7 +35,7 @@ final class SqlLessons {
               """),
           new Lesson(
               "^(?:CREATE|ALTER)\\b.*\\b(?:VARCHAR|CHAR|TEXT)\\s*\\(\\s*\\d",
-              "A text has no maximum length in CQL: write text, without a number."),
+              "Strings have no maximum length in CQL: write text, without a number."),
           new Lesson(
               "^(?:CREATE|ALTER|DROP)\\s+DATABASE\\b",
               """
@@ -44,7 +44,7 @@ final class SqlLessons {
               """),
           new Lesson(
               "(?:[=<>]|\\b(?:VALUES|IN)\\s*\\((?:[^()]*,)?)\\s*\"\"(?!\\s*+[-+.(\"])",
-              "Double quotes are for names in CQL: write a text in single quotes, as 'anna'."));
+              "Double quotes are for names in CQL: put strings in single quotes, as in 'anna'."));
 
   private SqlLessons() {}
 

@@ -28,7 +28,7 @@ final class Suggestions {
           "PAGING", List.of("ON", "OFF"),
           "FORMAT", List.of("TABLE", "JSON", "CSV"),
           "HELP", HelpText.topics(),
-          "SHOW", List.of("VERSION", "HOST", "SESSION"),
+          "SHOW", List.of("VERSION", "HOST", "REPLICAS", "SESSION"),
           "TRACING", List.of("ON", "OFF"));
 
   /**

@@ -1,6 +1,7 @@
 package io.quorate.tools.shell;
 
 import io.quorate.cql.parser.ExpectedTokens;
+import io.quorate.tools.cli.TextWidth;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

@@ -6,6 +6,7 @@ import io.quorate.protocol.types.CqlType.Scalar;
 import io.quorate.tools.cli.Colour;
 import io.quorate.tools.cli.ResultPrinter;
 import io.quorate.tools.cli.Screen;
+import io.quorate.tools.cli.TextWidth;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,6 +29,8 @@ final class TablePrinter implements ResultPrinter {
     OFF,
     AUTO
   }
+
+  private static final int MIN_VALUE_WIDTH = 20;
 
   private final List<ColumnSpec> columns;
   private final List<String> names;
@@ -122,7 +125,12 @@ final class TablePrinter implements ResultPrinter {
     for (int column = 0; column < widths.length; column++) {
       String name = names.get(column);
       String padding = " ".repeat(widest - TextWidth.of(name));
-      out.println(" " + name + padding + " | " + painted(cells.get(column), row, column));
+      String label = name + padding;
+      int room = Math.max(MIN_VALUE_WIDTH, screen.columns().getAsInt() - widest - 4);
+      for (String line : TextWidth.lines(cells.get(column), room)) {
+        out.println(" " + label + " | " + painted(line, row, column));
+        label = " ".repeat(widest);
+      }
     }
   }
 }

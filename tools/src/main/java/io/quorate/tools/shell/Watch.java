@@ -25,7 +25,7 @@ record Watch(Duration pause, long count) {
     Matcher parts = ARGUMENTS.matcher(arguments);
     if (!parts.matches()) {
       throw new CommandFailed(
-          "\\watch takes seconds, and perhaps a number of runs: \\watch 0.5 10");
+          "\\watch takes seconds and an optional number of runs: \\watch 0.5 10");
     }
     return new Watch(
         parts.group(1) == null ? DEFAULT_PAUSE : Duration.parse("PT" + parts.group(1) + "S"),

@@ -6,6 +6,8 @@
  *       a file, an option or a pipe. {@code DiscreetHistory} keeps passwords out of its history.
  *   <li>{@link io.quorate.tools.shell.Interpreter}: runs statements and the shell's own commands.
  *       {@link io.quorate.tools.shell.Translation} understands commands of psql and MySQL.
+ *   <li>{@code ShellSession}: the connection and its failover. {@code PeerTables} lists nodes and
+ *       replicas. {@code ScreenPager} pauses long output.
  *   <li>{@code InputColours} colours the statement that is being typed.
  *   <li>{@link io.quorate.tools.shell.StatementSplitter}: splits text into statements; pure.
  *   <li>{@link io.quorate.tools.shell.SyntaxErrorText}: shows the place of a syntax error; pure.

@@ -34,7 +34,7 @@ import picocli.CommandLine.Spec;
       "schema on a simulated cluster of three, which is partitioned and healed.",
       "Prints the results by level.",
       "With --scenario DATACENTERS, the link between two data centres is cut.",
-      "With --scenario ABSENCE, a node is down for long, and misses deletions.",
+      "With --scenario ABSENCE, a node misses deletions during a long outage.",
       "With --scenario BANK, clients move money by batches and by transactions.",
       "Exits with 1 when a guarantee was violated."
     })
@@ -54,8 +54,8 @@ public final class LabCommand implements Callable<Integer> {
   @Option(
       names = "--scenario",
       description =
-          "a partition of three nodes, a cut between two data centres, a node that is down for"
-              + " long, or a bank: ${COMPLETION-CANDIDATES} (default: ${DEFAULT-VALUE})")
+          "a three-node partition, a data centre split, a long outage, or bank transfers:"
+              + " ${COMPLETION-CANDIDATES} (default: ${DEFAULT-VALUE})")
   private Scenario scenario = Scenario.NODES;
 
   @Option(
@@ -79,7 +79,7 @@ public final class LabCommand implements Callable<Integer> {
   @Option(
       names = "--html",
       paramLabel = "FILE",
-      description = "also draw the requests of each second on a page, which needs no other file")
+      description = "also chart the requests per second in a self-contained HTML page")
   private @Nullable Path html;
 
   @Spec private CommandSpec spec = CommandSpec.create();

@@ -40,10 +40,10 @@ import picocli.CommandLine.Spec;
     name = "sim",
     sortOptions = false,
     description = {
-      "Simulates a cluster under random faults that are drawn from a seed.",
-      "Runs three to nine nodes on simulated time, network and disks, while clients work and check"
-          + " their answers. The same seed repeats the same run. A run that fails is reduced to the"
-          + " faults that it needs. Prints the events of a run that is run alone."
+      "Simulates a cluster under seeded random faults.",
+      "Runs three to nine nodes on simulated time, network and disks, while clients"
+          + " check their results. The same seed reproduces the same run. A failing run is"
+          + " shrunk to the faults that cause it. A single run prints its events."
     })
 public final class SimCommand implements Callable<Integer> {
   private static final String ALL = "ALL";
@@ -76,7 +76,8 @@ public final class SimCommand implements Callable<Integer> {
       names = "--seconds",
       paramLabel = "S",
       description =
-          "instead of --runs: begin runs for this time, and print only failures and a table")
+          "instead of --runs: keep starting runs for this long, and print only failures and"
+              + " a summary")
   private @Nullable Integer seconds;
 
   @Option(
@@ -92,7 +93,7 @@ public final class SimCommand implements Callable<Integer> {
   @Option(
       names = "--faults",
       paramLabel = "LIST",
-      description = "let only these faults of the seed strike, such as SLOW_LINKS,CUTS:2 or NONE")
+      description = "inject only these of the seed's faults, such as SLOW_LINKS,CUTS:2 or NONE")
   private @Nullable String faults;
 
   @Option(
@@ -104,7 +105,8 @@ public final class SimCommand implements Callable<Integer> {
       names = "--reduce",
       paramLabel = "R",
       description =
-          "most runs to reduce a failure, unless --faults is given (default: ${DEFAULT-VALUE})")
+          "maximum runs spent shrinking a failure, unless --faults is given (default:"
+              + " ${DEFAULT-VALUE})")
   private int reductionRuns = 30;
 
   @Option(

@@ -49,7 +49,7 @@ class CredentialOptionsTest {
   @Test
   void incompleteOptionsAreExplained() {
     assertThatThrownBy(() -> resolve(LocalLogin.NONE, Map.of(), "-pw", "x"))
-        .hasMessage("a password needs the name of its role: add -u ROLE");
+        .hasMessage("a password needs a role: add -u ROLE");
     assertThatThrownBy(() -> resolve(LocalLogin.NONE, Map.of(), "--key", "k"))
         .hasMessage("give both --certificate and --key, or neither");
     assertThatThrownBy(() -> resolve(LocalLogin.NONE, Map.of("QUORATE_CA_FILE", "no.crt")))
@@ -62,5 +62,13 @@ class CredentialOptionsTest {
     assertThatThrownBy(
             () -> new AdminClient("192.0.2.1", 7080, 1, token).get("/v1/info", InfoAnswer.class))
         .hasMessage("a token is sent to 192.0.2.1 only with TLS: add --ssl");
+  }
+
+  @Test
+  void aCredentialsFileOfCqlshIsUnderstood() throws IOException {
+    String text = "[PlainTextAuthProvider]\nusername = anna\npassword = a=b\n[x]\nusername = y\n";
+    CredentialOptions options = new CredentialOptions(Map.of());
+    options.readCqlshCredentials(Files.writeString(directory.resolve("credentials"), text));
+    assertThat(options.resolve(LocalLogin.NONE)).isEqualTo(login("anna", "a=b"));
   }
 }

@@ -65,7 +65,7 @@ class InitCommandTest {
             "node-10.0.0.2.key");
 
     assertThat(init(THREE)).isEqualTo(1);
-    assertThat(output.toString()).contains("may have the keys of a cluster");
+    assertThat(output.toString()).contains("may contain a cluster's keys");
     assertThat(file("10.0.0.1/secret")).hasContent(secret);
     assertThat(file("certificates/ca.key")).hasContent(authorityKey);
   }

@@ -231,7 +231,7 @@ class LocalClusterTest {
       assertThat(up(dir)).startsWith("already running: node2\n").doesNotContain("not applied");
       assertThat(up(dir, "--set", "compaction_throughput=128", "--heap", "1g"))
           .contains("not applied to running nodes: --set, --heap (node2)\n")
-          .contains("to apply: ./quorate down --dir " + dir + " --node 2, then repeat");
+          .contains("to apply: ./quorate down --dir " + dir + " --node 2, then rerun");
     } finally {
       running.destroyForcibly();
     }
@@ -271,7 +271,7 @@ class LocalClusterTest {
       CommandLine up = new CommandLine(new UpCommand()).setErr(new PrintWriter(err));
       assertThat(up.execute((options + " --dir=" + directory.resolve("c")).split(" ")))
           .isEqualTo(2);
-      assertThat(err.toString()).containsAnyOf("add --dcs 3,3", "a time below 10s is expected");
+      assertThat(err.toString()).containsAnyOf("add --dcs 3,3", "expected a duration below 10s");
       assertThat(cluster().nodes()).isEmpty();
     }
   }

@@ -85,7 +85,7 @@ class CollectionParserTest {
         "double            | 3d         | Unable to make double from '3d'",
         "date              | 20261201   | '20261201' is not a date such as 2026-12-01",
         "date              | 18991230   | '18991230' is not a date such as 2026-12-01",
-        "list<text>        | [\"\\ud800\"] | a text has half of a surrogate pair",
+        "list<text>        | [\"\\ud800\"] | a string contains an unpaired surrogate",
         "timestamp         | 26-12-01   | the year of '26-12-01' needs four digits",
         "timestamp | 2026-12-01 10:00 IST | the zone IST is ambiguous: write an offset such as +01:00",
         "timestamp | 2026-07-01 10:00 EST | the zone EST is ambiguous: write an offset such as +01:00",

@@ -162,7 +162,7 @@ class CsvTest {
   void anOpenQuoteIsReportedWithItsLine() {
     assertThatThrownBy(() -> read("a\nb,\"c\nd\n", DEFAULT))
         .isInstanceOf(CommandFailed.class)
-        .hasMessage("the value that begins in line 2 has no closing quote");
+        .hasMessage("the value that begins on line 2 has no closing quote");
   }
 
   @Test

@@ -20,7 +20,7 @@ class ReportsTest {
   @Test
   void statusShowsDataCentresAndDownNodes() throws IOException {
     String status =
-        StatusReport.of(
+        statusReport(
             PartialAnswer.of(
                 ClusterStatus.class,
                 """
@@ -85,7 +85,7 @@ class ReportsTest {
   @Test
   void disagreementsOfNodesAreShown() throws IOException {
     String status =
-        StatusReport.of(
+        statusReport(
             PartialAnswer.of(
                 ClusterStatus.class,
                 """
@@ -202,7 +202,7 @@ class ReportsTest {
     assertThat(Reports.info(PartialAnswer.of(InfoAnswer.class, sick)))
         .contains("Data disk           1.00 KiB free of 1.00 MiB; full in about 1d 01h\n")
         .endsWith("Health              problems:\n  writes are refused: the disk is full\n");
-    assertThat(StatusReport.of(PartialAnswer.of(ClusterStatus.class, sick)))
+    assertThat(statusReport(PartialAnswer.of(ClusterStatus.class, sick)))
         .endsWith("problems of the contacted node:\n  writes are refused: the disk is full\n");
     assertThat(Reports.info(PartialAnswer.of(InfoAnswer.class, "{}"))).endsWith("no problems\n");
   }
@@ -332,5 +332,9 @@ class ReportsTest {
 
   private static String tasks(Task[] tasks) {
     return Reports.tasks(List.of(tasks));
+  }
+
+  private static String statusReport(ClusterStatus cluster) {
+    return StatusReport.of(cluster, address -> address);
   }
 }

@@ -275,7 +275,7 @@ class NodeToolTest {
     assertThat(files.get("events.json")).contains("table shop.orders is created");
     assertThat(files.get("nodes/" + ADDRESS + "_7000/history-1d.json")).contains("read_p99_micros");
     Path existing = Files.writeString(directory.resolve("existing.zip"), "mine");
-    assertThat(fails(1, "debug-zip " + existing)).contains("exists already");
+    assertThat(fails(1, "debug-zip " + existing)).contains("already exists");
     assertThat(existing).hasContent("mine");
   }
 

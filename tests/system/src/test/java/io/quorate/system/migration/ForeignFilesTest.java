@@ -23,7 +23,7 @@ class ForeignFilesTest {
       assertThat(reload(cluster, "ks.cqlsh", "cqlsh.csv'")).contains("FORMAT = 'cqlsh'");
       assertThat(reload(cluster, "ks.cqlsh", "cqlsh-old.csv'")).contains("FORMAT = 'cqlsh-old'");
       assertThat(reload(cluster, "ks.postgres", "postgres.csv' WITH HEADER = true"))
-          .contains("FORMAT = 'csv'", "parts of a millisecond");
+          .contains("FORMAT = 'csv'", "truncated to milliseconds");
       reload(cluster, "ks.postgres", "postgres.txt' WITH FORMAT = 'text'");
 
       assertThat(cluster.shell("COPY ks.cqlsh (a) TO STDOUT"))

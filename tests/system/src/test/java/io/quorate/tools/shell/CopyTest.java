@@ -121,7 +121,7 @@ class CopyTest {
     run("INSERT INTO orders (id) VALUES (1); INSERT INTO orders (id) VALUES (2);" + copy + "1;");
     assertThat(MESSAGES.toString()).doesNotContain("note");
     run(copy + "2;");
-    assertThat(MESSAGES.toString()).contains("parts.1 is not of this export");
+    assertThat(MESSAGES.toString()).contains("parts.1 is left over from another export");
   }
 
   @Test
@@ -254,7 +254,7 @@ class CopyTest {
     assertThatThrownBy(() -> run("COPY orders TO 'x' WITH HEADERS = true;"))
         .hasMessageStartingWith("COPY has no option HEADERS; it has HEADER, FORMAT");
     assertThatThrownBy(() -> run("COPY orders TO 'x' WITH PAGESIZE = many;"))
-        .hasMessage("'many' is no value for the option PAGESIZE");
+        .hasMessage("'many' is not a valid value for the option PAGESIZE");
     assertThatThrownBy(() -> run("COPY orders (x) TO 'x';"))
         .hasMessage("the table has no column x");
     assertThatThrownBy(() -> run("COPY unknown TO 'x';"))

@@ -1,0 +1,422 @@
+package io.quorate.tools.nodetool;
+
+import io.quorate.node.api.ClusterAnswers.Description;
+import io.quorate.node.api.NodeAnswers.InfoAnswer;
+import io.quorate.node.api.TableAnswers.Endpoints;
+import io.quorate.node.api.TableAnswers.Flushed;
+import io.quorate.node.api.TableAnswers.Largest;
+import io.quorate.node.api.TableAnswers.PartitionFiles;
+import io.quorate.node.api.TableAnswers.TableDistributions;
+import io.quorate.node.api.TableAnswers.TableInfo;
+import io.quorate.node.api.TableAnswers.TableSize;
+import io.quorate.node.api.TableAnswers.TopPartition;
+import io.quorate.node.api.TableAnswers.TopPartitions;
+import io.quorate.node.api.TaskAnswers.Compactions;
+import io.quorate.node.api.TaskAnswers.EndedCompaction;
+import io.quorate.node.api.TaskAnswers.Task;
+import io.quorate.tools.cli.Pause;
+import io.quorate.tools.nodetool.NodeTool.FormatOption;
+import io.quorate.tools.nodetool.NodeTool.Invocation;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.ToDoubleFunction;
+import java.util.function.ToLongFunction;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** The commands that inspect and maintain the tables of one node. */
+final class TableCommands {
+  /** The sort keys of {@code tablestats}, by their names in Cassandra. */
+  private static final Map<String, Comparator<TableInfo>> SORT_KEYS =
+      Map.of(
+          "full_name", Comparator.comparing(TableCommands::name),
+          "table_name", Comparator.comparing(TableInfo::table),
+          "bloom_filter_false_positives", descending(TableSize::filterFalsePositives),
+          "memtable_data_size", descending(TableSize::memtableBytes),
+          "number_of_partitions_estimate", descending(TableSize::estimatedPartitions),
+          "space_used_live", descending(TableSize::diskBytes),
+          "space_used_total", descending(TableSize::diskBytes),
+          "sstable_count", descending(TableSize::sstables));
+
+  /** The task kinds that {@code stop} cancels, by Cassandra's operation type. */
+  private static final Map<String, Set<String>> STOPPABLE =
+      Map.of(
+          "COMPACTION", Set.of("compaction", "major_compaction"),
+          "MAJOR_COMPACTION", Set.of("major_compaction"),
+          "CLEANUP", Set.of("cleanup"),
+          "INDEX_BUILD", Set.of("index_build"),
+          "SCRUB", Set.of("scrub"),
+          "UPGRADE_SSTABLES", Set.of("upgrade"),
+          "VALIDATION", Set.of("repair"),
+          "VERIFY", Set.of("verify"));
+
+  private TableCommands() {}
+
+  private static Comparator<TableInfo> descending(ToLongFunction<TableSize> key) {
+    return Comparator.comparing(Reports::size, Comparator.comparingLong(key).reversed());
+  }
+
+  private static String name(TableInfo table) {
+    return table.keyspace() + "." + table.table();
+  }
+
+  @Command(description = "Writes memtables to disk.")
+  static int flush(@Mixin TableArguments chosen) {
+    int tables = 0;
+    for (Map<String, String> request : chosen.requests()) {
+      tables += chosen.node().post("/v1/flush", request, Flushed.class).tables();
+    }
+    return chosen
+        .nodetool()
+        .print(
+            new Flushed(tables),
+            all -> "flushed " + SnapshotReports.count(all.tables(), "table") + "\n");
+  }
+
+  @Command(description = "Runs a major compaction.")
+  static int compact(@Mixin TableArguments chosen) {
+    return chosen.nodetool().work("/v1/compact", "compacted", chosen.requests());
+  }
+
+  @Command(
+      description = {
+        "Removes rows that the node no longer owns.",
+        "Nodes also do this automatically."
+      })
+  static int cleanup(@Mixin TableArguments chosen) {
+    return chosen.nodetool().work("/v1/cleanup", "cleaned", chosen.requests());
+  }
+
+  @Command(description = "Checks every block and quarantines damaged files.")
+  static int verify(@Mixin TableArguments chosen) {
+    return chosen.nodetool().work("/v1/verify", "verified", chosen.requests());
+  }
+
+  @Command(
+      description = {
+        "Recovers the readable rows of damaged files.",
+        "Unlike Cassandra, takes no snapshot first."
+      })
+  static int scrub(@Mixin TableArguments chosen) {
+    return chosen.nodetool().work("/v1/scrub", "scrubbed", chosen.requests());
+  }
+
+  @Command(
+      aliases = "recompress_sstables",
+      description = "Rewrites SSTables that have outdated settings.")
+  static int upgradesstables(
+      @Option(
+              names = {"-a", "--include-all-sstables"},
+              description = "rewrite every SSTable")
+          boolean all,
+      @Mixin TableArguments chosen) {
+    return chosen
+        .nodetool()
+        .work("/v1/upgradesstables" + (all ? "/all" : ""), "upgraded", chosen.requests());
+  }
+
+  @Command(description = "Shows running and pending compactions.")
+  static int compactionstats(@Mixin Invocation call) {
+    return call.nodetool().show("/v1/compactionstats", Compactions.class, Reports::compactionStats);
+  }
+
+  @Command(description = "Lists recent compactions.")
+  static int compactionhistory(@Mixin FormatOption format, @Mixin Invocation call) {
+    return format
+        .appliedTo(call.nodetool())
+        .show("/v1/compactionhistory", EndedCompaction[].class, ServiceReports::compactions);
+  }
+
+  @Command(description = "Cancels running tasks of one type.")
+  static int stop(
+      @Parameters(
+              arity = "0..1",
+              paramLabel = "TYPE",
+              description = "such as COMPACTION or CLEANUP")
+          @Nullable String type,
+      @Option(
+              names = {"-id", "--compaction-id"},
+              paramLabel = "ID",
+              description = "only this task of 'compactionstats'")
+          @Nullable Long id,
+      @Mixin Invocation call) {
+    Set<String> kinds =
+        STOPPABLE.getOrDefault(String.valueOf(type).toUpperCase(Locale.ROOT), Set.of());
+    call.require(
+        id != null || !kinds.isEmpty(),
+        "give -id, or one of the types " + String.join(", ", new TreeSet<>(STOPPABLE.keySet())));
+    List<Long> ids =
+        id != null
+            ? List.of(id)
+            : Stream.of(call.node().get("/v1/tasks", Task[].class))
+                .filter(task -> !task.isOver() && kinds.contains(task.work().kind()))
+                .map(Task::id)
+                .toList();
+    List<Task> tasks =
+        ids.stream()
+            .map(each ->
+                call.node().post("/v1/tasks/cancel", Map.of("id", each.toString()), Task.class))
+            .toList();
+    String report = tasks.stream().map(TaskCommands::cancelled).collect(Collectors.joining());
+    return call.nodetool()
+        .print(tasks, _ -> tasks.isEmpty() ? "no such task is running\n" : report);
+  }
+
+  @Command(description = "Shows table sizes, SSTables and tombstones.")
+  static int tablestats(
+      @Option(names = "-i", description = "show all tables except the named ones") boolean inverts,
+      @Option(
+              names = {"-s", "--sort"},
+              paramLabel = "KEY",
+              description = "such as space_used_live or sstable_count")
+          @Nullable String key,
+      @Option(
+              names = {"-t", "--top"},
+              paramLabel = "N",
+              description = "only the first N tables; needs --sort")
+          @Nullable Integer top,
+      @Mixin FormatOption format,
+      @Mixin TableArguments chosen) {
+    chosen.require(
+        key == null || SORT_KEYS.containsKey(key),
+        "--sort takes "
+            + String.join(", ", new TreeSet<>(SORT_KEYS.keySet()))
+            + "; for latencies, see 'tablehistograms'");
+    chosen.require(
+        top == null || (key != null && top > 0), "--top needs a positive number and --sort");
+    List<String> names = chosen.keyspacesOrNames();
+    Stream<TableInfo> tables = chosen.tables(inverts ? List.of() : names).stream();
+    if (inverts) {
+      tables = tables.filter(it -> !names.contains(it.keyspace()) && !names.contains(name(it)));
+    }
+    if (key != null) {
+      tables =
+          tables
+              .sorted(Objects.requireNonNull(SORT_KEYS.get(key)))
+              .limit(top == null ? Long.MAX_VALUE : top);
+    }
+    return format
+        .appliedTo(chosen.nodetool())
+        .print(tables.toList(), all -> Reports.tableStats(all.toArray(TableInfo[]::new)));
+  }
+
+  @Command(description = "Shows each table's directory.")
+  static int datapaths(@Mixin FormatOption format, @Mixin TableArguments chosen) {
+    String data = chosen.node().get("/v1/info", InfoAnswer.class).dataDirectory();
+    Map<String, String> paths = new TreeMap<>();
+    for (TableInfo table : chosen.tables(chosen.keyspacesOrNames())) {
+      paths.put(name(table), data + "/storage/tables/" + table.id());
+    }
+    StringBuilder report = new StringBuilder();
+    paths.forEach((table, path) -> report.append(table + "\n  " + path + "\n"));
+    return format.appliedTo(chosen.nodetool()).print(paths, _ -> report.toString());
+  }
+
+  @Command(
+      aliases = "profileload",
+      description = {
+        "Shows the most requested partitions.",
+        "Nodes sample continuously, and a request's weight halves every ten seconds."
+      })
+  static int toppartitions(
+      @Option(
+              names = "-k",
+              paramLabel = "N",
+              description = "how many (default: ${DEFAULT-VALUE})",
+              defaultValue = "10")
+          int count,
+      @Option(
+              names = "-a",
+              paramLabel = "SAMPLERS",
+              description = "READS, WRITES, or both (default)",
+              defaultValue = "READS,WRITES")
+          String samplers,
+      @Parameters(
+              paramLabel = "[KEYSPACE [TABLE]] [MILLIS]",
+              hideParamSyntax = true,
+              description = "the table (default: all), and how long to wait first")
+          @Nullable List<String> arguments,
+      @Mixin Invocation call) {
+    List<String> words = new ArrayList<>(arguments == null ? List.of() : arguments);
+    boolean waits = !words.isEmpty() && words.getLast().matches("\\d{1,9}");
+    long millis = waits ? Long.parseLong(words.removeLast()) : 0;
+    call.require(words.size() <= 2, "toppartitions takes one table: KEYSPACE TABLE MILLIS");
+    call.require(count >= 0, "-k must not be negative");
+    List<String> kinds = List.of(samplers.toUpperCase(Locale.ROOT).split(",", -1));
+    call.require(
+        Set.of("READS", "WRITES").containsAll(kinds),
+        "nodes sample only READS and WRITES; see also 'statements', 'largest' and 'transactions'");
+    boolean isBoth = Set.copyOf(kinds).size() == 2;
+    Map<String, String> parameters =
+        NodeTool.tables(
+            words.isEmpty() ? null : words.getFirst(), words.size() == 2 ? words.getLast() : null);
+    parameters.put("count", Integer.toString(isBoth ? count : Integer.MAX_VALUE));
+    Pause.millis(millis);
+    TopPartitions answer = call.node().get("/v1/toppartitions", parameters, TopPartitions.class);
+    ToDoubleFunction<TopPartition> share =
+        kinds.contains("READS") ? TopPartition::shareOfReads : TopPartition::shareOfWrites;
+    return call.nodetool()
+        .print(isBoth ? answer : ranked(answer, share, count), TopReport::partitions);
+  }
+
+  private static TopPartitions ranked(
+      TopPartitions all, ToDoubleFunction<TopPartition> share, int count) {
+    return new TopPartitions(
+        all.sampledReads(),
+        all.sampledWrites(),
+        all.partitions().stream()
+            .filter(each -> share.applyAsDouble(each) > 0)
+            .sorted(Comparator.comparingDouble(share).reversed())
+            .limit(count)
+            .toList());
+  }
+
+  @Command(description = "Shows the largest partitions, rows and collections.")
+  static int largest(
+      @Option(
+              names = "-k",
+              paramLabel = "N",
+              description = "how many by size, items and tombstones (default: ${DEFAULT-VALUE})",
+              defaultValue = "5")
+          int count,
+      @Mixin TableArguments chosen) {
+    List<Map<String, String>> requests = chosen.requests();
+    requests.forEach(each -> each.put("count", Integer.toString(count)));
+    return chosen
+        .nodetool()
+        .print(
+            chosen.fetch("/v1/largest", requests, Largest[].class),
+            all -> Reports.largest(all.toArray(Largest[]::new)));
+  }
+
+  @Command(
+      description = {
+        "Shows table latencies and partition sizes.",
+        "The latencies cover the time since the node started."
+      })
+  static int tablehistograms(@Mixin TableArguments chosen) {
+    return chosen
+        .nodetool()
+        .print(
+            chosen.fetch("/v1/tablehistograms", chosen.requests(), TableDistributions[].class),
+            all -> HistogramReports.tables(all.toArray(TableDistributions[]::new)));
+  }
+
+  @Command(description = "Lists a partition's replicas.")
+  static int getendpoints(@Mixin PartitionArguments chosen) {
+    return chosen
+        .nodetool()
+        .show("/v1/endpoints", chosen.parameters(), Endpoints.class, Reports::endpoints);
+  }
+
+  @Command(description = "Lists the SSTables that contain a partition.")
+  static int getsstables(@Mixin PartitionArguments chosen) {
+    return chosen
+        .nodetool()
+        .show(
+            "/v1/sstables",
+            chosen.parameters(),
+            PartitionFiles.class,
+            answer -> Reports.lines("", answer.sstables()));
+  }
+
+  /** The arguments {@code KEYSPACE TABLE KEY} or {@code KEYSPACE.TABLE KEY}. */
+  static final class PartitionArguments extends Invocation {
+    @Parameters(
+        paramLabel = "KEYSPACE TABLE KEY",
+        hideParamSyntax = true,
+        description = "separate the parts of a composite key with ':'")
+    private List<String> words = new ArrayList<>();
+
+    Map<String, String> parameters() {
+      boolean isDotted = words.size() == 2 && words.getFirst().contains(".");
+      require(isDotted || words.size() == 3, "name a table and a key: KEYSPACE TABLE KEY");
+      Map<String, String> parameters =
+          NodeTool.tables(words.get(0), isDotted ? null : words.get(1));
+      parameters.put("key", words.getLast());
+      return parameters;
+    }
+  }
+
+  /**
+   * The arguments that select tables: {@code shop}, {@code shop orders items} or {@code shop.orders
+   * bank}. No arguments select all tables.
+   */
+  static final class TableArguments extends Invocation {
+    @Parameters(
+        paramLabel = "TABLES",
+        description = "KEYSPACE [TABLE...], or KEYSPACE.TABLE... (default: all)")
+    private List<String> words = new ArrayList<>();
+
+    /** Returns each selection as {@code keyspace} or {@code keyspace.table}. */
+    List<String> names() {
+      return areQualified()
+          ? words
+          : words.stream().skip(1).map(table -> words.getFirst() + "." + table).toList();
+    }
+
+    /**
+     * Like {@link #names}, for commands that take several keyspaces in Cassandra. The schema
+     * decides whether {@code a b} means two keyspaces or one table.
+     */
+    List<String> keyspacesOrNames() {
+      return areQualified() || (!words.get(1).equals(words.get(0)) && isKeyspace(words.get(1)))
+          ? words
+          : names();
+    }
+
+    private boolean areQualified() {
+      return words.size() < 2 || words.stream().anyMatch(word -> word.contains("."));
+    }
+
+    private boolean isKeyspace(String name) {
+      return node().get("/v1/describecluster", Description.class).keyspaces().containsKey(name);
+    }
+
+    /**
+     * Returns the parameters of one request per selection, to which the caller may add. Checks the
+     * names first, so that a typo in the last one does not leave the command half done.
+     */
+    List<Map<String, String>> requests() {
+      if (names().size() > 1) {
+        tables(names());
+      }
+      return requests(names());
+    }
+
+    private static List<Map<String, String>> requests(List<String> names) {
+      return names.isEmpty()
+          ? List.of(NodeTool.tables(null, null))
+          : names.stream()
+              .distinct()
+              .filter(name -> names.stream().noneMatch(other -> name.startsWith(other + ".")))
+              .map(name -> NodeTool.tables(name, null))
+              .toList();
+    }
+
+    /** Fetches the named tables. Fails if one does not exist. */
+    List<TableInfo> tables(List<String> names) {
+      return fetch("/v1/tables", requests(names), TableInfo[].class);
+    }
+
+    /** Sends each request, and concatenates the answers. */
+    <T> List<T> fetch(String path, List<Map<String, String>> requests, Class<T[]> type) {
+      return requests.stream()
+          .flatMap(each -> Arrays.stream(node().get(path, each, type)))
+          .toList();
+    }
+  }
+}
