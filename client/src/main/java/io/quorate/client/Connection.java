@@ -334,6 +334,9 @@ final class Connection {
     if (config.compression()) {
       options.put(Request.Startup.COMPRESSION, Compression.NAME);
     }
+    if (!config.applicationName().isEmpty()) {
+      options.put(Request.Startup.APPLICATION_NAME, config.applicationName());
+    }
     if (config.batchWorkload()) {
       options.put(Request.Startup.WORKLOAD, Request.Startup.BATCH);
     }

@@ -44,6 +44,7 @@ public final class SessionBuilder {
   private int connectionsPerNode = 1;
   private boolean onlyContactPoints;
   private boolean remoteFailover;
+  private String applicationName = "";
   private boolean clientTimestamps;
   private boolean compression;
   private boolean batchWorkload;
@@ -198,6 +199,12 @@ public final class SessionBuilder {
     return this;
   }
 
+  /** Names this application in the console, nodetool and the slow query log (64 characters). */
+  public SessionBuilder applicationName(String name) {
+    applicationName = name;
+    return this;
+  }
+
   /** Compresses requests and results with LZ4. That helps if the network is slow. */
   public SessionBuilder compression() {
     compression = true;
@@ -273,6 +280,7 @@ public final class SessionBuilder {
     copy.connectionsPerNode = connectionsPerNode;
     copy.onlyContactPoints = onlyContactPoints;
     copy.remoteFailover = remoteFailover;
+    copy.applicationName = applicationName;
     copy.clientTimestamps = clientTimestamps;
     copy.compression = compression;
     copy.batchWorkload = batchWorkload;
@@ -312,6 +320,7 @@ public final class SessionBuilder {
         connectionsPerNode,
         onlyContactPoints,
         remoteFailover,
+        applicationName,
         clientTimestamps,
         compression,
         batchWorkload,

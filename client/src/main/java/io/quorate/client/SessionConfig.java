@@ -20,6 +20,7 @@ record SessionConfig(
     int connectionsPerNode,
     boolean onlyContactPoints,
     boolean remoteFailover,
+    String applicationName,
     boolean clientTimestamps,
     boolean compression,
     boolean batchWorkload,

@@ -22,6 +22,7 @@ public sealed interface Request {
     public static final String COMPRESSION = "COMPRESSION";
     public static final String DRIVER_NAME = "DRIVER_NAME";
     public static final String DRIVER_VERSION = "DRIVER_VERSION";
+    public static final String APPLICATION_NAME = "APPLICATION_NAME";
 
     /** With the value {@link #BATCH}, the connection is batch work. Other servers ignore it. */
     public static final String WORKLOAD = "QUORATE_WORKLOAD";
