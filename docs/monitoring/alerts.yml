@@ -28,10 +28,9 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: >-
-            One of 100 {{ $labels.kind }} requests to {{ $labels.instance }} takes longer than
-            {{ $value | humanizeDuration }}
-          description: >-
-            Open the dashboard, and follow "Find out why requests are slow" in the user guide.
+            The p99 latency of {{ $labels.kind }} requests on {{ $labels.instance }} is {{ $value |
+            humanizeDuration }}
+          description: "Run 'nodetool statements' and 'nodetool top' to find the cause."
       - alert: QuorateRequestsFail
         expr: >-
           sum by (instance) (
@@ -40,79 +39,75 @@ groups:
         for: 5m
         labels: {severity: critical}
         annotations:
-          summary: "{{ $labels.instance }} answers {{ $value | humanizePercentage }} with errors"
+          summary: "{{ $value | humanizePercentage }} of requests to {{ $labels.instance }} fail"
           description: >-
-            Run 'nodetool status' and start the nodes that are down; if all are up, look for a node
-            with problems in 'nodetool info'.
+            Run 'nodetool status' and start any nodes that are down. If all are up, check 'nodetool
+            top' for other problems.
       - alert: QuorateOverloaded
         expr: >-
           sum by (instance) (rate(quorate_request_errors_total{error="overloaded"}[5m])) > 0
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} refuses requests, because it has no time or memory, or a partition is hot"
+          summary: "{{ $labels.instance }} is rejecting requests as overloaded"
           description: >-
-            Send fewer or smaller requests at once, or add nodes; if only one node is overloaded,
-            look for a table or partition that gets most of the requests.
+            Run 'nodetool statements' to find the source of the load. Reduce its concurrency or
+            request size, or add nodes.
       - alert: QuorateHotPartition
         expr: quorate_problems{problem="QuorateHotPartition"} > 0
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: >-
-            One partition gets more than a quarter of the requests to {{ $labels.instance }}
+          summary: "One partition receives over a quarter of the requests to {{ $labels.instance }}"
           description: >-
-            Spread its rows over several partitions, or cache them in the application: more nodes do
-            not help, because each replica has the whole partition.
+            Run 'nodetool statements' to find the client. Split the partition, or cache its rows in
+            the application. Adding nodes does not help.
       - alert: QuorateTransactionBlocked
         expr: quorate_problems{problem="QuorateTransactionBlocked"} > 0
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: "a transaction blocks rows on {{ $labels.instance }}"
+          summary: "A transaction is blocking rows on {{ $labels.instance }}"
           description: >-
             Start the replicas that are down, or remove them if they are lost. The transaction then
-            ends by itself; 'nodetool transactions' shows the blocked rows.
+            finishes automatically. 'nodetool transactions' lists the blocked rows.
       - alert: QuorateTombstones
         expr: quorate_problems{problem="QuorateTombstones"} > 0
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "Reads on {{ $labels.instance }} pass thousands of deleted rows, and return few"
+          summary: "Reads on {{ $labels.instance }} scan thousands of tombstones"
           description: >-
-            Read from the first row that still exists, or begin a new partition each hour or day, so
-            that reads do not pass the rows that were deleted.
+            Run 'nodetool statements' to find the query and its client. Start reads at the first
+            live row, or use a new partition every hour or day.
       - alert: QuorateCursorExpires
         expr: quorate_problems{problem="QuorateCursorExpires"} > 0
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "A consumer of a change feed is far behind on {{ $labels.instance }}"
+          summary: "A change feed consumer is far behind on {{ $labels.instance }}"
           description: >-
-            Start the consumer, or divide the table among more consumers. To give it more time,
-            raise change_feed_retention with 'nodetool settings set'.
+            Start the consumer, or add consumers. To buy time, raise change_feed_retention with
+            'nodetool settings set'.
       - alert: QuorateLargeData
         expr: quorate_problems{problem="QuorateLargeData"} > 0
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: >-
-            A partition, row or collection on {{ $labels.instance }} is too large, or has too many
-            tombstones
+          summary: "A partition, row or collection on {{ $labels.instance }} exceeds a guardrail"
           description: >-
-            Run 'nodetool largest' to see the keys. Add a column to the partition key, such as the
-            day, and store the elements of a large collection as rows.
+            Run 'nodetool largest' to see the keys. Add a column such as the day to the partition
+            key, and store large collections as rows.
 
       - alert: QuorateFutureTimestamps
         expr: quorate_problems{problem="QuorateFutureTimestamps"} > 0
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: >-
-            A table on {{ $labels.instance }} has timestamps that are more than an hour in the future
+          summary: "A table on {{ $labels.instance }} has timestamps in the future"
           description: >-
-            Correct the client that sends these timestamps. Then write the rows into a new table, or
-            restore the table to a time before the mistake; docs/clocks.md has the steps.
+            Fix the client that sends these timestamps. Then copy the rows to a new table, or
+            restore the table to an earlier time; see docs/clocks.md.
 
   - name: quorate-nodes
     rules:
@@ -121,54 +116,75 @@ groups:
         for: 5m
         labels: {severity: critical}
         annotations:
-          summary: "{{ $labels.instance }} serves no clients, or does not answer Prometheus"
+          summary: "{{ $labels.instance }} is not serving clients, or cannot be scraped"
           description: >-
-            Start the node if it is down; if it runs, 'nodetool info' shows its state, and the end
-            of its log the reason.
+            Start the node if it is down. Otherwise check 'nodetool info' and the end of its log.
       - alert: QuorateNodeDown
         expr: max by (job) (quorate_nodes_known - quorate_nodes_alive) > 0
         for: 2m
         labels: {severity: critical}
         annotations:
-          summary: "{{ $value }} nodes are down, or cannot be reached"
+          summary: "{{ $value }} nodes are down or unreachable"
+          description: "Run 'nodetool status' to see which nodes are down, and start them."
+      - alert: QuorateQuorumAtRisk
+        expr: max by (job) (quorate_problems{problem="QuorateQuorumAtRisk"}) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "One more failure would lose a quorum"
           description: >-
-            Run 'nodetool status' to see which nodes are down, and start them.
+            Start or replace the nodes that are down. Do not restart any other node until then.
+      - alert: QuorateChangeStalled
+        expr: max by (job) (quorate_problems{problem="QuorateChangeStalled"}) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "A topology or replication change is stalled"
+          description: >-
+            Run 'nodetool cluster status' to see what the change is waiting for. Start that node, or
+            cancel the change.
+      - alert: QuorateCpuStarved
+        expr: quorate_problems{problem="QuorateCpuStarved"} > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} is short of CPU time"
+          description: >-
+            Move other processes off the machine, raise the container's CPU limit, or use dedicated
+            cores. 'nodetool top' shows the waits.
       - alert: QuorateNodeSick
         expr: quorate_problems{problem="QuorateNodeSick"} > 0
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: >-
-            {{ $labels.instance }} reports a node that is much slower than the others
+          summary: "{{ $labels.instance }} reports a node that is much slower than its peers"
           description: >-
-            Run 'nodetool status' to see the node and the reason. Check its disk, its network and
-            its CPU, or stop it: requests avoid it where they can.
+            Run 'nodetool status' to identify the node. Check its disk, network and CPU, or stop it.
+            Requests already avoid it where possible.
       - alert: QuorateLinkSlow
         expr: quorate_problems{problem="QuorateLinkSlow"} > 0
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: >-
-            {{ $labels.instance }} has a slow link to another node
+          summary: "{{ $labels.instance }} has a slow link to another node"
           description: >-
-            Run 'nodetool status' to see the two nodes, and check the network between them.
+            Run 'nodetool status' to identify the two nodes, and check the network between them.
       - alert: QuorateLinkBroken
         expr: quorate_problems{problem="QuorateLinkBroken"} > 0
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: >-
-            Messages between {{ $labels.instance }} and another node that is up do not arrive
+          summary: "Messages between {{ $labels.instance }} and another live node are being lost"
           description: >-
-            Run 'nodetool status' to see the two nodes, and check the firewalls and the routes
+            Run 'nodetool status' to identify the two nodes, and check the firewalls and routes
             between them.
       - alert: QuorateClockWrong
         expr: abs(quorate_clock_offset_seconds) > 0.5
         for: 1m
         labels: {severity: warning}
         annotations:
-          summary: "The clock of {{ $labels.instance }} differs from the clocks of the other nodes"
-          description: Synchronise the clock of the machine, for example with chrony.
+          summary: "The clock on {{ $labels.instance }} is out of sync"
+          description: "Synchronise the machine's clock, for example with chrony."
       - alert: QuorateCertificateExpires
         expr: quorate_problems{problem="QuorateCertificateExpires"} > 0
         for: 10m
@@ -176,56 +192,55 @@ groups:
         annotations:
           summary: "The certificate of {{ $labels.instance }} expires soon"
           description: >-
-            Replace the files of the certificate and its key; the node reads them without a restart.
+            Replace the certificate and key files. The node reloads them without a restart.
       - alert: QuorateCertificateNotLoaded
         expr: quorate_problems{problem="QuorateCertificateNotLoaded"} > 0
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} cannot use its changed certificates"
+          summary: "{{ $labels.instance }} cannot load its new certificates"
           description: >-
-            Correct the file that 'nodetool info' names: the node would not start with it.
+            Fix the file that 'nodetool info' names, or the node's next start will fail.
       - alert: QuorateHintsWaiting
         expr: quorate_hints_oldest_seconds > 3600
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} has had writes for another node for more than an hour"
+          summary: "{{ $labels.instance }} has hints that are over an hour old"
           description: >-
-            Run 'nodetool status' and start the node that is down; if all are up, look in the log of
-            this node for the reason why it cannot deliver its hints.
+            Run 'nodetool status' and start any nodes that are down. If all are up, check this
+            node's log for hint delivery errors.
       - alert: QuorateHintsRefused
         expr: quorate_problems{problem="QuorateHintsRefused"} > 0
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} has not kept the writes that another node missed"
-          description: >-
-            Start the node. It then gets the writes from the other replicas.
+          summary: "{{ $labels.instance }} could not keep hints for another node"
+          description: "Start the node. It will fetch the missed writes from the other replicas."
       - alert: QuorateRepairLate
         expr: quorate_problems{problem="QuorateRepairLate"} > 0
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} reports that replicas have not been compared for hours"
+          summary: "{{ $labels.instance }} reports that repair is overdue"
           description: >-
-            Run 'nodetool repair status' to see which node the others wait for, and why.
+            Run 'nodetool repair status' to see which node is holding up the round, and why.
       - alert: QuorateCanaryLost
         expr: quorate_problems{problem="QuorateCanaryLost"} > 0
         labels: {severity: critical}
         annotations:
-          summary: "A write that a quorum had acknowledged to {{ $labels.instance }} is lost"
+          summary: "A write that a quorum acknowledged to {{ $labels.instance }} was lost"
           description: >-
-            Run 'nodetool status' to see the replicas of the row. Replace the node whose disk has
-            lost writes, or whose data directory was restored from an older copy.
+            Run 'nodetool status' to see the row's replicas. Replace the node whose disk lost
+            writes, or whose data directory was restored from an old copy.
       - alert: QuorateCanaryLate
         expr: quorate_problems{problem="QuorateCanaryLate"} > 0
         for: 1m
         labels: {severity: warning}
         annotations:
-          summary: "Writes or reads at QUORUM through {{ $labels.instance }} are slow, or fail"
+          summary: "QUORUM requests through {{ $labels.instance }} are slow or failing"
           description: >-
-            Run 'nodetool status' and start the nodes that are down. If all nodes are up, look for a
-            slow disk or a slow network, first at the nodes that report other problems.
+            Run 'nodetool status' and start any nodes that are down. If all are up, look for a slow
+            disk or network, starting with nodes that report other problems.
 
   - name: quorate-metadata
     rules:
@@ -234,26 +249,44 @@ groups:
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: "{{ $labels.instance }} sees no leader, so the schema and nodes cannot change"
+          summary: "{{ $labels.instance }} sees no metadata leader"
           description: >-
-            Run 'nodetool metadata status' to see which voting nodes do not answer, and start them.
+            Run 'nodetool metadata status' to see which voters are unreachable, and start them.
+      - alert: QuorateFrequentElections
+        expr: max by (job) (quorate_problems{problem="QuorateFrequentElections"}) > 0
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "The metadata ring keeps changing its leader"
+          description: >-
+            Run 'nodetool events' to see the elections. Unless restarts explain them, check the
+            voters for network faults, slow disks and long pauses.
+      - alert: QuorateMetadataLag
+        expr: max by (job) (quorate_problems{problem="QuorateMetadataLag"}) > 0
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "A live node is behind the metadata log"
+          description: >-
+            Run 'nodetool raft status' on the leader. Check the lagging node's disk and its link to
+            the leader.
       - alert: QuorateMetadataMemberFailed
         expr: quorate_raft_failed == 1
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: "{{ $labels.instance }} takes no part in the metadata ring"
+          summary: "{{ $labels.instance }} has dropped out of the metadata ring"
           description: >-
-            Read the reason in the log of the node, make room on its disk or repair the disk, and
-            restart the node.
+            Check the node's log for the cause. Free up space or repair the disk, then restart the
+            node.
       - alert: QuorateSchemaDisagreement
         expr: quorate_problems{problem="QuorateSchemaDisagreement"} > 0
         for: 1m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} and another node have different versions of the schema"
+          summary: "{{ $labels.instance }} and another node have different schema versions"
           description: >-
-            Run 'nodetool describecluster' to see the versions, and restart the nodes that stay
+            Run 'nodetool describecluster' to compare the versions, and restart any nodes that stay
             behind.
 
   - name: quorate-storage
@@ -263,16 +296,16 @@ groups:
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: "{{ $labels.instance }} refuses writes, because its disk is full or has failed"
+          summary: "{{ $labels.instance }} is refusing writes"
           description: >-
-            Make room on the disk of the data directory, and the node takes writes again by itself;
-            'nodetool info' names any other reason.
+            Free up space on the data disk; writes resume automatically. 'nodetool info' shows any
+            other cause.
       - alert: QuorateCommitLogFailed
         expr: quorate_commitlog_poisoned == 1
         labels: {severity: critical}
         annotations:
-          summary: "A sync of the commit log of {{ $labels.instance }} has failed"
-          description: Restart the node, and replace its disk if this happens again.
+          summary: "A commit log sync failed on {{ $labels.instance }}"
+          description: "Restart the node, and replace its disk if this happens again."
       - alert: QuorateDiskSlow
         expr: >-
           rate(quorate_commitlog_sync_seconds_sum[5m])
@@ -281,63 +314,61 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: >-
-            A sync of the disk of {{ $labels.instance }} takes {{ $value | humanizeDuration }}
+          summary: "Disk syncs on {{ $labels.instance }} take {{ $value | humanizeDuration }}"
           description: >-
-            Look for other programs that use the disk of the data directory, and replace the disk if
-            there are none: each write waits for it.
+            Check for other processes using the data disk. If there are none, replace the disk:
+            every write waits for it.
       - alert: QuorateDiskErrors
         expr: sum by (instance) (increase(quorate_disk_errors_total[1h])) > 0
         labels: {severity: critical}
         annotations:
-          summary: "Operations of the disk of {{ $labels.instance }} have failed"
-          description: >-
-            Read the errors in the log of the node, and replace the disk if they go on.
+          summary: "Disk operations have failed on {{ $labels.instance }}"
+          description: "Check the node's log for the errors, and replace the disk if they continue."
       - alert: QuorateDiskSpaceLow
         expr: quorate_disk_usable_share < 0.1
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $value | humanizePercentage }} of the disk of {{ $labels.instance }} is free"
+          summary: >-
+            The disk on {{ $labels.instance }} is only {{ $value | humanizePercentage }} free
           description: >-
-            Delete files that are not needed, use a larger disk, or add nodes: compaction needs free
-            space.
+            Delete unneeded files, enlarge the disk, or add nodes. Compaction needs free space.
       - alert: QuorateFilesDamaged
         expr: increase(quorate_corruptions_total[1h]) > 0
         labels: {severity: critical}
         annotations:
-          summary: "{{ $labels.instance }} has found damaged files"
+          summary: "{{ $labels.instance }} has found corrupt files"
           description: >-
-            Check the disk. The node fetches the damaged rows from the other replicas;
-            'nodetool tasks list' shows whether it succeeds.
+            Check the disk. The node refetches the damaged rows from other replicas; follow its
+            progress with 'nodetool tasks list'.
       - alert: QuorateWorkSetAside
         expr: quorate_problems{problem="QuorateWorkSetAside"} > 0
         for: 5m
         labels: {severity: critical}
         annotations:
-          summary: "Background work on {{ $labels.instance }} fails on a partition or a file"
+          summary: "Background work on {{ $labels.instance }} keeps failing on a partition or file"
           description: >-
-            Read the exception in the log of the node, and report it as a bug. If the node has run
-            out of memory, give it a larger heap. Then run 'nodetool scrub' to try the work again.
+            Report the exception in the node's log as a bug. If the node ran out of memory, increase
+            its heap. Then run 'nodetool scrub' to retry.
       - alert: QuorateWritesSlowed
         expr: quorate_problems{problem="QuorateWritesSlowed"} > 0
         for: 30s
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} slows writes down, so that its disk can follow"
+          summary: "{{ $labels.instance }} is throttling writes so that its disk can keep up"
           description: >-
-            Write less, or add nodes. If the disk has time left, remove the limit
-            compaction_throughput, or raise concurrent_compactors. If only one node is behind, check
+            Reduce the write rate, or add nodes. If the disk has spare capacity, unset
+            compaction_throughput or raise concurrent_compactors. If only one node is behind, check
             its disk.
       - alert: QuorateCompactionBehind
         expr: quorate_compactions_pending > 0
         for: 1h
         labels: {severity: warning}
         annotations:
-          summary: "Compaction on {{ $labels.instance }} does not keep up with writes"
+          summary: "Compaction on {{ $labels.instance }} is not keeping up with writes"
           description: >-
-            Check that the disk has free space, and that auto_compaction is on. Remove the limit
-            compaction_throughput if it is set; otherwise add nodes.
+            Check that the disk has free space and that auto_compaction is on. Unset
+            compaction_throughput, or add nodes.
       - alert: QuorateArchiveLate
         expr: quorate_archive_lag_seconds > 120
         for: 1m
@@ -345,22 +376,22 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} cannot archive its commit log"
           description: >-
-            Read the reason in 'nodetool info', and check the credentials, the space and the speed
-            of the store. The node keeps the log on its own disk for a while.
+            See 'nodetool info' for the cause, and check the store's credentials, free space and
+            speed. The node keeps the log locally for a while.
       - alert: QuorateArchiveGap
         expr: increase(quorate_archive_gaps_total[1h]) > 0
         labels: {severity: warning}
         annotations:
-          summary: "the archived commit log of {{ $labels.instance }} has a gap"
+          summary: "The commit log archive of {{ $labels.instance }} has a gap"
           description: >-
-            Make a backup, so that later times can be restored. 'nodetool restore --times' shows
-            whether the logs of other nodes cover the gap.
+            Take a backup, so that later points in time can be restored. 'nodetool restore --times'
+            shows whether other nodes' logs cover the gap.
       - alert: QuorateSnapshotOld
         expr: quorate_snapshot_age_seconds > 2 * 86400
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} has no snapshot of the last two days"
-          description: Find out why the job that takes snapshots has not run, and start it.
+          summary: "The newest snapshot on {{ $labels.instance }} is over two days old"
+          description: "Find out why the snapshot job has not run, and start it."
       - alert: QuorateBackupOld
         expr: >-
           (time() - max by (job) (quorate_backup_timestamp_seconds > 0) > 2 * 86400
@@ -368,33 +399,34 @@ groups:
           or max by (job) (quorate_problems{problem="QuorateBackupOld"}) > 0
         labels: {severity: warning}
         annotations:
-          summary: The last complete backup of the cluster is too old
+          summary: "The last complete backup is too old"
           description: >-
-            Run 'nodetool backup status' to see why the backups fail, or which node they wait for.
+            Run 'nodetool backup status' to see why backups are failing, or which node they are
+            waiting for.
       - alert: QuorateBackupFailed
         expr: max by (job) (quorate_problems{problem="QuorateBackupFailed"}) > 0
         labels: {severity: warning}
         annotations:
-          summary: The last backup of the cluster has failed
+          summary: "The last backup failed"
           description: >-
-            Remove the cause that 'nodetool backup status' shows. The next complete backup ends this
+            Fix the cause that 'nodetool backup status' shows. The next complete backup clears this
             alert.
       - alert: QuorateBackupDamaged
         expr: max by (job) (quorate_problems{problem="QuorateBackupDamaged"}) > 0
         labels: {severity: warning}
         annotations:
-          summary: A backup has a damaged or missing object
+          summary: "A backup has a damaged or missing object"
           description: >-
-            Make a new backup, which uploads the files again. Then remove the damaged ones with
+            Take a new backup, which uploads the files again. Then remove the damaged ones with
             'nodetool backup delete'.
       - alert: QuorateBackupStoreFails
         expr: quorate_problems{problem="QuorateBackupStoreFails"} > 0
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} cannot use the store of backups"
+          summary: "{{ $labels.instance }} cannot use the backup store"
           description: >-
-            Check the credentials of this node, its connection to the store, and the free space
-            there; 'nodetool info' has the error.
+            Check this node's credentials, its connection to the store, and the store's free space.
+            'nodetool info' shows the error.
       - alert: QuorateRestoreDrillOld
         expr: >-
           time() - max by (job) (quorate_restore_drill_timestamp_seconds) > 30 * 86400
@@ -402,5 +434,5 @@ groups:
         for: 1d
         labels: {severity: warning}
         annotations:
-          summary: "No backup was restored in the last 30 days, so nobody knows whether they work"
-          description: Run 'quorate drill restore' on a machine that has the backups.
+          summary: "No restore has been tested in the last 30 days"
+          description: "Run 'quorate drill restore' on a machine with access to the backups."

@@ -35,6 +35,11 @@ tests:
       - {series: 'quorate_problems{instance="a", problem="QuorateWritesSlowed"}', values: '0x10 1x120'}
       - {series: 'quorate_problems{instance="a", problem="QuorateNodeSick"}', values: '0x10 1x120'}
       - {series: 'quorate_problems{instance="a", problem="QuorateLinkSlow"}', values: '0x10 1x120'}
+      - {series: 'quorate_problems{instance="a", problem="QuorateMetadataLag"}', values: '0x10 1x120'}
+      - {series: 'quorate_problems{instance="a", problem="QuorateFrequentElections"}', values: '0x10 1x120'}
+      - {series: 'quorate_problems{instance="a", problem="QuorateCpuStarved"}', values: '0x10 1x120'}
+      - {series: 'quorate_problems{instance="a", problem="QuorateChangeStalled"}', values: '0x10 1x120'}
+      - {series: 'quorate_problems{instance="a", problem="QuorateQuorumAtRisk"}', values: '0x10 1x120'}
       - {series: 'quorate_problems{instance="a", problem="QuorateLinkBroken"}', values: '0x10 1x120'}
       - {series: 'quorate_problems{instance="a", problem="QuorateCursorExpires"}', values: '0x10 1x120'}
       - {series: 'quorate_problems{instance="a", problem="QuorateLargeData"}', values: '0x10 1x120'}
@@ -58,6 +63,8 @@ tests:
       - expr: count by (alertname) (ALERTS{alertstate="firing"})
         eval_time: 14m
         exp_samples:
+          - {labels: '{alertname="QuorateFrequentElections"}', value: 1}
+          - {labels: '{alertname="QuorateMetadataLag"}', value: 1}
           - {labels: '{alertname="QuorateCanaryLate"}', value: 1}
           - {labels: '{alertname="QuorateCanaryLost"}', value: 1}
           - {labels: '{alertname="QuorateClockWrong"}', value: 1}
@@ -92,6 +99,11 @@ tests:
           - {labels: '{alertname="QuorateHotPartition"}', value: 1}
           - {labels: '{alertname="QuorateNodeSick"}', value: 1}
           - {labels: '{alertname="QuorateLinkSlow"}', value: 1}
+          - {labels: '{alertname="QuorateMetadataLag"}', value: 1}
+          - {labels: '{alertname="QuorateFrequentElections"}', value: 1}
+          - {labels: '{alertname="QuorateCpuStarved"}', value: 1}
+          - {labels: '{alertname="QuorateChangeStalled"}', value: 1}
+          - {labels: '{alertname="QuorateQuorumAtRisk"}', value: 1}
           - {labels: '{alertname="QuorateLinkBroken"}', value: 1}
           - {labels: '{alertname="QuorateMetadataMemberFailed"}', value: 1}
           - {labels: '{alertname="QuorateNoMetadataLeader"}', value: 1}

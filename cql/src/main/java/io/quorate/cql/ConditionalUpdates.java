@@ -80,7 +80,7 @@ final class ConditionalUpdates {
       return;
     }
     ConditionalStatement statement = new ConditionalStatement(statements, values, context, key);
-    if (context.shedsLoad(statement.table(), context.coordinator().token(key), 0)) {
+    if (context.shedsLoad(statement.table(), context.coordinator().token(key), key)) {
       return;
     }
     context.largeData().checkPartition(statement.table(), key, context);
@@ -179,7 +179,9 @@ final class ConditionalUpdates {
       answer.weighs(PARTITION_WEIGHT * parts.size());
       context.coordinator().transact(id, requestId != null, transaction, serial, request, outcome);
     } else if (!context.shedsLoad(
-        parts.getFirst().table(), context.coordinator().token(parts.getFirst().key()), 0)) {
+        parts.getFirst().table(),
+        context.coordinator().token(parts.getFirst().key()),
+        parts.getFirst().key())) {
       context
           .coordinator()
           .decide(

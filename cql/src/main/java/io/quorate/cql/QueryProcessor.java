@@ -176,6 +176,11 @@ public final class QueryProcessor {
    */
   public void abandon(ClientState client) {
     client.close();
+    dropAbandoned();
+  }
+
+  /** Ends the abandoned or cancelled scans that are queued on the calling shard. */
+  public void dropAbandoned() {
     reads.dropAbandoned();
   }
 
@@ -360,7 +365,7 @@ public final class QueryProcessor {
               Errors.answering(
                   back,
                   () -> {
-                    client.requireOpen();
+                    client.requireWanted(answer);
                     PlanSize size =
                         new PlanSize(new ParserMemory((long) PARSER_BYTES * maxStatementLength));
                     T planned = planning.apply(size);

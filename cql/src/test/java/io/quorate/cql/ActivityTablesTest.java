@@ -52,6 +52,7 @@ class ActivityTablesTest {
         "system_views.clients",
         "system_views.disk_usage",
         "system_views.settings",
+        "system_views.queries",
         "system_views.sstable_tasks"
       })
   void aRoleNeedsAPermissionOnTheTableOrOnTheNodes(String table) {

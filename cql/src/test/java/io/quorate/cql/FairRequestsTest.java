@@ -3,6 +3,7 @@ package io.quorate.cql;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.cql.request.ClientState;
+import io.quorate.cql.request.ResponseReceiver;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.QueryParameters;
 import io.quorate.protocol.Request;
@@ -84,6 +85,37 @@ class FairRequestsTest {
     cql.shards.run();
     assertThat(answers).hasSize(16).allMatch(Response.Failure.class::isInstance);
     assertThat(cql.coordinator.reads).isEqualTo(running);
+  }
+
+  @Test
+  void aCancelledScanEndsWhetherItRunsOrWaitsAndTheOthersGoOn() {
+    cql.execute("UPDATE t SET d = 1 WHERE k IN ? AND c = 1", numbers(5_000));
+    class Cancellable implements ResponseReceiver {
+      boolean isCancelled;
+
+      @Override
+      public boolean isCancelled() {
+        return isCancelled;
+      }
+
+      @Override
+      public void accept(Response response) {
+        answers.add(response);
+      }
+    }
+    Cancellable both = new Cancellable();
+    Request scan =
+        new Request.Query("SELECT count(*) FROM t", QueryParameters.of(ConsistencyLevel.ONE));
+    cql.coordinator.deliversRanges = heldReads::add;
+    cql.processor.process(scan, cql.client, both);
+    slowScans();
+    cql.processor.process(scan, cql.client, both);
+    both.isCancelled = true;
+    cql.processor.dropAbandoned();
+    assertThat(answers).hasSize(1);
+    heldReads.forEach(Runnable::run);
+    cql.shards.run();
+    assertThat(answers).hasSize(18).filteredOn(Response.Failure.class::isInstance).hasSize(2);
   }
 
   @Test

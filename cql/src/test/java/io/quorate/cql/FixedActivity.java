@@ -21,6 +21,11 @@ final class FixedActivity implements NodeActivity {
   }
 
   @Override
+  public void queries(Consumer<List<QueryRow>> answer) {
+    answer.accept(List.of());
+  }
+
+  @Override
   public Map<UUID, Long> diskBytes() {
     return diskBytes;
   }

@@ -134,7 +134,8 @@ class GuardrailsTest {
     }
     assertThat(warnings("SELECT * FROM t WHERE k = 1 AND c < 2")).isEmpty();
     assertThat(warnings("SELECT * FROM t WHERE k = 1 AND c < 3"))
-        .containsExactly("Read 3 tombstones of table ks.t (see tombstone_warn_threshold)");
+        .containsExactly(
+            "Read 3 tombstones of table ks.t, all in partition k = 1 (see tombstone_warn_threshold)");
     assertThat(cql.query("SELECT * FROM t"))
         .isInstanceOfSatisfying(
             Response.Failure.class,

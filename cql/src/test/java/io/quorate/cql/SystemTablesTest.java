@@ -259,7 +259,7 @@ class SystemTablesTest {
     assertThat(cql.rows("DESCRIBE FULL SCHEMA"))
         .anyMatch(row -> row.contains("CREATE KEYSPACE system_schema "))
         .filteredOn(row -> row.startsWith("'system_views'"))
-        .hasSize(11)
+        .hasSize(12)
         .allMatch(row -> row.contains("'/*\nWarning: ") && row.endsWith(";\n*/'"));
   }
 

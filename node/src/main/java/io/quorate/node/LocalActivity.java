@@ -6,8 +6,10 @@ import io.quorate.environment.FileFailure;
 import io.quorate.environment.Shard;
 import io.quorate.environment.Shards;
 import io.quorate.gossip.Membership;
+import io.quorate.node.clients.ClientIdentity;
 import io.quorate.node.clients.Clients;
 import io.quorate.node.clients.ConnectedClient;
+import io.quorate.node.clients.RunningRequest;
 import io.quorate.node.core.NodeCore;
 import io.quorate.node.data.HintedHandoff;
 import io.quorate.node.state.Tasks;
@@ -71,12 +73,36 @@ final class LocalActivity implements NodeActivity {
         client.isReady(),
         client.role().isEmpty() && client.isReady() ? "anonymous" : given(client.role()),
         client.keyspace(),
+        client.application(),
         given(client.driverName()),
         given(client.driverVersion()),
         client.protocolVersion(),
         client.requests(),
         client.tlsProtocol(),
         client.cipherSuite());
+  }
+
+  @Override
+  public void queries(Consumer<List<QueryRow>> answer) {
+    Shard here = shards.currentOrFirst();
+    Objects.requireNonNull(clients)
+        .running(
+            Clients.MAX_LISTED_REQUESTS,
+            running ->
+                here.execute(
+                    () -> answer.accept(running.stream().map(LocalActivity::query).toList())));
+  }
+
+  private static QueryRow query(RunningRequest request) {
+    ClientIdentity client = request.client();
+    return new QueryRow(
+        request.id(),
+        request.queuedMicros(),
+        request.runningMicros(),
+        request.statement(),
+        new InetSocketAddress(InetAddress.ofLiteral(client.host()), request.port()),
+        given(client.role()),
+        given(client.application()));
   }
 
   private static @Nullable String given(String text) {

@@ -91,6 +91,11 @@ public final class EngineStatus {
     return flush.completedNanos.sum();
   }
 
+  /** The monotonic time at which the last of these flushes ended, if there was one. */
+  public long lastFlushNanos() {
+    return flush.lastCompletedNanos;
+  }
+
   /** Number of syncs of the commit log since the start. */
   public long commitLogSyncs() {
     return commitLog.syncs();

@@ -86,6 +86,7 @@ final class MemtableFlush implements FileTransfers.Flushes {
   final LongAdder completed = new LongAdder();
 
   final LongAdder completedNanos = new LongAdder();
+  volatile long lastCompletedNanos;
 
   /** The number of callers and tasks that wait. */
   private final AtomicInteger awaited = new AtomicInteger();
@@ -663,8 +664,9 @@ final class MemtableFlush implements FileTransfers.Flushes {
     }
 
     private void succeeded() {
+      lastCompletedNanos = environment.clock().nanos();
       completed.increment();
-      completedNanos.add(environment.clock().nanos() - sinceNanos);
+      completedNanos.add(lastCompletedNanos - sinceNanos);
       queue.backoff.reset();
       queue.isBackingOff = false;
       noteFailure(queue.table, null);

@@ -5,6 +5,7 @@ import io.quorate.cql.expression.RowSource;
 import io.quorate.cql.expression.WantedCells;
 import io.quorate.cql.request.ExecutionContext;
 import io.quorate.cql.request.RequestException;
+import io.quorate.cql.request.TombstoneCount;
 import io.quorate.cql.where.RowFilter;
 import io.quorate.metadata.schema.ColumnMetadata;
 import io.quorate.sstable.row.FragmentMerger;
@@ -152,6 +153,7 @@ public final class LockedSelect {
     RowSource source = new RowSource(plan.slots(), row);
     ReadLimits rows =
         new ReadLimits(slices, readsStatic, false, Integer.MAX_VALUE, context.nowSeconds());
+    TombstoneCount tombstones = new TombstoneCount();
     long left = limit;
     for (int i = 0; i < keys.size() && left > 0; i++) {
       byte[] key = keys.get(i);
@@ -161,7 +163,8 @@ public final class LockedSelect {
       source.begin(context.coordinator().token(key), key, own, plan.reversed());
       left -= select(source, row, Math.min(left, perPartitionLimit), out);
       source.requireDecided();
-      context.guardrails().limitTombstones(source.deletedRows(), plan.table(), context);
+      tombstones.update(context.coordinator().token(key), key, source.deletedRows());
+      context.guardrails().limitTombstones(tombstones, plan.table(), context);
     }
   }
 

@@ -100,7 +100,8 @@ public final class Reads {
       scan(plan, context, knownMetadata);
       return;
     }
-    if (keys.size() == 1 && context.shedsLoad(plan.table(), keys.getFirst().token(), 0)) {
+    if (keys.size() == 1
+        && context.shedsLoad(plan.table(), keys.getFirst().token(), keys.getFirst().key())) {
       return;
     }
     long deadlineNanos = context.deadlineNanos(timeouts.get().readMillis());
@@ -133,7 +134,7 @@ public final class Reads {
         context.receiver());
   }
 
-  /** Ends the scans that a closed connection has waiting. Called on its shard. */
+  /** Ends the queued scans of this shard that were cancelled, or whose connection is closed. */
   public void dropAbandoned() {
     int shard = shards.currentOrFirst().index();
     scans.get(shard).dropAbandoned();
@@ -167,7 +168,7 @@ public final class Reads {
     (plan.usesIndex() || plan.changes() != null ? searches : scans)
         .get(here.index())
         .add(
-            context.client(),
+            context,
             last -> {
               Trace trace = answer.trace();
               if (trace != null) {
@@ -179,7 +180,6 @@ public final class Reads {
                 FeedExecution.start(plan, context, deadlineNanos, knownMetadata, last);
               }
             },
-            context.parameters().consistency(),
             deadlineNanos - context.clock().nanos(),
             context.client().admitScan(answer));
   }

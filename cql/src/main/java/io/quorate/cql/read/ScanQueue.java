@@ -1,7 +1,7 @@
 package io.quorate.cql.read;
 
 import io.quorate.coordinator.request.RequestFailure;
-import io.quorate.cql.request.ClientState;
+import io.quorate.cql.request.ExecutionContext;
 import io.quorate.cql.request.RequestException;
 import io.quorate.environment.Shard;
 import io.quorate.environment.ShardTurns;
@@ -57,16 +57,20 @@ final class ScanQueue {
   }
 
   private static final class Waiting {
-    final ClientState client;
+    final ExecutionContext context;
     final Scan scan;
     final Consumer<Response> answer;
     Timer timeout = () -> {};
     boolean hasEnded;
 
-    Waiting(ClientState client, Scan scan, Consumer<Response> answer) {
-      this.client = client;
+    Waiting(ExecutionContext context, Scan scan, Consumer<Response> answer) {
+      this.context = context;
       this.scan = scan;
       this.answer = answer;
+    }
+
+    boolean isAbandoned() {
+      return context.client().hasAbandoned(context.receiver());
     }
   }
 
@@ -76,19 +80,11 @@ final class ScanQueue {
     this.maxRunning = maxRunning;
   }
 
-  /**
-   * Starts a scan now, or when others have ended. These may have a much longer time limit.
-   *
-   * @param level the level of the scan, for the error if it cannot start in time
-   */
-  void add(
-      ClientState client,
-      Scan scan,
-      ConsistencyLevel level,
-      long leftNanos,
-      Consumer<Response> answer) {
-    Places places = byWorkload.computeIfAbsent(client.workload(), Places::new);
-    Waiting added = new Waiting(client, scan, answer);
+  /** Starts a scan now, or when others have ended. These may have a much longer time limit. */
+  void add(ExecutionContext context, Scan scan, long leftNanos, Consumer<Response> answer) {
+    ConsistencyLevel level = context.parameters().consistency();
+    Places places = byWorkload.computeIfAbsent(context.client().workload(), Places::new);
+    Waiting added = new Waiting(context, scan, answer);
     places.waiting.add(added);
     if (places.running + places.waiting.size() > share(places)) {
       added.timeout =
@@ -100,10 +96,10 @@ final class ScanQueue {
     startWaiting();
   }
 
-  /** Ends the waiting scans whose connections are closed. */
+  /** Ends the waiting scans that were cancelled, or whose connections are closed. */
   void dropAbandoned() {
     for (Places places : List.copyOf(byWorkload.values())) {
-      for (Waiting scan : places.waiting.stream().filter(each -> each.client.isClosed()).toList()) {
+      for (Waiting scan : places.waiting.stream().filter(Waiting::isAbandoned).toList()) {
         refuse(places, scan, RequestException.abandoned().response());
       }
     }

@@ -8,6 +8,7 @@ import io.quorate.cql.expression.SelectedCells;
 import io.quorate.cql.expression.WantedCells;
 import io.quorate.cql.request.ExecutionContext;
 import io.quorate.cql.request.RequestException;
+import io.quorate.cql.request.TombstoneCount;
 import io.quorate.cql.where.ClusteringSlices;
 import io.quorate.cql.where.RowFilter;
 import io.quorate.metadata.schema.ColumnMetadata;
@@ -82,6 +83,9 @@ abstract class SelectCursor {
   long examinedRows;
 
   long filteredRows;
+
+  /** Null until the read meets a deleted row. */
+  @Nullable TombstoneCount tombstones;
 
   /** True if the last partition was left before its last row. */
   boolean stoppedInside;
@@ -196,7 +200,11 @@ abstract class SelectCursor {
       }
       addRows(reached, isLimited);
     }
-    context.guardrails().limitTombstones(source.deletedRows(), plan.table(), context);
+    if (source.deletedRows() > 0) {
+      tombstones = Objects.requireNonNullElseGet(tombstones, TombstoneCount::new);
+      tombstones.update(token, key, source.deletedRows());
+      context.guardrails().limitTombstones(tombstones, plan.table(), context);
+    }
     return !isPaused;
   }
 

@@ -5,6 +5,7 @@ import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.cql.request.Errors;
 import io.quorate.cql.request.ExecutionContext;
 import io.quorate.cql.request.RequestException;
+import io.quorate.cql.request.TombstoneCount;
 import io.quorate.cql.request.Work;
 import io.quorate.metadata.Feature;
 import io.quorate.protocol.Md5;
@@ -179,7 +180,7 @@ final class SelectExecution {
     do {
       again = false;
       try {
-        context.client().requireOpen();
+        context.work().requireWanted();
         // The time slice goes on during a read, because the read may run on this shard.
         context.work().examined(SLICE_BYTES * cursor.slices.size());
         if (context.work().pauses()) {
@@ -237,7 +238,7 @@ final class SelectExecution {
       return;
     }
     try {
-      context.client().requireOpen();
+      context.work().requireWanted();
       rows.hold(-heldBytes);
       context.work().resetTimeSlice();
       rest.run();
@@ -323,8 +324,12 @@ final class SelectExecution {
     rows.release();
     int deletedRows = cursor.source.deletedRows();
     context.receiver().examined(cursor.examinedRows, cursor.filteredRows, deletedRows);
-    if (deletedRows > 0) {
-      context.guardrails().reportTombstones(deletedRows, plan.table(), context);
+    TombstoneCount tombstones = cursor.tombstones;
+    if (tombstones != null) {
+      context.guardrails().reportTombstones(tombstones, plan.table(), context);
+      if (keys.size() != 1) {
+        tombstones.blame(plan.table(), cursor.examinedRows, context.receiver());
+      }
     }
     answer.accept(response);
   }

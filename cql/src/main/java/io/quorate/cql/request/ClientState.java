@@ -65,17 +65,18 @@ public final class ClientState {
     isClosed = true;
   }
 
-  public boolean isClosed() {
-    return isClosed;
+  /** Returns whether the connection has ended, or one of its requests was cancelled. */
+  public boolean hasAbandoned(ResponseReceiver request) {
+    return isClosed || request.isCancelled();
   }
 
   /**
-   * Ends a request whose answer nobody will read.
+   * Ends a request whose result nobody will read.
    *
-   * @throws RequestException if the connection has ended
+   * @throws RequestException if the request is {@linkplain #hasAbandoned abandoned}
    */
-  public void requireOpen() {
-    if (isClosed) {
+  public void requireWanted(ResponseReceiver request) {
+    if (hasAbandoned(request)) {
       throw RequestException.abandoned();
     }
   }

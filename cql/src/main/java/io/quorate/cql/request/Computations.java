@@ -59,7 +59,7 @@ public final class Computations {
           Runnable rest;
           work.leaveShard();
           try {
-            client.requireOpen();
+            work.requireWanted();
             if (clock.nanos() - queuedNanos > MAX_WAIT_NANOS) {
               throw new RequestException(
                   ErrorCode.OVERLOADED,

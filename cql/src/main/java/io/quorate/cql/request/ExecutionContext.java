@@ -17,6 +17,7 @@ import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.QueryParameters;
 import io.quorate.protocol.Response;
 import io.quorate.protocol.types.CqlType;
+import io.quorate.sstable.row.Mutation;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -93,7 +94,7 @@ public final class ExecutionContext implements ScalarFunction.Context {
         expirySeconds(parameters.nowSeconds(), node.clock().wallSeconds()),
         ElementIds.of(node.timeUuids()),
         new ChangeSize(),
-        new Work(node.clock(), client, node.computations()),
+        new Work(node.clock(), client, receiver, node.computations()),
         receiver);
   }
 
@@ -402,10 +403,21 @@ public final class ExecutionContext implements ScalarFunction.Context {
    * Refuses a request for one partition if that partition is overloaded. Throws no exception,
    * because a refusal must cost little.
    *
-   * @param writtenBytes the size of the mutation; 0 if there is none yet
    * @return true if the request was refused, and has its response
    */
-  public boolean shedsLoad(TableMetadata table, long token, int writtenBytes) {
+  public boolean shedsLoad(TableMetadata table, long token, byte[] key) {
+    receiver.concerns(table.id(), token, key, 0, key.length);
+    return shedsLoad(table, token, 0);
+  }
+
+  /** The same for a write, whose size counts. */
+  public boolean shedsLoad(TableMetadata table, Mutation write) {
+    receiver.concerns(
+        table.id(), write.token(), write.bytes(), write.keyOffset(), write.keyLength());
+    return shedsLoad(table, write.token(), write.sizeBytes());
+  }
+
+  private boolean shedsLoad(TableMetadata table, long token, int writtenBytes) {
     if (receiver.mayUse(table.id(), token, writtenBytes)) {
       return false;
     }

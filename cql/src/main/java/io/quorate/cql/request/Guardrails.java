@@ -167,23 +167,24 @@ public record Guardrails(
   }
 
   /** Ends a read that has passed too many deleted rows. */
-  public void limitTombstones(int deletedRows, TableMetadata table, ExecutionContext context) {
-    if (tombstones.reaction(deletedRows) == Reaction.FAIL) {
+  public void limitTombstones(TombstoneCount count, TableMetadata table, ExecutionContext context) {
+    if (tombstones.reaction(count.total()) == Reaction.FAIL) {
       throw new RequestException(
           ErrorCode.READ_FAILURE,
-          "Scanned over %d tombstones of table %s; query aborted (see tombstone_failure_threshold)"
-              .formatted(tombstones.fail, table),
+          "Scanned over %d tombstones of %s; query aborted (see tombstone_failure_threshold)"
+              .formatted(tombstones.fail, count.place(table, context.access())),
           new ErrorDetails.ReadFailure(
               context.parameters().consistency(), 0, 1, 1, Map.of(), false));
     }
   }
 
   /** Warns of the deleted rows that a finished page has passed. */
-  public void reportTombstones(int deletedRows, TableMetadata table, ExecutionContext context) {
-    if (tombstones.reaction(deletedRows) == Reaction.WARN) {
+  public void reportTombstones(
+      TombstoneCount count, TableMetadata table, ExecutionContext context) {
+    if (tombstones.reaction(count.total()) == Reaction.WARN) {
       context.warn(
-          "Read %d tombstones of table %s (see tombstone_warn_threshold)"
-              .formatted(deletedRows, table));
+          "Read %d tombstones of %s (see tombstone_warn_threshold)"
+              .formatted(count.total(), count.place(table, context.access())));
     }
   }
 

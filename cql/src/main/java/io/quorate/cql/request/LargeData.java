@@ -2,6 +2,7 @@ package io.quorate.cql.request;
 
 import io.quorate.cql.system.OutlierText;
 import io.quorate.metadata.ClusterMetadata;
+import io.quorate.metadata.roles.Access;
 import io.quorate.metadata.schema.KeyspaceMetadata;
 import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.sstable.row.Mutation;
@@ -91,16 +92,16 @@ public final class LargeData {
       TableMetadata table, Outlier outlier, Guardrail guardrail, long threshold) {
     /** Describes the violation without the present amount, so that the text does not change. */
     public String problem() {
-      return OutlierText.subject(table, outlier.place())
+      return OutlierText.subject(table, outlier.place(), Access.NONE)
           + " has more than "
           + guardrail.format(threshold);
     }
 
-    private String warning() {
+    private String warning(Access writer) {
       return "Guardrail %s violated: %s has %s, this exceeds the warning threshold of %d."
           .formatted(
               guardrail.text(),
-              OutlierText.subject(table, outlier.place()),
+              OutlierText.subject(table, outlier.place(), writer),
               guardrail.format(outlier.amount(guardrail.measure)),
               threshold);
     }
@@ -206,7 +207,7 @@ public final class LargeData {
     for (Violation each : partition.violations) {
       if (each.table.id().equals(table.id()) && isWritten.test(each.outlier.place())) {
         partition.dueNanos.set(nowNanos + WARNING_PAUSE_NANOS);
-        context.warn(each.warning());
+        context.warn(each.warning(context.access()));
         return;
       }
     }

@@ -74,8 +74,9 @@ public final class RequestException extends RuntimeException {
     return new Response.Failure(code, String.valueOf(getMessage()), details);
   }
 
-  /** Returns the end of a request whose connection is closed. Only logs and metrics show it. */
+  /** Returns the end of a request whose result is not wanted. Only logs and metrics show it. */
   public static RequestException abandoned() {
-    return new RequestException(ErrorCode.OVERLOADED, "The connection of this request is closed");
+    return new RequestException(
+        ErrorCode.OVERLOADED, "The request was cancelled, or its connection is closed");
   }
 }

@@ -48,6 +48,19 @@ public interface ResponseReceiver extends Consumer<Response> {
   }
 
   /**
+   * Names the partition that causes the cost of the request: its only one, or the one in which a
+   * scan met most of its tombstones. Called on the shard that received the request.
+   *
+   * @param bytes contains the partition key, and does not change before the response
+   */
+  default void concerns(UUID table, long token, byte[] bytes, int keyOffset, int keyLength) {}
+
+  /** Returns whether an operator has cancelled the request. Called on any thread. */
+  default boolean isCancelled() {
+    return false;
+  }
+
+  /**
    * Called when a long statement is planned. Its plan counts as memory of the connection until the
    * response. Called on the shard that received the request.
    *

@@ -69,6 +69,7 @@ public final class Work {
 
   private final Clock clock;
   private final @Nullable ClientState client;
+  private final @Nullable ResponseReceiver request;
   private final @Nullable Computations computations;
   private Place place = Place.PINNED;
   private long steps;
@@ -82,12 +83,17 @@ public final class Work {
 
   /** Creates work that neither pauses nor ends with a connection. */
   public Work(Clock clock) {
-    this(clock, null, null);
+    this(clock, null, null, null);
   }
 
-  Work(Clock clock, @Nullable ClientState client, @Nullable Computations computations) {
+  Work(
+      Clock clock,
+      @Nullable ClientState client,
+      @Nullable ResponseReceiver request,
+      @Nullable Computations computations) {
     this.clock = clock;
     this.client = client;
+    this.request = request;
     this.computations = computations;
   }
 
@@ -202,14 +208,21 @@ public final class Work {
   /**
    * Called often within one long operation. Lets other threads have the core.
    *
-   * @throws RequestException if the connection has ended
+   * @throws RequestException if the request was cancelled, or its connection has ended
    */
   public void continues() {
-    if (client != null && place != Place.PINNED) {
-      client.requireOpen();
+    if (place != Place.PINNED) {
+      requireWanted();
     }
     if (computations != null && isOffShard()) {
       computations.offerCore();
+    }
+  }
+
+  /** See {@link ClientState#requireWanted}. */
+  public void requireWanted() {
+    if (client != null && request != null) {
+      client.requireWanted(request);
     }
   }
 

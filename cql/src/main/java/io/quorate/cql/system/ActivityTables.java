@@ -6,6 +6,7 @@ import io.quorate.cql.functions.TimeUuids;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.metadata.schema.KeyspaceMetadata;
 import io.quorate.metadata.schema.TableMetadata;
+import io.quorate.protocol.Request;
 import io.quorate.sstable.maintenance.CompactionHistory;
 import io.quorate.sstable.snapshot.SnapshotManifest;
 import java.net.InetAddress;
@@ -18,13 +19,21 @@ import java.util.UUID;
 import java.util.stream.Stream;
 
 /**
- * The tables about the work of a node: its clients, disk, tasks, snapshots, hints and builds of
- * views. They have the columns of Cassandra 5.0. A column that has no meaning here is null.
+ * The tables about the work of a node: its clients, requests, disk, tasks, snapshots, hints and
+ * builds of views. They have the columns of Cassandra 5.0. A column that has no meaning here is
+ * null.
  */
 public final class ActivityTables {
   private static final String VIEWS = "system_views";
   private static final Set<String> NAMES =
-      Set.of("clients", "disk_usage", "pending_hints", "settings", "snapshots", "sstable_tasks");
+      Set.of(
+          "clients",
+          "disk_usage",
+          "pending_hints",
+          "queries",
+          "settings",
+          "snapshots",
+          "sstable_tasks");
   private static final String COMPACTIONS = "compaction_history";
   private static final long MEBIBYTE = 1 << 20;
 
@@ -58,6 +67,16 @@ public final class ActivityTables {
             (rows, done) ->
                 activity.clients(clients -> {
                   clients.forEach(client -> client(client, rows));
+                  done.run();
+                })),
+        VirtualTable.gathered(
+            VIEWS,
+            "queries",
+            "thread_id text PK, address inet, application text, port int, queued_micros bigint,"
+                + " running_micros bigint, task text, username text",
+            (rows, done) ->
+                activity.queries(queries -> {
+                  queries.forEach(query -> query(query, rows));
                   done.run();
                 })),
         VirtualTable.of(
@@ -193,6 +212,11 @@ public final class ActivityTables {
         .set("address", address)
         .set("port", client.address().getPort())
         .set(
+            "client_options",
+            client.application() == null
+                ? null
+                : Map.of(Request.Startup.APPLICATION_NAME, client.application()))
+        .set(
             "connection_stage",
             client.isReady()
                 ? "ready"
@@ -207,6 +231,19 @@ public final class ActivityTables {
         .set("ssl_enabled", client.tlsProtocol() != null)
         .set("ssl_protocol", client.tlsProtocol())
         .set("username", client.role());
+  }
+
+  /** No thread belongs to a request, so Cassandra's key column has the request's ID. */
+  private static void query(NodeActivity.QueryRow query, VirtualTable.Rows rows) {
+    rows.begin()
+        .set("thread_id", query.id())
+        .set("address", query.address().getAddress())
+        .set("application", query.application())
+        .set("port", query.address().getPort())
+        .set("queued_micros", query.queuedMicros())
+        .set("running_micros", query.runningMicros())
+        .set("task", query.statement())
+        .set("username", query.role());
   }
 
   private void diskUsage(VirtualTable.Rows rows) {

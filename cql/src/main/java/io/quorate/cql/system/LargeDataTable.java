@@ -1,6 +1,7 @@
 package io.quorate.cql.system;
 
 import io.quorate.coordinator.request.ClusterView;
+import io.quorate.metadata.roles.Access;
 import io.quorate.metadata.schema.KeyspaceMetadata;
 import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.sstable.row.Outlier;
@@ -44,7 +45,7 @@ final class LargeDataTable {
           .about(table)
           .set("kind", place.kind().text())
           .set("rank", ranks.merge(place.kind(), 1, Integer::sum))
-          .set("key", OutlierText.key(table, place))
+          .set("key", OutlierText.key(table, place, Access.ANONYMOUS))
           .set("column_name", OutlierText.column(table, place))
           .set("bytes", outlier.bytes())
           .set("items", outlier.items())

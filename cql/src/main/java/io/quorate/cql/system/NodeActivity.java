@@ -14,6 +14,9 @@ public interface NodeActivity {
   /** Gives the connections of clients, on the calling shard. */
   void clients(Consumer<List<ClientRow>> answer);
 
+  /** Gives the requests that have been running longest, on the calling shard. */
+  void queries(Consumer<List<QueryRow>> answer);
+
   /** Returns the size of the SSTables of each table, by its id. */
   Map<UUID, Long> diskBytes();
 
@@ -46,12 +49,27 @@ public interface NodeActivity {
       boolean isReady,
       @Nullable String role,
       @Nullable String keyspace,
+      @Nullable String application,
       @Nullable String driverName,
       @Nullable String driverVersion,
       int protocolVersion,
       long requests,
       @Nullable String tlsProtocol,
       @Nullable String cipherSuite) {}
+
+  /**
+   * A running request.
+   *
+   * @param statement without its values
+   */
+  record QueryRow(
+      String id,
+      long queuedMicros,
+      long runningMicros,
+      String statement,
+      InetSocketAddress address,
+      @Nullable String role,
+      @Nullable String application) {}
 
   /**
    * A running task.

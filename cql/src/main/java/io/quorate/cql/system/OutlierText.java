@@ -1,5 +1,7 @@
 package io.quorate.cql.system;
 
+import io.quorate.metadata.roles.Access;
+import io.quorate.metadata.roles.Permission;
 import io.quorate.metadata.schema.ColumnMetadata;
 import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.protocol.types.ByteSink;
@@ -21,6 +23,9 @@ import org.jspecify.annotations.Nullable;
 
 /** The key of an {@link Outlier} as text. Stateless. */
 public final class OutlierText {
+  /** Stands for the value of a masked column, whatever its mask is. */
+  public static final String MASKED = "****";
+
   private static final int MAX_LITERAL_LENGTH = 64;
   private static final String CUT = "…";
 
@@ -29,19 +34,34 @@ public final class OutlierText {
   /**
    * Returns the key as in a WHERE clause: {@code shop = 'lamps' AND day = 17}. Long values are cut.
    * Control characters are replaced, because the text is shown on terminals.
+   *
+   * @param viewer sees the values of masked columns only with the permission {@code UNMASK}
    */
-  public static String key(TableMetadata table, Outlier.Place place) {
+  public static String key(TableMetadata table, Outlier.Place place, Access viewer) {
+    List<String> relations = new ArrayList<>(List.of(partition(table, bytes(place.key()), viewer)));
+    if (place.kind() != Outlier.Kind.PARTITION && !isStatic(place)) {
+      addClustering(table, bytes(place.rowKey()), viewer, relations);
+    }
+    return String.join(" AND ", relations);
+  }
+
+  /** Like {@link #key}, for a partition key or its beginning. */
+  public static String partition(TableMetadata table, byte[] key, Access viewer) {
     List<String> relations = new ArrayList<>();
-    byte[] key = bytes(place.key());
     List<ColumnMetadata> columns = table.partitionKey();
     List<byte[]> values = CompositeKey.decode(key, columns.size());
     for (int i = 0; i < columns.size(); i++) {
-      relations.add(relation(columns.get(i), i < values.size() ? values.get(i) : null));
+      relations.add(
+          relation(table, columns.get(i), i < values.size() ? values.get(i) : null, viewer));
     }
-    if (place.kind() != Outlier.Kind.PARTITION && !isStatic(place)) {
-      addClustering(table.clustering(), bytes(place.rowKey()), relations);
-    }
-    return String.join(" AND ", relations).replaceAll("\\p{C}", "?");
+    return String.join(" AND ", relations);
+  }
+
+  /** Returns whether a viewer gets {@link #MASKED} in place of the value of a column. */
+  public static boolean isMasked(TableMetadata table, ColumnMetadata column, Access viewer) {
+    TableMetadata stored = table.stored();
+    return column.mask() != null
+        && !viewer.hasOnTable(Permission.UNMASK, stored.id(), stored.keyspace(), stored.name());
   }
 
   /** Returns the column of a collection; null for other outliers, and if it was dropped. */
@@ -52,7 +72,7 @@ public final class OutlierText {
   }
 
   /** Returns the subject of a sentence: {@code collection items of shop.carts where id = 7}. */
-  public static String subject(TableMetadata table, Outlier.Place place) {
+  public static String subject(TableMetadata table, Outlier.Place place, Access viewer) {
     String name =
         switch (place.kind()) {
           case PARTITION -> "the partition";
@@ -62,7 +82,7 @@ public final class OutlierText {
             yield column == null ? "a dropped collection" : "the collection " + column;
           }
         };
-    return name + " of " + table + " where " + key(table, place);
+    return name + " of " + table + " where " + key(table, place, viewer);
   }
 
   /** Returns the subject for a row. A key with a masked column is left out. */
@@ -74,7 +94,8 @@ public final class OutlierText {
     ByteWriter key = new ByteWriter(64);
     StoreKey.writePartition(key, 0, partitionKey, 0, partitionKey.length);
     key.put(rowKey);
-    return subject(table, Outlier.Place.of(Outlier.Kind.ROW, key.bytes(), key.length(), 0));
+    return subject(
+        table, Outlier.Place.of(Outlier.Kind.ROW, key.bytes(), key.length(), 0), Access.NONE);
   }
 
   private static boolean isStatic(Outlier.Place place) {
@@ -82,7 +103,8 @@ public final class OutlierText {
   }
 
   private static void addClustering(
-      List<ColumnMetadata> columns, byte[] rowKey, List<String> relations) {
+      TableMetadata table, byte[] rowKey, Access viewer, List<String> relations) {
+    List<ColumnMetadata> columns = table.clustering();
     ByteSink values = new ByteSink();
     int[] ends = new int[columns.size()];
     Arrays.fill(ends, -1);
@@ -101,20 +123,24 @@ public final class OutlierText {
     for (int i = 0; i < ends.length; i++) {
       byte[] value =
           ends[i] < 0 ? null : Arrays.copyOfRange(all, i == 0 ? 0 : ends[i - 1], ends[i]);
-      relations.add(relation(columns.get(i), value));
+      relations.add(relation(table, columns.get(i), value, viewer));
     }
   }
 
   /**
    * @param value null if it was cut off
    */
-  private static String relation(ColumnMetadata column, byte @Nullable [] value) {
-    String literal = value == null ? CUT : literal(column.type(), value);
-    return Identifiers.quoteIfNeeded(column.name())
-        + " = "
-        + (literal.length() <= MAX_LITERAL_LENGTH
+  private static String relation(
+      TableMetadata table, ColumnMetadata column, byte @Nullable [] value, Access viewer) {
+    String literal =
+        isMasked(table, column, viewer)
+            ? MASKED
+            : value == null ? CUT : literal(column.type(), value);
+    String shown =
+        literal.length() <= MAX_LITERAL_LENGTH
             ? literal
-            : literal.substring(0, MAX_LITERAL_LENGTH - 1) + CUT);
+            : literal.substring(0, MAX_LITERAL_LENGTH - 1) + CUT;
+    return (Identifiers.quoteIfNeeded(column.name()) + " = " + shown).replaceAll("\\p{C}", "?");
   }
 
   private static String literal(CqlType type, byte[] value) {

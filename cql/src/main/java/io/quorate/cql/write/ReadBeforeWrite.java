@@ -133,7 +133,7 @@ final class ReadBeforeWrite implements Answer<ReadResult, RequestFailure> {
 
   private void read(Partition wanted) {
     ExecutionContext context = wanted.part.context();
-    context.client().requireOpen();
+    context.work().requireWanted();
     TableMetadata table = wanted.part.plan().table();
     ConsistencyLevel level = context.parameters().consistency();
     if (context.clock().nanos() - deadlineNanos > 0) {

@@ -186,7 +186,7 @@ public final class Writes {
       return false;
     }
     Mutation only = Mutation.of(mutations.getFirst().mutation());
-    return context.shedsLoad(mutations.getFirst().table(), only.token(), only.sizeBytes());
+    return context.shedsLoad(mutations.getFirst().table(), only);
   }
 
   private record WriteAnswer(Consumer<Response> answer) implements Answer<Done, RequestFailure> {

@@ -23,8 +23,12 @@ import io.quorate.environment.Network.Connection;
 import io.quorate.environment.Network.Handler;
 import io.quorate.environment.Timer;
 import io.quorate.environment.TlsMode;
+import io.quorate.metadata.roles.Access;
 import io.quorate.metadata.roles.Permission;
+import io.quorate.metadata.roles.Role;
+import io.quorate.metadata.roles.Roles;
 import io.quorate.node.api.Json;
+import io.quorate.node.core.NodeCore;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
@@ -159,6 +163,16 @@ final class AdminServer {
     /** As {@link #number}, but a number that is too large gives the greatest {@code int}. */
     int count(String name, int otherwise) {
       return Math.clamp(number(name, otherwise), 0, Integer.MAX_VALUE);
+    }
+
+    /** Returns the permissions of the role, which decide whether it sees masked keys. */
+    Access viewer(NodeCore node) {
+      if (role.isEmpty() && node.config().security().access().allowsAnonymous()) {
+        return Access.ANONYMOUS;
+      }
+      Roles roles = node.metadata().roles();
+      Role known = roles.named(role);
+      return known == null ? Access.NONE : roles.access(known);
     }
 
     boolean isTrue(String name) {

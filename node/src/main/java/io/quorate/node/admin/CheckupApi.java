@@ -57,7 +57,7 @@ final class CheckupApi {
           });
         },
         NodeCheckup.class,
-        heard -> Checklist.ofCluster(node.metadata(), heard, node.clock().wallMillis()));
+        (heard, _) -> Checklist.ofCluster(node.metadata(), heard, node.clock().wallMillis()));
   }
 
   private NodeCheckup checkNode() {

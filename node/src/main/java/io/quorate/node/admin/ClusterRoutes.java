@@ -6,11 +6,13 @@ import io.quorate.coordinator.internode.ReplicaRefusal;
 import io.quorate.coordinator.internode.Verb;
 import io.quorate.environment.Answer;
 import io.quorate.metadata.NodeInfo;
+import io.quorate.metadata.roles.Access;
 import io.quorate.node.admin.AdminServer.Reply;
 import io.quorate.node.admin.AdminServer.Request;
 import io.quorate.node.admin.AdminServer.Route;
 import io.quorate.node.api.ClusterAnswers.Combined;
 import io.quorate.node.api.ClusterAnswers.MissingNode;
+import io.quorate.node.api.ClusterAnswers.OnNode;
 import io.quorate.node.api.Json;
 import io.quorate.node.core.NodeCore;
 import io.quorate.node.monitor.CollectedAnswers;
@@ -21,6 +23,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Queue;
 import java.util.Set;
 import java.util.TreeMap;
@@ -31,6 +34,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,7 +43,7 @@ import org.jspecify.annotations.Nullable;
  * the answers. The parameter {@code node} limits this to the node with that address.
  *
  * <pre>
- *   request  := {"route": NAME, "parameters": {"count": "20"}}
+ *   request  := {"route": NAME, "parameters": {"count": "20"}, "role": "monitoring"}
  *   response := the JSON that the route replies
  * </pre>
  *
@@ -47,14 +51,14 @@ import org.jspecify.annotations.Nullable;
  * refuses an unknown route. A result names the nodes that it lacks.
  *
  * <p>The cost is limited in a large cluster. Nothing is sent while nobody looks. Only {@link
- * #WINDOW} nodes are asked at a time. Equal requests share their result for a second, and 10 ms
- * longer for each node.
+ * #WINDOW} nodes are asked at a time. Equal reads of one role share their result for a second, and
+ * 10 ms longer for each node.
  *
  * <p>Each node has one second to answer. A node that did not answer last time is awaited for a
  * fifth of a second only, so that a node that hangs does not delay each request.
  *
- * <p>Other nodes can call only the routes that were added here, all of which only read. The role of
- * the request has its permission for all nodes.
+ * <p>Other nodes can call only the routes that were added here, none of which changes stored data.
+ * The asking node has checked that the role has its permission for all nodes.
  *
  * <p>The rounds are owned by the thread for metrics. Messages are sent on the first shard.
  */
@@ -102,7 +106,7 @@ final class ClusterRoutes {
   }
 
   /** The message to a node, as JSON. The response is the body of the route's reply. */
-  private record Question(String route, Map<String, String> parameters) {}
+  private record Question(String route, Map<String, String> parameters, @Nullable String role) {}
 
   /** Registers a message handler, so it must be created before the messaging starts. */
   ClusterRoutes(NodeCore node, Executor thread, AdminServer server) {
@@ -129,17 +133,63 @@ final class ClusterRoutes {
    */
   <T> void get(
       String name, Route route, Class<T> type, BiFunction<Request, Integer, Merge<T>> merge) {
-    Topic<T> topic = new Topic<>(name, route, type);
+    routes.put(name, route);
+    Topic<T> topic = new Topic<>(name, type);
     server.get("/v1/" + name, route);
     server.get(
         "/v1/cluster/" + name,
         (request, reply) -> {
           List<NodeInfo> nodes = chosen(request.parameter("node"));
           Merge<T> merged = merge.apply(request, nodes.size());
-          Round<T> round = new Round<>(topic, nodes, merged, Round::combined);
-          String key = Json.write(new TreeMap<>(request.parameters()));
+          Round<T> round = new Round<>(topic, request, nodes, merged, Round::combined);
+          String key = Json.write(new TreeMap<>(request.parameters())) + request.role();
           thread.execute(() -> topic.join(key, round, reply));
         });
+  }
+
+  /**
+   * Adds {@code POST /v1/cluster/NAME}, a command that each node executes. The result has the rows
+   * of all answers.
+   *
+   * @param command checks the parameters, and returns the action of one node
+   */
+  <R extends Record> void post(String name, Class<R[]> type, Function<Request, Action<R>> command) {
+    Route route =
+        (request, reply) -> command.apply(request).run(rows -> reply.accept(Reply.json(rows)));
+    routes.put(name, route);
+    server.post(
+        "/v1/cluster/" + name,
+        (request, reply) -> {
+          Action<R> _ = command.apply(request); // one error, instead of one from each node
+          Round<R[]> round =
+              new Round<>(
+                  new Topic<>(name, type),
+                  request,
+                  chosen(request.parameter("node")),
+                  new AllRows<R>(request, new ArrayList<>()),
+                  Round::combined);
+          thread.execute(() -> round.start(reply));
+        });
+  }
+
+  /** The part of a command that one node executes. */
+  interface Action<R> {
+    void run(Consumer<List<R>> result);
+  }
+
+  private record AllRows<R extends Record>(Request request, List<OnNode> result)
+      implements Merge<R[]> {
+    @Override
+    public Map<String, String> nextParameters() {
+      Map<String, String> parameters = new TreeMap<>();
+      request.parameters().keySet().forEach(name -> parameters.put(name, request.required(name)));
+      return parameters;
+    }
+
+    @Override
+    public void add(NodeInfo from, R[] rows) {
+      Stream.of(rows).forEach(row -> result.add(new OnNode(from.internode(), row)));
+    }
   }
 
   /**
@@ -147,15 +197,16 @@ final class ClusterRoutes {
    *
    * @param name the name of the question between nodes
    * @param route answers for this node
-   * @param result called on the thread for metrics
+   * @param result gets the answers and the permissions of the viewer, on the thread for metrics
    */
   <T> void collect(
       String path,
       String name,
       Route route,
       Class<T> type,
-      Function<CollectedAnswers<T>, Object> result) {
-    Topic<T> topic = new Topic<>(name, route, type);
+      BiFunction<CollectedAnswers<T>, Access, Object> result) {
+    routes.put(name, route);
+    Topic<T> topic = new Topic<>(name, type);
     server.get(
         path,
         (request, reply) ->
@@ -164,8 +215,10 @@ final class ClusterRoutes {
               Function<Round<T>, Object> ofRound =
                   round ->
                       result.apply(
-                          new CollectedAnswers<>(all.result(), round.refusals, topic.silent()));
-              topic.join("", new Round<>(topic, chosen(null), all, ofRound), reply);
+                          new CollectedAnswers<>(all.result(), round.refusals, topic.silent()),
+                          request.viewer(node));
+              topic.join(
+                  request.role(), new Round<>(topic, request, chosen(null), all, ofRound), reply);
             }));
   }
 
@@ -209,7 +262,7 @@ final class ClusterRoutes {
     question.parameters().forEach((name, value) -> parameters.put(name, List.of(value)));
     try {
       route.handle(
-          new Request(parameters, ""),
+          new Request(parameters, Objects.requireNonNullElse(question.role(), "")),
           reply -> {
             if (reply.status() == 200) {
               answer.succeeded(reply.body());
@@ -279,10 +332,9 @@ final class ClusterRoutes {
 
     private long lastRequestNanos = node.clock().nanos();
 
-    Topic(String name, Route route, Class<T> type) {
+    Topic(String name, Class<T> type) {
       this.name = name;
       this.type = type;
-      routes.put(name, route);
     }
 
     void join(String key, Round<T> unlessShared, Consumer<Reply> reply) {
@@ -298,8 +350,7 @@ final class ClusterRoutes {
         reply.accept(Reply.error(429, "too many different requests for the cluster; try again"));
       } else {
         rounds.put(key, unlessShared);
-        unlessShared.whenOver(reply);
-        unlessShared.askMore();
+        unlessShared.start(reply);
       }
     }
 
@@ -313,6 +364,7 @@ final class ClusterRoutes {
   /** One request to some nodes. */
   private final class Round<T> {
     private final Topic<T> topic;
+    private final String role;
     private final Merge<T> merge;
     private final Function<Round<T>, Object> describe;
     private final int nodes;
@@ -329,12 +381,22 @@ final class ClusterRoutes {
      * @param describe returns the body of the reply when the round is over
      */
     Round(
-        Topic<T> topic, List<NodeInfo> nodes, Merge<T> merge, Function<Round<T>, Object> describe) {
+        Topic<T> topic,
+        Request request,
+        List<NodeInfo> nodes,
+        Merge<T> merge,
+        Function<Round<T>, Object> describe) {
       this.topic = topic;
+      this.role = request.role();
       this.merge = merge;
       this.describe = describe;
       this.nodes = nodes.size();
       this.unasked = new ArrayDeque<>(nodes);
+    }
+
+    void start(Consumer<Reply> reply) {
+      whenOver(reply);
+      askMore();
     }
 
     Combined combined() {
@@ -375,7 +437,7 @@ final class ClusterRoutes {
 
     private void await(NodeInfo next) {
       awaited.add(next.hostId());
-      Question question = new Question(topic.name, merge.nextParameters());
+      Question question = new Question(topic.name, merge.nextParameters(), role);
       Answer<String, String> answer =
           Answer.of(
               body -> thread.execute(() -> heard(next, () -> add(next, body))),

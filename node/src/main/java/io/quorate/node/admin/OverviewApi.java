@@ -46,7 +46,7 @@ final class OverviewApi {
         "own-metrics",
         (request, reply) -> own.ask(metrics -> reply.accept(Reply.json(metrics))),
         ReportedMetrics.class,
-        heard -> new Overview(node, heard).describe(availability));
+        (heard, _) -> new Overview(node, heard).describe(availability));
     cluster.collect(
         "/v1/statements",
         "own-statements",

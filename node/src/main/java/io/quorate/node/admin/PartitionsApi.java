@@ -4,6 +4,7 @@ import io.quorate.coordinator.paxos.SerialService;
 import io.quorate.cql.system.OutlierText;
 import io.quorate.environment.Answer;
 import io.quorate.metadata.ClusterMetadata;
+import io.quorate.metadata.roles.Access;
 import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.node.admin.AdminServer.Reply;
 import io.quorate.node.admin.AdminServer.Request;
@@ -83,7 +84,7 @@ final class PartitionsApi {
         node,
         serial,
         Answer.of(
-            status -> reply.accept(Reply.json(status.describe())),
+            status -> reply.accept(Reply.json(status.describe(request.viewer(node)))),
             why -> reply.accept(Reply.error(503, why))));
   }
 
@@ -97,7 +98,7 @@ final class PartitionsApi {
                 table.keyspace(),
                 table.name(),
                 each.place().kind().text(),
-                OutlierText.key(table, each.place()),
+                OutlierText.key(table, each.place(), request.viewer(node)),
                 OutlierText.column(table, each.place()),
                 each.bytes(),
                 each.items(),
@@ -125,19 +126,19 @@ final class PartitionsApi {
                       Comparator.comparingLong((Partition each) -> each.reads() + each.writes())
                           .reversed())
                   .limit(count)
-                  .map(each -> describe(metadata, each, used))
+                  .map(each -> describe(metadata, each, used, request.viewer(node)))
                   .toList();
           reply.accept(Reply.json(new TopPartitions(used.reads(), used.writes(), top)));
         });
   }
 
   private static TopPartition describe(
-      ClusterMetadata metadata, Partition partition, UsedPartitions used) {
+      ClusterMetadata metadata, Partition partition, UsedPartitions used, Access viewer) {
     TableMetadata table = Objects.requireNonNull(metadata.table(partition.tableId()));
     return new TopPartition(
         table.keyspace(),
         table.name(),
-        KeyText.of(table, partition.key()),
+        KeyText.of(table, partition.key(), viewer),
         share(partition.reads(), used.reads()),
         share(partition.writes(), used.writes()));
   }

@@ -24,7 +24,7 @@
  *   <li>{@code HistoryApi}: the metrics and the events of the past.
  *   <li>{@code QueryApi}: the statements of the console's query editor. {@code EditorConnection}
  *       sends one to the CQL server. {@code QueryResult} and {@code Cells} format its response.
- *   <li>{@code ClientsApi}: the connections of CQL clients, and their port.
+ *   <li>{@code ClientsApi}: the connections and running requests of CQL clients, and their port.
  *   <li>{@code ThreadsApi}: shards, background threads and the work that waits for them.
  *   <li>{@code SettingsApi}: the settings that can change at run time.
  *   <li>{@code UpgradeApi}: the versions of the nodes, and the end of an upgrade.

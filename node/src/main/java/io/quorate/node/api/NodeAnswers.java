@@ -4,7 +4,10 @@ import io.quorate.cql.system.SettingsTable.Setting;
 import io.quorate.environment.Background;
 import io.quorate.environment.Endpoint;
 import io.quorate.node.api.Json.Inline;
+import io.quorate.node.clients.ClientBlocks.BlockedClients;
+import io.quorate.node.clients.ClientIdentity;
 import io.quorate.node.clients.ConnectedClient;
+import io.quorate.node.clients.RunningRequest;
 import io.quorate.node.keys.Encryption;
 import io.quorate.node.keys.TlsStatus;
 import java.util.List;
@@ -62,7 +65,28 @@ public interface NodeAnswers {
       UUID hostId, @Nullable Endpoint address, long hints, long bytes, long oldestMillis) {}
 
   /** {@code /v1/clients}. */
-  record ClientList(boolean acceptsClients, List<ConnectedClient> connections) {}
+  record ClientList(
+      boolean acceptsClients,
+      List<ConnectedClient> connections,
+      @Nullable List<BlockedClients> blocked) {}
+
+  /**
+   * An element of {@code /v1/queries}; see {@link RunningRequest}.
+   *
+   * @param partition its key, as in a WHERE clause
+   */
+  record RunningQuery(
+      String id,
+      long runningMicros,
+      ClientIdentity client,
+      int port,
+      String kind,
+      String statement,
+      @Nullable String partition,
+      boolean cancellable) {}
+
+  /** The number of connections that a command has closed, or of blocks that it has lifted. */
+  record Affected(int count) {}
 
   /** {@code /v1/threads}. */
   record Threads(List<ShardLoad> shards, List<Background.Load> threads, long droppedMessages) {}

@@ -2,6 +2,7 @@ package io.quorate.node.api;
 
 import io.quorate.environment.Endpoint;
 import io.quorate.node.api.Json.Inline;
+import io.quorate.node.clients.ClientIdentity;
 import io.quorate.node.state.Problem;
 import io.quorate.raft.PeerId;
 import java.util.List;
@@ -110,6 +111,8 @@ public interface OverviewAnswers {
    * The load is the size of the SSTables. The connections are those of CQL clients.
    *
    * @param diskFullInSeconds null if the use of the disk does not grow
+   * @param pressure null in the first seconds, and on other systems than Linux
+   * @param cacheHitRatio of the block cache; null if no block was read in the last seconds
    */
   record NodeLoad(
       String version,
@@ -122,7 +125,24 @@ public interface OverviewAnswers {
       int connections,
       long diskUsableBytes,
       long diskTotalBytes,
-      @Nullable Long diskFullInSeconds) {}
+      @Nullable Long diskFullInSeconds,
+      @Nullable Pressure pressure,
+      @Nullable Double cacheHitRatio) {}
+
+  /**
+   * The CPU usage of a node and its waits, as shares of about ten seconds from 0 to 1. A wait is
+   * null if the system does not report it.
+   *
+   * @param cpuWait tasks were ready to run, and had no core
+   * @param steal the hypervisor ran other machines
+   * @param throttled the container had used up its CPU limit
+   */
+  record Pressure(
+      double cpuUsed,
+      @Nullable Double cpuWait,
+      @Nullable Double steal,
+      @Nullable Double throttled,
+      @Nullable Double diskWait) {}
 
   /** The percentiles are 0 if there were no requests. */
   record Latency(double perSecond, long p50Micros, long p99Micros) {}
@@ -198,7 +218,15 @@ public interface OverviewAnswers {
       long rowsReturned,
       long rowsRead,
       long tombstones,
-      List<Advice> advice) {}
+      List<Advice> advice,
+      @Nullable List<ClientShare> topClients,
+      @Nullable List<PartitionShare> topPartitions) {}
+
+  /** A client's estimated share of the time of a statement, from 0 to 1. */
+  record ClientShare(ClientIdentity client, double share) {}
+
+  /** The same for a partition. The key is written as in a WHERE clause. */
+  record PartitionShare(String key, double share) {}
 
   /** An avoidable cost of a statement, such as {@code not prepared}, and what to do about it. */
   record Advice(String name, String next) {}

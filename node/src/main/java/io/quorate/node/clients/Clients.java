@@ -26,6 +26,9 @@ import java.util.function.LongSupplier;
  * Metadata and membership events arrive on the first shard.
  */
 public final class Clients {
+  /** The most running requests that a node lists. Their texts fit into one message. */
+  public static final int MAX_LISTED_REQUESTS = 100;
+
   private final NodeConfig config;
   private final Endpoint ownAddress;
   private final MemoryBudget requestMemory;
@@ -96,6 +99,34 @@ public final class Clients {
   /** Collects the totals of the statements of each shard. {@code answer} is called on a shard. */
   public void statements(Consumer<List<StatementTotals>> answer) {
     cql.statements(answer);
+  }
+
+  /** Lists the requests that have been running longest. {@code answer} is called on a shard. */
+  public void running(int count, Consumer<List<RunningRequest>> answer) {
+    cql.running(Math.min(count, MAX_LISTED_REQUESTS), answer);
+  }
+
+  /**
+   * Cancels a request if it {@linkplain RunningRequest#isCancellable can be cancelled}.
+   *
+   * @param answer gets the request, or nothing if it is not running here. Called on a shard
+   */
+  public void cancel(String id, Consumer<List<RunningRequest>> answer) {
+    cql.cancel(id, answer);
+  }
+
+  /**
+   * Closes connections, which ends their reads.
+   *
+   * @param port the client's port of one connection; 0 for all connections
+   * @param answer gets their number, on a shard
+   */
+  public void disconnect(ClientFilter clients, int port, Consumer<Integer> answer) {
+    cql.disconnect(clients, port, answer);
+  }
+
+  public ClientBlocks blocks() {
+    return cql.blocks();
   }
 
   public int connectionCount() {

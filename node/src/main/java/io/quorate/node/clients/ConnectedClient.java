@@ -1,6 +1,7 @@
 package io.quorate.node.clients;
 
 import io.quorate.environment.Endpoint;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param isReady false until the client may send statements
  * @param keyspace the keyspace of the last USE; null before it
  * @param tlsProtocol null without TLS, like {@code cipherSuite}
+ * @param application its name, as the client states it; null if it does not
  */
 public record ConnectedClient(
     Endpoint address,
@@ -31,4 +33,9 @@ public record ConnectedClient(
     boolean isReady,
     @Nullable String keyspace,
     @Nullable String tlsProtocol,
-    @Nullable String cipherSuite) {}
+    @Nullable String cipherSuite,
+    @Nullable String application) {
+  public ClientIdentity identity() {
+    return new ClientIdentity(Objects.requireNonNullElse(application, ""), role, address.host());
+  }
+}

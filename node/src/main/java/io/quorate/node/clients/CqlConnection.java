@@ -36,8 +36,11 @@ import io.quorate.protocol.Request;
 import io.quorate.protocol.RequestCodec;
 import io.quorate.protocol.Response;
 import io.quorate.protocol.WriteType;
+import java.net.InetSocketAddress;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.EnumSet;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
@@ -100,7 +103,7 @@ final class CqlConnection implements Handler {
    */
   private static final int HARMLESS_BYTES = 2 * SMALL_BYTES;
 
-  /** Greatest length of the name of a driver. The rest of it is dropped. */
+  /** Greatest length of the name of a driver or an application. The rest is dropped. */
   private static final int MAX_LABEL = 64;
 
   /** A client has no more stream ids for requests without an answer. */
@@ -121,6 +124,12 @@ final class CqlConnection implements Handler {
   private static final Response TOO_BUSY =
       new Response.Failure(
           ErrorCode.OVERLOADED, "This node has more requests than it can answer in time");
+
+  /** Drivers do not retry an invalid request. */
+  private static final Response CANCELLED =
+      new Response.Failure(ErrorCode.INVALID, "The request was cancelled by an operator");
+
+  private static final int MANY_TOMBSTONES = 1_000;
 
   /** The response to a request that caused an unexpected exception. */
   static final Response FAILED =
@@ -178,6 +187,12 @@ final class CqlConnection implements Handler {
 
   private int inFlight;
 
+  /** The head of the list of requests in progress. They are its links, so it allocates nothing. */
+  private @Nullable UnderWay newest;
+
+  /** Gets its application at STARTUP, and its role at the login. */
+  private ClientIdentity identity;
+
   /** Number of requests so far. */
   private long requests;
 
@@ -229,6 +244,11 @@ final class CqlConnection implements Handler {
     /** The client has sent STARTUP, and has logged in if it must. */
     default void admitted(CqlConnection connection) {}
 
+    /** Returns the time for which a client may not connect; usually 0. */
+    default long blockedSeconds(ClientIdentity client) {
+      return 0;
+    }
+
     void closed(CqlConnection connection);
   }
 
@@ -260,6 +280,10 @@ final class CqlConnection implements Handler {
     this.decoder = new FrameDecoder(FrameDecoder.Receives.REQUESTS, limits.maxFrameBytes());
     this.supported = supported;
     this.listener = listener;
+    InetSocketAddress remote = connection.remote(); // unresolved in the simulator
+    String host =
+        remote.isUnresolved() ? remote.getHostString() : remote.getAddress().getHostAddress();
+    this.identity = new ClientIdentity("", "", host);
     this.startupTimer =
         connection
             .shard()
@@ -476,9 +500,11 @@ final class CqlConnection implements Handler {
     }
     isGocql = isGocql(startup);
     declaresBatch = Request.Startup.BATCH.equals(startup.options().get(Request.Startup.WORKLOAD));
+    String application = label(startup.options().get(Request.Startup.APPLICATION_NAME));
+    identity = new ClientIdentity(application, "", identity.host());
     Response answer = admission.start(this::end);
     answerLogin(envelope, answer);
-    if (answer instanceof Response.Failure) {
+    if (answer instanceof Response.Failure || closed) {
       return;
     }
     started = true;
@@ -507,6 +533,15 @@ final class CqlConnection implements Handler {
 
   /** Answers a step of the login. After the last step, the client may send statements. */
   private void answerLogin(Envelope request, Response answer) {
+    identity = new ClientIdentity(identity.application(), admission.role(), identity.host());
+    long blockedSeconds = admission.session() == null ? 0 : listener.blockedSeconds(identity);
+    if (blockedSeconds > 0) {
+      // After this error, drivers keep trying to reconnect.
+      String why = "An operator has blocked this client for another " + blockedSeconds + " s";
+      respond(request, new Response.Failure(ErrorCode.OVERLOADED, why));
+      end();
+      return;
+    }
     respond(request, answer);
     session = admission.session();
     if (session != null) {
@@ -550,6 +585,7 @@ final class CqlConnection implements Handler {
     }
     UnderWay underWay = new UnderWay(envelope, isPrepared(request), trace, entrance);
     requestBytes += underWay.bytes;
+    underWay.link();
     try {
       admitted.process(request, underWay);
       underWay.isInTurn = false;
@@ -590,12 +626,13 @@ final class CqlConnection implements Handler {
   }
 
   /** A request in progress. Receives its answer. */
-  private final class UnderWay implements ResponseReceiver {
+  final class UnderWay implements ResponseReceiver {
     private final LoadGate.OfShard.Entrance entrance;
     private final ProtocolVersion spoken;
     private final int stream;
     private final boolean isPrepared;
     private final long sinceNanos = receivedNanos;
+    private final long beganNanos = turnBeganNanos;
     private final @Nullable Trace trace;
     private RequestStats kindStats = stats.otherRequests();
     private @Nullable ExecutedStatement statement;
@@ -607,6 +644,16 @@ final class CqlConnection implements Handler {
     private int deletedRows;
     private int weight = 1;
     private boolean isAnswered;
+    private volatile boolean isCancelled;
+    private @Nullable UnderWay older;
+    private @Nullable UnderWay newer;
+
+    // The arguments of concerns(). Few requests ever need them as an object.
+    private @Nullable UUID keyTable;
+    private long keyToken;
+    private byte @Nullable [] keyBytes;
+    private int keyOffset;
+    private int keyLength;
 
     /** The limit that has taken this request; null if there is none. */
     private @Nullable PartitionLimit partition;
@@ -635,6 +682,83 @@ final class CqlConnection implements Handler {
       this.spoken = envelope.version();
       this.stream = envelope.stream();
       this.bytes = (long) envelope.body().length + REQUEST_OVERHEAD_BYTES;
+    }
+
+    private void link() {
+      older = newest;
+      if (older != null) {
+        older.newer = this;
+      }
+      newest = this;
+    }
+
+    private void unlink() {
+      if (older != null) {
+        older.newer = newer;
+      }
+      if (newer == null) {
+        newest = older;
+      } else {
+        newer.older = older;
+      }
+      older = null;
+      newer = null;
+    }
+
+    long beganNanos() {
+      return beganNanos;
+    }
+
+    /** Returns a hash of 40 bits. Unlike a counter, it differs between nodes and restarts. */
+    String id() {
+      long source = (long) connection.remote().hashCode() << Short.SIZE ^ stream;
+      long hash = (sinceNanos + source * 0xBF58_476D_1CE4_E5B9L) * 0x9E37_79B9_7F4A_7C15L;
+      return HexFormat.of().toHexDigits(hash >>> 24, 10);
+    }
+
+    RunningRequest describe() {
+      return new RunningRequest(
+          id(),
+          (beganNanos - sinceNanos) / 1_000,
+          (clock.nanos() - beganNanos) / 1_000,
+          identity,
+          port(),
+          kindStats.name(),
+          statement == null ? "(being parsed)" : statement.fingerprint().text(),
+          requestedPartition(),
+          isRead());
+    }
+
+    private boolean isRead() {
+      return !kindStats.name().isEmpty() && (kind == RequestKind.READ || kind == RequestKind.RANGE);
+    }
+
+    /** Makes a read stop at its next step, and fail even if that was its last one. */
+    void cancel() {
+      if (isRead() && session != null) {
+        isCancelled = true;
+        session.dropCancelled();
+      }
+    }
+
+    @Override
+    public boolean isCancelled() {
+      return isCancelled;
+    }
+
+    @Override
+    public void concerns(UUID table, long token, byte[] withKey, int offset, int length) {
+      keyTable = table;
+      keyToken = token;
+      keyBytes = withKey;
+      keyOffset = offset;
+      keyLength = length;
+    }
+
+    private @Nullable RequestedPartition requestedPartition() {
+      return keyTable == null || keyBytes == null
+          ? null
+          : RequestedPartition.of(keyTable, keyToken, keyBytes, keyOffset, keyLength);
     }
 
     @Override
@@ -765,7 +889,8 @@ final class CqlConnection implements Handler {
       }
       isAnswered = true;
       requestBytes -= bytes;
-      answered(this, response);
+      unlink();
+      answered(this, isCancelled ? CANCELLED : response);
     }
 
     private void countStatement(long nowNanos, Response response) {
@@ -774,6 +899,12 @@ final class CqlConnection implements Handler {
       if (counts != null) {
         counts.answered(nowNanos - sinceNanos, isPrepared, response);
         counts.examined(examinedRows, filteredRows, deletedRows);
+        if (counts.wantsSample()) {
+          counts.sample(identity, requestedPartition());
+        }
+      }
+      if (deletedRows >= MANY_TOMBSTONES) {
+        stats.metManyTombstones(requestedPartition());
       }
     }
 
@@ -781,7 +912,7 @@ final class CqlConnection implements Handler {
     private void logSlow(long nanos, Response response) {
       ExecutedStatement slow = statement;
       if (slow != null && !kindStats.name().isEmpty()) {
-        slowQueries.add(slow, kindStats.name(), nanos, response, deletedRows);
+        slowQueries.add(slow, identity, kindStats.name(), nanos, response, deletedRows);
       }
     }
   }
@@ -969,8 +1100,7 @@ final class CqlConnection implements Handler {
   ConnectedClient describe() {
     TlsSession tls = connection.tls();
     return new ConnectedClient(
-        new Endpoint(
-            connection.remote().getAddress().getHostAddress(), connection.remote().getPort()),
+        new Endpoint(identity.host(), port()),
         admission.role(),
         connection.shard().index(),
         driver,
@@ -982,7 +1112,26 @@ final class CqlConnection implements Handler {
         session != null,
         session == null ? null : session.keyspace(),
         tls == null ? null : tls.protocol(),
-        tls == null ? null : tls.cipherSuite());
+        tls == null ? null : tls.cipherSuite(),
+        identity.application().isEmpty() ? null : identity.application());
+  }
+
+  ClientIdentity identity() {
+    return identity;
+  }
+
+  /** Returns the client's port. */
+  int port() {
+    return connection.remote().getPort();
+  }
+
+  /** Returns the requests in progress. */
+  List<UnderWay> running() {
+    List<UnderWay> running = new ArrayList<>(inFlight);
+    for (UnderWay each = newest; each != null; each = each.older) {
+      running.add(each);
+    }
+    return running;
   }
 
   boolean isIdle() {

@@ -13,6 +13,7 @@ import io.quorate.environment.Shard;
 import io.quorate.environment.Shards;
 import io.quorate.environment.TlsMode;
 import io.quorate.environment.WorkloadId;
+import io.quorate.node.clients.CqlConnection.UnderWay;
 import io.quorate.node.config.RequestLimits;
 import io.quorate.protocol.Compression;
 import io.quorate.protocol.ConditionalMark;
@@ -22,16 +23,19 @@ import io.quorate.protocol.Response;
 import io.quorate.protocol.ServerShard;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
 import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -66,6 +70,7 @@ public final class CqlServer {
   private final RequestTracer tracer;
   private final SlowQueryLog slowQueries;
   private final LogLimit refusalLog;
+  private final ClientBlocks blocks;
   private final List<Set<CqlConnection>> connectionsByShard = new ArrayList<>();
 
   /** The connections that are not admitted yet, oldest first. */
@@ -110,6 +115,9 @@ public final class CqlServer {
     /** Ends the requests in progress as far as possible, because the connection is closed. */
     default void abandon() {}
 
+    /** Ends the cancelled requests that wait in a queue. */
+    default void dropCancelled() {}
+
     /** The keyspace of the last USE; null before it. */
     default @Nullable String keyspace() {
       return null;
@@ -137,6 +145,7 @@ public final class CqlServer {
     this.limits = limits;
     this.tracer = tracer;
     this.slowQueries = slowQueries;
+    this.blocks = new ClientBlocks(environment.clock());
     this.refusalLog = new LogLimit(environment.clock());
     this.stats = environment.shards().all().stream().map(shard -> new ShardStats()).toList();
 
@@ -207,6 +216,11 @@ public final class CqlServer {
               @Override
               public void admitted(CqlConnection admitted) {
                 waiting.remove(admitted);
+              }
+
+              @Override
+              public long blockedSeconds(ClientIdentity client) {
+                return blocks.remainingSeconds(client);
               }
 
               @Override
@@ -288,6 +302,64 @@ public final class CqlServer {
         shard -> stats.get(shard).statements().totals(environment.clock().nanos()),
         new ArrayList<>(),
         answer);
+  }
+
+  ClientBlocks blocks() {
+    return blocks;
+  }
+
+  /** See {@link Clients#running}. */
+  void running(int count, Consumer<List<RunningRequest>> answer) {
+    collect(
+        0,
+        shard ->
+            runningOn(shard)
+                .sorted(Comparator.comparingLong(UnderWay::beganNanos))
+                .limit(count)
+                .map(UnderWay::describe)
+                .toList(),
+        new ArrayList<RunningRequest>(),
+        all ->
+            answer.accept(
+                all.stream()
+                    .sorted(Comparator.comparingLong(RunningRequest::runningMicros).reversed())
+                    .limit(count)
+                    .toList()));
+  }
+
+  private Stream<UnderWay> runningOn(int shard) {
+    return connectionsByShard.get(shard).stream().flatMap(each -> each.running().stream());
+  }
+
+  /** See {@link Clients#cancel}. */
+  void cancel(String id, Consumer<List<RunningRequest>> answer) {
+    collect(
+        0,
+        shard -> {
+          Optional<UnderWay> found =
+              runningOn(shard).filter(each -> each.id().equals(id)).findAny();
+          found.ifPresent(UnderWay::cancel);
+          return found.map(UnderWay::describe).stream().toList();
+        },
+        new ArrayList<>(),
+        answer);
+  }
+
+  /** See {@link Clients#disconnect}. */
+  void disconnect(ClientFilter clients, int port, Consumer<Integer> answer) {
+    collect(
+        0,
+        shard -> {
+          List<CqlConnection> found =
+              connectionsByShard.get(shard).stream()
+                  .filter(each ->
+                      clients.matches(each.identity()) && (port == 0 || port == each.port()))
+                  .toList();
+          found.forEach(CqlConnection::end);
+          return found;
+        },
+        new ArrayList<CqlConnection>(),
+        closed -> answer.accept(closed.size()));
   }
 
   /** Runs a function on one shard after the other, beginning with {@code shard}. */

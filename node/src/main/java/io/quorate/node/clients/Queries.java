@@ -130,6 +130,11 @@ public final class Queries {
     }
 
     @Override
+    public void dropCancelled() {
+      processor.dropAbandoned();
+    }
+
+    @Override
     public @Nullable String keyspace() {
       return client.keyspace();
     }
@@ -167,6 +172,16 @@ public final class Queries {
       @Override
       public boolean mayUse(UUID table, long token, int writtenBytes) {
         return answer.mayUse(table, token, writtenBytes);
+      }
+
+      @Override
+      public void concerns(UUID table, long token, byte[] bytes, int keyOffset, int keyLength) {
+        answer.concerns(table, token, bytes, keyOffset, keyLength);
+      }
+
+      @Override
+      public boolean isCancelled() {
+        return answer.isCancelled();
       }
 
       @Override

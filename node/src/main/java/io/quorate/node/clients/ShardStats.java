@@ -8,8 +8,10 @@ import java.util.EnumMap;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiPredicate;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The statistics of one shard: its answers to clients, and the delays of its event loop. Changed by
@@ -26,6 +28,9 @@ public final class ShardStats {
   private final StatementStats statements = new StatementStats();
   private final ShardCounters delays = new ShardCounters(2);
   private final ShardCounters hotRefusals = new ShardCounters(1);
+
+  private final AtomicReference<@Nullable RequestedPartition> withTombstones =
+      new AtomicReference<>();
 
   public ShardStats() {
     for (RequestKind kind : RequestKind.values()) {
@@ -72,6 +77,17 @@ public final class ShardStats {
   public void timerRan(long nanos) {
     delays.add(DELAYS, 1);
     delays.add(DELAY_NANOS, Math.max(0, nanos));
+  }
+
+  void metManyTombstones(@Nullable RequestedPartition partition) {
+    if (partition != null) {
+      withTombstones.set(partition);
+    }
+  }
+
+  /** Returns a partition in which a read has met many tombstones since the last call, or null. */
+  public @Nullable RequestedPartition takeTombstonePartition() {
+    return withTombstones.getAndSet(null);
   }
 
   void refusedForHotPartition() {

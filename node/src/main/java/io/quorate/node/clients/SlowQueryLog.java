@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -52,6 +53,9 @@ final class SlowQueryLog {
     /** The deleted rows that the slowest request has met. */
     int deletedRows;
 
+    /** The sender of the slowest request. */
+    @Nullable ClientIdentity client;
+
     Slow(String text, String kind, String tables) {
       this.text = text;
       this.kind = kind;
@@ -68,8 +72,7 @@ final class SlowQueryLog {
           + kind
           + (rows < 0 ? "" : format(", %,d rows", rows))
           + (deletedRows == 0 ? "" : format(", %,d deleted rows", deletedRows))
-          + ": "
-          + LINE_BREAKS.matcher(text).replaceAll(" ");
+          + LINE_BREAKS.matcher(", from " + client + ": " + text).replaceAll(" ");
     }
 
     private static String format(String pattern, long number) {
@@ -112,7 +115,12 @@ final class SlowQueryLog {
    * @param deletedRows number of deleted rows that a read has met
    */
   void add(
-      ExecutedStatement statement, String kind, long nanos, Response response, int deletedRows) {
+      ExecutedStatement statement,
+      ClientIdentity client,
+      String kind,
+      long nanos,
+      Response response,
+      int deletedRows) {
     String all = statement.text();
     String text = all.length() <= MAX_TEXT_LENGTH ? all : all.substring(0, MAX_TEXT_LENGTH) + "…";
     synchronized (this) {
@@ -123,6 +131,7 @@ final class SlowQueryLog {
       same.count++;
       if (nanos > same.maxNanos) {
         same.maxNanos = nanos;
+        same.client = client;
         same.rows = response instanceof Response.Rows rows ? rows.rowCount() : -1;
         same.deletedRows = deletedRows;
       }

@@ -7,11 +7,20 @@ import org.jspecify.annotations.Nullable;
 
 /** The counters of one statement in one period. Owned by a shard. */
 final class StatementCounts {
+  /** After so many calls, the sources are sampled. */
+  private static final int EXACT_CALLS = 64;
+
+  /** One sample for so much latency. Slow calls are always sampled, and fast ones seldom. */
+  private static final long SAMPLE_NANOS = 20_000_000;
+
+  private final HeavyHitters<ClientIdentity> clients = new HeavyHitters<>(8);
+  private final HeavyHitters<RequestedPartition> partitions = new HeavyHitters<>(4);
   private final long[] buckets = new long[RequestStats.LAST_BUCKET + 1];
   private long calls;
   private long unpreparedCalls;
   private long errors;
   private long totalNanos;
+  private long unsampledNanos;
   private long rowsReturned;
   private long rowsRead;
   private long rowsFiltered;
@@ -27,6 +36,7 @@ final class StatementCounts {
     unpreparedCalls += isPrepared ? 0 : 1;
     errors += response instanceof Response.Failure ? 1 : 0;
     totalNanos += nanos;
+    unsampledNanos += nanos;
     buckets[RequestStats.bucketOf(nanos)]++;
     rowsReturned += response instanceof Response.Rows rows ? rows.rowCount() : 0;
   }
@@ -36,6 +46,20 @@ final class StatementCounts {
     rowsRead += rows;
     rowsFiltered += filteredRows;
     tombstones += deletedRows;
+  }
+
+  /** Returns whether the last answer should be passed to {@link #sample}. */
+  boolean wantsSample() {
+    return calls <= EXACT_CALLS || unsampledNanos >= SAMPLE_NANOS;
+  }
+
+  /** Charges the time since the last sample to the sources of the last answer. */
+  void sample(ClientIdentity client, @Nullable RequestedPartition partition) {
+    clients.add(client, unsampledNanos);
+    if (partition != null) {
+      partitions.add(partition, unsampledNanos);
+    }
+    unsampledNanos = 0;
   }
 
   long totalNanos() {
@@ -56,6 +80,8 @@ final class StatementCounts {
     rowsRead += other.rowsRead;
     rowsFiltered += other.rowsFiltered;
     tombstones += other.tombstones;
+    clients.addAll(other.clients);
+    partitions.addAll(other.partitions);
   }
 
   StatementTotals totals(Fingerprint fingerprint, @Nullable String keyspace, double perSecond) {
@@ -71,6 +97,9 @@ final class StatementCounts {
         rowsRead,
         rowsFiltered,
         tombstones,
-        Arrays.stream(buckets).boxed().toList());
+        Arrays.stream(buckets).boxed().toList(),
+        new StatementSources(
+            clients.list(StatementSources.ClientTime::new),
+            partitions.list(StatementSources.PartitionTime::new)));
   }
 }

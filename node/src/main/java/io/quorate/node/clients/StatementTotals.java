@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
@@ -21,6 +22,7 @@ import org.jspecify.annotations.Nullable;
  * @param rowsRead the live rows that the coordinator has examined
  * @param rowsFiltered the rows that a filter has rejected
  * @param buckets the {@link Histogram} of the durations, in microseconds
+ * @param sources null from a node of release 0.2.0
  */
 public record StatementTotals(
     Fingerprint fingerprint,
@@ -34,7 +36,8 @@ public record StatementTotals(
     long rowsRead,
     long rowsFiltered,
     long tombstones,
-    List<Long> buckets) {
+    List<Long> buckets,
+    @Nullable StatementSources sources) {
 
   /** Stands for all statements that have no totals of their own, because there are too many. */
   public static final Fingerprint OTHERS =
@@ -99,7 +102,30 @@ public record StatementTotals(
         tombstones + other.tombstones,
         IntStream.range(0, buckets.size())
             .mapToObj(i -> buckets.get(i) + other.buckets.get(i))
-            .toList());
+            .toList(),
+        knownSources().plus(other.knownSources()));
+  }
+
+  public StatementSources knownSources() {
+    return Objects.requireNonNullElse(sources, StatementSources.NONE);
+  }
+
+  /** Returns a copy with at most so many clients, and as many partitions. */
+  public StatementTotals withSources(int count) {
+    return new StatementTotals(
+        fingerprint,
+        keyspace,
+        perSecond,
+        calls,
+        unpreparedCalls,
+        errors,
+        totalNanos,
+        rowsReturned,
+        rowsRead,
+        rowsFiltered,
+        tombstones,
+        buckets,
+        knownSources().first(count));
   }
 
   /** Returns the durations of the calls, in microseconds. */

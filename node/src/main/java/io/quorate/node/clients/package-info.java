@@ -21,7 +21,11 @@
  *       little.
  *   <li>{@code StatementStats}: the requests of one shard by fingerprint, each with its {@code
  *       StatementCounts}. {@link io.quorate.node.clients.StatementTotals} is a copy that can be
- *       added to those of other shards and nodes.
+ *       added to those of other shards and nodes. Its {@code StatementSources} are the {@code
+ *       HeavyHitters} among the clients ({@code ClientIdentity}) and the partitions ({@code
+ *       RequestedPartition}).
+ *   <li>{@code RunningRequest}: describes a request that an operator may cancel. {@code
+ *       ClientBlocks}: keeps out the clients that a {@code ClientFilter} selects.
  * </ul>
  *
  * <p>Threads: a connection belongs to the shard that accepted it.

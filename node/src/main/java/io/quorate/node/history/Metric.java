@@ -20,6 +20,12 @@ public enum Metric {
   HEAP_USED_BYTES(Kind.LEVEL),
   /** The CPU time of the process, as a share of all cores. */
   CPU_USED_SHARE(Kind.LEVEL),
+  CPU_WAIT_SHARE(Kind.LEVEL),
+  CPU_STEAL_SHARE(Kind.LEVEL),
+  CPU_THROTTLED_SHARE(Kind.LEVEL),
+  DISK_WAIT_SHARE(Kind.LEVEL),
+  CACHE_MISS_SHARE(Kind.LEVEL),
+  FLUSHED_BYTES_PER_SECOND(Kind.RATE),
   /** The members that a node sees as up, including itself. */
   LIVE_NODES(Kind.LOW),
   /** The size of the cluster at that time. A sum over fewer nodes is incomplete. */

@@ -15,7 +15,11 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
 import java.util.function.LongPredicate;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * The share of the rows of each keyspace that a request can reach, by consistency level. It asks
@@ -61,33 +65,75 @@ record Availability(
    * may take a second in a large cluster, so it must not run on a shard.
    */
   List<KeyspaceAvailability> keyspaces() {
-    int maxComputed =
-        Math.clamp(MAX_RANGES / Math.max(1, metadata.ring().rangeCount()), 1, MAX_KEYSPACES);
-    Map<String, List<LevelShares>> computed = new TreeMap<>();
     List<KeyspaceAvailability> all = new ArrayList<>();
-    for (KeyspaceMetadata keyspace : metadata.keyspaces()) {
-      List<LevelShares> levels =
-          computed.keySet().stream()
-              .filter(other -> metadata.hasSameReplicas(keyspace.name(), other))
-              .findFirst()
-              .map(computed::get)
-              .orElse(null);
-      if (levels == null && computed.size() < maxComputed) {
-        levels = levels(keyspace.name());
-        computed.put(keyspace.name(), levels);
-      }
-      if (levels != null) {
-        all.add(
-            new KeyspaceAvailability(
-                keyspace.name(), keyspace.replication().totalFactor(), levels));
-      }
-    }
+    forEachKeyspace(
+        this::levels,
+        (keyspace, levels) ->
+            all.add(
+                new KeyspaceAvailability(
+                    keyspace.name(), keyspace.replication().totalFactor(), levels)));
     return all.stream()
         .sorted(
             Comparator.comparingDouble(
                 each -> each.levels().stream().mapToDouble(LevelShares::writes).sum()))
         .limit(MAX_KEYSPACES)
         .toList();
+  }
+
+  /**
+   * Returns the keyspaces in which the nodes that are down have used up the fault tolerance of some
+   * rows. With two replicas there never was any. Costs as much as {@link #keyspaces}.
+   */
+  List<String> keyspacesAtRisk() {
+    List<String> names = new ArrayList<>();
+    if (!down.isEmpty()) {
+      forEachKeyspace(
+          name -> share(token -> isAtRisk(name, token)) > 0,
+          (keyspace, isAtRisk) -> {
+            if (isAtRisk) {
+              names.add(keyspace.name());
+            }
+          });
+    }
+    return names;
+  }
+
+  private boolean isAtRisk(String keyspace, long token) {
+    List<NodeInfo> replicas = metadata.replicas(keyspace, token);
+    return !replicas.stream().allMatch(this::isUp)
+        && Stream.of(ConsistencyLevel.QUORUM, ConsistencyLevel.LOCAL_QUORUM)
+            .map(level -> RequestQuorum.ofWrite(metadata, keyspace, token, level, datacenter))
+            .filter(quorum -> quorum.unavailable(this::isUp).isEmpty())
+            .anyMatch(quorum -> replicas.stream().anyMatch(each -> hasBecomeVital(each, quorum)));
+  }
+
+  private boolean hasBecomeVital(NodeInfo replica, RequestQuorum quorum) {
+    Predicate<NodeInfo> isOther = each -> !each.hostId().equals(replica.hostId());
+    return quorum.unavailable(isOther).isEmpty()
+        && quorum.unavailable(isOther.and(this::isUp)).isPresent();
+  }
+
+  /** Computes a value once for keyspaces with the same replicas. Skips those beyond the limits. */
+  private <T> void forEachKeyspace(
+      Function<String, T> compute, BiConsumer<KeyspaceMetadata, T> use) {
+    int maxComputed =
+        Math.clamp(MAX_RANGES / Math.max(1, metadata.ring().rangeCount()), 1, MAX_KEYSPACES);
+    Map<String, T> computed = new TreeMap<>();
+    for (KeyspaceMetadata keyspace : metadata.keyspaces()) {
+      T value =
+          computed.entrySet().stream()
+              .filter(other -> metadata.hasSameReplicas(keyspace.name(), other.getKey()))
+              .findFirst()
+              .map(Map.Entry::getValue)
+              .orElse(null);
+      if (value == null && computed.size() < maxComputed) {
+        value = compute.apply(keyspace.name());
+        computed.put(keyspace.name(), value);
+      }
+      if (value != null) {
+        use.accept(keyspace, value);
+      }
+    }
   }
 
   private List<LevelShares> levels(String keyspace) {

@@ -4,10 +4,14 @@ import io.quorate.cql.parser.Fingerprint;
 import io.quorate.environment.Endpoint;
 import io.quorate.environment.Histogram;
 import io.quorate.metadata.NodeInfo;
+import io.quorate.metadata.roles.Access;
 import io.quorate.node.api.OverviewAnswers.Advice;
+import io.quorate.node.api.OverviewAnswers.ClientShare;
+import io.quorate.node.api.OverviewAnswers.PartitionShare;
 import io.quorate.node.api.OverviewAnswers.StatementList;
 import io.quorate.node.api.OverviewAnswers.StatementLoad;
 import io.quorate.node.clients.Clients;
+import io.quorate.node.clients.StatementSources;
 import io.quorate.node.clients.StatementTotals;
 import io.quorate.node.core.NodeCore;
 import java.util.ArrayList;
@@ -16,6 +20,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 
 /**
  * The statements of all nodes by fingerprint, with advice. Each node reports the statements that
@@ -30,6 +35,14 @@ public final class ClusterStatements {
 
   private static final int MIN_OF_NODE = 10;
 
+  /** A node names the sources of its first statements only, for the same reason. */
+  private static final int MAX_WITH_SOURCES = 50;
+
+  private static final int MAX_SOURCES = 3;
+
+  /** A partition with less of a statement's time does not explain its cost. */
+  private static final double NOTABLE_SHARE = 0.1;
+
   /** A person in a shell sends fewer statements, and need not prepare them. */
   private static final int MANY_CALLS = 100;
 
@@ -39,15 +52,15 @@ public final class ClusterStatements {
   private static final Advice NOT_PREPARED =
       new Advice(
           "not prepared",
-          "Prepare the statement once, and bind its values. Then it is not parsed each time, and the driver sends it to a replica.");
+          "Prepare the statement once and bind its values. That saves parsing, and lets the driver route it to a replica.");
   private static final Advice FILTERING =
       new Advice(
           "filtering",
-          "A filter rejects most of the rows that are read. Create an index on the filtered column, or a table that has the column in its primary key.");
+          "The filter discards most of the rows read. Index the filtered column, or create a table with it in the primary key.");
   private static final Advice TOMBSTONES =
       new Advice(
           "many tombstones",
-          "The reads pass more deleted rows than live ones. Start at the first row that still exists, or begin a new partition each hour or day.");
+          "These reads scan more deleted rows than live ones. Start at the first live row, or use a new partition every hour or day.");
 
   private final NodeCore node;
   private final Clients clients;
@@ -73,13 +86,19 @@ public final class ClusterStatements {
   public void askShards(Consumer<ReportedStatements> done) {
     int nodes = Math.max(1, node.metadata().members().size());
     int limit = Math.clamp(MAX_OF_ALL_NODES / nodes, MIN_OF_NODE, MAX_LISTED);
-    clients.statements(totals ->
-        thread.execute(
-            () -> done.accept(new ReportedStatements(StatementTotals.merge(totals, limit)))));
+    clients.statements(
+        totals -> thread.execute(() -> done.accept(report(StatementTotals.merge(totals, limit)))));
+  }
+
+  private static ReportedStatements report(List<StatementTotals> merged) {
+    return new ReportedStatements(
+        IntStream.range(0, merged.size())
+            .mapToObj(i -> merged.get(i).withSources(i < MAX_WITH_SOURCES ? MAX_SOURCES : 0))
+            .toList());
   }
 
   /** Adds the answers of the nodes. */
-  public StatementList list(CollectedAnswers<ReportedStatements> heard) {
+  public StatementList list(CollectedAnswers<ReportedStatements> heard, Access viewer) {
     List<StatementTotals> parts = new ArrayList<>();
     List<Endpoint> missing = new ArrayList<>();
     Collection<NodeInfo> members = node.metadata().members();
@@ -92,15 +111,26 @@ public final class ClusterStatements {
       }
     }
     return new StatementList(
-        StatementTotals.merge(parts, MAX_LISTED).stream().map(ClusterStatements::describe).toList(),
+        StatementTotals.merge(parts, MAX_LISTED).stream()
+            .map(each -> describe(each, viewer))
+            .toList(),
         members.size(),
         missing);
   }
 
-  private static StatementLoad describe(StatementTotals totals) {
+  private StatementLoad describe(StatementTotals totals, Access viewer) {
     Fingerprint fingerprint = totals.fingerprint();
     boolean isOthers = fingerprint.equals(StatementTotals.OTHERS);
     Histogram micros = totals.micros();
+    StatementSources sources = totals.knownSources().first(MAX_SOURCES);
+    double nanos = (double) Math.max(1, totals.totalNanos());
+    List<PartitionShare> partitions = new ArrayList<>();
+    for (StatementSources.PartitionTime each : sources.partitions()) {
+      String key = each.partition().text(node.metadata(), viewer);
+      if (key != null && !isOthers && each.nanos() / nanos >= NOTABLE_SHARE) {
+        partitions.add(new PartitionShare(key, each.nanos() / nanos));
+      }
+    }
     return new StatementLoad(
         isOthers ? null : HexFormat.of().toHexDigits(fingerprint.id()),
         fingerprint.text(),
@@ -115,7 +145,11 @@ public final class ClusterStatements {
         totals.rowsReturned(),
         totals.rowsRead(),
         totals.tombstones(),
-        isOthers ? List.of() : advice(totals));
+        isOthers ? List.of() : advice(totals),
+        sources.clients().stream()
+            .map(each -> new ClientShare(each.client(), each.nanos() / nanos))
+            .toList(),
+        partitions);
   }
 
   private static List<Advice> advice(StatementTotals totals) {

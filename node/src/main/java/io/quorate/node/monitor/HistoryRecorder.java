@@ -11,6 +11,7 @@ import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.metadata.RunningBackup;
 import io.quorate.node.api.HistoryAnswers.Span;
+import io.quorate.node.api.OverviewAnswers.Pressure;
 import io.quorate.node.clients.MetadataEvents;
 import io.quorate.node.clients.RequestStats;
 import io.quorate.node.config.ReleaseVersion;
@@ -27,11 +28,14 @@ import io.quorate.raft.PeerId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -58,6 +62,7 @@ public final class HistoryRecorder {
   private final WorkLog workLog;
   private LoadTotals lastTotals;
   private long lastCompactedBytes;
+  private long lastFlushedBytes;
   private double lastCpuSeconds = ProcessMetrics.cpuSeconds();
   private ClusterMetadata lastMetadata = ClusterMetadata.EMPTY;
   private Set<String> lastProblems = Set.of();
@@ -141,12 +146,14 @@ public final class HistoryRecorder {
     Load load = new Load(lastTotals, LoadTotals.of(node, parts.clients().server()));
     long compactedBytes = node.engine().maintenance().stats().writtenBytes();
     long newlyCompacted = compactedBytes - lastCompactedBytes;
+    long newlyFlushed = parts.watch().reports().flushedBytes() - lastFlushedBytes;
+    lastFlushedBytes += newlyFlushed;
     double cpuSeconds = ProcessMetrics.cpuSeconds();
     double cores = (cpuSeconds - lastCpuSeconds) * load.perSecond(1);
     lastCpuSeconds = cpuSeconds;
     // The middle of the step that has just ended, even if the timer is a little early or late.
     long atMillis = nowMillis() - Period.SAMPLE_MILLIS / 2;
-    history.addSample(atMillis, metric -> value(metric, load, newlyCompacted, cores));
+    history.addSample(atMillis, metric -> value(metric, load, newlyCompacted, newlyFlushed, cores));
     parts.watch().forecast(history.secondsUntilDiskIsFull(atMillis));
     lastTotals = load.to();
     lastCompactedBytes = compactedBytes;
@@ -158,7 +165,8 @@ public final class HistoryRecorder {
     node.shard().execute(this::scheduleSample);
   }
 
-  private double value(Metric metric, Load load, long compactedBytes, double cores) {
+  private double value(
+      Metric metric, Load load, long compactedBytes, long flushedBytes, double cores) {
     return switch (metric) {
       case REQUESTS_PER_SECOND -> load.perSecond(load.requests());
       case ERRORS_PER_SECOND -> load.perSecond(load.errors(RequestStats.OF_CLUSTER));
@@ -177,6 +185,12 @@ public final class HistoryRecorder {
       }
       case HEAP_USED_BYTES -> (double) Metrics.usedHeap();
       case CPU_USED_SHARE -> Math.min(1, cores / ProcessMetrics.cores());
+      case CPU_WAIT_SHARE -> pressure(Pressure::cpuWait);
+      case CPU_STEAL_SHARE -> pressure(Pressure::steal);
+      case CPU_THROTTLED_SHARE -> pressure(Pressure::throttled);
+      case DISK_WAIT_SHARE -> pressure(Pressure::diskWait);
+      case CACHE_MISS_SHARE -> 1 - Objects.requireNonNullElse(load.cacheHitRatio(), 1.0);
+      case FLUSHED_BYTES_PER_SECOND -> load.perSecond(flushedBytes);
       case LIVE_NODES ->
           (double)
               node.metadata().members().stream()
@@ -185,6 +199,11 @@ public final class HistoryRecorder {
                   .count();
       case CLUSTER_NODES -> node.metadata().members().size();
     };
+  }
+
+  private double pressure(Function<Pressure, @Nullable Double> share) {
+    Pressure pressure = problems.machine().pressure();
+    return pressure == null ? 0 : Objects.requireNonNullElse(share.apply(pressure), 0.0);
   }
 
   /** Records only the names of problems, because their texts may quote keys. */

@@ -1,5 +1,7 @@
 package io.quorate.node.monitor;
 
+import io.quorate.cql.system.OutlierText;
+import io.quorate.metadata.roles.Access;
 import io.quorate.metadata.schema.ColumnMetadata;
 import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.protocol.types.CompositeKey;
@@ -15,7 +17,7 @@ import java.util.List;
 /**
  * Partition keys as text, in the form that {@code nodetool getendpoints} takes: components
  * separated by colons. Long keys are cut. Control characters are replaced, because the text is
- * shown on terminals.
+ * shown on terminals. A masked column is shown only to a viewer with {@code UNMASK}.
  */
 public final class KeyText {
   private static final int MAX_LENGTH = 64;
@@ -25,12 +27,15 @@ public final class KeyText {
   /**
    * @param key its encoded components, or the first part of them
    */
-  public static String of(TableMetadata table, byte[] key) {
+  public static String of(TableMetadata table, byte[] key, Access viewer) {
     List<ColumnMetadata> columns = table.partitionKey();
     List<byte[]> components = CompositeKey.decode(key, columns.size());
     List<String> texts = new ArrayList<>();
     for (int i = 0; i < components.size(); i++) {
-      texts.add(text(columns.get(i).type(), components.get(i)));
+      texts.add(
+          OutlierText.isMasked(table, columns.get(i), viewer)
+              ? OutlierText.MASKED
+              : text(columns.get(i).type(), components.get(i)));
     }
     String whole = String.join(":", texts);
     String shown = whole.length() <= MAX_LENGTH ? whole : whole.substring(0, MAX_LENGTH - 1) + "…";

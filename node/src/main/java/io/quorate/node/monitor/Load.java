@@ -6,6 +6,7 @@ import io.quorate.sstable.table.TableUse;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
+import org.jspecify.annotations.Nullable;
 
 /** The load of this node between two moments. */
 record Load(LoadTotals from, LoadTotals to) {
@@ -78,5 +79,12 @@ record Load(LoadTotals from, LoadTotals to) {
                   use.tombstoneReads() - before.tombstoneReads()));
         });
     return tables;
+  }
+
+  /** Returns the share of the blocks that were found in the cache; null if none was read. */
+  @Nullable Double cacheHitRatio() {
+    long hits = to.cacheHits() - from.cacheHits();
+    long all = hits + to.cacheMisses() - from.cacheMisses();
+    return all <= 0 ? null : (double) hits / all;
   }
 }

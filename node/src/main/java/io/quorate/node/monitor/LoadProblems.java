@@ -1,7 +1,10 @@
 package io.quorate.node.monitor;
 
+import io.quorate.cql.system.OutlierText;
 import io.quorate.metadata.ClusterMetadata;
+import io.quorate.metadata.roles.Access;
 import io.quorate.metadata.schema.TableMetadata;
+import io.quorate.node.clients.RequestedPartition;
 import io.quorate.node.state.Alert;
 import io.quorate.node.state.Problem;
 import io.quorate.sstable.UsedPartitions;
@@ -14,8 +17,13 @@ import java.util.List;
  * that several nodes report the same text, and it does not change while somebody reads it.
  *
  * @param used the partitions with most requests
+ * @param withTombstones some partitions in which reads of this coordinator met many tombstones
  */
-record LoadProblems(Load load, UsedPartitions used, ClusterMetadata metadata) {
+record LoadProblems(
+    Load load,
+    UsedPartitions used,
+    List<RequestedPartition> withTombstones,
+    ClusterMetadata metadata) {
   private static final List<String> FAILURES = List.of("timeout", "unavailable", "failure");
   private static final double FAILED_SHARE = 0.01;
 
@@ -51,13 +59,13 @@ record LoadProblems(Load load, UsedPartitions used, ClusterMetadata metadata) {
     if (failed >= SOME_REQUESTS && failed > FAILED_SHARE * load.requests()) {
       problems.add(
           Alert.REQUESTS_FAIL.because(
-              "more than 1% of the requests to this node time out or fail"));
+              "over 1% of requests to this node are timing out or failing"));
     }
     long refused = load.errors(List.of("overloaded"));
     if (refused >= SOME_REQUESTS) {
       problems.add(
           Alert.OVERLOADED.because(
-              "this node refuses requests, because it has no time or memory, or a partition is hot"));
+              "this node is rejecting requests: it is short of CPU or memory, or a partition is hot"));
     }
   }
 
@@ -76,7 +84,7 @@ record LoadProblems(Load load, UsedPartitions used, ClusterMetadata metadata) {
         problems.add(
             Alert.HOT_PARTITION.because(
                 "partition "
-                    + KeyText.of(table, partition.key())
+                    + KeyText.of(table, partition.key(), Access.NONE)
                     + " of "
                     + table
                     + " gets more than a quarter of the reads and writes on this node"));
@@ -88,18 +96,24 @@ record LoadProblems(Load load, UsedPartitions used, ClusterMetadata metadata) {
     for (Load.OfTable table : load.tables()) {
       TableMetadata known = metadata.table(table.id());
       if (known != null && table.tombstoneReads() >= SOME_REQUESTS) {
+        String example =
+            withTombstones.stream()
+                .filter(each -> each.table().equals(table.id()))
+                .map(each ->
+                    ", for example in partition "
+                        + OutlierText.partition(known, each.keyBytes(), Access.NONE))
+                .findFirst()
+                .orElse("");
         problems.add(
             Alert.TOMBSTONES.because(
-                "reads of " + known + " pass thousands of deleted rows, and return few"));
+                "reads of " + known + " scan thousands of tombstones" + example));
       }
     }
   }
 
   private void addSlowDisk(List<Problem> problems) {
     if (load.syncMillis() >= SLOW_SYNC_MILLIS && load.syncShare() >= SLOW_SHARE_OF_TIME) {
-      problems.add(
-          Alert.DISK_SLOW.because(
-              "the disk is slow: a sync of the commit log takes more than 50 ms"));
+      problems.add(Alert.DISK_SLOW.because("the disk is slow: commit log syncs take over 50 ms"));
     }
   }
 }

@@ -34,7 +34,9 @@ record LoadTotals(
     long[] errors,
     Map<UUID, TableUse> tables,
     long logSyncs,
-    long logSyncNanos) {
+    long logSyncNanos,
+    long cacheHits,
+    long cacheMisses) {
 
   static LoadTotals of(NodeCore node, Clients clients) {
     long nowNanos = node.clock().nanos();
@@ -56,6 +58,8 @@ record LoadTotals(
         errors,
         tables,
         engine.status().commitLogSyncs(),
-        engine.status().commitLogSyncNanos());
+        engine.status().commitLogSyncNanos(),
+        engine.status().cacheHits(),
+        engine.status().cacheMisses());
   }
 }

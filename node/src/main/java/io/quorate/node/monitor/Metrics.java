@@ -45,7 +45,7 @@ public final class Metrics {
     diskMetrics();
     taskMetrics();
     gauge("quorate.heap.used.bytes", "Used part of the Java heap", n -> usedHeap());
-    ProcessMetrics.addTo(registry, parts.watch());
+    ProcessMetrics.addTo(registry, problems.machine());
     registry
         .getPrometheusRegistry()
         .register(new RequestMetrics(parts.clients().server().shardStats()));
@@ -258,6 +258,17 @@ public final class Metrics {
             TimeUnit.NANOSECONDS)
         .description("Flushes of a table's memtables")
         .register(registry);
+    counter(
+        "quorate.flush.written.bytes",
+        "Bytes written by flushes",
+        _ -> (double) parts.watch().reports().flushedBytes());
+    gauge(
+        "quorate.flush.age.seconds",
+        "Time since the last flush; NaN if there was none since the start",
+        n ->
+            n.engine().status().flushes() == 0
+                ? Double.NaN
+                : (n.clock().nanos() - n.engine().status().lastFlushNanos()) / 1e9);
     gauge("quorate.compactions.pending", "Compactions that are due", n -> stats(n).pending());
     gauge("quorate.compactions.running", "Compactions that are running", n -> stats(n).running());
     counter("quorate.compactions.completed", "Compactions completed", n -> stats(n).completed());

@@ -67,7 +67,8 @@ final class PeerProblems {
               Alert.NODE_SICK.because(
                   host + " has a much slower disk than the other nodes" + figure);
           case SLOW_NODE ->
-              Alert.NODE_SICK.because(host + " has a slow network or lacks CPU time" + figure);
+              Alert.NODE_SICK.because(
+                  host + " has a slow network or is short of CPU time" + figure);
           case SLOW_LINK ->
               Alert.LINK_SLOW.because(
                   "the link between " + own + " and " + host + " is slow" + figure);

@@ -6,9 +6,12 @@ import io.quorate.gossip.Member;
 import io.quorate.hintedhandoff.HintStats.Target;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.NodeInfo;
+import io.quorate.metadata.roles.Access;
 import io.quorate.metadata.schema.InternalTable;
 import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.node.canary.CanaryReport;
+import io.quorate.node.clients.RequestedPartition;
+import io.quorate.node.clients.ShardStats;
 import io.quorate.node.core.NodeCore;
 import io.quorate.node.state.Alert;
 import io.quorate.node.state.NodeState;
@@ -25,6 +28,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -32,6 +36,7 @@ import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /**
  * The problems of this node and of its cluster, as this node sees them. Some problems are visible
@@ -55,10 +60,8 @@ public final class ProblemWatch {
   /** Writes count as slowed if their waits add up to this time between two looks. */
   private static final long SLOWED_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-  /** More tables with one kind of problem would hide the other problems. */
-  private static final int MAX_NAMED_TABLES = 10;
-
-  private static final int MAX_SET_ASIDE = 10;
+  /** More problems of one kind would hide the others. */
+  static final int MAX_OF_A_KIND = 10;
 
   private final Executor thread;
   private final NodeParts parts;
@@ -67,6 +70,9 @@ public final class ProblemWatch {
   // Owned by the thread.
   private final RecentLoad recentLoad;
   private final PeerProblems peerProblems;
+  private final ClusterRisks clusterRisks;
+  private final MachineWatch machine;
+  private final LastingProblems starvation = new LastingProblems(2);
   private LoadTotals last;
   private Map<UUID, UUID> lastVersions = Map.of();
   private Map<UUID, Long> lastWaitedNanos = Map.of();
@@ -80,6 +86,9 @@ public final class ProblemWatch {
   /** The problems that the last calls of {@link #look} have found. */
   private volatile List<Problem> recent = List.of();
 
+  /** The problems of the cluster and of the machine at the last look. */
+  private volatile List<Problem> ofSurroundings = List.of();
+
   private volatile boolean wasLeaderless;
 
   /** The state at the last call of {@link #look} at which the registers could be read. */
@@ -92,6 +101,8 @@ public final class ProblemWatch {
     long now = node.clock().nanos();
     this.recentLoad = new RecentLoad(node, parts.clients().server());
     this.peerProblems = new PeerProblems(node);
+    this.clusterRisks = new ClusterRisks(parts);
+    this.machine = new MachineWatch(parts.watch().files().unwatched());
     this.last = recentLoad.now().to();
     this.noCompactionNanos = now;
     this.transactions = TransactionStatus.none(node, parts.data().serial());
@@ -105,6 +116,10 @@ public final class ProblemWatch {
   /** Returns the load of the last seconds. To be used on the thread. */
   RecentLoad recentLoad() {
     return recentLoad;
+  }
+
+  MachineWatch machine() {
+    return machine;
   }
 
   TransactionStatus transactions() {
@@ -125,7 +140,13 @@ public final class ProblemWatch {
   private void look(UsedPartitions used, Map<UUID, Long> futureTimestamps) {
     long now = node.clock().nanos();
     LoadTotals totals = recentLoad.now().to();
-    List<Problem> seen = new LoadProblems(new Load(last, totals), used, node.metadata()).find();
+    List<RequestedPartition> withTombstones =
+        parts.clients().server().shardStats().stream()
+            .map(ShardStats::takeTombstonePartition)
+            .filter(Objects::nonNull)
+            .toList();
+    List<Problem> seen =
+        new LoadProblems(new Load(last, totals), used, withTombstones, node.metadata()).find();
     last = totals;
     addSchemaDisagreement(seen);
     if (!node.life().isDraining()) {
@@ -145,6 +166,11 @@ public final class ProblemWatch {
     found.values().removeIf(each -> now - each.untilNanos() >= 0);
     recent = found.values().stream().flatMap(each -> each.problems().stream()).toList();
     wasLeaderless = isLeaderless();
+    machine.look(node.clock().nanos());
+    List<Problem> starved =
+        Optional.ofNullable(machine.pressure()).flatMap(MachineWaits::starvation).stream().toList();
+    ofSurroundings =
+        Stream.concat(clusterRisks.find().stream(), starvation.among(starved).stream()).toList();
   }
 
   /**
@@ -170,7 +196,7 @@ public final class ProblemWatch {
           Alert.SCHEMA_DISAGREEMENT.because(
               String.join(", ", behind)
                   + (behind.size() == 1 ? " has" : " have")
-                  + " another version of the schema"));
+                  + " a different schema version"));
     }
   }
 
@@ -179,7 +205,7 @@ public final class ProblemWatch {
       noCompactionNanos = now;
     } else if (now - noCompactionNanos >= LONG_COMPACTION_NANOS) {
       problems.add(
-          Alert.COMPACTION_BEHIND.because("compactions have been waiting for more than an hour"));
+          Alert.COMPACTION_BEHIND.because("compactions have been pending for over an hour"));
     }
   }
 
@@ -196,10 +222,7 @@ public final class ProblemWatch {
       }
     }
     lastWaitedNanos = waitedNanos;
-    slowed.stream()
-        .limit(MAX_NAMED_TABLES)
-        .map(Alert.WRITES_SLOWED::because)
-        .forEach(problems::add);
+    slowed.stream().limit(MAX_OF_A_KIND).map(Alert.WRITES_SLOWED::because).forEach(problems::add);
   }
 
   private String describe(WritePacer.Status pace) {
@@ -218,7 +241,7 @@ public final class ProblemWatch {
   private void addLargeData(List<Problem> problems, long now) {
     Set<UUID> tables = new HashSet<>();
     for (Violation each : parts.clients().largeData().update(node.metadata(), now)) {
-      if (tables.size() < MAX_NAMED_TABLES && tables.add(each.table().id())) {
+      if (tables.size() < MAX_OF_A_KIND && tables.add(each.table().id())) {
         problems.add(Alert.LARGE_DATA.because(each.problem()));
       }
     }
@@ -229,16 +252,16 @@ public final class ProblemWatch {
     greatestMicros.keySet().stream()
         .map(metadata::table)
         .filter(table -> table != null && InternalTable.of(table.id()) == null)
-        .limit(MAX_NAMED_TABLES)
+        .limit(MAX_OF_A_KIND)
         .map(table ->
-            "%s has timestamps in the future, up to %d; writes of these values have no effect"
+            "%s has timestamps in the future, up to %d; new writes to those cells are ignored"
                 .formatted(table, greatestMicros.get(table.id())))
         .forEach(what -> problems.add(Alert.FUTURE_TIMESTAMPS.because(what)));
   }
 
   private void addSetAsideWork(List<Problem> problems) {
     List<SetAsideWork> all = node.engine().status().setAsideWork();
-    for (SetAsideWork work : all.subList(0, Math.min(all.size(), MAX_SET_ASIDE))) {
+    for (SetAsideWork work : all.subList(0, Math.min(all.size(), MAX_OF_A_KIND))) {
       problems.add(Alert.WORK_SET_ASIDE.because(place(work) + work.what()));
     }
   }
@@ -250,7 +273,7 @@ public final class ProblemWatch {
       return id == null ? "" : "table " + id + ": ";
     }
     byte[] key = work.partitionKey();
-    return table + (key == null ? "" : ", partition " + KeyText.of(table, key)) + ": ";
+    return table + (key == null ? "" : ", partition " + KeyText.of(table, key, Access.NONE)) + ": ";
   }
 
   /** Reports an error of the disk for an hour, because such errors may be rare. */
@@ -259,7 +282,7 @@ public final class ProblemWatch {
     if (errors > lastDiskErrors) {
       Problem problem =
           Alert.DISK_ERRORS.because(
-              "an operation of the disk has failed: " + parts.watch().files().lastError());
+              "a disk operation failed: " + parts.watch().files().lastError());
       found.put(problem.name(), new Found(now + DISK_ERROR_NANOS, List.of(problem)));
     }
     lastDiskErrors = errors;
@@ -317,10 +340,11 @@ public final class ProblemWatch {
         .forEach(problems::add);
     problems.addAll(recent);
     if (parts.watch().space().usableShare() < LITTLE_SPACE) {
-      problems.add(Alert.DISK_SPACE_LOW.because("less than a tenth of the disk is free"));
+      problems.add(Alert.DISK_SPACE_LOW.because("less than 10% of the disk is free"));
     }
     if (!node.life().isDraining()) {
       // A node that was drained does not follow the state of the others.
+      problems.addAll(ofSurroundings);
       addDownNodes(problems);
       addOldHints(problems);
       addMissedWrites(problems);
@@ -330,8 +354,7 @@ public final class ProblemWatch {
       if (wasLeaderless && isLeaderless()) {
         problems.add(
             Alert.NO_METADATA_LEADER.because(
-                "the metadata ring has no leader, so the schema and the list of nodes cannot"
-                    + " change"));
+                "the metadata ring has no leader, so the schema and topology cannot" + " change"));
       }
     }
     problems.sort(Comparator.comparing(Problem::isCritical).reversed());
@@ -343,14 +366,14 @@ public final class ProblemWatch {
     if (loss != null) {
       problems.add(
           Alert.CANARY_LOST.because(
-              "a read at QUORUM has not returned a write that a quorum had acknowledged; the"
+              "a QUORUM read missed a write that a quorum had acknowledged; the"
                   + " replicas of the row are "
                   + String.join(", ", loss.replicas())));
     }
     if (parts.canaries().report().isLate()) {
       problems.add(
           Alert.CANARY_LATE.because(
-              "writes or reads at QUORUM through this node take more than a second, or fail"));
+              "QUORUM requests through this node are failing or taking over a second"));
     }
   }
 
@@ -361,13 +384,13 @@ public final class ProblemWatch {
         down.add(info.internode().brief());
       }
     }
-    if (!down.isEmpty()) {
+    if (down.isEmpty()) { // they may have returned since the last look
+      problems.removeIf(each -> each.name().equals(Alert.QUORUM_AT_RISK.alert()));
+    } else {
       problems.add(
           Alert.NODE_DOWN.because(
               String.join(", ", down)
-                  + (down.size() == 1
-                      ? " is down, or cannot be reached"
-                      : " are down, or cannot be reached")));
+                  + (down.size() == 1 ? " is down or unreachable" : " are down or unreachable")));
     }
   }
 
@@ -379,7 +402,7 @@ public final class ProblemWatch {
         NodeInfo info = metadata.member(target.target());
         problems.add(
             Alert.HINTS_WAITING.because(
-                "this node has kept writes for "
+                "this node has held hints for "
                     + (info == null ? target.target() : info.internode().brief())
                     + " for more than an hour"));
       }
@@ -411,8 +434,8 @@ public final class ProblemWatch {
       problems.add(
           Alert.HINTS_REFUSED.because(
               String.join(", ", lacking)
-                  + (lacking.size() == 1 ? " lacks writes" : " lack writes")
-                  + " for which no hints are left"));
+                  + (lacking.size() == 1 ? " has missed writes" : " have missed writes")
+                  + " that no hints cover"));
     }
   }
 }

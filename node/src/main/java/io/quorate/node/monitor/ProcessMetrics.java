@@ -9,6 +9,7 @@ import io.micrometer.core.instrument.MeterRegistry;
 import java.lang.management.GarbageCollectorMXBean;
 import java.lang.management.ManagementFactory;
 import java.util.concurrent.TimeUnit;
+import java.util.function.ToDoubleFunction;
 
 /**
  * The metrics of the process and of its garbage collections. They have the names that Prometheus
@@ -30,13 +31,17 @@ final class ProcessMetrics {
     return SYSTEM.getAvailableProcessors();
   }
 
-  static void addTo(MeterRegistry registry, StorageWatch watch) {
-    Gauge.builder("process.resident.memory.bytes", watch, StorageWatch::residentBytes)
+  static void addTo(MeterRegistry registry, MachineWatch watch) {
+    Gauge.builder("process.resident.memory.bytes", watch, MachineWatch::residentBytes)
         .description("Memory of the process, without the parts that are on disk")
         .register(registry);
     FunctionCounter.builder("process.cpu.seconds", SYSTEM, _ -> cpuSeconds())
         .description("CPU time of the process")
         .register(registry);
+    addWait(registry, watch, "cpu", MachineWaits::cpu);
+    addWait(registry, watch, "steal", MachineWaits::steal);
+    addWait(registry, watch, "throttled", MachineWaits::throttled);
+    addWait(registry, watch, "disk", MachineWaits::disk);
     if (SYSTEM instanceof UnixOperatingSystemMXBean unix) {
       Gauge.builder("process.open.fds", unix, UnixOperatingSystemMXBean::getOpenFileDescriptorCount)
           .description("Open files and connections")
@@ -56,5 +61,18 @@ final class ProcessMetrics {
           .description("Garbage collections, and the time that they took")
           .register(registry);
     }
+  }
+
+  private static void addWait(
+      MeterRegistry registry,
+      MachineWatch watch,
+      String cause,
+      ToDoubleFunction<MachineWaits> seconds) {
+    FunctionCounter.builder(
+            "quorate.machine.wait.seconds", watch, it -> seconds.applyAsDouble(it.waits()))
+        .tag("cause", cause)
+        .description(
+            "Time lost waiting for a core or the disk, sampled every ten seconds; NaN if unknown")
+        .register(registry);
   }
 }

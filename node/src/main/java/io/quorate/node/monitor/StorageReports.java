@@ -21,6 +21,7 @@ public final class StorageReports implements StorageEvents {
   private Runnable damagedLog = () -> {};
   private final LongAdder refusals = new LongAdder();
   private final LongAdder failedWork = new LongAdder();
+  private final LongAdder flushedBytes = new LongAdder();
 
   /** The bytes that were flushed since the last {@link #takeFlushes}, by table. */
   private final Map<UUID, Long> flushes = new ConcurrentHashMap<>();
@@ -109,6 +110,12 @@ public final class StorageReports implements StorageEvents {
   @Override
   public void flushed(UUID tableId, long writtenBytes) {
     flushes.merge(tableId, writtenBytes, Long::sum);
+    flushedBytes.add(writtenBytes);
+  }
+
+  /** Returns the bytes that flushes have written since the start. */
+  long flushedBytes() {
+    return flushedBytes.sum();
   }
 
   /** Returns the bytes that were flushed since the last call, by table. Called by one thread. */

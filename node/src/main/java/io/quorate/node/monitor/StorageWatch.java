@@ -17,8 +17,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Monitors the disk and the memory of this node periodically, so that metrics and health checks
- * need no I/O. Safe for concurrent use.
+ * Monitors the disk of this node periodically, so that metrics and health checks need no I/O. Safe
+ * for concurrent use.
  */
 public final class StorageWatch {
   private static final Logger log = LoggerFactory.getLogger(StorageWatch.class);
@@ -33,7 +33,6 @@ public final class StorageWatch {
 
   private volatile StorageMetrics metrics = new StorageMetrics(0, 0, 0, 0, 0);
   private volatile Space space = new Space(0, 0);
-  private volatile double residentBytes = Double.NaN;
   private volatile long newestSnapshotMillis;
   private volatile @Nullable Long fullInSeconds;
 
@@ -80,9 +79,8 @@ public final class StorageWatch {
           metrics = found;
           try {
             space = new Space(files.usableBytes(directory), files.totalBytes(directory));
-            residentBytes = ResidentMemory.bytes(files);
           } catch (IOException e) {
-            log.warn("cannot read the free space and memory: {}", FileFailure.describe(e));
+            log.warn("cannot read the free space: {}", FileFailure.describe(e));
           }
           then.run();
         });
@@ -129,11 +127,6 @@ public final class StorageWatch {
     return fullInSeconds;
   }
 
-  /** Returns the memory of this process that is in RAM; NaN while unknown. */
-  double residentBytes() {
-    return residentBytes;
-  }
-
   /**
    * Returns the creation time of the newest intact snapshot in milliseconds since the Unix epoch; 0
    * if there is none.
@@ -165,7 +158,7 @@ public final class StorageWatch {
     if (raft.failure() != null) {
       problems.add(
           Alert.METADATA_MEMBER_FAILED.because(
-              "this node does not take part in the metadata ring: " + raft.failure()));
+              "this node has dropped out of the metadata ring: " + raft.failure()));
     }
     if (metrics.quarantined() > 0) {
       problems.add(

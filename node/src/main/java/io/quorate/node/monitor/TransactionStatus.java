@@ -10,6 +10,7 @@ import io.quorate.environment.Answer;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.metadata.TransactionPause;
+import io.quorate.metadata.roles.Access;
 import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.node.api.TransactionAnswers.ContendedPartition;
 import io.quorate.node.api.TransactionAnswers.TransactionLoad;
@@ -87,7 +88,7 @@ public record TransactionStatus(
         .toList();
   }
 
-  public TransactionLoad describe() {
+  public TransactionLoad describe(Access viewer) {
     TransactionMetrics counts = serial.transactionMetrics();
     return new TransactionLoad(
         counts.applied.sum(),
@@ -100,10 +101,10 @@ public record TransactionStatus(
         intents.size(),
         oldestIntentNanos() / 1_000,
         pauses(node.metadata()),
-        partitions());
+        partitions(viewer));
   }
 
-  private List<ContendedPartition> partitions() {
+  private List<ContendedPartition> partitions(Access viewer) {
     Map<Participant, Long> ages = new TreeMap<>();
     intents.forEach(each -> ages.putIfAbsent(each.partition(), each.ageNanos()));
     Map<Participant, LockedPartition> shown = new TreeMap<>();
@@ -126,7 +127,7 @@ public record TransactionStatus(
             new ContendedPartition(
                 table.keyspace(),
                 table.name(),
-                KeyText.of(table, partition.key()),
+                KeyText.of(table, partition.key(), viewer),
                 each.waiting(),
                 each.longestWaitNanos() / 1_000,
                 ages.getOrDefault(partition, 0L) / 1_000));
@@ -151,7 +152,7 @@ public record TransactionStatus(
                         intent.isCommitted()
                             ? "has kept its commit record in"
                             : "has blocked rows of",
-                        KeyText.of(table, intent.partition().key()),
+                        KeyText.of(table, intent.partition().key(), Access.NONE),
                         table,
                         BLOCKED_SECONDS,
                         down.isEmpty()

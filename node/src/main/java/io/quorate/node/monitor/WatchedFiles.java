@@ -39,6 +39,11 @@ public final class WatchedFiles implements FileSystem {
     return count == null ? 0 : count.sum();
   }
 
+  /** Returns the file system for files that are on no disk, whose failures must raise no alert. */
+  FileSystem unwatched() {
+    return files;
+  }
+
   long errors() {
     return errors.values().stream().mapToLong(LongAdder::sum).sum();
   }

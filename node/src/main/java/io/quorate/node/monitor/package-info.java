@@ -5,10 +5,12 @@
  *   <li>{@link io.quorate.node.monitor.NodeParts}: the features of the node that are observed.
  *   <li>{@link io.quorate.node.monitor.Metrics}: the metrics for Prometheus. {@code
  *       RequestMetrics}, {@code TableMetrics}, {@code ProblemMetrics} and {@code ProcessMetrics}
- *       (with {@code ResidentMemory}) are its parts.
+ *       are its parts. {@code MachineWatch} samples the {@code MachineWaits}.
  *   <li>{@link io.quorate.node.monitor.ProblemWatch}: finds the problems. {@code LoadProblems}
  *       finds some of them in the {@code Load} between two {@code LoadTotals}. {@code RecentLoad}
  *       is the load of the last seconds. {@code PeerProblems} finds sick nodes and bad links.
+ *       {@code ClusterRisks} and {@code RaftProblems} find those that make no request fail yet.
+ *       {@code LastingProblems} leaves out short ones.
  *   <li>{@link io.quorate.node.monitor.Overview}: the metrics of all nodes. Each node answers with
  *       its {@code ReportedMetrics}, which {@code OwnMetrics} collects. {@code CollectedAnswers}
  *       has the answers of all nodes.

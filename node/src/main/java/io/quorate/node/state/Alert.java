@@ -10,114 +10,141 @@ public enum Alert {
   REQUESTS_FAIL(
       "QuorateRequestsFail",
       true,
-      "Run 'nodetool status' and start the nodes that are down; if all are up, look for a node with"
-          + " problems in 'nodetool info'."),
+      "Run 'nodetool status' and start any nodes that are down. If all are up, check"
+          + " 'nodetool top' for other problems."),
   OVERLOADED(
       "QuorateOverloaded",
       false,
-      "Send fewer or smaller requests at once, or add nodes; if only one node is overloaded, look"
-          + " for a table or partition that gets most of the requests."),
+      "Run 'nodetool statements' to find the source of the load. Reduce its concurrency or"
+          + " request size, or add nodes."),
   HOT_PARTITION(
       "QuorateHotPartition",
       false,
-      "Spread its rows over several partitions, or cache them in the application: more nodes do not"
-          + " help, because each replica has the whole partition."),
+      "Run 'nodetool statements' to find the client. Split the partition, or cache its"
+          + " rows in the application. Adding nodes does not help."),
   TRANSACTION_BLOCKED(
       "QuorateTransactionBlocked",
       true,
-      "Start the replicas that are down, or remove them if they are lost. The transaction then ends"
-          + " by itself; 'nodetool transactions' shows the blocked rows."),
+      "Start the replicas that are down, or remove them if they are lost. The transaction"
+          + " then finishes automatically. 'nodetool transactions' lists the blocked rows."),
   TOMBSTONES(
       "QuorateTombstones",
       false,
-      "Read from the first row that still exists, or begin a new partition each hour or day, so"
-          + " that reads do not pass the rows that were deleted."),
-  LARGE_DATA(
-      "QuorateLargeData",
-      false,
-      "Run 'nodetool largest' to see the keys. Add a column to the partition key, such as the day, and store the elements of a large collection as rows."),
-  FUTURE_TIMESTAMPS(
-      "QuorateFutureTimestamps",
-      false,
-      "Correct the client that sends these timestamps. Then write the rows into a new table, or restore the table to a time before the mistake; docs/clocks.md has the steps."),
+      "Run 'nodetool statements' to find the query and its client. Start reads at the"
+          + " first live row, or use a new partition every hour or day."),
   CURSOR_EXPIRES(
       "QuorateCursorExpires",
       false,
-      "Start the consumer, or divide the table among more consumers. To give it more time, raise change_feed_retention with 'nodetool settings set'."),
+      "Start the consumer, or add consumers. To buy time, raise change_feed_retention with"
+          + " 'nodetool settings set'."),
+  LARGE_DATA(
+      "QuorateLargeData",
+      false,
+      "Run 'nodetool largest' to see the keys. Add a column such as the day to the"
+          + " partition key, and store large collections as rows."),
+  FUTURE_TIMESTAMPS(
+      "QuorateFutureTimestamps",
+      false,
+      "Fix the client that sends these timestamps. Then copy the rows to a new table, or"
+          + " restore the table to an earlier time; see docs/clocks.md."),
   NODE_NOT_READY(
       "QuorateNodeNotReady",
       true,
-      "Start the node if it is down; if it runs, 'nodetool info' shows its state, and the end of"
-          + " its log the reason."),
+      "Start the node if it is down. Otherwise check 'nodetool info' and the end of its log."),
   NODE_DOWN(
       "QuorateNodeDown",
       true,
       "Run 'nodetool status' to see which nodes are down, and start them."),
+  QUORUM_AT_RISK(
+      "QuorateQuorumAtRisk",
+      false,
+      "Start or replace the nodes that are down. Do not restart any other node until then."),
+  CHANGE_STALLED(
+      "QuorateChangeStalled",
+      false,
+      "Run 'nodetool cluster status' to see what the change is waiting for. Start that"
+          + " node, or cancel the change."),
+  CPU_STARVED(
+      "QuorateCpuStarved",
+      false,
+      "Move other processes off the machine, raise the container's CPU limit, or use"
+          + " dedicated cores. 'nodetool top' shows the waits."),
   NODE_SICK(
       "QuorateNodeSick",
       false,
-      "Run 'nodetool status' to see the node and the reason."
-          + " Check its disk, its network and its CPU, or stop it: requests avoid it where they can."),
+      "Run 'nodetool status' to identify the node. Check its disk, network and CPU, or"
+          + " stop it. Requests already avoid it where possible."),
   LINK_SLOW(
       "QuorateLinkSlow",
       false,
-      "Run 'nodetool status' to see the two nodes, and check the network between them."),
+      "Run 'nodetool status' to identify the two nodes, and check the network between them."),
   LINK_BROKEN(
       "QuorateLinkBroken",
       false,
-      "Run 'nodetool status' to see the two nodes, and check the firewalls and the routes between them."),
+      "Run 'nodetool status' to identify the two nodes, and check the firewalls and routes"
+          + " between them."),
   CLOCK_WRONG(
-      "QuorateClockWrong", false, "Synchronise the clock of the machine, for example with chrony."),
+      "QuorateClockWrong", false, "Synchronise the machine's clock, for example with chrony."),
   CERTIFICATE_EXPIRES(
       "QuorateCertificateExpires",
       false,
-      "Replace the files of the certificate and its key; the node reads them without a restart."),
+      "Replace the certificate and key files. The node reloads them without a restart."),
   CERTIFICATE_NOT_LOADED(
       "QuorateCertificateNotLoaded",
       false,
-      "Correct the file that 'nodetool info' names: the node would not start with it."),
+      "Fix the file that 'nodetool info' names, or the node's next start will fail."),
   HINTS_WAITING(
       "QuorateHintsWaiting",
       false,
-      "Run 'nodetool status' and start the node that is down; if all are up, look in the log of"
-          + " this node for the reason why it cannot deliver its hints."),
+      "Run 'nodetool status' and start any nodes that are down. If all are up, check this"
+          + " node's log for hint delivery errors."),
   HINTS_REFUSED(
       "QuorateHintsRefused",
       false,
-      "Start the node. It then gets the writes from the other replicas."),
+      "Start the node. It will fetch the missed writes from the other replicas."),
   REPAIR_LATE(
       "QuorateRepairLate",
       false,
-      "Run 'nodetool repair status' to see which node the others wait for, and why."),
+      "Run 'nodetool repair status' to see which node is holding up the round, and why."),
   CANARY_LOST(
       "QuorateCanaryLost",
       true,
-      "Run 'nodetool status' to see the replicas of the row. Replace the node whose disk has lost"
-          + " writes, or whose data directory was restored from an older copy."),
+      "Run 'nodetool status' to see the row's replicas. Replace the node whose disk lost"
+          + " writes, or whose data directory was restored from an old copy."),
   CANARY_LATE(
       "QuorateCanaryLate",
       false,
-      "Run 'nodetool status' and start the nodes that are down. If all nodes are up, look for a"
-          + " slow disk or a slow network, first at the nodes that report other problems."),
+      "Run 'nodetool status' and start any nodes that are down. If all are up, look for a"
+          + " slow disk or network, starting with nodes that report other problems."),
   NO_METADATA_LEADER(
       "QuorateNoMetadataLeader",
       true,
-      "Run 'nodetool metadata status' to see which voting nodes do not answer, and start them."),
+      "Run 'nodetool metadata status' to see which voters are unreachable, and start them."),
+  FREQUENT_ELECTIONS(
+      "QuorateFrequentElections",
+      false,
+      "Run 'nodetool events' to see the elections. Unless restarts explain them, check the"
+          + " voters for network faults, slow disks and long pauses."),
+  METADATA_LAG(
+      "QuorateMetadataLag",
+      false,
+      "Run 'nodetool raft status' on the leader. Check the lagging node's disk and its"
+          + " link to the leader."),
   METADATA_MEMBER_FAILED(
       "QuorateMetadataMemberFailed",
       true,
-      "Read the reason in the log of the node, make room on its disk or repair the disk, and"
-          + " restart the node."),
+      "Check the node's log for the cause. Free up space or repair the disk, then restart"
+          + " the node."),
   SCHEMA_DISAGREEMENT(
       "QuorateSchemaDisagreement",
       false,
-      "Run 'nodetool describecluster' to see the versions, and restart the nodes that stay"
-          + " behind."),
+      "Run 'nodetool describecluster' to compare the versions, and restart any nodes that"
+          + " stay behind."),
   WRITES_REFUSED(
       "QuorateWritesRefused",
       true,
-      "Make room on the disk of the data directory, and the node takes writes again by itself;"
-          + " 'nodetool info' names any other reason."),
+      "Free up space on the data disk; writes resume automatically. 'nodetool info' shows"
+          + " any other cause."),
   COMMIT_LOG_FAILED(
       "QuorateCommitLogFailed",
       true,
@@ -125,59 +152,67 @@ public enum Alert {
   DISK_SLOW(
       "QuorateDiskSlow",
       false,
-      "Look for other programs that use the disk of the data directory, and replace the disk if"
-          + " there are none: each write waits for it."),
+      "Check for other processes using the data disk. If there are none, replace the disk:"
+          + " every write waits for it."),
   DISK_ERRORS(
       "QuorateDiskErrors",
       true,
-      "Read the errors in the log of the node, and replace the disk if they go on."),
+      "Check the node's log for the errors, and replace the disk if they continue."),
   DISK_SPACE_LOW(
       "QuorateDiskSpaceLow",
       false,
-      "Delete files that are not needed, use a larger disk, or add nodes: compaction needs free"
-          + " space."),
+      "Delete unneeded files, enlarge the disk, or add nodes. Compaction needs free space."),
   FILES_DAMAGED(
       "QuorateFilesDamaged",
       true,
-      "Check the disk. The node fetches the damaged rows from the other replicas;"
-          + " 'nodetool tasks list' shows whether it succeeds."),
+      "Check the disk. The node refetches the damaged rows from other replicas; follow its"
+          + " progress with 'nodetool tasks list'."),
   WORK_SET_ASIDE(
       "QuorateWorkSetAside",
       true,
-      "Read the exception in the log of the node, and report it as a bug. If the node has run out of"
-          + " memory, give it a larger heap. Then run 'nodetool scrub' to try the work again."),
+      "Report the exception in the node's log as a bug. If the node ran out of memory,"
+          + " increase its heap. Then run 'nodetool scrub' to retry."),
   WRITES_SLOWED(
       "QuorateWritesSlowed",
       false,
-      "Write less, or add nodes. If the disk has time left, remove the limit compaction_throughput, or raise concurrent_compactors. If only one node is behind, check its disk."),
+      "Reduce the write rate, or add nodes. If the disk has spare capacity, unset"
+          + " compaction_throughput or raise concurrent_compactors. If only one node is behind,"
+          + " check its disk."),
   COMPACTION_BEHIND(
       "QuorateCompactionBehind",
       false,
-      "Check that the disk has free space, and that auto_compaction is on. Remove the limit compaction_throughput if it is set; otherwise add nodes."),
-  BACKUP_FAILED(
-      "QuorateBackupFailed",
-      false,
-      "Remove the cause that 'nodetool backup status' shows. The next complete backup ends this alert."),
-  BACKUP_OLD(
-      "QuorateBackupOld",
-      false,
-      "Run 'nodetool backup status' to see why the backups fail, or which node they wait for."),
-  BACKUP_DAMAGED(
-      "QuorateBackupDamaged",
-      false,
-      "Make a new backup, which uploads the files again. Then remove the damaged ones with 'nodetool backup delete'."),
-  BACKUP_STORE_FAILS(
-      "QuorateBackupStoreFails",
-      false,
-      "Check the credentials of this node, its connection to the store, and the free space there; 'nodetool info' has the error."),
+      "Check that the disk has free space and that auto_compaction is on. Unset"
+          + " compaction_throughput, or add nodes."),
   ARCHIVE_LATE(
       "QuorateArchiveLate",
       false,
-      "Read the reason in 'nodetool info', and check the credentials, the space and the speed of the store. The node keeps the log on its own disk for a while."),
+      "See 'nodetool info' for the cause, and check the store's credentials, free space"
+          + " and speed. The node keeps the log locally for a while."),
   ARCHIVE_GAP(
       "QuorateArchiveGap",
       false,
-      "Make a backup, so that later times can be restored. 'nodetool restore --times' shows whether the logs of other nodes cover the gap.");
+      "Take a backup, so that later points in time can be restored. 'nodetool restore"
+          + " --times' shows whether other nodes' logs cover the gap."),
+  BACKUP_OLD(
+      "QuorateBackupOld",
+      false,
+      "Run 'nodetool backup status' to see why backups are failing, or which node they are"
+          + " waiting for."),
+  BACKUP_FAILED(
+      "QuorateBackupFailed",
+      false,
+      "Fix the cause that 'nodetool backup status' shows. The next complete backup clears"
+          + " this alert."),
+  BACKUP_DAMAGED(
+      "QuorateBackupDamaged",
+      false,
+      "Take a new backup, which uploads the files again. Then remove the damaged ones with"
+          + " 'nodetool backup delete'."),
+  BACKUP_STORE_FAILS(
+      "QuorateBackupStoreFails",
+      false,
+      "Check this node's credentials, its connection to the store, and the store's free"
+          + " space. 'nodetool info' shows the error.");
 
   private final String alert;
   private final boolean critical;
@@ -210,6 +245,8 @@ public enum Alert {
       case NODE_DOWN ->
           List.of(
               NO_METADATA_LEADER,
+              QUORUM_AT_RISK,
+              CHANGE_STALLED,
               REQUESTS_FAIL,
               TRANSACTION_BLOCKED,
               CANARY_LATE,

@@ -7,6 +7,7 @@ import io.netty.buffer.Unpooled;
 import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.coordinator.tracing.Tracing;
 import io.quorate.cql.request.Guardrails;
+import io.quorate.cql.request.RequestKind;
 import io.quorate.cql.request.ResponseReceiver;
 import io.quorate.environment.Clock;
 import io.quorate.environment.Endpoint;
@@ -131,6 +132,36 @@ class CqlConnectionTest {
     }
     assertThat(turns).isEqualTo(2);
     assertThat(unanswered).as("all have begun").hasSize(3 * TURN_MESSAGES - 1 - 10);
+  }
+
+  @Test
+  void runningRequestsAreListedAndOnlyReadsAreCancelled() throws IOException {
+    CqlConnection connection = open((request, answer) -> unanswered.add(answer));
+    connection.received(queries(4, "SELECT 1"));
+    List<ResponseReceiver> requests = List.copyOf(unanswered);
+    assertThat(connection.running())
+        .extracting(CqlConnection.UnderWay::id)
+        .hasSize(4)
+        .doesNotHaveDuplicates();
+    requests.get(0).begins(RequestKind.READ, ConsistencyLevel.ONE);
+    requests.get(1).begins(RequestKind.WRITE, ConsistencyLevel.ONE);
+    requests.get(2).begins(RequestKind.CONDITIONAL, ConsistencyLevel.SERIAL);
+    connection.running().forEach(CqlConnection.UnderWay::cancel);
+    assertThat(requests)
+        .extracting(ResponseReceiver::isCancelled)
+        .containsExactly(true, false, false, false);
+
+    for (int next : List.of(1, 3, 0, 2)) {
+      requests.get(next).accept(Response.VoidResult.INSTANCE);
+      unanswered.remove(requests.get(next));
+      assertThat(List.copyOf(unanswered)).isEqualTo(connection.running().reversed());
+    }
+    assertThat(
+            stats
+                .requests(RequestKind.READ, ConsistencyLevel.ONE)
+                .errors(RequestStats.ERRORS.indexOf("invalid")))
+        .as("the read fails although it has completed")
+        .isOne();
   }
 
   /** A shard reads no socket while it has tasks, so the next turn must not be a task. */

@@ -51,6 +51,7 @@ class SlowQueryLogTest {
       long nanos = TimeUnit.MILLISECONDS.toNanos(500 + i % 1_000);
       slow.add(
           new StatementStub(1, "SELECT " + i % 100),
+          new ClientIdentity("", "", "10.1.0.1"),
           "read at ONE",
           nanos,
           Response.VoidResult.INSTANCE,
@@ -60,7 +61,13 @@ class SlowQueryLogTest {
         new StatementStub(1, "SELECT *\nFROM orders WHERE customer = ?" + " ".repeat(1_000));
     for (int i = 1; i <= 3; i++) {
       long nanos = TimeUnit.SECONDS.toNanos(1 + i);
-      slow.add(worst, "range at QUORUM", nanos, Response.VoidResult.INSTANCE, 7 * i);
+      slow.add(
+          worst,
+          new ClientIdentity("mailer", "jo\nbs", "10.1.0." + i),
+          "range at QUORUM",
+          nanos,
+          Response.VoidResult.INSTANCE,
+          7 * i);
     }
     world.runFor(TimeUnit.SECONDS.toNanos(20));
     assertThat(lines())
@@ -68,6 +75,7 @@ class SlowQueryLogTest {
         .startsWith(
             "requests that took 500 ms or more in the last 5 s: 10003; the slowest are:",
             "slow request, 4,000 ms (the slowest of 3): shop.orders, range at QUORUM, 21 deleted"
-                + " rows: SELECT * FROM orders WHERE customer = ? …");
+                + " rows, from mailer (role jo bs) at 10.1.0.3:"
+                + " SELECT * FROM orders WHERE customer = ? …");
   }
 }

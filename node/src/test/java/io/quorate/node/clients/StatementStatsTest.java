@@ -8,6 +8,7 @@ import io.quorate.protocol.Response;
 import java.lang.management.ManagementFactory;
 import java.util.List;
 import java.util.Objects;
+import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
 /** If this breaks, clients can fill the heap with statements, or the figures of one are wrong. */
@@ -57,6 +58,31 @@ class StatementStatsTest {
         .extracting(each -> each.fingerprint().text())
         .containsExactly("statement -2", "statement -1", "(other statements)");
     assertThat(top.stream().mapToLong(StatementTotals::calls).sum()).isEqualTo(1_000_001);
+  }
+
+  @Test
+  void aRareButSlowSourceStandsOutAmongThousandsOfFastOnes() {
+    StatementCounts counts = new StatementCounts();
+    int samples = 0;
+    for (int i = 1; i <= 100_000; i++) {
+      boolean isSlow = i % 997 == 0;
+      counts.answered(isSlow ? SECOND : MILLISECOND, true, Response.VoidResult.INSTANCE);
+      if (counts.wantsSample()) {
+        samples++;
+        int source = isSlow ? 0 : i;
+        counts.sample(
+            new ClientIdentity("app " + source, "", "::1"),
+            new RequestedPartition(new UUID(1, 2), source, "00"));
+      }
+    }
+    assertThat(samples).isLessThan(6_000);
+    StatementTotals one = counts.totals(statement(1).fingerprint(), null, 0);
+    StatementTotals two = StatementTotals.merge(List.of(one, one), 1).getFirst();
+    assertThat(two.knownSources().clients().getFirst().client().application()).isEqualTo("app 0");
+    List<StatementSources.PartitionTime> partitions = two.knownSources().partitions();
+    assertThat(partitions.getFirst().partition().token()).isZero();
+    assertThat((double) partitions.getFirst().nanos() / two.totalNanos()).isBetween(0.45, 0.55);
+    assertThat((double) partitions.get(1).nanos() / two.totalNanos()).isLessThan(0.01);
   }
 
   @Test

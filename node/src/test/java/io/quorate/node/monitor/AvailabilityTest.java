@@ -99,6 +99,21 @@ class AvailabilityTest {
   }
 
   @Test
+  void aQuorumIsAtRiskWhenFailuresHaveUsedUpItsSpareReplicas() {
+    hasOneDatacenter = true;
+    for (int number = 1; number <= 5; number++) {
+      change(new RegisterNode(node(number, List.of((long) number << 60))));
+    }
+    for (int factor : List.of(1, 2, 3, 5)) {
+      create("rf" + factor, new Replication.Simple(factor));
+    }
+    assertThat(without().keyspacesAtRisk()).isEmpty();
+    assertThat(without(1).keyspacesAtRisk()).containsExactly("rf3");
+    assertThat(without(1, 2).keyspacesAtRisk()).containsExactly("rf3", "rf5");
+    assertThat(without(1, 2, 3, 4).keyspacesAtRisk()).as("lost already").isEmpty();
+  }
+
+  @Test
   void eachLevelReachesItsShareOfTheRing() {
     startFourNodes();
     create("ks", new Replication.Simple(3));

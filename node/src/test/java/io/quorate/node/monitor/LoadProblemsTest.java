@@ -56,6 +56,8 @@ class LoadProblemsTest {
         new long[RequestStats.ERRORS.size()],
         Map.of(TABLE.id(), new TableUse(TABLE.id(), 0, 0, reads, scans, 0, 0, 0)),
         0,
+        0,
+        0,
         0);
   }
 
@@ -64,7 +66,8 @@ class LoadProblemsTest {
     Load load = new Load(totals(0, 0, 0), totals(10, reads, scans));
     Partition partition = new Partition(TABLE.id(), new byte[] {0, 0, 0, 7}, samples, 0);
     UsedPartitions used = new UsedPartitions(samples, 0, List.of(partition));
-    return new LoadProblems(load, used, metadata()).find().stream().map(Problem::name).toList();
+    return new LoadProblems(load, used, List.of(), metadata())
+        .find().stream().map(Problem::name).toList();
   }
 
   @Test

@@ -11,6 +11,7 @@ import io.quorate.node.api.Json;
 import io.quorate.node.api.OverviewAnswers.FeedLag;
 import io.quorate.node.api.OverviewAnswers.Latency;
 import io.quorate.node.api.OverviewAnswers.NodeLoad;
+import io.quorate.node.api.OverviewAnswers.Pressure;
 import io.quorate.node.api.OverviewAnswers.VoterLog;
 import io.quorate.node.api.OverviewAnswers.WaitingHints;
 import io.quorate.node.api.TaskAnswers.Work;
@@ -41,7 +42,9 @@ class ReportedMetricsTest {
               2,
               5L << 30,
               9L << 30,
-              86_400L),
+              86_400L,
+              new Pressure(0.05, 0.9, 0.0, null, 0.1),
+              0.75),
           3,
           41,
           42,
@@ -51,7 +54,7 @@ class ReportedMetricsTest {
           List.of(new ReportedMetrics.OfTable(new UUID(1, 2), 1 << 20, 1 << 10, 10, 0.25)),
           List.of(new Work("compaction", "shop.orders", "RUNNING", 5, 10)),
           List.of(new WaitingHints(new Endpoint("10.0.0.3", 7000), 7, 700, 60)),
-          List.of(Alert.NODE_DOWN.because("10.0.0.3 is down, or cannot be reached")),
+          List.of(Alert.NODE_DOWN.because("10.0.0.3 is down or unreachable")),
           List.of(new FeedLag("shop", "orders", 2, 70, 86_400)));
 
   private static byte[] encoded() {
@@ -90,7 +93,7 @@ class ReportedMetricsTest {
 
   @Test
   void aProblemWithoutTextIsRefused() {
-    ByteBuf message = changed("10.0.0.3 is down, or cannot be reached", "");
+    ByteBuf message = changed("10.0.0.3 is down or unreachable", "");
     assertThatThrownBy(() -> read(message)).hasMessageEndingWith("a problem has no text");
   }
 

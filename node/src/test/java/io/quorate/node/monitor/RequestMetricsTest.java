@@ -111,12 +111,4 @@ class RequestMetricsTest {
         .contains("quorate_shard_delay_seconds_count{shard=\"1\"} 2\n")
         .contains("quorate_shard_delay_seconds_sum{shard=\"1\"} 1.5\n");
   }
-
-  @Test
-  void theResidentMemoryIsReadFromTheStatusOfTheProcess() {
-    assertThat(
-            ResidentMemory.parse("Name:\tjava\nVmHWM:\t 900 kB\nVmRSS:\t 2048 kB\nThreads:\t9\n"))
-        .isEqualTo(2 << 20);
-    assertThat(ResidentMemory.parse("Name:\tjava\n")).isNaN();
-  }
 }

@@ -68,8 +68,9 @@ final class DebugZipCommand implements Callable<Integer> {
   private static final List<String> PERIODS = List.of("10m", "1h", "1d");
   private static final Map<String, String> ALL_EVENTS = Map.of("count", "1000");
 
-  /** The texts of problems and the results of tasks. The metrics have the names of the problems. */
-  private static final Set<String> FIELDS_WITH_KEYS = Set.of("problems", "outcome", "result");
+  /** The fields that may quote a key or a role. The metrics have the names of the problems. */
+  private static final Set<String> FIELDS_WITH_KEYS =
+      Set.of("problems", "outcome", "result", "top_clients", "top_partitions");
 
   @ParentCommand private @Nullable NodeTool parent;
 

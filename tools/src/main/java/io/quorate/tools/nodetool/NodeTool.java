@@ -202,6 +202,9 @@ public final class NodeTool implements Callable<Integer> {
                 DoctorCommand.class,
                 TopCommand.class,
                 StatementsCommand.class,
+                QueriesCommand.class,
+                CancelQueryCommand.class,
+                DisconnectCommand.class,
                 EventsCommand.class,
                 DebugZipCommand.class,
                 DumpCommand.class));

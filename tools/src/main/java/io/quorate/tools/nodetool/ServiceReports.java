@@ -62,7 +62,7 @@ final class ServiceReports {
             client.protocol() == 0 ? "" : "v" + client.protocol(),
             client.driver()));
     String total = SnapshotReports.count(connections.size(), "open connection") + "\n";
-    return table.isEmpty() ? total : table + "\n" + total;
+    return (table.isEmpty() ? "" : table + "\n") + ApplicationReport.of(answer) + total;
   }
 
   static String threads(Threads answer) {

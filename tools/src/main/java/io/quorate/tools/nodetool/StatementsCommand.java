@@ -2,6 +2,8 @@ package io.quorate.tools.nodetool;
 
 import io.quorate.environment.Endpoint;
 import io.quorate.node.api.OverviewAnswers.Advice;
+import io.quorate.node.api.OverviewAnswers.ClientShare;
+import io.quorate.node.api.OverviewAnswers.PartitionShare;
 import io.quorate.node.api.OverviewAnswers.StatementList;
 import io.quorate.node.api.OverviewAnswers.StatementLoad;
 import io.quorate.tools.cli.Amounts;
@@ -87,6 +89,7 @@ final class StatementsCommand implements Callable<Integer> {
       StatementLoad each = shown.get(i);
       String keyspace = each.keyspace() == null ? "" : "in " + each.keyspace() + ": ";
       out.append("\n%-3d %s\n".formatted(i + 1, Reports.wrapped(4, keyspace + each.text())));
+      out.append(sources(each));
       for (Advice advice : each.advice()) {
         out.append("    ! ")
             .append(Reports.wrapped(6, advice.name() + ": " + advice.next()))
@@ -95,6 +98,24 @@ final class StatementsCommand implements Callable<Integer> {
     }
     int more = all.statements().size() - shown.size();
     return TopReport.printable(out + (more > 0 ? "\nand " + more + " more; -k shows them\n" : ""));
+  }
+
+  private static String sources(StatementLoad statement) {
+    StringBuilder out = new StringBuilder();
+    for (ClientShare each :
+        Objects.requireNonNullElse(statement.topClients(), List.<ClientShare>of())) {
+      out.append(detail("client", each.client() + ": " + Amounts.percent(each.share())));
+    }
+    for (PartitionShare each :
+        Objects.requireNonNullElse(statement.topPartitions(), List.<PartitionShare>of())) {
+      out.append(detail("partition", each.key() + ": " + Amounts.percent(each.share())));
+    }
+    return out.toString();
+  }
+
+  /** Returns a labelled line that stands below a statement. */
+  static String detail(String label, String text) {
+    return "    %-10s %s\n".formatted(label, Reports.wrapped(15, text));
   }
 
   private static TextTable figures(StatementList all, List<StatementLoad> shown) {

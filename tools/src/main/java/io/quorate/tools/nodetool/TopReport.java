@@ -7,6 +7,7 @@ import io.quorate.node.api.OverviewAnswers.Latency;
 import io.quorate.node.api.OverviewAnswers.NodeLoad;
 import io.quorate.node.api.OverviewAnswers.NodeOverview;
 import io.quorate.node.api.OverviewAnswers.NodeWork;
+import io.quorate.node.api.OverviewAnswers.Pressure;
 import io.quorate.node.api.OverviewAnswers.Reported;
 import io.quorate.node.api.OverviewAnswers.RingOverview;
 import io.quorate.node.api.OverviewAnswers.SeenProblem;
@@ -20,6 +21,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.function.ToDoubleFunction;
+import org.jspecify.annotations.Nullable;
 
 /** Formats the metrics of all nodes, and the partitions that get most requests. */
 final class TopReport {
@@ -45,7 +47,7 @@ final class TopReport {
             problems.isEmpty() ? "no problems" : SnapshotReports.count(problems.size(), "problem"))
         .append('\n');
     problems.forEach(problem -> out.append('\n').append(problem(problem)));
-    out.append('\n').append(nodes(nodes));
+    out.append('\n').append(nodes(nodes)).append(machines(nodes));
     if (!overview.tables().isEmpty()) {
       out.append('\n').append(tables(overview));
     }
@@ -94,8 +96,7 @@ final class TopReport {
   private static TextTable nodes(List<NodeOverview> nodes) {
     TextTable table =
         new TextTable("Node", "State", "Req/s", "Err/s", "Read p99", "Write p99", "Data", "Disk");
-    nodes.stream()
-        .sorted(Comparator.comparing(node -> Reports.padded(node.address().toString())))
+    sorted(nodes)
         .forEach(node -> {
           String host = cut(node.address().brief(), ADDRESS_WIDTH);
           String state = cut(node.state().toLowerCase(Locale.ROOT), STATE_WIDTH);
@@ -117,6 +118,38 @@ final class TopReport {
     return table;
   }
 
+  /** Returns an empty text if no node knows its pressure. */
+  private static String machines(List<NodeOverview> nodes) {
+    TextTable table =
+        new TextTable(
+            "Node", "CPU used", "CPU wait", "Steal", "Throttled", "Disk wait", "Cache hits");
+    for (NodeOverview node : sorted(nodes)) {
+      NodeLoad load = node.reported() == null ? null : node.reported().load();
+      if (load != null && load.pressure() != null) {
+        Pressure pressure = load.pressure();
+        table.row(
+            cut(node.address().brief(), ADDRESS_WIDTH),
+            share(pressure.cpuUsed()),
+            share(pressure.cpuWait()),
+            share(pressure.steal()),
+            share(pressure.throttled()),
+            share(pressure.diskWait()),
+            share(load.cacheHitRatio()));
+      }
+    }
+    return table.isEmpty() ? "" : "\n" + table;
+  }
+
+  private static List<NodeOverview> sorted(List<NodeOverview> nodes) {
+    return nodes.stream()
+        .sorted(Comparator.comparing(node -> Reports.padded(node.address().toString())))
+        .toList();
+  }
+
+  private static String share(@Nullable Double share) {
+    return share == null ? "" : Math.round(100 * share) + "%";
+  }
+
   /** Returns milliseconds also for long times, so that a column has one unit. */
   private static String latency(Latency requests) {
     long micros = requests.p99Micros();
@@ -125,9 +158,7 @@ final class TopReport {
 
   private static String usedShare(NodeLoad node) {
     double total = (double) node.diskTotalBytes();
-    return total == 0
-        ? ""
-        : String.format(Locale.ROOT, "%.0f%%", 100 * (1 - node.diskUsableBytes() / total));
+    return total == 0 ? "" : share(1 - node.diskUsableBytes() / total);
   }
 
   private static String tables(ClusterOverview overview) {

@@ -117,7 +117,7 @@ class ReportsTest {
             PartialAnswer.of(
                 ClusterOverview.class,
                 """
-                {"cluster": "shop", "problems": [{"what": "10.0.0.3 is down, or cannot be reached",
+                {"cluster": "shop", "problems": [{"what": "10.0.0.3 is down or unreachable",
                   "next": "Run 'nodetool status' to see which, and start them within three hours: after that time the others keep no more writes for them.",
                   "seen_by": ["10.0.0.1"]}],
                  "nodes": [{"address": "10.0.0.3:7000", "state": "DOWN"},
@@ -139,7 +139,7 @@ class ReportsTest {
             """
             shop: 1 of 2 nodes up · ≥ 123,457 requests/s · ≥ 0.3 errors/s · 1 problem
 
-            ! 10.0.0.3 is down, or cannot be reached
+            ! 10.0.0.3 is down or unreachable
               Run 'nodetool status' to see which, and start them within three hours: after
               that time the others keep no more writes for them.
               seen by 10.0.0.1

@@ -11,7 +11,7 @@ const urlOf = path => new URL('v1/' + path, location.origin + location.pathname)
 export function ask(path, parameters = {}) {
   const url = urlOf(path);
   url.search = new URLSearchParams(parameters);
-  return send(url, {signal: AbortSignal.timeout(PATIENCE_MILLIS)}, 'the node does not answer');
+  return send(url, {signal: AbortSignal.timeout(PATIENCE_MILLIS)}, 'the node is not responding');
 }
 
 /** Executes a statement, and returns like ask. QueryApi describes the query and its result. */
@@ -22,14 +22,22 @@ export async function execute(query) {
   }
   const options = {method: 'POST', headers: {'Content-Type': 'application/json'}, body,
     signal: AbortSignal.timeout(STATEMENT_PATIENCE_MILLIS)};
-  return send(urlOf('query'), options, 'the node does not answer; the statement may have run');
+  return send(urlOf('query'), options, 'the node is not responding; the statement may have run');
+}
+
+/** Sends a command below /v1/cluster, and returns like ask. */
+export function command(path, parameters) {
+  const url = urlOf('cluster/' + path);
+  url.search = new URLSearchParams(parameters);
+  return send(url, {method: 'POST', signal: AbortSignal.timeout(PATIENCE_MILLIS)},
+    'the node is not responding; the command may have run');
 }
 
 async function send(url, options, silence) {
   try {
     const response = await fetch(url, {...options, cache: 'no-store'});
     if (response.ok) return {value: await response.json()};
-    return {failure: (await response.text()).trim() || `the answer has the status ${response.status}`};
+    return {failure: (await response.text()).trim() || `HTTP status ${response.status}`};
   } catch {
     return {failure: silence};
   }

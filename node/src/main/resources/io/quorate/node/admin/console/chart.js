@@ -35,7 +35,7 @@ const UNITS = {
 export function chart(content) {
   return h('time-chart', {
     content: JSON.stringify(content), class: content.isSmall && 'small', tabindex: 0, role: 'group',
-    'aria-label': `${content.title}. The arrow keys choose a time.`,
+    'aria-label': `${content.title}. Use the arrow keys to select a time.`,
   });
 }
 
@@ -178,7 +178,7 @@ class TimeChart extends HTMLElement {
     ]);
     const here = events.filter(({at_millis: at}) => at >= this.#startOf(step) && at < this.#startOf(step + 1));
     const tips = chosen === null ? [] : [
-      lacking[step] > 0 && `Lacks ${plural(lacking[step], 'node')}`,
+      lacking[step] > 0 && `No data from ${plural(lacking[step], 'node')}`,
       ...here.slice(0, SHOWN_EVENTS).reverse().map(event => event.text),
       here.length > SHOWN_EVENTS && `and ${plural(here.length - SHOWN_EVENTS, 'earlier event')}`,
     ];

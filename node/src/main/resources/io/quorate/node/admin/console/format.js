@@ -11,6 +11,12 @@ export const sentence = text => text[0].toUpperCase() + text.slice(1) + '.';
 export const count = number => Math.round(number).toLocaleString('en');
 export const rate = number => number > 0 && number < 9.95 ? number.toFixed(1) : count(number);
 
+export const clientName = client =>
+  `${client.application || 'unnamed client'}${client.role && ` (role ${client.role})`} at ${client.host}`;
+
+export const filterName = filter =>
+  Object.entries(filter).map(([part, value]) => value ? `${part} ${value}` : `no ${part}`).join(', ');
+
 export function plural(number, one, many = one + 's') {
   return `${count(number)} ${number === 1 ? one : many}`;
 }

@@ -11,6 +11,9 @@ export const PERIODS = [
   {name: '1d', title: '1 day', step: '10 minutes', freshMillis: 30_000},
 ];
 
+/** Older versions did not record these, and some kernels do not report the wait. */
+const UNKNOWN_IF_ZERO = ['live_nodes', 'cpu_wait_share'];
+
 const askMetrics = cached('cluster/history');
 const askEvents = cached('cluster/events');
 
@@ -38,9 +41,9 @@ export async function askHistory(period, address) {
 export function historyChart(history, {title, unit, lines, isSmall}) {
   const {first_millis: firstMillis, step_millis: stepMillis, nodes, metrics} = history.result;
   const endMillis = firstMillis + nodes.length * stepMillis;
-  // A step without requests has no latency. Version 0.1.0 did not count the live nodes.
+  // A step without requests has no latency.
   const isGap = (metric, value, step) =>
-    nodes[step] === 0 || (value === 0 && (unit === 'micros' || metric === 'live_nodes'));
+    nodes[step] === 0 || (value === 0 && (unit === 'micros' || UNKNOWN_IF_ZERO.includes(metric)));
   return chart({
     title, unit, firstMillis, stepMillis, isSmall,
     lines: Object.entries(lines).map(([label, metric]) => ({label,

@@ -7,6 +7,7 @@
 //   load.js       requests and latencies   parts.js      sections, tables and other shared parts
 //   history.js    the metrics of the past  chart.js      a chart, drawn by uPlot
 //   dom.js        creates elements, and updates the page in place
+//   actions.js    the buttons that cancel requests and block clients
 //   api.js        requests to the node     format.js     amounts and names as text
 //
 // The query editor is page-query.js with query.css, and these:
@@ -17,6 +18,7 @@
 // The URL has all that the user has chosen, as in #tables?table=shop.orders. So links, forms and
 // the back button need no code in the pages. To add a page, write its function and list it below.
 
+import {act} from './actions.js';
 import {ask} from './api.js';
 import {h, update} from './dom.js';
 import {host, plural} from './format.js';
@@ -29,6 +31,7 @@ import {nodesPage} from './page-nodes.js';
 import {overviewPage} from './page-overview.js';
 import {queryPage} from './page-query.js';
 import {repairPage} from './page-repair.js';
+import {runningPage} from './page-running.js';
 import {statementsPage} from './page-statements.js';
 import {tablesPage} from './page-tables.js';
 import {tasksPage} from './page-tasks.js';
@@ -44,6 +47,7 @@ const PAGES = [
   {name: 'node', title: 'Node', render: nodePage, parent: 'nodes'},
   {name: 'tables', title: 'Tables', render: tablesPage},
   {name: 'statements', title: 'Statements', render: statementsPage},
+  {name: 'running', title: 'Running', render: runningPage},
   {name: 'transactions', title: 'Transactions', render: transactionsPage},
   {name: 'query', title: 'Query', render: queryPage},
   {name: 'clients', title: 'Clients', render: clientsPage},
@@ -54,6 +58,7 @@ const PAGES = [
 
 const main = document.querySelector('main');
 const silence = document.getElementById('silence');
+const outcome = document.getElementById('outcome');
 
 let overview = null;
 let answeredAt = null;
@@ -93,6 +98,7 @@ async function show() {
   if (address !== location.hash) return; // the user has gone on
   if (main.dataset.page !== page.name) {
     main.replaceChildren();
+    outcome.replaceChildren();
     main.dataset.page = page.name;
   }
   update(main, content);
@@ -132,6 +138,7 @@ function submit(event) {
 
 main.addEventListener('submit', submit);
 main.addEventListener('change', ({target}) => target.matches('select') && target.form?.requestSubmit());
+main.addEventListener('click', ({target}) => target.dataset.action && act(target, outcome));
 window.addEventListener('hashchange', show);
 document.addEventListener('visibilitychange', () => document.hidden ? clearTimeout(timer) : poll());
 poll();

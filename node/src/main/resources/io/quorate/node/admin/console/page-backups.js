@@ -19,7 +19,7 @@ export async function backupsPage() {
   return [
     h('h1', {}, 'Backups'),
     section('Schedule and state', answered(status, backupFacts)),
-    section('Kept backups', answered(backups, list => [
+    section('Retained backups', answered(backups, list => [
       backupTable(list.backups),
       list.backups.length > SHOWN_BACKUPS
         && note(`The newest ${SHOWN_BACKUPS} of ${count(list.backups.length)} backups.`),
@@ -29,7 +29,7 @@ export async function backupsPage() {
 
 function backupFacts({directory, schedule, running, failure, drilled_millis}) {
   return facts([
-    ['Place', directory],
+    ['Location', directory],
     ['Schedule', schedule
       ? `every ${duration(schedule.every_seconds)}, keeps the last ${count(schedule.keep)}`
         + (schedule.keep_days ? ` and one a day for ${count(schedule.keep_days)} days` : '')
@@ -37,7 +37,7 @@ function backupFacts({directory, schedule, running, failure, drilled_millis}) {
     schedule && !running && ['Next backup', time(schedule.next_millis)],
     running && ['Running', `${running.backup}: ${count(running.uploaded_nodes)} of `
       + `${count(running.nodes)} nodes have uploaded`],
-    running && ['Waits for', some(running.waits_for)],
+    running && ['Waiting for', some(running.waits_for)],
     failure && ['Failed', bad(`${failure.backup}: ${failure.reason}`)],
     ['Last restore drill', drilled_millis ? time(drilled_millis) : 'never'],
   ]);
@@ -51,5 +51,5 @@ function backupTable(backups) {
     numberColumn('Nodes', each => `${each.nodes} of ${each.cluster_nodes}`),
     textColumn('Of', each => [each.keyspace || 'all', each.table && `.${each.table}`]),
     numberColumn('Size', each => bytes(each.bytes)),
-  ], 'There is no backup yet. “nodetool backup” makes one.');
+  ], 'No backups yet. Take one with “nodetool backup”.');
 }

@@ -25,9 +25,9 @@ export async function eventsPage(overview, parameters) {
       h('label', {}, 'Text', h('input', {name: 'text', value: text, placeholder: 'node or table'})),
       h('button', {}, 'Filter')),
     h('section', {}, answered(answer, events => [
-      eventTable(events.result, kind || text ? 'No event matches.' : 'There are no events yet.'),
+      eventTable(events.result, kind || text ? 'No matching events.' : 'There are no events yet.'),
       events.result.length === SHOWN_EVENTS
-        && note(`These are the last ${SHOWN_EVENTS} events. A filter finds older ones.`),
+        && note(`These are the last ${SHOWN_EVENTS} events. Use a filter to find older ones.`),
       unansweredNote(events),
     ])),
   ];

@@ -12,7 +12,11 @@ const SHOWN_EVENTS = 10;
 const GROUPS = {
   'Nodes': [
     {title: 'Live nodes', unit: 'count', lines: {up: 'live_nodes', members: 'cluster_nodes'}},
-    {title: 'CPU used', of: 'busiest node', unit: 'share', lines: {'': 'cpu_used_share'}},
+    {title: 'CPU', of: 'busiest node', unit: 'share',
+      lines: {used: 'cpu_used_share', waiting: 'cpu_wait_share'}},
+    {title: 'CPU withheld', of: 'worst node', unit: 'share',
+      lines: {steal: 'cpu_steal_share', throttled: 'cpu_throttled_share'}},
+    {title: 'Disk wait', of: 'worst node', unit: 'share', lines: {'': 'disk_wait_share'}},
   ],
   'Requests': [
     {title: 'Requests/s', unit: 'rate', lines: {'': 'requests_per_second'}},
@@ -22,11 +26,13 @@ const GROUPS = {
     {title: 'Write latency', of: 'worst node', unit: 'micros',
       lines: {p99: 'write_p99_micros', p50: 'write_p50_micros'}},
     {title: 'Clients', unit: 'count', lines: {'': 'connections'}},
-    {title: 'Waiting hints', unit: 'count', lines: {'': 'hints'}},
+    {title: 'Pending hints', unit: 'count', lines: {'': 'hints'}},
   ],
   'Storage and memory': [
     {title: 'Pending compactions', unit: 'count', lines: {'': 'pending_compactions'}},
-    {title: 'Written by compactions/s', unit: 'bytes', lines: {'': 'compacted_bytes_per_second'}},
+    {title: 'Compaction output/s', unit: 'bytes', lines: {'': 'compacted_bytes_per_second'}},
+    {title: 'Flushed/s', unit: 'bytes', lines: {'': 'flushed_bytes_per_second'}},
+    {title: 'Block cache misses', of: 'worst node', unit: 'share', lines: {'': 'cache_miss_share'}},
     {title: 'SSTables', unit: 'bytes', lines: {'': 'sstable_bytes'}},
     {title: 'Disk used', of: 'fullest node', unit: 'share', lines: {'': 'disk_used_share'}},
     {title: 'Heap used', of: 'fullest node', unit: 'bytes', lines: {'': 'heap_used_bytes'}},
@@ -52,15 +58,15 @@ export function historySections(history, period) {
   return [
     h('div', {}, history.answered > 0 && [key(history, period), unansweredNote(history)]),
     history.answered > 0 ? charts(history) : silent(history),
-    section('Last events of the cluster in this period', events(history)),
+    section('Recent cluster events', events(history)),
   ];
 }
 
 function key(history, period) {
   return h('p', {class: 'note key'},
-    h('span', {}, `One point for each ${period.step}. A gap has no sample.`),
+    h('span', {}, `One point every ${period.step}. Gaps have no samples.`),
     h('span', {class: 'mark'}, 'Event'),
-    !history.isOfNode && h('span', {class: 'lacks'}, 'Lacks a node'));
+    !history.isOfNode && h('span', {class: 'lacks'}, 'Incomplete data'));
 }
 
 function charts(history) {
@@ -70,15 +76,15 @@ function charts(history) {
 }
 
 function silent({missing: [{node, why}]}) {
-  return section(`No history of ${host(node)}`,
+  return section(`No history for ${host(node)}`,
     h('p', {}, `Each node keeps its own history, and this one has not sent it: ${why}.`));
 }
 
 function events(history) {
   if (history.eventsFailure) return answered({failure: history.eventsFailure});
   return [
-    eventTable(history.events.slice(0, SHOWN_EVENTS), 'Nothing has happened.'),
+    eventTable(history.events.slice(0, SHOWN_EVENTS), 'No events.'),
     note(history.events.length === MAX_MARKS && `The charts mark only the last ${MAX_MARKS} events. `,
-      h('a', {href: '#events'}, 'Events'), ' has all of them.'),
+      h('a', {href: '#events'}, 'Events'), ' lists them all.'),
   ];
 }

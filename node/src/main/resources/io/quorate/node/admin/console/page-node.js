@@ -4,6 +4,7 @@ import {h} from './dom.js';
 import {bytes, count, host, latency, percent, plural, rate} from './format.js';
 import {askHistory} from './history.js';
 import {historySections, periodChoice, periodOf} from './page-history.js';
+import {machineSection} from './page-nodes.js';
 import {
   answered, diskFullIn, facts, hasMetrics, link, nodeState, note, pageHead, section,
 } from './parts.js';
@@ -21,6 +22,7 @@ export async function nodePage(overview, parameters) {
     h('div', {}, problemList(overview.problems.filter(each => each.seen_by.includes(name)))),
     section('Now', h('div', {class: 'side-by-side'}, identity(node), hasMetrics(node) && load(node)),
       node.note && note(node.note)),
+    machineSection([node]),
     answered(await askHistory(period, address), history => historySections(history, period)),
   ];
 }
@@ -28,7 +30,7 @@ export async function nodePage(overview, parameters) {
 function identity(node) {
   return facts([
     ['State', nodeState(node)],
-    ['Place', `${node.datacenter}, ${node.rack}`],
+    ['Location', `${node.datacenter}, ${node.rack}`],
     ['Owns', node.role === 'witness' ? 'no rows: it is a witness' : percent(node.owns)],
     hasMetrics(node) && ['Version', node.version],
     ['Host ID', node.host_id],

@@ -1,4 +1,4 @@
-// The nodes, with their requests and their storage.
+// The nodes, with their requests, their machines and their storage.
 
 import {h} from './dom.js';
 import {NONE, bytes, count, host, latency, percent, rate} from './format.js';
@@ -10,6 +10,25 @@ import {
 const name = textColumn('Node', node =>
   [link('node', {node: node.address}, host(node.address)), ' ', nodeState(node)]);
 const metric = (title, cell) => numberColumn(title, node => hasMetrics(node) ? cell(node) : NONE);
+
+const share = (title, of, high = Infinity) => metric(title, node => {
+  const value = of(node);
+  if (value === undefined) return NONE;
+  return value >= high ? bad(percent(value)) : percent(value);
+});
+
+export function machineSection(nodes) {
+  return section('CPU and disk', table(nodes, [
+    name,
+    share('CPU used', node => node.pressure?.cpu_used),
+    share('CPU wait', node => node.pressure?.cpu_wait, 0.5),
+    share('Steal', node => node.pressure?.steal, 0.25),
+    share('Throttled', node => node.pressure?.throttled, 0.25),
+    share('Disk wait', node => node.pressure?.disk_wait, 0.5),
+    share('Cache hits', node => node.cache_hit_ratio),
+  ]), note('CPU wait is time spent waiting for a core. Steal is time taken by the hypervisor. ',
+    'Throttled is time lost to the container’s CPU limit.'));
+}
 
 export function nodesPage(overview) {
   const nodes = sortedNodes(overview.nodes);
@@ -25,6 +44,7 @@ export function nodesPage(overview) {
       metric('Writes p50', node => latency(node.writes.p50_micros)),
       metric('Writes p99', node => latency(node.writes.p99_micros)),
     ]), nodes.filter(node => node.note).map(node => note(`${host(node.address)}: ${node.note}`))),
+    machineSection(nodes),
     section('Placement and storage', table(nodes, [
       name,
       textColumn('Data centre', node => node.datacenter),
@@ -37,6 +57,6 @@ export function nodesPage(overview) {
         node.disk_total_bytes ? percent(1 - node.disk_usable_bytes / node.disk_total_bytes) : NONE),
       metric('Disk full in', node => diskFullIn(node) ?? NONE),
     ]), note('“Owns” is the share of the rows in its data centre, before replication. '
-      + '“Disk full in” extrapolates the last day, and is empty while the use does not grow.')),
+      + '“Disk full in” extrapolates the last day, and is blank unless usage is growing.')),
   ];
 }

@@ -17,7 +17,7 @@ export async function repairPage(overview) {
   return [
     h('h1', {}, 'Hints and repair'),
     section('Hints',
-      h('p', {class: 'lead'}, 'Writes that a replica has missed. It gets them when it is back.'),
+      h('p', {class: 'lead'}, 'Writes that a replica missed, delivered when it returns.'),
       hints(overview)),
     section('Anti-entropy',
       h('p', {class: 'lead'}, 'In each repair round, the replicas compare their rows.'),
@@ -33,17 +33,17 @@ function hints(overview) {
       numberColumn('Hints', each => [atLeast, count(each.hints)]),
       numberColumn('Size', each => [atLeast, bytes(each.bytes)]),
       numberColumn('Oldest', each => duration(each.oldest_seconds)),
-    ], atLeast ? 'The nodes that answer keep no hints.' : 'No hints are waiting.'),
+    ], atLeast ? 'No hints on the nodes that responded.' : 'No pending hints.'),
     overview.hints.length > 0 && missingNodesNote(overview.nodes),
   ];
 }
 
 function rounds(repair, here) {
   return facts([
-    ['Replicas are equal', repair.equal_until_millis
-      ? `for all writes before ${time(repair.equal_until_millis)}` : 'no round has ended yet'],
+    ['Replicas in sync', repair.equal_until_millis
+      ? `for all writes before ${time(repair.equal_until_millis)}` : 'no round has completed yet'],
     repair.round > 0 && ['Round', `${count(repair.round)}, ${words(repair.step)}`],
-    repair.waits_for.length > 0 && ['Waits for', some(repair.waits_for)],
+    repair.waits_for.length > 0 && ['Waiting for', some(repair.waits_for)],
     repair.reason && [`${here} waits for`, repair.reason],
     repair.absent.length > 0 && ['Left out', bad(some(repair.absent.map(each => each.address)))],
     [`Compared by ${here}`, bytes(repair.compared_bytes)],

@@ -1,8 +1,9 @@
 // The statements of all nodes by fingerprint, with advice.
 
+import {blockButton} from './actions.js';
 import {ask} from './api.js';
 import {h} from './dom.js';
-import {NONE, count, host, latency, percent, rate, some} from './format.js';
+import {NONE, clientName, count, host, latency, percent, rate, some} from './format.js';
 import {answered, bad, link, note, section, table, textColumn} from './parts.js';
 
 const rowsForEachReturned = each => each.rows_read / Math.max(1, each.rows_returned);
@@ -43,7 +44,7 @@ export async function statementsPage(overview, parameters) {
 function missingNodes({missing_nodes: missing, nodes}) {
   return missing.length > 0 && h('p', {class: 'missing-nodes partly'},
     `${missing.length} of ${nodes} nodes did not answer: ${some(missing.map(host))}.`,
-    ' The figures lack their requests; ≥ means at least.');
+    ' Their requests are not counted; ≥ means at least.');
 }
 
 function statementTable(list, order) {
@@ -61,10 +62,10 @@ function statementTable(list, order) {
   return [
     statements.length > 0 && sortForm(order),
     table(statements, [textColumn('Statement', statementCell), ...FIGURES.map(column)],
-      'No statement has read or written rows in this time.'),
-    statements.length > 0 && note('Time is the share of the summed latencies. Calls/s covers the',
-      ' last seconds. Rows read counts the rows that are read for each row in a result.',
-      ' Tombstones are the deleted rows that an average call has passed.'),
+      'No reads or writes in this period.'),
+    statements.length > 0 && note('Time is the share of total latency; the shares of its clients and',
+      ' partitions are estimates. Calls/s covers the last few seconds. Rows read is per row',
+      ' returned, and Tombstones is per call.'),
   ];
 }
 
@@ -79,7 +80,15 @@ function statementCell(statement) {
     statement.fingerprint ? h('code', {}, statement.text) : 'All other statements',
     h('small', {}, statement.keyspace && `in ${statement.keyspace} `,
       statement.advice.map(advice => [h('span', {class: 'state partly'}, advice.name), ' '])),
+    statement.top_partitions.map(({key, share}) => origin('Partition', key, share)),
+    statement.top_clients.map(({client, share}) =>
+      origin('Client', clientName(client), share, blockButton(client))),
   ];
+}
+
+function origin(kind, name, share, button) {
+  return h('p', {class: 'origin'},
+    h('span', {class: 'quiet'}, kind), ` ${name} `, h('span', {class: 'quiet'}, percent(share)), button);
 }
 
 function adviceSection(statements) {

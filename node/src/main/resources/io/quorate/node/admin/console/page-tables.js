@@ -82,7 +82,7 @@ function loadTable(tables) {
       sum('Memtables', each => bytes(each.memtable_bytes)),
     ], 'There are no tables yet.'),
     tables.length > 0 && note('All replicas count: a write to three replicas is three writes.',
-      tables.some(each => each.incomplete) && ' ≥ means at least: the sum lacks a node.'),
+      tables.some(each => each.incomplete) && ' ≥ means at least: a node’s data is missing.'),
   ];
 }
 
@@ -96,10 +96,10 @@ function changeFeeds(feeds) {
     table(feeds, [
       tableColumn,
       numberColumn('Consumers', feed => count(feed.consumers)),
-      numberColumn('Slowest is behind by', feed => feed.consumers > 0 ? lag(feed) : NONE),
+      numberColumn('Maximum lag', feed => feed.consumers > 0 ? lag(feed) : NONE),
       numberColumn('Retention', feed => duration(feed.retention_seconds)),
     ]),
-    note('A consumer that falls behind by more than the retention has to begin again.')));
+    note('A consumer that falls behind by more than the retention must start over.')));
 }
 
 function storage(size) {
@@ -123,7 +123,7 @@ function largestTable(largest) {
       numberColumn('Size', each => bytes(each.bytes)),
       numberColumn('Items', each => count(each.items)),
       numberColumn('Tombstones', each => count(each.tombstones)),
-    ], largest.answered > 0 ? 'The SSTables have no large partition, row or collection.' : 'Unknown.'),
+    ], largest.answered > 0 ? 'No large partitions, rows or collections on disk.' : 'Unknown.'),
     unansweredNote(largest),
   ];
 }
@@ -139,9 +139,9 @@ function hottestPartitions(answer, firstColumns) {
         textColumn('Nodes', rows => some(rows.map(row => host(row.node)).sort(), 3)),
         numberColumn('Share of reads', highest('share_of_reads')),
         numberColumn('Share of writes', highest('share_of_writes')),
-      ], top.answered > 0 ? 'No partition has got many requests in the last seconds.' : 'Unknown.'),
+      ], top.answered > 0 ? 'No busy partitions in the last few seconds.' : 'Unknown.'),
       top.result.length > 0 && top.nodes > 1
-        && note('A share is that of the requests to one node, on the node where it is highest.'),
+        && note('Shares are per node; the highest is shown.'),
       unansweredNote(top),
     ];
   }));

@@ -20,8 +20,8 @@ export async function tasksPage(overview, parameters) {
       textColumn('Task', task => `${words(task.kind)} of ${task.what}`),
       textColumn('Node', task => host(task.address)),
       numberColumn('Done', progress),
-    ], overview.nodes.every(hasMetrics) ? 'No task is running.' : 'The nodes that answer run no task.')),
-    section('Last compactions', answered(history, ended => [
+    ], overview.nodes.every(hasMetrics) ? 'No tasks are running.' : 'No tasks on the nodes that responded.')),
+    section('Recent compactions', answered(history, ended => [
       table(ended.result, [
         textColumn('Table', each => each.table),
         nodeColumn,

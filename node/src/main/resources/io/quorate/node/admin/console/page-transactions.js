@@ -27,12 +27,12 @@ function rows(nodes, isKnown) {
       numberColumn('Waiting', each => count(each.waiting)),
       numberColumn('Longest wait', each => age(each.longest_wait_micros)),
       numberColumn('Oldest intent', each => age(each.oldest_intent_micros)),
-    ], isKnown ? 'No request waits for a row now.' : 'Unknown.'),
-    note('An intent is a change that waits for the outcome of its transaction. It blocks its rows.'));
+    ], isKnown ? 'No requests are waiting for a row.' : 'Unknown.'),
+    note('An intent is a change that blocks its rows until its transaction is decided.'));
 }
 
 function counters(nodes) {
-  return section('Since the start of each node',
+  return section('Since each node started',
     table([...nodes].sort((a, b) => a.node.localeCompare(b.node, 'en', {numeric: true})), [
       nodeColumn,
       numberColumn('Applied', each => count(each.applied)),
@@ -45,7 +45,7 @@ function counters(nodes) {
       numberColumn('Intents now', each => count(each.intents)),
       numberColumn('Oldest intent', each => age(each.oldest_intent_micros)),
     ], 'Unknown.'),
-    note('Transactions on one partition are not counted here.'));
+    note('Single-partition transactions are not counted.'));
 }
 
 export async function transactionsPage(overview, parameters) {

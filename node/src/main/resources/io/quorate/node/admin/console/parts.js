@@ -74,7 +74,7 @@ export function missingNodesNote(nodes) {
 export function unansweredNote({nodes, answered, missing}) {
   const reasons = missing.map(({node, why}) => `${host(node)} (${why})`);
   return answered < nodes && h('p', {class: 'note bad'},
-    nodes > 1 ? `${nodes - answered} of ${nodes} nodes sent nothing: ` : 'Nothing from ',
+    nodes > 1 ? `${nodes - answered} of ${nodes} nodes did not respond: ` : 'No response from ',
     some(reasons, 3, nodes - answered), '.');
 }
 

@@ -28,7 +28,7 @@ export async function dataRing(overview, parameters) {
     table && key && ask('endpoints', {keyspace, table, key}),
   ]);
   return section('Data ring',
-    h('p', {class: 'lead'}, 'Leaderless: each replica of a row takes reads and writes.'),
+    h('p', {class: 'lead'}, 'Leaderless: every replica accepts reads and writes.'),
     answered(ring, tokens => figure(tokens, overview.nodes, keyspace, row?.value)),
     keyspace && h('form', {},
       h('label', {}, 'Keyspace', h('select', {name: 'keyspace'},
@@ -87,7 +87,7 @@ function legend(nodes) {
       h('span', {class: 'swatch ' + node.colour}),
       h('span', {class: 'name'}, host(node.address), ' ', node.state !== 'UP' && nodeState(node)),
       h('span', {class: 'quiet'}, percent(share(node)))))),
-    note('The share of the rows on each node.'));
+    note('Each node’s share of the rows.'));
 }
 
 /** Returns the arcs of each node. An arc goes from one part of a full turn to another. */

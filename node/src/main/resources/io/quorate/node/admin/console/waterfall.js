@@ -43,7 +43,7 @@ export function waterfall(trace) {
         h('td', {class: 'number'}, millis(step.end - step.start)),
         h('td', {}, h('span', {class: 'track', role: 'img', 'aria-label': `until ${millis(step.end)}`},
           bar(step, totalMicros))))))),
-    note('A blue bar is the time from asking a replica to its answer. A grey bar is the time since',
-      ` the step before. The trace has the id ${trace.id}.`),
+    note('Blue bars show a replica’s response time. Grey bars show the time since',
+      ` the previous step. Trace ID: ${trace.id}.`),
   ];
 }

@@ -26,7 +26,7 @@ export function whatWorks({works, nodes, answered_by}) {
         h('th', {scope: 'col'}, 'Keyspace'),
         columns.map(heading))),
       h('tbody', {}, groups.map(group => keyspaceRow(group, columns)), schemaRow(works, columns))),
-    note(groups.length === 0 && 'There is no keyspace yet. ',
+    note(groups.length === 0 && 'There are no keyspaces yet. ',
       `For requests that ${host(answered_by)} coordinates`,
       hasDatacenters && `, in ${works.datacenter}`, '. ',
       works.more_keyspaces > 0 && `Not shown: ${plural(works.more_keyspaces, 'more keyspace')}.`));

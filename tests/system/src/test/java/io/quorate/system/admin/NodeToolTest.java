@@ -205,9 +205,12 @@ class NodeToolTest {
     String report = tool("statements --sort rows -k 1");
     assertThat(report)
         .contains(
-            "\n1   in mail: SELECT c FROM queue WHERE v = ? ALLOW FILTERING\n    ! filtering: ");
+            "\n1   in mail: SELECT c FROM queue WHERE v = ? ALLOW FILTERING\n    client     unnamed",
+            "\n    ! filtering: ");
     fitsInto80Columns(report);
-    assertThat(debugZip().get("statements.json")).contains("mail.queue").doesNotContain("secret");
+    assertThat(debugZip().get("statements.json"))
+        .contains("mail.queue")
+        .doesNotContain("secret", "top_partitions", "top_clients");
   }
 
   @Test

@@ -43,10 +43,10 @@ class ConsoleHistoryTest extends ConsoleFixture {
           .as("all nodes, and some requests")
           .matches("Requests/s [\\d.,]*[1-9].*");
     });
-    assertThat(browser.texts("time-chart canvas")).hasSize(13);
+    assertThat(browser.texts("time-chart canvas")).hasSize(17);
 
     cluster.stop(3);
-    browser.awaitText("1 of 3 nodes sent nothing: " + THIRD + " (down)");
+    browser.awaitText("1 of 3 nodes did not respond: " + THIRD + " (down)");
     browser.await(() -> assertThat(requestsChart()).startsWith("Requests/s ≥"));
     browser.await(() ->
         assertThat(browser.texts("time-chart"))
@@ -54,13 +54,13 @@ class ConsoleHistoryTest extends ConsoleFixture {
     // The node misses the sample at the end of this step.
     long stoppedStep = System.currentTimeMillis() / 10_000;
     choose("node", THIRD + ":7000");
-    browser.awaitText("No history of " + THIRD);
+    browser.awaitText("No history for " + THIRD);
 
     browser.await(() -> assertThat(System.currentTimeMillis() / 10_000).isGreaterThan(stoppedStep));
     cluster.start(3);
     browser.await(() -> assertThat(steps()).as("samples, a gap, samples").matches(".*10+1+"));
     choose("node", "");
-    browser.awaitText("Lacks a node"); // the page of one node does not have this key
+    browser.awaitText("Incomplete data"); // the page of one node does not have this key
     browser.await(() -> assertThat(requestsChart()).matches("Requests/s \\d.*"));
     theKeyboardFindsTheFailure();
     choose("period", "1d");
@@ -119,7 +119,7 @@ class ConsoleHistoryTest extends ConsoleFixture {
               """);
       tips.append(tip);
     }
-    assertThat(tips).contains("Lacks 1 node", THIRD + " is down");
+    assertThat(tips).contains("No data from 1 node", THIRD + " is down");
   }
 
   private void eventsAreListedOnce() throws Exception {

@@ -99,7 +99,7 @@ class ConsoleTest extends ConsoleFixture {
     browser.awaitText("For node", SUBNET.address(2) + " ≥");
 
     cluster.kill(1);
-    browser.awaitText("the node does not answer. The page shows the state at");
+    browser.awaitText("the node is not responding. The page shows the state at");
     assertThat(browser.errors()).isEmpty();
   }
 
@@ -227,10 +227,12 @@ class ConsoleTest extends ConsoleFixture {
           .startsWith("SELECT v FROM rf1.t WHERE k = ? ")
           .endsWith(" 3 – –");
     });
-    assertThat(browser.texts("main").getFirst()).doesNotContain("alert", "≥");
+    assertThat(browser.texts("main").getFirst()).contains(markup).doesNotContain("≥");
+    assertThat(browser.texts("#statements code")).noneMatch(text -> text.contains("alert"));
+    assertThat(browser.texts("img")).isEmpty();
 
     follow("Transactions");
-    browser.awaitText("No request waits for a row now.", "Aborted attempts");
+    browser.awaitText("No requests are waiting for a row.", "Aborted attempts");
 
     follow("Query");
     browser.awaitText("Consistency");
@@ -249,15 +251,15 @@ class ConsoleTest extends ConsoleFixture {
     follow("Clients");
     browser.awaitText("Java Driver");
     follow("Repair");
-    browser.awaitText("Replicas are equal");
+    browser.awaitText("Replicas in sync");
     follow("Backups");
-    browser.awaitText("There is no backup yet", "Last restore drill");
+    browser.awaitText("No backups yet", "Last restore drill");
     follow("Nodes");
     browser.awaitText("Placement and storage");
     follow(SUBNET.address(2));
-    browser.awaitText("Node " + SUBNET.address(2), "datacenter1, rack1", "CPU used");
+    browser.awaitText("Node " + SUBNET.address(2), "datacenter1, rack1", "Steal", "CPU withheld");
     follow("Tasks");
-    browser.awaitText("No task is running", "Last compactions");
+    browser.awaitText("No tasks are running", "Recent compactions");
     assertThat(browser.errors()).isEmpty();
   }
 

@@ -227,12 +227,11 @@ class MonitoringTest {
     return entries(file, "groups").stream().flatMap(g -> entries(g, "rules").stream()).toList();
   }
 
-  /** An operator reads the same advice in the console, in an alert and in the guide. */
+  /** An operator reads the same advice in the console and in an alert. */
   @Test
   void aProblemHasTheNameSeverityAndAdviceOfItsAlert() throws IOException {
     Map<String, Map<?, ?>> alerts = new TreeMap<>();
     alerts().forEach(alert -> alerts.put(String.valueOf(alert.get("alert")), alert));
-    String guide = Files.readString(DOCS.resolve("guide/monitor.md"));
     for (Alert kind : Alert.values()) {
       Problem problem = kind.because("something is wrong");
       Map<?, ?> alert = alerts.get(problem.name());
@@ -241,7 +240,6 @@ class MonitoringTest {
       assertThat(alert.get("labels"))
           .extracting("severity")
           .isEqualTo(problem.isCritical() ? "critical" : "warning");
-      assertThat(guide).contains(" | " + problem.next() + " |");
     }
   }
 

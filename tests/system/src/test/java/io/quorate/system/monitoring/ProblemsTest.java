@@ -84,7 +84,7 @@ class ProblemsTest {
           .untilAsserted(() ->
               assertThat(problems(cluster))
                   .containsEntry(
-                      "QuorateNodeDown", cluster.address(3) + " is down, or cannot be reached"));
+                      "QuorateNodeDown", cluster.address(3) + " is down or unreachable"));
       assertThat(problems(cluster)).doesNotContainKey("QuorateNoMetadataLeader");
       cluster.stop(2);
       Patience.await()
@@ -95,6 +95,31 @@ class ProblemsTest {
           .contains("\nquorate_problems{problem=\"QuorateHotPartition\"} 0.0\n");
     } finally {
       cluster.close();
+    }
+  }
+
+  @Test
+  void aQuorumAtRiskAndAStalledChangeAreNamed() throws Exception {
+    try (TestCluster cluster = new TestCluster(directory).startNodes(3);
+        CqlSession session = connect(cluster, 3)) {
+      session.execute(
+          "CREATE KEYSPACE thin WITH replication = {'class': 'SimpleStrategy', 'replication_factor': 1}");
+      session.execute("CREATE TABLE thin.t (k int PRIMARY KEY)");
+      cluster.stop(3);
+      Patience.await()
+          .untilAsserted(() ->
+              assertThat(get(cluster, "/v1/problems"))
+                  .contains("one more voter", "one more replica fails, rows in app lose"));
+      cluster.begin(4, "");
+      Patience.await()
+          .untilAsserted(() ->
+              assertThat(problems(cluster).get("QuorateChangeStalled"))
+                  .contains("keyspace thin", cluster.address(3)));
+      cluster.start(3);
+      Patience.await()
+          .untilAsserted(() ->
+              assertThat(problems(cluster))
+                  .doesNotContainKeys("QuorateChangeStalled", "QuorateQuorumAtRisk"));
     }
   }
 
@@ -146,8 +171,7 @@ class ProblemsTest {
       session.execute("INSERT INTO app.later (k) VALUES (1)");
       assertThat(problems(cluster))
           .containsEntry(
-              "QuorateHintsRefused",
-              cluster.address(3) + " lacks writes for which no hints are left");
+              "QuorateHintsRefused", cluster.address(3) + " has missed writes that no hints cover");
       // On a busy machine, the round for the node can begin before its start has returned.
       long backMillis = System.currentTimeMillis();
       cluster.start(3);
@@ -214,7 +238,7 @@ class ProblemsTest {
                             + " reads and writes on this node")
                     .containsEntry(
                         "QuorateTombstones",
-                        "reads of app.queue pass thousands of deleted rows, and return few")
+                        "reads of app.queue scan thousands of tombstones, for example in partition k = 1")
                     .containsKeys("QuorateOverloaded", "QuorateDiskSlow"));
         Map<?, ?> top = JSON.std.mapFrom(get(cluster, "/v1/toppartitions?keyspace=app&count=1"));
         List<?> partitions = (List<?>) Objects.requireNonNull(top.get("partitions"));

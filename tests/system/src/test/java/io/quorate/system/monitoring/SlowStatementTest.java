@@ -50,7 +50,7 @@ class SlowStatementTest {
   void aSlowStatementIsLoggedWithoutItsValues(@TempDir Path directory) throws Exception {
     TestCluster cluster =
         new TestCluster(directory).with("slow_query_log_timeout: 1ms\n").startNodes(1);
-    try (CqlSession session = cluster.driver().build()) {
+    try (CqlSession session = cluster.driver().withApplicationName("search").build()) {
       session.execute(
           "CREATE KEYSPACE shop WITH replication = {'class': 'SimpleStrategy',"
               + " 'replication_factor': 1}");
@@ -63,12 +63,12 @@ class SlowStatementTest {
       PreparedStatement select =
           session.prepare("SELECT * FROM shop.orders WHERE v = ? ALLOW FILTERING");
       String expected =
-          "shop.orders, range at LOCAL_ONE, 1,000 rows, 1,000 deleted rows: SELECT * FROM"
-              + " shop.orders WHERE v = ? ALLOW FILTERING";
+          ".*shop.orders, range at LOCAL_ONE, 1,000 rows, 1,000 deleted rows, from search at 127[.0-9]+:"
+              + " SELECT . FROM shop.orders WHERE v = . ALLOW FILTERING";
       Patience.await()
           .until(() -> {
             assertThat(session.execute(select.bind("secret")).all()).hasSize(1_000);
-            return lines().stream().anyMatch(line -> line.endsWith(expected));
+            return lines().stream().anyMatch(line -> line.matches(expected));
           });
       assertThat(lines()).noneMatch(line -> line.contains("secret"));
     } finally {

@@ -1,0 +1,48 @@
+package io.quorate.tools.nodetool;
+
+import io.quorate.node.api.ClusterAnswers.Combined;
+import io.quorate.node.api.NodeAnswers.RunningQuery;
+import io.quorate.tools.cli.CommandFailed;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.ParentCommand;
+
+/** {@code nodetool cancelquery}: ends one read, on whichever node it runs. */
+@Command(
+    name = "cancelquery",
+    description = {
+      "Cancels a running read.",
+      "Its client gets an error that drivers do not retry."
+    })
+final class CancelQueryCommand implements Callable<Integer> {
+  @ParentCommand private @Nullable NodeTool parent;
+
+  @Parameters(paramLabel = "ID", description = "the ID that 'nodetool queries' shows")
+  private String id = "";
+
+  @Override
+  public Integer call() {
+    NodeTool nodetool = Objects.requireNonNull(parent);
+    Combined answer =
+        nodetool
+            .node(NodeRows.ANSWER_MILLIS)
+            .post("/v1/cluster/cancel-query", Map.of("id", id), Combined.class);
+    NodeRows<RunningQuery> found = NodeRows.of(answer, RunningQuery.class);
+    if (found.rows().isEmpty()) {
+      throw new CommandFailed(
+          "request "
+              + id
+              + " was not found"
+              + (found.isComplete() ? "; it may have finished" : " on the nodes that responded"));
+    }
+    if (!found.rows().getFirst().row().cancellable()) {
+      throw new CommandFailed("only reads can be cancelled; a write may have reached replicas");
+    }
+    return nodetool.print(
+        answer, _ -> "cancelled " + QueriesCommand.describe(found.rows().getFirst()));
+  }
+}

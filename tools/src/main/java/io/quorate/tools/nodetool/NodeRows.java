@@ -1,0 +1,46 @@
+package io.quorate.tools.nodetool;
+
+import io.quorate.environment.Endpoint;
+import io.quorate.node.api.ClusterAnswers.Combined;
+import io.quorate.node.api.Json;
+import io.quorate.tools.cli.CommandFailed;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Collectors;
+
+/** The answer of a path below {@code /v1/cluster} whose result has rows from several nodes. */
+record NodeRows<R>(Combined answer, List<Sent<R>> rows) {
+  /** Nodes have a few seconds to answer the contacted one. */
+  static final int ANSWER_MILLIS = 10_000;
+
+  record Sent<R>(Endpoint node, R row) {}
+
+  private record Sender(Endpoint node) {}
+
+  static <R> NodeRows<R> of(Combined answer, Class<R> type) {
+    List<Sent<R>> rows = new ArrayList<>();
+    try {
+      for (Object row : Json.convert(answer.result(), Object[].class)) {
+        rows.add(new Sent<>(Json.convert(row, Sender.class).node(), Json.convert(row, type)));
+      }
+    } catch (IOException e) {
+      throw new CommandFailed("the node's answer is invalid: " + e.getMessage(), e);
+    }
+    return new NodeRows<>(answer, rows);
+  }
+
+  boolean isComplete() {
+    return answer.answered() == answer.nodes();
+  }
+
+  /** Returns a line for each node that has not answered. */
+  String missing() {
+    return answer.missing().stream()
+        .map(each ->
+            "! "
+                + Reports.wrapped(2, "no result from " + each.node().brief() + ": " + each.why())
+                + "\n")
+        .collect(Collectors.joining());
+  }
+}

@@ -1,0 +1,65 @@
+package io.quorate.tools.nodetool;
+
+import io.quorate.node.api.ClusterAnswers.Combined;
+import io.quorate.node.api.NodeAnswers.RunningQuery;
+import io.quorate.tools.cli.Amounts;
+import io.quorate.tools.cli.CommandFailed;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParentCommand;
+
+/** {@code nodetool queries}: the requests that are running on all nodes. */
+@Command(
+    name = "queries",
+    description = "Lists the longest-running requests of all nodes, with their clients.")
+final class QueriesCommand implements Callable<Integer> {
+  @ParentCommand private @Nullable NodeTool parent;
+
+  @Option(names = "-k", description = "how many to show (default: ${DEFAULT-VALUE})")
+  private int count = 10;
+
+  @Override
+  public Integer call() {
+    if (count < 1) {
+      throw new CommandFailed("-k must be at least 1");
+    }
+    NodeTool nodetool = Objects.requireNonNull(parent);
+    Combined answer =
+        nodetool
+            .node(NodeRows.ANSWER_MILLIS)
+            .get("/v1/cluster/queries", Map.of("count", Integer.toString(count)), Combined.class);
+    return nodetool.print(answer, _ -> report(NodeRows.of(answer, RunningQuery.class)));
+  }
+
+  private static String report(NodeRows<RunningQuery> running) {
+    return running.missing()
+        + (running.rows().isEmpty()
+            ? "no requests are running\n"
+            : running.rows().stream()
+                .map(QueriesCommand::describe)
+                .collect(Collectors.joining("\n")));
+  }
+
+  static String describe(NodeRows.Sent<RunningQuery> sent) {
+    RunningQuery query = sent.row();
+    String kind = query.kind().isEmpty() ? "" : ", " + query.kind();
+    String head =
+        Amounts.latency(1_000 * query.runningMicros()) + " on " + sent.node().brief() + kind;
+    return TopReport.printable(
+        query.id()
+            + "  "
+            + Reports.wrapped(12, head)
+            + "\n    "
+            + Reports.wrapped(4, query.statement())
+            + "\n"
+            + StatementsCommand.detail("client", query.client() + ", port " + query.port())
+            + (query.partition() == null
+                ? ""
+                : StatementsCommand.detail("partition", query.partition())));
+  }
+}
