@@ -65,6 +65,7 @@ public final class Cql {
   private long passedNanos;
   int nowInSeconds = QueryParameters.NO_NOW;
   int pageSize;
+  int minPasswordLength = 1;
   byte @Nullable [] pagingState;
   ConsistencyLevel level = ConsistencyLevel.ONE;
   @Nullable UUID requestId;
@@ -127,7 +128,7 @@ public final class Cql {
         shards.shards(),
         Runnable::run,
         new Computations(shards.shards(), clock, shards::offShard, () -> {}),
-        new Passwords(shards.shards(), Runnable::run, randomness),
+        new Passwords(shards.shards(), Runnable::run, randomness, () -> minPasswordLength),
         clock,
         randomness,
         8 << 20,

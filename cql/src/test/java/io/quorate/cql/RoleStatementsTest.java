@@ -76,6 +76,24 @@ class RoleStatementsTest {
     assertThat(Cql.rows(ask(client, select))).containsExactly("null {9: 9} [{9: 9}] 1 null null");
   }
 
+  @Test
+  void aTombstoneWarningNamesTheWorstPartitionUnlessItsKeyIsMasked() {
+    cql.run("CREATE TABLE m (k text MASKED WITH DEFAULT, c int, PRIMARY KEY (k, c))");
+    for (int c = 0; c < 1_010; c++) {
+      cql.run("DELETE FROM m WHERE k = '" + (c < 900 ? "secret" : c) + "' AND c = " + c);
+    }
+    cql.run("GRANT SELECT ON m TO anna");
+    cql.run("SELECT * FROM m");
+    assertThat(cql.warnings.getLast())
+        .contains("1010 tombstones", "900 of them in partition k = 'secret'");
+    cql.client =
+        new ClientState(
+            new MemoryBudget(1 << 20).open(),
+            new Login(anna(), "", InetAddress.getLoopbackAddress(), "dc", new RoleUsage(0)));
+    cql.run("SELECT * FROM ks.m");
+    assertThat(cql.warnings.getLast()).contains("900 of them in partition k = ****");
+  }
+
   /** A role could remove a guess, and then learn from an index whether the list is shorter. */
   @Test
   void aMaskedListIsNotSearchedByAWrite() {
@@ -114,6 +132,22 @@ class RoleStatementsTest {
             Response.Failure.class,
             failure -> assertThat(failure.code()).isEqualTo(ErrorCode.OVERLOADED));
     assertThat(cql.query(change)).as("by another client").isInstanceOf(Response.Rows.class);
+  }
+
+  @Test
+  void aPasswordHasAMinimumLengthThatAHashCannotEvade() {
+    cql.minPasswordLength = 4;
+    assertThat(cql.error("CREATE USER ben WITH PASSWORD 'abc'")).contains("at least 4 characters");
+    cql.run("ALTER ROLE anna WITH PASSWORD = 'abcd'");
+    String hashed =
+        "ALTER ROLE anna WITH HASHED PASSWORD = '" + anna().credentials().passwordHash() + "'";
+    cql.run(hashed);
+    cql.client =
+        new ClientState(
+            new MemoryBudget(1 << 20).open(),
+            new Login(anna(), "", InetAddress.getLoopbackAddress(), "dc", new RoleUsage(0)));
+    assertThat(cql.error("ALTER ROLE anna WITH PASSWORD = '🔑🔑🔑'")).contains("at least 4");
+    assertThat(cql.error(hashed)).contains("Only superusers");
   }
 
   private Response ask(ClientState client, String text) {

@@ -13,6 +13,7 @@ import java.util.Base64;
 import java.util.HexFormat;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 
@@ -24,6 +25,9 @@ import java.util.regex.Pattern;
 public final class Passwords {
   /** bcrypt ignores all further bytes. */
   public static final int MAX_BYTES = 72;
+
+  /** The highest minimum length. A generated password is longer. */
+  public static final int MAX_MIN_LENGTH = 32;
 
   /** The binary logarithm of the number of rounds, as in Cassandra. */
   private static final int COST = 10;
@@ -46,9 +50,14 @@ public final class Passwords {
   private final Shards shards;
   private final Executor thread;
   private final Randomness random;
+  private final IntSupplier minLength;
   private final AtomicInteger waiting = new AtomicInteger();
 
-  public Passwords(Shards shards, Executor thread, Randomness random) {
+  /**
+   * @param minLength returns the current minimum length of a new password, in characters
+   */
+  public Passwords(Shards shards, Executor thread, Randomness random, IntSupplier minLength) {
+    this.minLength = minLength;
     this.shards = shards;
     this.thread = thread;
     this.random = random;
@@ -66,6 +75,10 @@ public final class Passwords {
     return bytes == 0 || bytes > MAX_BYTES || password.indexOf(0) >= 0
         ? "A password must have 1 to " + MAX_BYTES + " bytes, and no NUL character"
         : "";
+  }
+
+  int minLength() {
+    return minLength.getAsInt();
   }
 
   static boolean isHash(String text) {

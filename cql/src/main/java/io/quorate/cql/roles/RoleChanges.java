@@ -124,11 +124,26 @@ public final class RoleChanges {
         }
         Password password = definition.options().password();
         if (password != null) {
+          checkLength(password);
           hash(password);
           return;
         }
       }
       propose();
+    }
+
+    private void checkLength(Password password) {
+      int min = passwords.minLength();
+      if (password.form() == Password.Form.PLAIN && password.text().codePoints().count() < min) {
+        throw RequestException.invalid(
+            "A password must have at least " + min + " characters (see min_password_length)");
+      }
+      if (password.form() == Password.Form.HASHED
+          && min > 1
+          && !client.access(cluster.metadata().roles()).isSuperuser()) {
+        throw RequestException.unauthorized(
+            "Only superusers may set a HASHED PASSWORD, because its length cannot be checked (see min_password_length)");
+      }
     }
 
     private String generate(String column) {

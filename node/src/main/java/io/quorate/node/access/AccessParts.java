@@ -31,7 +31,8 @@ public record AccessParts(
         new Passwords(
             environment.shards(),
             environment.background().serial("passwords"),
-            environment.random());
+            environment.random(),
+            () -> node.settings().current().security().access().minPasswordLength());
     AccessConfig config = node.config().security().access();
     AuditLog audit = new AuditLog(environment, config.audit());
     if (config.allowsAnonymous()) {

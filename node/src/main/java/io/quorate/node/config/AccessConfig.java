@@ -12,16 +12,18 @@ import org.jspecify.annotations.Nullable;
  *
  * @param allowsAnonymous whether clients may do everything without a login
  * @param superuserPassword the password of the first superuser; null to generate one
+ * @param minPasswordLength in characters, for the passwords that statements set
  */
 public record AccessConfig(
     boolean allowsAnonymous,
     @Nullable SecretSource superuserPassword,
     AuditSettings audit,
-    QueryEditor queryEditor) {
+    QueryEditor queryEditor,
+    int minPasswordLength) {
   private static final long AUDIT_BYTES = 1 << 30;
 
   static final AccessConfig OPEN =
-      new AccessConfig(true, null, AuditSettings.OFF, QueryEditor.LOOPBACK);
+      new AccessConfig(true, null, AuditSettings.OFF, QueryEditor.LOOPBACK, 1);
 
   /** The addresses from which the query editor of the console accepts statements. */
   public enum QueryEditor {
@@ -36,7 +38,8 @@ public record AccessConfig(
         allowsAnonymous,
         values.secret("superuser_password_file", "QUORATE_SUPERUSER_PASSWORD"),
         audit(values, !allowsAnonymous),
-        queryEditor(values, allowsAnonymous));
+        queryEditor(values, allowsAnonymous),
+        (int) values.number("min_password_length", 1, 1, Passwords.MAX_MIN_LENGTH));
   }
 
   /**

@@ -131,6 +131,7 @@ public final class ConfigFile {
                   "encryption_key_command",
                   "allow_anonymous",
                   "superuser_password_file",
+                  "min_password_length",
                   "query_editor",
                   "audit_log",
                   "audit_directory",

@@ -84,6 +84,7 @@ public final class NodeSettings {
           "row_size_warn_threshold",
           "collection_size_warn_threshold",
           "items_per_collection_warn_threshold",
+          "min_password_length",
           "slow_query_log_timeout",
           "trace_probability",
           "log_levels");

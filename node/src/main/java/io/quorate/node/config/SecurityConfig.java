@@ -24,7 +24,12 @@ public record SecurityConfig(
   /** Returns a copy in which clients must log in. */
   public SecurityConfig withLogins() {
     AccessConfig closed =
-        new AccessConfig(false, access.superuserPassword(), access.audit(), access.queryEditor());
+        new AccessConfig(
+            false,
+            access.superuserPassword(),
+            access.audit(),
+            access.queryEditor(),
+            access.minPasswordLength());
     return new SecurityConfig(closed, tls, encryptionKeys);
   }
 

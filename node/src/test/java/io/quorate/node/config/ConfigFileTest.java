@@ -118,6 +118,7 @@ class ConfigFileTest {
       cluster_secret_file: /run/secret
       allow_anonymous: true
       query_editor: off
+      min_password_length: 12
       superuser_password_file: /run/password
       encryption_key_file: /run/keys
       encryption_key_command: none
@@ -296,7 +297,8 @@ class ConfigFileTest {
                             8 << 20,
                             Set.of("shop", "bank"),
                             Set.of("*")),
-                        AccessConfig.QueryEditor.OFF),
+                        AccessConfig.QueryEditor.OFF,
+                        12),
                     new TlsConfig(
                         Path.of("/etc/quorate/node.crt"),
                         Path.of("/etc/quorate/node.key"),
