@@ -26,8 +26,19 @@ nav:
   - Home: README.md
   - User guide: [] # hooks.py fills this from docs/guide/README.md
   - Playground: docs/playground/recorded.html
-  - Reference:
+  - CQL:
       - docs/cql.md
+      - docs/cql/schema.md
+      - docs/cql/writes.md
+      - docs/cql/select.md
+      - docs/cql/types.md
+      - docs/cql/collections.md
+      - docs/cql/ttl.md
+      - docs/cql/functions.md
+      - docs/cql/roles.md
+      - docs/cql/system-tables.md
+      - docs/cql/compatibility.md
+  - Reference:
       - docs/limits.md
       - docs/known-limits.md
       - docs/promises.md

@@ -1,4 +1,4 @@
-// Texts at the edge of the grammar. docs/cql.md lists those that only Quorate accepts.
+// Texts at the edge of the grammar. docs/cql lists those that only Quorate accepts.
 CREATE TABLE t (k int, c int, v int, PRIMARY KEY (k, c))
 CREATE TYPE u (a int)
 ALTER TABLE t WITH caching = {'keys': ALL}

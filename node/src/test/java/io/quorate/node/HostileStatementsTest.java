@@ -144,7 +144,7 @@ class HostileStatementsTest {
     assertThat(refused).isBetween(50, 650);
   }
 
-  /** Changes some fields of a paging state, and corrects its checksum. See docs/cql.md. */
+  /** Changes some fields of a paging state, and corrects its checksum. See PagingState. */
   private static byte[] forged(byte[] real, Random random) {
     long[] numbers = {Long.MIN_VALUE, Long.MAX_VALUE, 0, 1, 1L << 32, random.nextLong()};
     byte[][] keys = {{}, {0}, {1}, {(byte) 0xFE}, new byte[0xFFFF]};

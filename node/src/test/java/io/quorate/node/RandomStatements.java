@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 /**
  * Generates a {@link Transcript} without answers from a seed: a {@link RandomTable}, and writes and
  * reads of it. Some statements are invalid. No answer depends on the time at which it is given.
- * About one seed in ten meets a bug of Cassandra, or a difference that {@code docs/cql.md} lists.
+ * About one seed in ten meets a bug of Cassandra, or a difference that {@code docs/cql} lists.
  */
 final class RandomStatements {
   private static final List<String> COMPARISONS = List.of("<", "<=", ">", ">=");

@@ -39,6 +39,7 @@ class GuideSessionsTest {
   private static final Pattern BLOCK = Pattern.compile("(?ms)^```(\\w*)\\n(.*?)^```$");
   private static final Pattern STEP =
       Pattern.compile("(?s)(\\$|cql\\S*>) ?([^\\n]*(?:\\n {4}(?: \\.{3}> |[A-Z])[^\\n]*)*)(.*)");
+  private static final Pattern REFERENCE_PAGE = Pattern.compile("\\((cql/\\S+\\.md)\\) \\|");
   private static final Pattern WORD = Pattern.compile("'[^']*'|\"[^\"]*\"|\\S+");
 
   @TempDir Path directory;
@@ -106,6 +107,12 @@ class GuideSessionsTest {
     runExcept("vectors.md", "Choose the similarity");
     runExcept("change-feed.md");
     runOnly("nodes.md", "Expired values while a node is down");
+    Matcher reference = REFERENCE_PAGE.matcher(Files.readString(GUIDE.resolve("../cql.md")));
+    List<String> pages = reference.results().map(page -> "../" + page.group(1)).toList();
+    assertThat(pages).hasSameSizeAs(GUIDE.resolve("../cql").toFile().list());
+    for (String page : pages) {
+      runExcept(page);
+    }
   }
 
   @Test
