@@ -21,7 +21,7 @@ final class LastingChart {
   private static final int PLOT_HEIGHT = 110;
 
   /** The names of operations take turns on some lines, so that they do not overlap. */
-  private static final int NAME_LINES = 3;
+  private static final int NAME_LINES = 4;
 
   private record Figure(String title, boolean isLogarithmic, ToDoubleFunction<Span> value) {}
 
@@ -41,7 +41,7 @@ final class LastingChart {
   private LastingChart(List<LastingResult> runs) {
     this.runs = runs;
     width = runs.size() == 1 ? 800 : 400;
-    top = runs.stream().allMatch(run -> run.operations().isEmpty()) ? 95 : 140;
+    top = runs.stream().allMatch(run -> run.operations().isEmpty()) ? 95 : 98 + 14 * NAME_LINES;
     bottom = top + (FIGURES.size() - 1) * ROW_HEIGHT + PLOT_HEIGHT;
     seconds = runs.stream().mapToDouble(run -> run.whole().endSeconds()).reduce(1, Math::max);
     svg = new Svg(runs.size() * (LEFT + width + RIGHT), bottom + 48);
