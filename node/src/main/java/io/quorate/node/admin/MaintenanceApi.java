@@ -79,7 +79,8 @@ final class MaintenanceApi {
         "/v1/compact",
         each((table, ended) -> maintenance().compact(table.id(), Answer.ended(ended))));
     server.post(
-        "/v1/scrub", each((table, ended) -> maintenance().scrub(table.id(), Answer.ended(ended))));
+        "/v1/scrub",
+        each((table, ended) -> maintenance().scrub(table.id(), Answer.ended(ended))));
     server.post(
         "/v1/verify",
         each((table, ended) -> maintenance().verify(table.id(), Answer.ended(ended))));
@@ -118,6 +119,11 @@ final class MaintenanceApi {
     boolean onlyFirstReplica = request.isTrue("primary");
     List<TokenRange> tokens = repairedTokens(request);
     Set<UUID> excluded = excludedReplicas(request);
+    if (!excluded.isEmpty()) {
+      for (String keyspace : keyspaces(request)) {
+        tokens.forEach(range -> requirePartners(keyspace, range, excluded));
+      }
+    }
     Action action =
         (table, ended) ->
             repairs.add(
@@ -142,11 +148,7 @@ final class MaintenanceApi {
             ? List.of(new TokenRange(start + 1, end))
             : TokenRange.complement(List.of(new TokenRange(end + 1, start)));
     ClusterMetadata metadata = node.metadata();
-    for (String keyspace :
-        TablesApi.wanted(metadata, request).stream()
-            .map(TableMetadata::keyspace)
-            .distinct()
-            .toList()) {
+    for (String keyspace : keyspaces(request)) {
       List<TokenRange> owned = TokenRange.union(metadata.readTokens(node.hostId(), keyspace));
       if (!tokens.stream().allMatch(it -> TokenRange.allContain(owned, it.first(), it.last()))) {
         throw new IllegalArgumentException(
@@ -154,6 +156,28 @@ final class MaintenanceApi {
       }
     }
     return tokens;
+  }
+
+  private List<String> keyspaces(Request request) {
+    return TablesApi.wanted(node.metadata(), request).stream()
+        .map(TableMetadata::keyspace)
+        .distinct()
+        .toList();
+  }
+
+  /** Otherwise the repair would report no differences for rows that it has not compared. */
+  private void requirePartners(String keyspace, TokenRange tokens, Set<UUID> excluded) {
+    ClusterMetadata metadata = node.metadata();
+    for (TokenRange range : metadata.ranges(tokens)) {
+      Set<UUID> others = new TreeSet<>();
+      metadata.replicas(keyspace, range.first()).forEach(each -> others.add(each.hostId()));
+      if (others.remove(node.hostId()) && !others.isEmpty() && excluded.containsAll(others)) {
+        throw new IllegalArgumentException(
+            "some rows of "
+                + keyspace
+                + " have no other replica to compare with: include more nodes, or narrow the tokens");
+      }
+    }
   }
 
   private Set<UUID> excludedReplicas(Request request) {
