@@ -77,6 +77,7 @@ public final class HintDispatcher {
 
   private @Nullable Timer timer;
   private boolean isRunning;
+  private boolean isPaused;
 
   /**
    * True if hints for unreachable targets are sent too, because the sender passes them to others.
@@ -107,6 +108,24 @@ public final class HintDispatcher {
         timer.cancel();
       }
       deliveries.values().forEach(Delivery::abort);
+    });
+  }
+
+  /**
+   * Pauses or resumes delivery. Hints in flight may still arrive. {@link #handOver} ignores a pause,
+   * because the hints would be lost otherwise.
+   *
+   * @param done called on the shard
+   */
+  public void setPaused(boolean paused, Runnable done) {
+    onShard(() -> {
+      isPaused = paused;
+      if (paused) {
+        List.copyOf(deliveries.values()).forEach(Delivery::abort);
+      } else {
+        store.waitingTargets().forEach(this::begin);
+      }
+      done.run();
     });
   }
 
@@ -180,7 +199,7 @@ public final class HintDispatcher {
 
   private void begin(UUID target) {
     boolean hasRoom = deliveries.size() < config.maxTargets();
-    boolean isDue = includesUnreachable || alive.contains(target);
+    boolean isDue = includesUnreachable || (!isPaused && alive.contains(target));
     if (isRunning && hasRoom && isDue && !deliveries.containsKey(target)) {
       Delivery delivery = new Delivery(target);
       deliveries.put(target, delivery);

@@ -472,4 +472,26 @@ class HintedHandoffTest {
         .min()
         .orElse(Long.MAX_VALUE);
   }
+
+  @Test
+  void aPauseHoldsHintsUntilItEndsOrTheNodeLeaves() {
+    Node node = new Node(1, HintConfig.DEFAULT);
+    node.reachable.add(A);
+    node.dispatcher.setPaused(true, () -> {});
+    node.write(A, "first", true, outcomes::add);
+    node.dispatcher.targetAlive(A);
+    node.world.runFor(60 * SECOND);
+    assertThat(node.received).isEmpty();
+
+    node.dispatcher.setPaused(false, () -> {});
+    node.world.runFor(SECOND);
+    assertThat(node.received).containsExactly("first");
+
+    node.dispatcher.setPaused(true, () -> {});
+    node.write(A, "second", true, outcomes::add);
+    node.world.runFor(SECOND);
+    node.dispatcher.handOver(Long.MAX_VALUE, () -> {});
+    node.world.runFor(SECOND);
+    assertThat(node.received).containsExactly("first", "second");
+  }
 }

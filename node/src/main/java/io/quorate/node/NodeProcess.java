@@ -263,6 +263,12 @@ public final class NodeProcess {
               }
 
               @Override
+              public void exitRequested() {
+                // The shutdown hook needs the calling shard.
+                Thread.ofPlatform().name("exit").start(() -> System.exit(0));
+              }
+
+              @Override
               public void failed(String why) {
                 System.err.println(why);
                 Runtime.getRuntime().halt(1);

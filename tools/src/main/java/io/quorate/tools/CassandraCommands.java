@@ -20,8 +20,6 @@ final class CassandraCommands {
         gossip runs until the node drains; 'drain' tells the other nodes that it is stopping
       reloadseeds
         seeds are needed only at startup, when the node reads them from quorate.yaml
-      stopdaemon
-        send SIGTERM to the process, for example with 'systemctl stop quorate'
       cms checktokenmetadata
         the metadata ring is the only source of tokens; see 'raft status'
       resetlocalschema reloadlocalschema
@@ -31,14 +29,10 @@ final class CassandraCommands {
         repairs, and 'tasks cancel ID' stops one
       getautorepairconfig setautorepairconfig
         repair is always automatic; see 'repair status' and the setting repair_interval
-      pausehandoff resumehandoff
-        hint delivery yields to clients and never pauses; 'sethintedhandoffthrottlekb' slows it
       enablehintsfordc disablehintsfordc
         one hint window applies to all data centres; see 'disablehandoff' and 'truncatehints'
       replaybatchlog getbatchlogreplaythrottle setbatchlogreplaythrottle
         nodes complete interrupted batches automatically
-      garbagecollect
-        compaction removes deleted data automatically; 'compact' does so now
       forcecompact
         a tombstone is purged only once all replicas have it; 'compact' then removes it
       getcompactionthreshold setcompactionthreshold

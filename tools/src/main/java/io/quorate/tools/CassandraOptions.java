@@ -41,7 +41,7 @@ final class CassandraOptions {
           ignored("nodetool", "-pp|--print-port", "ports are shown where nodes share an address"),
           implied("tablestats compactionstats netstats", "-H|--human-readable"),
           ignored(
-              "cleanup scrub upgradesstables",
+              "cleanup garbagecollect scrub upgradesstables",
               "-j|--jobs=",
               "'setconcurrentcompactors' sets the number of threads"),
           ignored(
@@ -59,7 +59,7 @@ final class CassandraOptions {
           implied("getcompactionthroughput", "-d|--precise-mib"),
           implied("getguardrailsconfig", "--expand"),
           refused("getguardrailsconfig", "-c|--category=", "guardrails have no categories"),
-          refused("getsstables", "-hf|--hex-format", "give the key as text"),
+          implied("garbagecollect", "-g|--granularity="),
           ignored("getsstables", "-l|--show-levels", "only paths are listed"),
           implied("getstreamthroughput", "-d|--precise-mbit"),
           refused(

@@ -33,6 +33,7 @@ final class CommandSuggestions {
           "restore",
           "skip",
           "stop",
+"stopdaemon",
           "truncatehints",
           "--accept-data-loss",
           "--all",

@@ -17,24 +17,26 @@ final class NodeToolHelp {
       gossipinfo statusgossip failuredetector getseeds debug-zip
 
       Diagnose slow requests:
-      statements clientstats
+      statements queries cancelquery disconnect
+      clientstats
       toppartitions largest transactions proxyhistograms tablehistograms tpstats gcstats
 
       Inspect tables:
       tablestats getendpoints getsstables datapaths sstabledump
 
       Maintain SSTables:
-      flush compact compactionstats compactionhistory cleanup verify scrub upgradesstables
+      flush compact garbagecollect
+      compactionstats compactionhistory cleanup verify scrub upgradesstables
       tasks stop encryption
 
       Keep replicas in sync:
-      repair autorepairstatus listpendinghints truncatehints
+      repair autorepairstatus listpendinghints pausehandoff resumehandoff truncatehints
 
       Change the topology:
       cluster decommission removenode rebuild netstats raft metadata
 
       Restart and upgrade:
-      drain disablebinary enablebinary statusbinary upgrade
+      drain stopdaemon disablebinary enablebinary statusbinary upgrade
 
       Back up and restore:
       backup restore autosnapshot snapshot listsnapshots clearsnapshot verifysnapshot export import

@@ -22,6 +22,9 @@ import org.jspecify.annotations.Nullable;
  * console for browsers. Each class below handles the requests that its comment lists.
  */
 public final class AdminPort {
+  /** The time that the reply to {@code POST /v1/stop} gets before its connection closes. */
+  private static final long REPLY_NANOS = 500_000_000;
+
   private final Environment environment;
   private final AdminServer server;
   private Network.@Nullable Listener listener;
@@ -47,6 +50,10 @@ public final class AdminPort {
     new StatusApi(parts, problems).addTo(server);
     server.post(
         "/v1/drain", (request, reply) -> drain.accept(() -> reply.accept(AdminServer.Reply.EMPTY)));
+    server.post("/v1/stop", (request, reply) -> drain.accept(() -> {
+      reply.accept(AdminServer.Reply.EMPTY);
+      environment.shards().get(0).schedule(REPLY_NANOS, node.life()::requestExit);
+    }));
     ClusterRoutes cluster = new ClusterRoutes(node, problems.thread(), server);
     new OverviewApi(parts, problems).addTo(server, cluster);
     new HistoryApi(environment.clock(), parts.data().clock(), history, problems.thread())

@@ -50,6 +50,7 @@ import org.jspecify.annotations.Nullable;
  *   GET  /health/live  /health/ready  /metrics
  *   GET  /v1/status?keyspace=  /v1/info  /v1/ring?keyspace=  /v1/describecluster
  *        /v1/gossip  /v1/version  /v1/seeds  /v1/hints
+ *   POST /v1/hints/delivery?paused=    pauses or resumes the delivery of hints
  *   POST /v1/hints/truncate?node=      deletes the hints for a node, or for all nodes
  * </pre>
  */
@@ -95,6 +96,8 @@ final class StatusApi {
         AdminServer.json(request -> new Versions(NodeInfo.CASSANDRA_VERSION, ReleaseVersion.OWN)));
     server.get("/v1/seeds", AdminServer.json(request -> node.config().seeds()));
     server.get("/v1/hints", AdminServer.json(request -> pendingHints()));
+    server.post("/v1/hints/delivery", (request, reply) ->
+        parts.data().hints().setPaused(request.isTrue("paused"), () -> reply.accept(Reply.EMPTY)));
     server.post("/v1/hints/truncate", this::truncateHints);
   }
 

@@ -84,6 +84,11 @@ public final class HintedHandoff implements Hints {
     dispatcher.limitTo(bytesPerSecond);
   }
 
+  /** See {@link HintDispatcher#setPaused}. */
+  public void setPaused(boolean paused, Runnable done) {
+    dispatcher.setPaused(paused, done);
+  }
+
   /**
    * Reads the hints on disk, and starts to deliver.
    *

@@ -27,6 +27,9 @@ public final class Lifecycle {
 
     /** This node has created the first superuser. The cluster keeps only a hash of the password. */
     default void passwordGenerated(String role, String password) {}
+
+    /** An operator has drained the node, and wants its process to end. Must not block. */
+    default void exitRequested() {}
   }
 
   public Lifecycle(Listener listener) {
@@ -89,5 +92,9 @@ public final class Lifecycle {
 
   public void passwordGenerated(String role, String password) {
     listener.passwordGenerated(role, password);
+  }
+
+  public void requestExit() {
+    listener.exitRequested();
   }
 }

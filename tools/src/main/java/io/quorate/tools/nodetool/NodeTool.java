@@ -549,6 +549,16 @@ public final class NodeTool implements Callable<Integer> {
     return show("/v1/hints", PendingHints[].class, ServiceReports::hints);
   }
 
+  @Command(description = {"Pauses hint delivery.", "Hints are still stored. A restart resumes delivery."})
+  int pausehandoff() {
+    return act("/v1/hints/delivery", Map.of("paused", "true"), "hint delivery is paused");
+  }
+
+  @Command(description = "Resumes hint delivery.")
+  int resumehandoff() {
+    return act("/v1/hints/delivery", Map.of("paused", "false"), "hint delivery is running");
+  }
+
   @Command(description = "Same as 'repair status'.")
   int autorepairstatus() {
     return showCluster(null, RepairReport::of);
@@ -557,6 +567,11 @@ public final class NodeTool implements Callable<Integer> {
   @Command(description = "Stops serving requests and flushes.")
   int drain() {
     return act("/v1/drain", Map.of(), "drained");
+  }
+
+  @Command(description = "Drains a node and ends its process.")
+  int stopdaemon() {
+    return act("/v1/stop", Map.of(), "drained; the process is exiting");
   }
 
   @Command(description = "Shows streaming progress.")

@@ -95,7 +95,8 @@ final class SettingShortcuts {
       Invocation call, @Nullable List<String> tables, boolean isOn) {
     call.require(
         tables == null,
-        "Quorate pauses and resumes compaction for a whole node: omit the keyspace and tables");
+        "Quorate pauses and resumes compaction for a whole node: omit the keyspace and tables. For one table"
+ + " on all nodes, set 'enabled' in its compaction options");
     return set(call, "auto_compaction", isOn);
   }
 

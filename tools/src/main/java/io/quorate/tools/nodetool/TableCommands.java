@@ -86,6 +86,11 @@ final class TableCommands {
             all -> "flushed " + SnapshotReports.count(all.tables(), "table") + "\n");
   }
 
+  @Command(description = "Removes deleted data, by a major compaction.")
+  static int garbagecollect(@Mixin TableArguments chosen) {
+    return compact(chosen);
+  }
+
   @Command(description = "Runs a major compaction.")
   static int compact(@Mixin TableArguments chosen) {
     return chosen.nodetool().work("/v1/compact", "compacted", chosen.requests());
@@ -323,12 +328,12 @@ final class TableCommands {
   }
 
   @Command(description = "Lists the SSTables that contain a partition.")
-  static int getsstables(@Mixin PartitionArguments chosen) {
-    return chosen
-        .nodetool()
-        .show(
-            "/v1/sstables",
-            chosen.parameters(),
+  static int getsstables(@Option(names = {"-hf", "--hex-format"}, description = "KEY is the encoded key in hexadecimal") boolean isHex, @Mixin PartitionArguments chosen) {
+    Map<String, String> parameters = chosen.parameters();
+    if (isHex) {
+      parameters.put("hex_key", Objects.requireNonNull(parameters.remove("key")));
+    }
+    return chosen.nodetool().show("/v1/sstables", parameters,
             PartitionFiles.class,
             answer -> Reports.lines("", answer.sstables()));
   }

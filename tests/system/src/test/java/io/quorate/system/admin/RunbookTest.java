@@ -76,6 +76,7 @@ class RunbookTest {
 
     String file = tool("getsstables shop b 1");
     assertThat(file).startsWith(tool("datapaths shop.b").lines().toList().getLast().strip());
+    assertThat(tool("getsstables -hf shop b 00000001")).isEqualTo(file);
     tool("recompress_sstables shop b");
     assertThat(tool("getsstables shop b 1")).isEqualTo(file);
     tool("upgradesstables -a shop b");
@@ -129,6 +130,9 @@ class RunbookTest {
     "failuredetector, 'UP +\\d'",
     "getseeds, :7000",
     "gcstats, '\\d+ +[0-9.]+s'",
+    "garbagecollect -g CELL bank, compacted 1 table",
+    "pausehandoff, is paused",
+    "resumehandoff, is running",
     "stop CLEANUP, no such task",
     "tpstats -F json, '^\\{\"shards'"
   })
@@ -200,5 +204,19 @@ class RunbookTest {
         .untilAsserted(() ->
             assertThat(tool("tasks list")).containsPattern("major_compaction +shop.c +CANCELLED"));
     tool("setcompactionthroughput 0");
+  }
+
+  @Test
+  void aRepairWithoutASecondReplicaIsRefused() {
+    assertThat(tool(1, "repair shop -hosts " + cluster.address(1))).contains("no other replica");
+  }
+
+  @Test
+  @Tag("soak")
+  void stopdaemonEndsTheProcess(@TempDir Path own) throws IOException {
+    try (TestCluster single = new TestCluster(own).forked().startNodes(1)) {
+      assertThat(single.tool(0, "stopdaemon")).contains("exiting");
+      assertThat(single.forkedNode(1).awaitExit()).isZero();
+    }
   }
 }
