@@ -91,7 +91,7 @@ public record ChangeFeeds(
   public static @Nullable String whyNone(ClusterMetadata metadata, TableMetadata table) {
     Restore restore = metadata.restore();
     if (!table.options().cdc()) {
-      return "switch it on with ALTER TABLE … WITH cdc = true";
+      return "enable it with ALTER TABLE … WITH cdc = true";
     } else if (!metadata.features().contains(Feature.CHANGE_FEED)) {
       return "it begins with 'nodetool upgrade finalize'";
     } else if (!Objects.requireNonNull(metadata.keyspace(table.keyspace())).durableWrites()) {

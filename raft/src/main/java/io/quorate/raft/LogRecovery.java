@@ -335,7 +335,7 @@ final class LogRecovery {
     entries.removeIf(entry -> entry.index() <= snapshot.index());
     if (!entries.isEmpty() && entries.getFirst().index() != snapshot.index() + 1) {
       throw new LogCorruption(
-          directory + " lacks the entries between its snapshot and " + entries.getFirst());
+          directory + " is missing the entries between its snapshot and " + entries.getFirst());
     }
   }
 }

@@ -333,7 +333,7 @@ class BackupFaultsTest {
     hosts.get(4).crash();
     backups.world.runFor(TimeUnit.SECONDS.toNanos(30));
     assertThat(backups.backUp(first(backups), "two"))
-        .contains("would lack writes", "keyspace wide");
+        .contains("would be missing writes", "keyspace wide");
   }
 
   @Test

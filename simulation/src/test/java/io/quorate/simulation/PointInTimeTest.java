@@ -391,7 +391,7 @@ class PointInTimeTest {
     assertThat(source(time, "copy").backup()).isEqualTo("first");
     assertThat(source(time, "copy").problems()).isEmpty();
     assertThat(RestoreSource.of(folder(), "partial", instant(time), RestoreScope.ALL).problems())
-        .anyMatch(problem -> problem.contains("the backup lacks 10.0.0.3"));
+        .anyMatch(problem -> problem.contains("the backup is missing 10.0.0.3"));
   }
 
   @Test
@@ -497,7 +497,7 @@ class PointInTimeTest {
       }
     }
     assertThatThrownBy(() -> restore(source(time, "copy"), false))
-        .hasMessageContaining("lacks change");
+        .hasMessageContaining("is missing change");
   }
 
   @Test

@@ -73,7 +73,7 @@ final class CounterUpdate {
                 && !row.isComplexDeletion()
                 && !row.isExpiring()
                 && row.valueLength() == Long.BYTES;
-        check(isAmount, "a cell that is no amount");
+        check(isAmount, "a cell that is not an amount");
         amounts.put(row.columnId(), value(row));
       }
       rows.put(rowKey(fragment), amounts);

@@ -122,7 +122,7 @@ public record Relation(Target target, Operator operator, Term value) {
         case LESS_OR_EQUAL -> order <= 0;
         case GREATER -> order > 0;
         case GREATER_OR_EQUAL -> order >= 0;
-        default -> throw new IllegalStateException(this + " is no comparison");
+        default -> throw new IllegalStateException(this + " is not a comparison");
       };
     }
 

@@ -243,7 +243,7 @@ final class FeedExecution {
     if (isTimeUnknown && expires(stored.row(new RowReader()))) {
       throw new RequestException(
           ErrorCode.OVERLOADED,
-          "The changes of %s have a TTL, and no other node confirms the clock of this one. Repeat the statement, and check the clocks"
+          "The changes of %s have a TTL, and no other node confirms the clock of this one. Retry the statement, and check the clocks"
               .formatted(plan.table()));
     }
   }

@@ -50,7 +50,7 @@ final class OldSpellings {
     String plain = name.replaceFirst("(Zstd|LZ4)(Dictionary|WithDicts)Compressor$", "$1Compressor");
     if (!plain.equals(name)) {
       options.put("class", plain);
-      warnings.add("class", "is stored as " + plain + ", which trains dictionaries by itself");
+      warnings.add("class", "is stored as " + plain + ", which trains dictionaries automatically");
       options.keySet().removeIf(option -> option.startsWith("training_"));
     }
     return options;

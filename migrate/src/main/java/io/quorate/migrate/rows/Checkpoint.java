@@ -50,7 +50,7 @@ public final class Checkpoint {
         checkpoint.state.load(reader);
         checkpoint.state.stringPropertyNames().forEach(key -> checkpoint.number(key, 0));
       } catch (IllegalArgumentException e) {
-        throw new IOException(file + " is damaged: delete it to begin again", e);
+        throw new IOException(file + " is damaged: delete it to start over", e);
       }
     }
     return checkpoint;

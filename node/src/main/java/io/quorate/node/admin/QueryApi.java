@@ -152,7 +152,7 @@ final class QueryApi implements AdminServer.StatementRoute {
   static @Nullable String refusal(SecurityConfig security, InetAddress from, boolean hasTls) {
     QueryEditor editor = security.access().queryEditor();
     if (editor == QueryEditor.OFF) {
-      return "the query editor is switched off by query_editor in quorate.yaml";
+      return "the query editor is disabled by query_editor in quorate.yaml";
     }
     if (editor == QueryEditor.LOOPBACK && !from.isLoopbackAddress()) {
       return "the query editor of this node serves only its own machine; see query_editor in"

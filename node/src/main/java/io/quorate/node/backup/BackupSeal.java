@@ -96,7 +96,7 @@ final class BackupSeal {
         new ArrayList<>(new SchemaRestore(keyspaces, empty, random::nextUuid).conflicts());
     for (SavedTable table : export.tables()) {
       if (schema.table(table.name()) == null) {
-        problems.add("it lacks the schema of " + table.name());
+        problems.add("it is missing the schema of " + table.name());
       }
     }
     if (!problems.isEmpty()) {

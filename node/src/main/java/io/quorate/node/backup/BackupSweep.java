@@ -76,7 +76,7 @@ public final class BackupSweep {
     List<BackupId> sealed = folder.backups();
     KeptBackup newest = state.newestWhole();
     if (newest != null && !sealed.contains(BackupId.of(newest))) {
-      throw new IOException(folder + " lacks the newest backup, " + newest.name());
+      throw new IOException(folder + " is missing the newest backup, " + newest.name());
     }
     for (BackupId id : sealed) {
       if (isGarbage(id)) {

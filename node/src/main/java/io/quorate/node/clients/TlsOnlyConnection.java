@@ -17,7 +17,7 @@ final class TlsOnlyConnection implements Handler {
   private static final Response REFUSAL =
       new Response.Failure(
           ErrorCode.PROTOCOL_ERROR,
-          "This node requires TLS: switch it on in the driver, or pass --ssl to the shell");
+          "This node requires TLS: enable it in the driver, or pass --ssl to the shell");
 
   /** A message begins with its version (1 byte), flags (1 byte) and stream id (2 bytes). */
   private static final int HEAD_BYTES = 4;

@@ -111,7 +111,7 @@ public final class FeedUpkeep implements NodeService {
         .execute(() -> {
           if (hasUnseenRows) {
             log.warn(
-                "an import has ended after its table got a change feed; consumers may begin again");
+                "an import finished after its table got a change feed; consumers may have to start over");
             countAsLost();
             look();
           }

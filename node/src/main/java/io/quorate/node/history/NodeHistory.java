@@ -97,9 +97,9 @@ public final class NodeHistory {
         loader.load(format.read(files, file));
       }
     } catch (IOException e) {
-      log.warn("{} begins again: {}", format.content(), FileFailure.describe(e));
+      log.warn("{} is starting over: {}", format.content(), FileFailure.describe(e));
     } catch (BufferUnderflowException e) {
-      log.warn("{} begins again: {} ends too early", format.content(), file);
+      log.warn("{} is starting over: {} ends too early", format.content(), file);
     }
   }
 

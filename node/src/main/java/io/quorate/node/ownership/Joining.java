@@ -160,7 +160,7 @@ public final class Joining {
    */
   private void refuse(String why) {
     if (isJoined) {
-      log.error("the cluster refuses the present configuration of this node: {}", why);
+      log.error("the cluster rejects this node's current configuration: {}", why);
     } else {
       listener.refused(why);
     }

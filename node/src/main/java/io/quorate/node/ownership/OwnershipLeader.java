@@ -152,7 +152,7 @@ public final class OwnershipLeader implements NodeService, Membership.Listener {
   private void propose(ClusterMetadata metadata, MetadataChange change) {
     if (change instanceof MetadataChange.LeaveOutOfTransition leave) {
       log.warn(
-          "change {} goes on without {}, which is down",
+          "change {} continues without {}, which is down",
           leave.transition(),
           address(metadata, leave.hostId()));
     } else if (change instanceof MetadataChange.DropNewcomer drop) {

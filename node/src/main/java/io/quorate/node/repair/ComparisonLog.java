@@ -76,7 +76,7 @@ final class ComparisonLog {
         opened.read(FORMAT.read(files, opened.file));
       }
     } catch (IOException e) {
-      log.warn("the comparison of replicas begins again: {}", FileFailure.describe(e));
+      log.warn("the comparison of replicas is starting over: {}", FileFailure.describe(e));
     }
     return opened;
   }

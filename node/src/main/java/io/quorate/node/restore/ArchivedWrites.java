@@ -135,7 +135,7 @@ final class ArchivedWrites implements LaterWrites {
         read(part, afterMicros, history.lastMicros(), this::trace);
       }
       if (!transactions.chooseCuts()) {
-        String problem = "the archive lacks a part of a transaction at this time";
+        String problem = "the archive is missing part of a transaction at this time";
         if (!skipDamaged) {
           throw new IOException(problem + ": choose an earlier time");
         }
@@ -240,7 +240,7 @@ final class ArchivedWrites implements LaterWrites {
       if (epoch > history.metadata().epoch() && !skipDamaged) {
         // A node that gets the metadata in a Raft snapshot logs no changes.
         throw new IOException(
-            "the archive lacks change %d of the metadata: choose an earlier time"
+            "the archive is missing change %d of the metadata: choose an earlier time"
                 .formatted(history.metadata().epoch() + 1));
       }
       if (isRestored(table, epoch)) {

@@ -87,7 +87,7 @@ public final class ImportTargets implements SnapshotImport.Targets {
     TableMetadata saved = schema(origin).table(name);
     if (saved == null) {
       throw new IOException(
-          "the export of node " + origin.hostId() + " lacks the schema of " + name);
+          "the export of node " + origin.hostId() + " is missing the schema of " + name);
     }
     TableMetadata renamed = source.scope().renamed(saved);
     TableMetadata table = source.target(saved, metadata);

@@ -149,7 +149,7 @@ final class LogHistory {
           && isWanted(keyspace)
           && LogCoverage.areQuorum(missing, metadata, keyspace)) {
         String why =
-            "the backup lacks %s, which is a quorum for rows of %s"
+            "the backup is missing %s, which is a quorum for rows of %s"
                 .formatted(addresses(missing), keyspace.name());
         obstacles.put(
             "backup " + keyspace.name(), new Obstacle(firstMicros, tablesOf(keyspace), why));
@@ -263,7 +263,7 @@ final class LogHistory {
             new Obstacle(
                 micros,
                 null,
-                "the archive lacks change %d of the metadata, from %s or earlier, or this version cannot apply it"
+                "the archive is missing change %d of the metadata, from %s or earlier, or this version cannot apply it"
                     .formatted(metadata.epoch() + 1, ArchivedLogs.instant(micros))));
         return;
       }

@@ -391,7 +391,7 @@ final class RestoreTurn {
   private Procedure acceptIfPartial(List<String> lacking) {
     if (!lacking.isEmpty() && !order.isPartial()) {
       return fail(
-          String.join("; ", lacking) + "; copy it there, or use --partial to go on without it");
+          String.join("; ", lacking) + "; copy it there, or use --partial to continue without it");
     }
     lacking.forEach(lack -> notes.add(node.self().internode() + " " + lack));
     return NOTHING;
@@ -406,7 +406,7 @@ final class RestoreTurn {
     boolean isDamage =
         failure instanceof CorruptFileException || failure instanceof NoSuchFileException;
     return FileFailure.describe(failure)
-        + (isDamage && !order.isPartial() ? "; use --partial to go on without damaged files" : "");
+        + (isDamage && !order.isPartial() ? "; use --partial to continue without damaged files" : "");
   }
 
   private Procedure importRows(RestoreSource source) {

@@ -138,7 +138,7 @@ public final class SchemaRestoration {
             .toList();
     if (isExact && options.presentRows() == PresentRows.KEEP && !names.isEmpty()) {
       conflicts.add(
-          "%s%s exists: restore under a new name with --as, discard the present rows with --replace, or keep them with --merge"
+          "%s%s exists: restore under a new name with --as, discard the existing rows with --replace, or keep them with --merge"
               .formatted(
                   names.getFirst(),
                   names.size() == 1

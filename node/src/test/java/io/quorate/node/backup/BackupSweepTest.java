@@ -164,7 +164,7 @@ class BackupSweepTest {
   void nothingIsDeletedWithoutTheNewestBackup() throws IOException {
     KeptBackup second = backUp(20, A, "");
     fixture.store.delete(folder.manifestKey(BackupId.of(second)));
-    assertRefused(second, "lacks the newest backup");
+    assertRefused(second, "is missing the newest backup");
   }
 
   @Test

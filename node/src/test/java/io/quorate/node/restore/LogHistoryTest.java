@@ -107,7 +107,7 @@ class LogHistoryTest {
     backedUp = List.of(A, B);
     assertThat(history(END).obstacles()).isEmpty();
     backedUp = List.of(A);
-    assertObstacle(BACKUP, "the backup lacks 10.0.0.2:7000 and 10.0.0.3:7000");
+    assertObstacle(BACKUP, "the backup is missing 10.0.0.2:7000 and 10.0.0.3:7000");
   }
 
   @Test
@@ -124,7 +124,7 @@ class LogHistoryTest {
   @Test
   void aMissingChangeIsAnObstacle() throws IOException {
     archiveAll(change(2, DROP));
-    assertObstacle(MIDDLE, "the archive lacks change " + (METADATA.epoch() + 1));
+    assertObstacle(MIDDLE, "the archive is missing change " + (METADATA.epoch() + 1));
   }
 
   @Test

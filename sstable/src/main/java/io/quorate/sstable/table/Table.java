@@ -209,7 +209,7 @@ public final class Table {
         ReadFailure.Reason.DAMAGED,
         pathOf(aside.number())
             + " is damaged and was put aside"
-            + (trouble == null ? "" : ". Its refill cannot go on: " + trouble));
+            + (trouble == null ? "" : ". Its refill cannot continue: " + trouble));
   }
 
   /** Adds a reason to each {@link #refusal}, until the damaged rows have been restored. */

@@ -157,7 +157,7 @@ final class Tour implements AutoCloseable {
         failed == 0 && totals.requests() > before,
         String.format(
             Locale.ROOT,
-            "QUORUM went on: %,d requests before the kill, %,d after it, %d failed",
+            "QUORUM kept working: %,d requests before the kill, %,d after it, %d failed",
             before,
             totals.requests() - before,
             failed));
@@ -232,7 +232,7 @@ final class Tour implements AutoCloseable {
           "new".equals(after) && repaired > 0,
           "node 3 at ONE now reads '" + after + "'; read repairs: " + repaired + " more");
 
-      output.chapter("Rows that nobody reads: the replicas compare them by themselves");
+      output.chapter("Rows that nobody reads: the replicas compare them automatically");
       output.print("node 3 has also missed a deletion and a change; this takes up to a minute");
       long begin = System.nanoTime();
       boolean equal =
@@ -251,7 +251,7 @@ final class Tour implements AutoCloseable {
   }
 
   private void metadataRing() {
-    output.chapter("Two of three nodes killed: the metadata ring refuses, data at ONE goes on");
+    output.chapter("Two of three nodes killed: the metadata ring refuses, but ONE keeps working");
     cluster.kill(second);
     cluster.kill(third);
     await(() -> upCount(first) == 1);
@@ -263,7 +263,7 @@ final class Tour implements AutoCloseable {
       output.print("CREATE TABLE: " + change);
       output.claim(
           change.error() != null && millis < REFUSAL_LIMIT_MILLIS,
-          "a change of metadata without a majority is refused, after " + millis + " ms");
+          "a metadata change without a majority is refused, after " + millis + " ms");
       Outcome quorum = attempt(() -> write(asked, ConsistencyLevel.QUORUM, 900, "to two"));
       output.print("a write at QUORUM: " + quorum);
       output.claim(
@@ -275,7 +275,7 @@ final class Tour implements AutoCloseable {
       Outcome one = attempt(() -> write(asked, ConsistencyLevel.ONE, 900, "to one"));
       output.claim(
           one.error() == null && "to one".equals(text(asked, ConsistencyLevel.ONE, 900)),
-          "writes and reads at ONE go on");
+          "writes and reads at ONE still work");
     }
     cluster.start(List.of(second, third), START_LIMIT);
     boolean accepted =
@@ -284,7 +284,7 @@ final class Tour implements AutoCloseable {
                     everywhere.execute("CREATE TABLE IF NOT EXISTS demo.more (id int PRIMARY KEY)"))
                     .error()
                 == null);
-    output.claim(accepted, "with the majority back and a leader elected, CREATE TABLE is done");
+    output.claim(accepted, "with the majority back and a leader elected, CREATE TABLE succeeds");
   }
 
   /** The result of a request; {@code error} is null if it succeeded. */

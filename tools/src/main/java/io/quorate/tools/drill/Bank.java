@@ -55,7 +55,7 @@ final class Bank extends Drill {
       long before = bank.acknowledged();
       report.promise(
           Stage.await(() -> bank.acknowledged() > before),
-          "transfers go on after " + faults.count() + " faults");
+          "transfers continue after " + faults.count() + " faults");
     }
     stage.requireRunning();
     bank.report(report);

@@ -54,7 +54,7 @@ final class NodeGauges {
 
   private static String jcmd(NodeDirectory node, String commands) {
     ProcessHandle running =
-        node.process().orElseThrow(() -> new CommandFailed(node.name() + " has stopped by itself"));
+        node.process().orElseThrow(() -> new CommandFailed(node.name() + " stopped unexpectedly"));
     try {
       Process jcmd =
           new ProcessBuilder(JCMD.toString(), Long.toString(running.pid()), commands)

@@ -43,7 +43,7 @@ final class RollingRestart extends Drill {
               (done - started) / 1e9));
     }
     long end = System.nanoTime();
-    report.step("restarted", (end - begin) / 1e9, "all three, one after the other");
+    report.step("restarted", (end - begin) / 1e9, "all three, one at a time");
     long elections =
         stage
             .eventLog()

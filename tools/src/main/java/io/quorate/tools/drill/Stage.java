@@ -345,7 +345,7 @@ final class Stage implements AutoCloseable {
   void requireRunning() {
     for (NodeDirectory node : nodes()) {
       if (node.process().isEmpty()) {
-        throw new CommandFailed(node.name() + " has stopped by itself");
+        throw new CommandFailed(node.name() + " stopped unexpectedly");
       }
     }
   }

@@ -57,7 +57,7 @@ final class AutoSnapshotCommands extends CommandGroup {
       @Option(names = "--no-roles", description = "do not restore permissions")
           boolean withoutRoles) {
     if (replaces && merges) {
-      throw new CommandFailed("--replace discards the present rows: it excludes --merge");
+      throw new CommandFailed("--replace discards the existing rows, so it cannot be combined with --merge");
     }
     AutoSnapshot chosen = choose(name);
     String subject = chosen.tables().contains(name) ? name : chosen.subject();
@@ -119,7 +119,7 @@ final class AutoSnapshotCommands extends CommandGroup {
         .print(
             cleared,
             them -> "cleared " + SnapshotReports.count(them.length, "auto snapshot") + "\n");
-    return requireAllNodes("repeat the command for");
+    return requireAllNodes("rerun the command for");
   }
 
   private AutoSnapshot[] find() {

@@ -465,7 +465,7 @@ public final class NodeTool implements Callable<Integer> {
             "ReleaseVersion: " + answer.releaseVersion() + "\nQuorate: " + answer.version() + "\n");
   }
 
-  @Command(description = "Shows the connections of clients: driver, requests.")
+  @Command(description = "Shows client connections and applications.")
   int clientstats() {
     return show("/v1/clients", ClientList.class, ServiceReports::clients);
   }

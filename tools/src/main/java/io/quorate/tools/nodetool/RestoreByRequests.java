@@ -159,7 +159,7 @@ final class RestoreByRequests {
    *
    * @param state request parameters that name the backup, the time, the tables and their new names
    * @param merges true to keep present rows, although deleted rows can come back
-   * @param replaces true to discard the present rows of the restored tables
+   * @param replaces true to discard the existing rows of the restored tables
    */
   record Options(
       Map<String, String> state, boolean merges, boolean replaces, Wish roles, Wish settings) {}

@@ -23,7 +23,7 @@ import picocli.CommandLine.ParentCommand;
 @Command(
     name = "statements",
     description = {
-      "Shows the statements that cost the cluster most, without their values.",
+      "Shows the costliest statements and their clients.",
       "The figures cover all nodes, and the last five to ten minutes."
     })
 final class StatementsCommand implements Callable<Integer> {
@@ -51,7 +51,7 @@ final class StatementsCommand implements Callable<Integer> {
 
   @ParentCommand private @Nullable NodeTool parent;
 
-  @Option(names = "-k", description = "their number (default: ${DEFAULT-VALUE})")
+  @Option(names = "-k", description = "how many to show (default: ${DEFAULT-VALUE})")
   private int count = 10;
 
   @Option(names = "--sort", description = "${COMPLETION-CANDIDATES} (default: ${DEFAULT-VALUE})")
@@ -78,7 +78,7 @@ final class StatementsCommand implements Callable<Integer> {
     if (!all.missingNodes().isEmpty()) {
       String hosts =
           all.missingNodes().stream().map(Endpoint::host).collect(Collectors.joining(", "));
-      out.append(Reports.wrapped(2, "! the figures lack the requests to " + hosts + ": no answer"))
+      out.append(Reports.wrapped(2, "! the figures omit the requests to " + hosts + ": no answer"))
           .append("\n\n");
     }
     if (shown.isEmpty()) {

@@ -25,8 +25,8 @@ import picocli.CommandLine.ParentCommand;
 @Command(
     name = "top",
     description = {
-      "Shows the problems, nodes, tables and tasks of the whole cluster, each second again.",
-      "End it with q or Ctrl-C. Without a terminal, it prints them once."
+      "Shows a live overview of the whole cluster.",
+      "Press q or Ctrl-C to quit. Without a terminal, it prints once."
     })
 final class TopCommand implements Callable<Integer> {
   private static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -34,7 +34,7 @@ final class TopCommand implements Callable<Integer> {
 
   @ParentCommand private @Nullable NodeTool parent;
 
-  @Option(names = "--once", description = "print the state once, and end")
+  @Option(names = "--once", description = "print once and exit")
   private boolean once;
 
   @Override

@@ -180,7 +180,7 @@ class DrillTest {
 
       cluster.kill(cluster.node(1));
       assertThatThrownBy(() -> new RandomFaults().strike(stage, List.of(cluster.node(3))))
-          .hasMessage("node1 has stopped by itself");
+          .hasMessage("node1 stopped unexpectedly");
     } finally {
       cluster.kill(cluster.nodes());
     }
