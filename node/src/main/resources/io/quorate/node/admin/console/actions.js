@@ -32,7 +32,7 @@ export const cancelButton = ({id, node, client, statement}) =>
     `Cancel this request of ${clientName(client)}?\n\n${statement}`, 'cancel-query', {id, node});
 
 export const blockButton = client => button('Block', clientName(client),
-  `Disconnect ${clientName(client)} from all nodes, and block it for ${BLOCK_MINUTES} minutes?`,
+  `Disconnect all clients with ${filterName(client)}, and block them for ${BLOCK_MINUTES} minutes?`,
   'disconnect', {...client, block_seconds: 60 * BLOCK_MINUTES});
 
 export const closeButton = (client, port, node) => button('Close', `the connection from port ${port}`,

@@ -15,7 +15,8 @@ export const clientName = client =>
   `${client.application || 'unnamed client'}${client.role && ` (role ${client.role})`} at ${client.host}`;
 
 export const filterName = filter =>
-  Object.entries(filter).map(([part, value]) => value ? `${part} ${value}` : `no ${part}`).join(', ');
+  Object.entries(filter)
+    .map(([part, value]) => value ? `${part} ${JSON.stringify(value)}` : `no ${part}`).join(', ');
 
 export function plural(number, one, many = one + 's') {
   return `${count(number)} ${number === 1 ? one : many}`;

@@ -257,7 +257,7 @@ class OnCallTest {
 
       browser.evaluate("location.hash = 'clients'");
       browser.awaitText("Blocked clients", "storefront");
-      click(browser, "Unblock application mailer");
+      click(browser, "Unblock application");
       mailer.awaitSuccesses(1);
       click(browser, "Close the connection");
       browser.awaitText("Closed 1 connection.");
