@@ -228,7 +228,7 @@ export const SCENES = {
         await expect(createTable('A', contested.table), {outcome: 'EXISTS'});
       },
       text: '*AP:* the last write wins. *Anna’s acknowledged write is gone*, and nobody tells her.\n' +
-        '*CP:* her table survives. Ben’s retry comes second in the log, and fails. For rows, IF gives this guarantee.',
+        '*CP:* her table survives. Ben’s retry finds it, and fails. For rows, IF gives this guarantee.',
     },
   ],
   'Election': [
@@ -244,7 +244,7 @@ export const SCENES = {
         election = await replayElection();
         await until('the old leader to step down', () => !node('A').raft.leader);
       },
-      text: () => `*${election.winner}* won term ${election.term} with *${election.votes} of 5 votes*, ${election.millis} ms after the cut. ` +
+      text: () => `*${election.winner}* won term ${election.term} with *${election.votes} of 5 votes*, within ${election.millis} ms of the cut. ` +
         'The old leader keeps timing out, but cannot win a vote alone.',
     },
     {
@@ -252,6 +252,8 @@ export const SCENES = {
       run: async () => {
         await healAll();
         await untilLogsAreEqual();
+        await until('the old leader to follow',
+          () => node('A').raft.role === 'FOLLOWER' && node('A').raft.term >= election.term);
       },
       text: 'The old leader sees the higher term and becomes a follower. ' +
         'Any two majorities overlap, so *a term never has two leaders*.',
