@@ -112,8 +112,8 @@ public final class HintDispatcher {
   }
 
   /**
-   * Pauses or resumes delivery. Hints in flight may still arrive. {@link #handOver} ignores a pause,
-   * because the hints would be lost otherwise.
+   * Pauses or resumes delivery. Hints in flight may still arrive. {@link #handOver} ignores a
+   * pause, because the hints would be lost otherwise.
    *
    * @param done called on the shard
    */

@@ -208,7 +208,10 @@ final class BackupRules {
     } else if (!gaps.isEmpty()) {
       fail(
           backup,
-          "it would be missing writes that a quorum has acknowledged (" + gaps + ")" + reasons(backup));
+          "it would be missing writes that a quorum has acknowledged ("
+              + gaps
+              + ")"
+              + reasons(backup));
     } else {
       running = backup;
     }

@@ -33,7 +33,7 @@ final class CommandSuggestions {
           "restore",
           "skip",
           "stop",
-"stopdaemon",
+          "stopdaemon",
           "truncatehints",
           "--accept-data-loss",
           "--all",

@@ -225,7 +225,8 @@ public final class BatchLog {
 
   /**
    * At {@code ANY}, a part of an acknowledged batch may exist only as a hint. Then the entry stays
-   * for a replay. Any such hint on this node counts, so most of these batches are sent twice while a replica is down.
+   * for a replay. Any such hint on this node counts, so most of these batches are sent twice while
+   * a replica is down.
    *
    * @param remove removes the entry, and answers the client
    * @param keep only answers the client

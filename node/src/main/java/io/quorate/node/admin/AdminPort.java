@@ -50,10 +50,13 @@ public final class AdminPort {
     new StatusApi(parts, problems).addTo(server);
     server.post(
         "/v1/drain", (request, reply) -> drain.accept(() -> reply.accept(AdminServer.Reply.EMPTY)));
-    server.post("/v1/stop", (request, reply) -> drain.accept(() -> {
-      reply.accept(AdminServer.Reply.EMPTY);
-      environment.shards().get(0).schedule(REPLY_NANOS, node.life()::requestExit);
-    }));
+    server.post(
+        "/v1/stop",
+        (request, reply) ->
+            drain.accept(() -> {
+              reply.accept(AdminServer.Reply.EMPTY);
+              environment.shards().get(0).schedule(REPLY_NANOS, node.life()::requestExit);
+            }));
     ClusterRoutes cluster = new ClusterRoutes(node, problems.thread(), server);
     new OverviewApi(parts, problems).addTo(server, cluster);
     new HistoryApi(environment.clock(), parts.data().clock(), history, problems.thread())

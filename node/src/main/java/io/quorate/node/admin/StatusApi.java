@@ -96,8 +96,13 @@ final class StatusApi {
         AdminServer.json(request -> new Versions(NodeInfo.CASSANDRA_VERSION, ReleaseVersion.OWN)));
     server.get("/v1/seeds", AdminServer.json(request -> node.config().seeds()));
     server.get("/v1/hints", AdminServer.json(request -> pendingHints()));
-    server.post("/v1/hints/delivery", (request, reply) ->
-        parts.data().hints().setPaused(request.isTrue("paused"), () -> reply.accept(Reply.EMPTY)));
+    server.post(
+        "/v1/hints/delivery",
+        (request, reply) ->
+            parts
+                .data()
+                .hints()
+                .setPaused(request.isTrue("paused"), () -> reply.accept(Reply.EMPTY)));
     server.post("/v1/hints/truncate", this::truncateHints);
   }
 

@@ -141,7 +141,11 @@ final class TablesApi {
   private void sstables(Request request, Consumer<Reply> reply) {
     TableMetadata table = table(node.metadata(), request);
     String hex = request.parameter("hex_key");
-    long token = Murmur3.token(hex == null ? partitionKey(table, request.required("key")) : HexFormat.of().parseHex(hex));
+    long token =
+        Murmur3.token(
+            hex == null
+                ? partitionKey(table, request.required("key"))
+                : HexFormat.of().parseHex(hex));
     node.engine()
         .status()
         .sstablesWith(

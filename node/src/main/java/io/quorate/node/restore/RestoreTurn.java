@@ -406,7 +406,9 @@ final class RestoreTurn {
     boolean isDamage =
         failure instanceof CorruptFileException || failure instanceof NoSuchFileException;
     return FileFailure.describe(failure)
-        + (isDamage && !order.isPartial() ? "; use --partial to continue without damaged files" : "");
+        + (isDamage && !order.isPartial()
+            ? "; use --partial to continue without damaged files"
+            : "");
   }
 
   private Procedure importRows(RestoreSource source) {

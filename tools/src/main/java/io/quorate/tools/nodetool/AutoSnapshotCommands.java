@@ -57,7 +57,8 @@ final class AutoSnapshotCommands extends CommandGroup {
       @Option(names = "--no-roles", description = "do not restore permissions")
           boolean withoutRoles) {
     if (replaces && merges) {
-      throw new CommandFailed("--replace discards the existing rows, so it cannot be combined with --merge");
+      throw new CommandFailed(
+          "--replace discards the existing rows, so it cannot be combined with --merge");
     }
     AutoSnapshot chosen = choose(name);
     String subject = chosen.tables().contains(name) ? name : chosen.subject();

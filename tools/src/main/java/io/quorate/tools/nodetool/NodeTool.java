@@ -549,7 +549,11 @@ public final class NodeTool implements Callable<Integer> {
     return show("/v1/hints", PendingHints[].class, ServiceReports::hints);
   }
 
-  @Command(description = {"Pauses hint delivery.", "Hints are still stored. A restart resumes delivery."})
+  @Command(
+      description = {
+        "Pauses hint delivery.",
+        "Hints are still stored. A restart resumes delivery."
+      })
   int pausehandoff() {
     return act("/v1/hints/delivery", Map.of("paused", "true"), "hint delivery is paused");
   }

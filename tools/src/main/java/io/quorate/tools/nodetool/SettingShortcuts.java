@@ -96,7 +96,7 @@ final class SettingShortcuts {
     call.require(
         tables == null,
         "Quorate pauses and resumes compaction for a whole node: omit the keyspace and tables. For one table"
- + " on all nodes, set 'enabled' in its compaction options");
+            + " on all nodes, set 'enabled' in its compaction options");
     return set(call, "auto_compaction", isOn);
   }
 

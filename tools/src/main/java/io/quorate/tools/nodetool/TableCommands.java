@@ -328,12 +328,21 @@ final class TableCommands {
   }
 
   @Command(description = "Lists the SSTables that contain a partition.")
-  static int getsstables(@Option(names = {"-hf", "--hex-format"}, description = "KEY is the encoded key in hexadecimal") boolean isHex, @Mixin PartitionArguments chosen) {
+  static int getsstables(
+      @Option(
+              names = {"-hf", "--hex-format"},
+              description = "KEY is the encoded key in hexadecimal")
+          boolean isHex,
+      @Mixin PartitionArguments chosen) {
     Map<String, String> parameters = chosen.parameters();
     if (isHex) {
       parameters.put("hex_key", Objects.requireNonNull(parameters.remove("key")));
     }
-    return chosen.nodetool().show("/v1/sstables", parameters,
+    return chosen
+        .nodetool()
+        .show(
+            "/v1/sstables",
+            parameters,
             PartitionFiles.class,
             answer -> Reports.lines("", answer.sstables()));
   }

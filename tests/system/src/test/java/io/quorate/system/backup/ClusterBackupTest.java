@@ -199,7 +199,8 @@ class ClusterBackupTest {
   void aBackupIsMadeWithoutANodeThatNoQuorumNeeds() throws Exception {
     cluster.stop(3).awaitSettled();
     assertThat(node(1).tool(1, "backup", "one"))
-        .contains("would be missing writes", "keyspace app", SUBNET.address(3) + ":7000: it is down");
+        .contains(
+            "would be missing writes", "keyspace app", SUBNET.address(3) + ":7000: it is down");
     assertThat(node(1).tool(0, "backup", "gaps", "--partial")).contains("is made: 2 nodes");
     assertThat(node(2).tool(0, "backup", "list")).containsPattern("gaps .* 2 of 3 .* partial");
     assertThat(node(1).tool(0, "backup", "one", "safe"))
