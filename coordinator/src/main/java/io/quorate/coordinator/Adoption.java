@@ -4,8 +4,8 @@ import io.quorate.coordinator.internode.Internode;
 import io.quorate.coordinator.internode.TimeoutWheel;
 import io.quorate.coordinator.internode.Verb;
 import io.quorate.coordinator.quorum.Replicas;
-import io.quorate.environment.Answer;
 import io.quorate.environment.Backoff;
+import io.quorate.environment.Callback;
 import io.quorate.environment.Shard;
 import io.quorate.metadata.NodeInfo;
 import java.util.ArrayList;
@@ -74,7 +74,7 @@ final class Adoption extends TimeoutWheel.Entry {
               replicas.nowNanos()
                   + replicas.internode().patienceNanos(node, Verb.ADOPTED, PATIENCE_NANOS),
               Internode.EMPTY,
-              Answer.of(
+              Callback.of(
                   confirmed -> stopAwaiting(node),
                   refusal -> shard.schedule(backoff.nextNanos(), () -> ask(node))));
     }

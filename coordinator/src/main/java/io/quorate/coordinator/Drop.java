@@ -4,7 +4,7 @@ import io.quorate.coordinator.internode.TimeoutWheel;
 import io.quorate.coordinator.quorum.Replicas;
 import io.quorate.coordinator.request.MetadataRing;
 import io.quorate.coordinator.request.RequestFailure;
-import io.quorate.environment.Answer;
+import io.quorate.environment.Callback;
 import io.quorate.metadata.ChangeOutcome;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.MetadataChange;
@@ -39,14 +39,14 @@ final class Drop extends TimeoutWheel.Entry {
   private final String table;
 
   private final long deadlineNanos;
-  private final Answer<ChangeOutcome, RequestFailure> answer;
+  private final Callback<ChangeOutcome, RequestFailure> answer;
   private boolean isWaiting;
 
   Drop(
       Replicas replicas,
       MetadataChange change,
       long deadlineNanos,
-      Answer<ChangeOutcome, RequestFailure> answer) {
+      Callback<ChangeOutcome, RequestFailure> answer) {
     this.replicas = replicas;
     this.ring = replicas.ring();
     this.change = change;
@@ -60,7 +60,7 @@ final class Drop extends TimeoutWheel.Entry {
   void proceed() {
     ClusterMetadata metadata = ring.metadata();
     if (!metadata.needsPause(change)) {
-      ring.change(change, deadlineNanos, Answer.of(this::dropped, answer::failed));
+      ring.change(change, deadlineNanos, Callback.of(this::dropped, answer::failed));
     } else if (metadata.transactions().pauseOfDrop(keyspace, table) == null) {
       SortedSet<UUID> down =
           new TreeSet<>(metadata.members().stream().map(NodeInfo::hostId).toList());
@@ -68,7 +68,7 @@ final class Drop extends TimeoutWheel.Entry {
       ring.change(
           new TransactionChange.PauseForDrop(keyspace, table, down),
           deadlineNanos,
-          Answer.of(this::paused, answer::failed));
+          Callback.of(this::paused, answer::failed));
     } else {
       isWaiting = true;
       replicas.internode().timeouts().enter(this, deadlineNanos);
@@ -123,7 +123,7 @@ final class Drop extends TimeoutWheel.Entry {
       ring.change(
           new TransactionChange.Expire(pause.number()),
           replicas.nowNanos() + EXPIRE_NANOS,
-          Answer.ended(() -> {}));
+          Callback.ended(() -> {}));
     }
   }
 }

@@ -34,7 +34,7 @@ import io.quorate.coordinator.request.Transaction;
 import io.quorate.coordinator.transaction.TransactionService;
 import io.quorate.coordinator.write.BatchLog;
 import io.quorate.coordinator.write.WriteCoordination;
-import io.quorate.environment.Answer;
+import io.quorate.environment.Callback;
 import io.quorate.environment.Done;
 import io.quorate.environment.Shard;
 import io.quorate.environment.Shards;
@@ -125,7 +125,7 @@ public final class RingCoordinator implements Coordinator {
       TableMetadata table,
       byte[] mutation,
       RequestContext context,
-      Answer<Done, RequestFailure> answer) {
+      Callback<Done, RequestFailure> answer) {
     requests.increment();
     long lifetime = excessLifetime(table, mutation);
     if (lifetime > 0) {
@@ -150,8 +150,8 @@ public final class RingCoordinator implements Coordinator {
       Supplier<List<Written>> partitions,
       ConsistencyLevel level,
       RequestContext context,
-      Answer<T, RequestFailure> answer,
-      Consumer<Answer<T, RequestFailure>> request) {
+      Callback<T, RequestFailure> answer,
+      Consumer<Callback<T, RequestFailure>> request) {
     requests.increment();
     if (replicas.waits().isEmpty()) {
       request.accept(answer);
@@ -188,12 +188,12 @@ public final class RingCoordinator implements Coordinator {
       TableMetadata table,
       long lifetimeSeconds,
       RequestContext context,
-      Answer<?, RequestFailure> answer,
+      Callback<?, RequestFailure> answer,
       Runnable again) {
     ring.change(
         new MetadataChange.RaiseLifetimeLimit(table.id(), lifetimeSeconds),
         context.deadlineNanos(),
-        Answer.of(
+        Callback.of(
             outcome -> again.run(),
             failure ->
                 answer.failed(
@@ -206,7 +206,7 @@ public final class RingCoordinator implements Coordinator {
       byte[] bytes,
       WriteType kind,
       RequestContext context,
-      Answer<Done, RequestFailure> answer) {
+      Callback<Done, RequestFailure> answer) {
     if (bytes.length > local.maxMutationBytes()) {
       answer.failed(tooLarge(bytes));
       return;
@@ -237,7 +237,7 @@ public final class RingCoordinator implements Coordinator {
       Mutation mutation,
       WriteType kind,
       RequestContext context,
-      Answer<Done, RequestFailure> answer) {
+      Callback<Done, RequestFailure> answer) {
     RequestQuorum quorum = quorum(metadata, table, mutation.token(), context);
     CausalSession session = context.session();
     new WriteCoordination(
@@ -267,7 +267,7 @@ public final class RingCoordinator implements Coordinator {
       List<TableMutation> mutations,
       boolean logged,
       RequestContext context,
-      Answer<Done, RequestFailure> answer) {
+      Callback<Done, RequestFailure> answer) {
     if (mutations.isEmpty()) {
       answer.succeeded(Done.DONE);
       return;
@@ -296,7 +296,7 @@ public final class RingCoordinator implements Coordinator {
       List<TableMutation> mutations,
       boolean logged,
       RequestContext context,
-      Answer<Done, RequestFailure> answer) {
+      Callback<Done, RequestFailure> answer) {
     if (mutations.size() == 1) {
       // The mutation of one partition is atomic anyway.
       TableMutation only = mutations.getFirst();
@@ -338,7 +338,9 @@ public final class RingCoordinator implements Coordinator {
 
   @Override
   public void writeCounters(
-      List<TableMutation> mutations, RequestContext context, Answer<Done, RequestFailure> answer) {
+      List<TableMutation> mutations,
+      RequestContext context,
+      Callback<Done, RequestFailure> answer) {
     for (TableMutation mutation : mutations) {
       Optional<RequestFailure> unavailable = unavailable(mutation, context);
       if (unavailable.isPresent()) {
@@ -355,7 +357,9 @@ public final class RingCoordinator implements Coordinator {
   }
 
   private void startCounters(
-      List<TableMutation> mutations, RequestContext context, Answer<Done, RequestFailure> answer) {
+      List<TableMutation> mutations,
+      RequestContext context,
+      Callback<Done, RequestFailure> answer) {
     AllOf all = new AllOf(mutations.size(), WriteType.COUNTER, answer);
     for (TableMutation mutation : mutations) {
       if (mutation.isIncrement()) {
@@ -376,7 +380,7 @@ public final class RingCoordinator implements Coordinator {
       List<TableMutation> mutations,
       WriteType kind,
       RequestContext context,
-      Answer<Done, RequestFailure> answer) {
+      Callback<Done, RequestFailure> answer) {
     AllOf all = new AllOf(mutations.size(), kind, answer);
     for (TableMutation mutation : mutations) {
       write(mutation.table(), mutation.mutation(), kind, context, all);
@@ -384,13 +388,13 @@ public final class RingCoordinator implements Coordinator {
   }
 
   /** Answers when all parts of a request have succeeded or the first has failed. */
-  private static final class AllOf implements Answer<Done, RequestFailure> {
-    private final Answer<Done, RequestFailure> answer;
+  private static final class AllOf implements Callback<Done, RequestFailure> {
+    private final Callback<Done, RequestFailure> answer;
     private final WriteType kind;
     private final boolean isSingle;
     private int open;
 
-    AllOf(int count, WriteType kind, Answer<Done, RequestFailure> answer) {
+    AllOf(int count, WriteType kind, Callback<Done, RequestFailure> answer) {
       this.open = count;
       this.kind = kind;
       this.isSingle = count == 1;
@@ -425,7 +429,7 @@ public final class RingCoordinator implements Coordinator {
       Transaction transaction,
       ConsistencyLevel serialLevel,
       RequestContext context,
-      Answer<Transaction.Outcome, RequestFailure> answer) {
+      Callback<Transaction.Outcome, RequestFailure> answer) {
     for (Transaction.Part part : transaction.parts()) {
       UUID table = part.table().id();
       ClusterMetadata metadata = ring.metadata();
@@ -457,14 +461,14 @@ public final class RingCoordinator implements Coordinator {
   private void admit(
       Transaction transaction,
       RequestContext context,
-      Answer<?, RequestFailure> answer,
+      Callback<?, RequestFailure> answer,
       Runnable again) {
     SortedSet<UUID> tables = new TreeSet<>();
     transaction.parts().forEach(part -> tables.add(part.table().id()));
     ring.change(
         new MetadataChange.TransactionChange.Admit(tables),
         context.deadlineNanos(),
-        Answer.of(
+        Callback.of(
             outcome -> {
               if (outcome instanceof ChangeOutcome.Invalid invalid) {
                 answer.failed(RequestFailure.invalid(invalid.message()));
@@ -483,7 +487,7 @@ public final class RingCoordinator implements Coordinator {
       SerialStatement statement,
       ConsistencyLevel serialLevel,
       RequestContext context,
-      Answer<SerialStatement.Outcome, RequestFailure> answer) {
+      Callback<SerialStatement.Outcome, RequestFailure> answer) {
     Runnable decide =
         () ->
             pace(
@@ -502,7 +506,7 @@ public final class RingCoordinator implements Coordinator {
 
   @Override
   public void read(
-      PartitionRead read, RequestContext context, Answer<ReadResult, RequestFailure> answer) {
+      PartitionRead read, RequestContext context, Callback<ReadResult, RequestFailure> answer) {
     requests.increment();
     if (read.table().isView()) {
       ViewRead.start(replicas, read, context, answer);
@@ -520,7 +524,7 @@ public final class RingCoordinator implements Coordinator {
 
   @Override
   public void readRange(
-      RangeRead read, RequestContext context, Answer<RangeRows, RequestFailure> answer) {
+      RangeRead read, RequestContext context, Callback<RangeRows, RequestFailure> answer) {
     requests.increment();
     if (read.table().isView()) {
       ViewRead.start(replicas, read, context, answer);
@@ -534,7 +538,7 @@ public final class RingCoordinator implements Coordinator {
       RangeRead range,
       List<IndexCondition> conditions,
       RequestContext context,
-      Answer<RangeRows, RequestFailure> answer) {
+      Callback<RangeRows, RequestFailure> answer) {
     requests.increment();
     new IndexedRead(replicas, range, conditions, context, answer).start();
   }
@@ -544,20 +548,20 @@ public final class RingCoordinator implements Coordinator {
       RangeRead read,
       List<IndexCondition> conditions,
       RequestContext context,
-      Answer<Candidates, RequestFailure> answer) {
+      Callback<Candidates, RequestFailure> answer) {
     new CandidateLookup(replicas, read, conditions, context, answer).start();
   }
 
   @Override
   public void findNearest(
-      NearestRead read, RequestContext context, Answer<Neighbours, RequestFailure> answer) {
+      NearestRead read, RequestContext context, Callback<Neighbours, RequestFailure> answer) {
     requests.increment();
     VectorLookup.start(replicas, read, context, answer);
   }
 
   @Override
   public void readChanges(
-      ChangeRead read, RequestContext context, Answer<ChangePage, RequestFailure> answer) {
+      ChangeRead read, RequestContext context, Callback<ChangePage, RequestFailure> answer) {
     feeds.read(read, context, answer);
   }
 
@@ -568,13 +572,13 @@ public final class RingCoordinator implements Coordinator {
 
   @Override
   public void truncate(
-      TableMetadata table, long deadlineNanos, Answer<Done, RequestFailure> answer) {
+      TableMetadata table, long deadlineNanos, Callback<Done, RequestFailure> answer) {
     new Truncation(shards.currentOrFirst(), replicas, deadlineNanos, answer).start(table);
   }
 
   @Override
   public void change(
-      MetadataChange change, long deadlineNanos, Answer<ChangeOutcome, RequestFailure> answer) {
+      MetadataChange change, long deadlineNanos, Callback<ChangeOutcome, RequestFailure> answer) {
     if (change instanceof MetadataChange.DropTable
         || change instanceof MetadataChange.DropKeyspace
         || change instanceof MetadataChange.AlterKeyspace) {
@@ -585,7 +589,7 @@ public final class RingCoordinator implements Coordinator {
   }
 
   @Override
-  public void catchUp(long deadlineNanos, Answer<ClusterMetadata, RequestFailure> answer) {
+  public void catchUp(long deadlineNanos, Callback<ClusterMetadata, RequestFailure> answer) {
     Shard caller = shards.currentOrFirst();
     ring.catchUp(
         deadlineNanos,
@@ -595,7 +599,7 @@ public final class RingCoordinator implements Coordinator {
   }
 
   @Override
-  public void awaitAdoption(long deadlineNanos, Answer<List<NodeInfo>, RequestFailure> answer) {
+  public void awaitAdoption(long deadlineNanos, Callback<List<NodeInfo>, RequestFailure> answer) {
     List<NodeInfo> members = List.copyOf(ring.metadata().members());
     Consumer<Adoption.Missing> ended =
         missing -> {

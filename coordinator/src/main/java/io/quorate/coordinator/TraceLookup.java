@@ -11,7 +11,7 @@ import io.quorate.coordinator.request.Traces;
 import io.quorate.coordinator.tracing.TraceIds;
 import io.quorate.coordinator.tracing.TraceRecord;
 import io.quorate.coordinator.tracing.Tracing;
-import io.quorate.environment.Answer;
+import io.quorate.environment.Callback;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.protocol.ConsistencyLevel;
 import java.util.List;
@@ -64,7 +64,7 @@ public final class TraceLookup implements Traces {
 
   @Override
   public void find(
-      UUID id, long deadlineNanos, Answer<Optional<TraceRecord>, RequestFailure> answer) {
+      UUID id, long deadlineNanos, Callback<Optional<TraceRecord>, RequestFailure> answer) {
     TraceRecord own = tracing.find(id);
     NodeInfo owner = own == null ? owner(id) : null;
     if (owner == null) {
@@ -79,7 +79,7 @@ public final class TraceLookup implements Traces {
           internode.epoch(),
           deadlineNanos,
           in -> in.isReadable() ? Optional.of(TraceRecord.read(in)) : Optional.<TraceRecord>empty(),
-          Answer.of(
+          Callback.of(
               answer::succeeded,
               refusal ->
                   answer.failed(RequestFailure.readTimeout(ConsistencyLevel.ONE, 0, 1, false))));

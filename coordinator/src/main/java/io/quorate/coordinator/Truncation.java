@@ -2,7 +2,7 @@ package io.quorate.coordinator;
 
 import io.quorate.coordinator.quorum.Replicas;
 import io.quorate.coordinator.request.RequestFailure;
-import io.quorate.environment.Answer;
+import io.quorate.environment.Callback;
 import io.quorate.environment.Done;
 import io.quorate.environment.Shard;
 import io.quorate.metadata.ChangeOutcome;
@@ -22,14 +22,14 @@ import java.util.List;
  *
  * <p>Belongs to the shard that asked.
  */
-final class Truncation implements Answer<ChangeOutcome, RequestFailure> {
+final class Truncation implements Callback<ChangeOutcome, RequestFailure> {
   private final Shard shard;
   private final Replicas replicas;
   private final long deadlineNanos;
-  private final Answer<Done, RequestFailure> answer;
+  private final Callback<Done, RequestFailure> answer;
 
   Truncation(
-      Shard shard, Replicas replicas, long deadlineNanos, Answer<Done, RequestFailure> answer) {
+      Shard shard, Replicas replicas, long deadlineNanos, Callback<Done, RequestFailure> answer) {
     this.shard = shard;
     this.replicas = replicas;
     this.deadlineNanos = deadlineNanos;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.coordinator.SimulatedReplicas.Peer;
 import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.environment.Done;
-import io.quorate.environment.simulated.RecordedAnswer;
+import io.quorate.environment.simulated.RecordingCallback;
 import io.quorate.metadata.schema.Replication;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.ErrorDetails;
@@ -27,8 +27,8 @@ class OldAddressTest {
     Peer gone = nodes.peer(3);
     gone.host.crash();
     nodes.world.links().misdirect(gone.host.name(), nodes.peer(2).host.name());
-    RecordedAnswer<Done, RequestFailure> all = coordinator.write(1, ConsistencyLevel.ALL);
-    RecordedAnswer<Done, RequestFailure> most = coordinator.write(2, ConsistencyLevel.QUORUM);
+    RecordingCallback<Done, RequestFailure> all = coordinator.write(1, ConsistencyLevel.ALL);
+    RecordingCallback<Done, RequestFailure> most = coordinator.write(2, ConsistencyLevel.QUORUM);
     nodes.run(2 * SimulatedReplicas.TIMEOUT_NANOS);
 
     assertThat(all.failure().details()).isInstanceOf(ErrorDetails.WriteTimeout.class);

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.coordinator.SimulatedReplicas.Peer;
 import io.quorate.coordinator.request.RequestFailure;
-import io.quorate.environment.simulated.RecordedAnswer;
+import io.quorate.environment.simulated.RecordingCallback;
 import io.quorate.metadata.BackupOrder;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.Feature;
@@ -55,7 +55,7 @@ class RisingFenceTest {
     return nodes.metadata();
   }
 
-  private RecordedAnswer<?, RequestFailure> send(String kind, int key) {
+  private RecordingCallback<?, RequestFailure> send(String kind, int key) {
     return switch (kind) {
       case "write" -> first.write(key, QUORUM);
       case "counter" -> first.increment(key, 1, QUORUM);
@@ -71,7 +71,7 @@ class RisingFenceTest {
     nodes.run(MOMENT_NANOS);
     third.host.pause(100 * MOMENT_NANOS);
     second.ring.adopt(raiseFence());
-    RecordedAnswer<?, RequestFailure> answer = send(kind, 1);
+    RecordingCallback<?, RequestFailure> answer = send(kind, 1);
     nodes.run(MOMENT_NANOS);
     first.ring.adopt(nodes.metadata());
     nodes.run(4 * MOMENT_NANOS);
@@ -87,7 +87,7 @@ class RisingFenceTest {
   void aCoordinatorThatCannotCatchUpStillWaitsForASlowReplica(String kind) {
     third.latenessNanos = MOMENT_NANOS;
     second.ring.adopt(raiseFence());
-    RecordedAnswer<?, RequestFailure> answer = send(kind, 1);
+    RecordingCallback<?, RequestFailure> answer = send(kind, 1);
     nodes.run(4 * MOMENT_NANOS);
 
     answer.value();

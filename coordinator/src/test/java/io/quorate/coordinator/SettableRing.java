@@ -2,7 +2,7 @@ package io.quorate.coordinator;
 
 import io.quorate.coordinator.request.MetadataRing;
 import io.quorate.coordinator.request.RequestFailure;
-import io.quorate.environment.Answer;
+import io.quorate.environment.Callback;
 import io.quorate.environment.Environment;
 import io.quorate.environment.Shard;
 import io.quorate.metadata.ChangeOutcome;
@@ -61,7 +61,7 @@ public final class SettableRing implements MetadataRing {
 
   @Override
   public void change(
-      MetadataChange change, long deadlineNanos, Answer<ChangeOutcome, RequestFailure> answer) {
+      MetadataChange change, long deadlineNanos, Callback<ChangeOutcome, RequestFailure> answer) {
     throw new UnsupportedOperationException("a test changes the metadata by itself");
   }
 

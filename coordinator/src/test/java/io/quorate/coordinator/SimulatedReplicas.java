@@ -37,7 +37,7 @@ import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.coordinator.transaction.TransactionService;
 import io.quorate.coordinator.write.BatchLog;
 import io.quorate.coordinator.write.HintDelivery;
-import io.quorate.environment.Answer;
+import io.quorate.environment.Callback;
 import io.quorate.environment.Done;
 import io.quorate.environment.Endpoint;
 import io.quorate.environment.Environment;
@@ -45,7 +45,7 @@ import io.quorate.environment.MemoryBudget;
 import io.quorate.environment.Messaging;
 import io.quorate.environment.Shard;
 import io.quorate.environment.Throttle;
-import io.quorate.environment.simulated.RecordedAnswer;
+import io.quorate.environment.simulated.RecordingCallback;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.environment.simulated.SimulatedWorld;
 import io.quorate.metadata.ChangeOutcome;
@@ -187,7 +187,7 @@ public final class SimulatedReplicas {
     }
 
     @Override
-    public void await(AwaitedRange range, Answer<?, ReplicaRefusal> answer, Runnable read) {
+    public void await(AwaitedRange range, Callback<?, ReplicaRefusal> answer, Runnable read) {
       if (readsWait) {
         barrier.await(range, answer, read);
       } else {
@@ -369,16 +369,16 @@ public final class SimulatedReplicas {
       return world.nowNanos() + TIMEOUT_NANOS;
     }
 
-    public RecordedAnswer<Done, RequestFailure> write(int key, ConsistencyLevel level) {
-      RecordedAnswer<Done, RequestFailure> outcome = new RecordedAnswer<>();
+    public RecordingCallback<Done, RequestFailure> write(int key, ConsistencyLevel level) {
+      RecordingCallback<Done, RequestFailure> outcome = new RecordingCallback<>();
       byte[] mutation = mutation(key);
       onShard(
           () -> coordinator.write(TABLE, mutation, new RequestContext(level, deadline()), outcome));
       return outcome;
     }
 
-    public RecordedAnswer<Done, RequestFailure> writeBatch(ConsistencyLevel level, int... keys) {
-      RecordedAnswer<Done, RequestFailure> outcome = new RecordedAnswer<>();
+    public RecordingCallback<Done, RequestFailure> writeBatch(ConsistencyLevel level, int... keys) {
+      RecordingCallback<Done, RequestFailure> outcome = new RecordingCallback<>();
       List<TableMutation> mutations = new ArrayList<>();
       for (int key : keys) {
         mutations.add(new TableMutation(TABLE, mutation(key)));
@@ -389,13 +389,13 @@ public final class SimulatedReplicas {
     }
 
     /** Adds to the counter with a key. */
-    public RecordedAnswer<Done, RequestFailure> increment(
+    public RecordingCallback<Done, RequestFailure> increment(
         int key, long amount, ConsistencyLevel level) {
       return incrementAll(amount, level, key);
     }
 
     /** Adds the same amount to several counters, as a batch does. */
-    public RecordedAnswer<Done, RequestFailure> incrementAll(
+    public RecordingCallback<Done, RequestFailure> incrementAll(
         long amount, ConsistencyLevel level, int... keys) {
       List<TableMutation> mutations = new ArrayList<>();
       for (int key : keys) {
@@ -408,7 +408,7 @@ public final class SimulatedReplicas {
                 .finish();
         mutations.add(new TableMutation(TABLE, increment, true));
       }
-      RecordedAnswer<Done, RequestFailure> outcome = new RecordedAnswer<>();
+      RecordingCallback<Done, RequestFailure> outcome = new RecordingCallback<>();
       onShard(() ->
           coordinator.writeCounters(mutations, new RequestContext(level, deadline()), outcome));
       return outcome;
@@ -416,7 +416,7 @@ public final class SimulatedReplicas {
 
     /** Returns the value of a counter; 0 if nothing was added to it. */
     public long counter(int key, ConsistencyLevel level) {
-      RecordedAnswer<ReadResult, RequestFailure> answer = read(key, level);
+      RecordingCallback<ReadResult, RequestFailure> answer = read(key, level);
       world.runUntil(() -> !answer.isOpen(), 2 * TIMEOUT_NANOS);
       FragmentReader fragment = new FragmentReader().reset(answer.value().fragment());
       RowReader row = new RowReader();
@@ -462,20 +462,21 @@ public final class SimulatedReplicas {
       return coordinator.answersAlone(TABLE, token(key), level);
     }
 
-    public RecordedAnswer<ReadResult, RequestFailure> read(int key, ConsistencyLevel level) {
-      RecordedAnswer<ReadResult, RequestFailure> outcome = new RecordedAnswer<>();
+    public RecordingCallback<ReadResult, RequestFailure> read(int key, ConsistencyLevel level) {
+      RecordingCallback<ReadResult, RequestFailure> outcome = new RecordingCallback<>();
       onShard(() -> read(key, level, outcome));
       return outcome;
     }
 
     /** Runs on the calling shard. */
-    public void read(int key, ConsistencyLevel level, Answer<ReadResult, RequestFailure> outcome) {
+    public void read(
+        int key, ConsistencyLevel level, Callback<ReadResult, RequestFailure> outcome) {
       PartitionRead read = new PartitionRead(TABLE, token(key), key(key), limits());
       coordinator.read(read, new RequestContext(level, deadline()), outcome);
     }
 
-    public RecordedAnswer<RangeRows, RequestFailure> readAll(ConsistencyLevel level) {
-      RecordedAnswer<RangeRows, RequestFailure> outcome = new RecordedAnswer<>();
+    public RecordingCallback<RangeRows, RequestFailure> readAll(ConsistencyLevel level) {
+      RecordingCallback<RangeRows, RequestFailure> outcome = new RecordingCallback<>();
       RangeRead read =
           new RangeRead(
               TABLE, RangePosition.startOf(Long.MIN_VALUE), Long.MAX_VALUE, limits(), 1_000);
@@ -574,16 +575,16 @@ public final class SimulatedReplicas {
     }
   }
 
-  private void await(Consumer<Answer<Done, IOException>> work) {
-    RecordedAnswer<Done, IOException> answer = new RecordedAnswer<>();
+  private void await(Consumer<Callback<Done, IOException>> work) {
+    RecordingCallback<Done, IOException> answer = new RecordingCallback<>();
     work.accept(answer);
     world.runUntil(() -> !answer.isOpen(), TIMEOUT_NANOS);
     answer.value();
   }
 
   /** An answer of a replica that must not refuse. */
-  private static <T> Answer<T, ReplicaRefusal> taking(Consumer<T> taker) {
-    return Answer.of(
+  private static <T> Callback<T, ReplicaRefusal> taking(Consumer<T> taker) {
+    return Callback.of(
         taker,
         refusal -> {
           throw new AssertionError(refusal);

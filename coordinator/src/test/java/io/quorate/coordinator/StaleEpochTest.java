@@ -6,7 +6,7 @@ import io.quorate.coordinator.SimulatedReplicas.Peer;
 import io.quorate.coordinator.request.Coordinator;
 import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.environment.Done;
-import io.quorate.environment.simulated.RecordedAnswer;
+import io.quorate.environment.simulated.RecordingCallback;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.schema.Replication;
 import io.quorate.protocol.ConsistencyLevel;
@@ -42,7 +42,7 @@ class StaleEpochTest {
   void aCoordinatorThatIsBehindWritesToTheNewOwner() {
     nodes.peer(1).ring.adopt(moved);
     nodes.peer(2).ring.adopt(moved);
-    RecordedAnswer<Done, RequestFailure> write = nodes.peer(3).write(KEY, ConsistencyLevel.ONE);
+    RecordingCallback<Done, RequestFailure> write = nodes.peer(3).write(KEY, ConsistencyLevel.ONE);
     nodes.run(MOMENT_NANOS);
     assertThat(write.isOpen()).as("the coordinator waits for the metadata").isTrue();
     nodes.peer(3).ring.adopt(moved);
@@ -57,10 +57,11 @@ class StaleEpochTest {
   void aCoordinatorThatIsBehindReadsFromTheNewOwner() {
     nodes.peer(1).ring.adopt(moved);
     nodes.peer(2).ring.adopt(moved);
-    RecordedAnswer<Done, RequestFailure> write = nodes.peer(2).write(KEY, ConsistencyLevel.ONE);
+    RecordingCallback<Done, RequestFailure> write = nodes.peer(2).write(KEY, ConsistencyLevel.ONE);
     nodes.run(MOMENT_NANOS);
     write.value();
-    RecordedAnswer<ReadResult, RequestFailure> read = nodes.peer(3).read(KEY, ConsistencyLevel.ONE);
+    RecordingCallback<ReadResult, RequestFailure> read =
+        nodes.peer(3).read(KEY, ConsistencyLevel.ONE);
     nodes.run(MOMENT_NANOS);
     assertThat(read.isOpen()).as("not answered by the old owner, which has nothing").isTrue();
     nodes.peer(3).ring.adopt(moved);
@@ -72,7 +73,7 @@ class StaleEpochTest {
   void aCoordinatorThatCannotCatchUpFailsInTime() {
     nodes.peer(1).ring.adopt(moved);
     nodes.peer(2).ring.adopt(moved);
-    RecordedAnswer<Done, RequestFailure> write = nodes.peer(3).write(KEY, ConsistencyLevel.ONE);
+    RecordingCallback<Done, RequestFailure> write = nodes.peer(3).write(KEY, ConsistencyLevel.ONE);
     nodes.run(SimulatedReplicas.TIMEOUT_NANOS + MOMENT_NANOS);
     assertThat(write.failure().details()).isInstanceOf(ErrorDetails.WriteFailure.class);
     nodes.peer(3).ring.adopt(moved);
@@ -84,7 +85,7 @@ class StaleEpochTest {
   @Test
   void aReplicaThatIsBehindCatchesUpBeforeAWrite() {
     nodes.peer(3).ring.adopt(moved);
-    RecordedAnswer<Done, RequestFailure> write = nodes.peer(3).write(KEY, ConsistencyLevel.ONE);
+    RecordingCallback<Done, RequestFailure> write = nodes.peer(3).write(KEY, ConsistencyLevel.ONE);
     nodes.run(MOMENT_NANOS);
     assertThat(write.isOpen()).isTrue();
     assertThat(nodes.peer(2).has(KEY)).as("it does not know that it owns the row").isFalse();
@@ -97,7 +98,7 @@ class StaleEpochTest {
   @Test
   void aReplicaThatCannotCatchUpTimesOutAndGetsAHint() {
     nodes.peer(3).ring.adopt(moved);
-    RecordedAnswer<Done, RequestFailure> write = nodes.peer(3).write(KEY, ConsistencyLevel.ONE);
+    RecordingCallback<Done, RequestFailure> write = nodes.peer(3).write(KEY, ConsistencyLevel.ONE);
     nodes.run(SimulatedReplicas.TIMEOUT_NANOS + MOMENT_NANOS);
     assertThat(write.failure().details()).isInstanceOf(ErrorDetails.WriteTimeout.class);
     assertThat(nodes.peer(3).hinted).containsExactly(nodes.peer(2).info.hostId());
@@ -117,15 +118,15 @@ class StaleEpochTest {
     second.ring.adopt(single);
     int ofFirst = ring.keyOf(first, 0);
     int ofSecond = ring.keyOf(second, 0);
-    RecordedAnswer<Done, RequestFailure> one = first.write(ofFirst, ConsistencyLevel.ONE);
-    RecordedAnswer<Done, RequestFailure> other = first.write(ofSecond, ConsistencyLevel.ONE);
+    RecordingCallback<Done, RequestFailure> one = first.write(ofFirst, ConsistencyLevel.ONE);
+    RecordingCallback<Done, RequestFailure> other = first.write(ofSecond, ConsistencyLevel.ONE);
     ring.run(MOMENT_NANOS);
     one.value();
     other.value();
     assertThat(first.has(ofSecond)).isFalse();
 
     // At TWO, one of the contacted nodes always owns only a part of the range.
-    RecordedAnswer<Coordinator.RangeRows, RequestFailure> range =
+    RecordingCallback<Coordinator.RangeRows, RequestFailure> range =
         stale.readAll(ConsistencyLevel.TWO);
     ring.run(MOMENT_NANOS);
     assertThat(range.isOpen()).as("refused, and waiting to catch up").isTrue();
@@ -135,7 +136,8 @@ class StaleEpochTest {
         .as("two replicas do not exist any more")
         .isInstanceOf(ErrorDetails.Unavailable.class);
 
-    RecordedAnswer<Coordinator.RangeRows, RequestFailure> all = stale.readAll(ConsistencyLevel.ONE);
+    RecordingCallback<Coordinator.RangeRows, RequestFailure> all =
+        stale.readAll(ConsistencyLevel.ONE);
     ring.run(MOMENT_NANOS);
     assertThat(all.value().partitions()).hasSize(2);
   }
@@ -149,7 +151,7 @@ class StaleEpochTest {
     ring.dead.add(ring.peer(3).info.hostId());
     ring.replicate(new Replication.Simple(2));
     ahead.ring.adopt(ring.replicate(new Replication.Simple(3)));
-    RecordedAnswer<Done, RequestFailure> write = coordinator.write(KEY, ConsistencyLevel.QUORUM);
+    RecordingCallback<Done, RequestFailure> write = coordinator.write(KEY, ConsistencyLevel.QUORUM);
     ring.run(MOMENT_NANOS);
     assertThat(ahead.has(KEY)).as("it refuses the old epoch").isFalse();
     coordinator.ring.adopt(ring.metadata());
@@ -167,7 +169,7 @@ class StaleEpochTest {
     ring.replicate(new Replication.Simple(2));
     List<Peer> others = List.of(ring.peer(2), ring.peer(3));
     others.forEach(peer -> peer.ring.adopt(ring.metadata()));
-    RecordedAnswer<Done, RequestFailure> write = coordinator.write(KEY, ConsistencyLevel.QUORUM);
+    RecordingCallback<Done, RequestFailure> write = coordinator.write(KEY, ConsistencyLevel.QUORUM);
     ring.run(MOMENT_NANOS);
     assertThat(write.isOpen()).as("refused, and waiting to catch up").isTrue();
     assertThat(coordinator.has(KEY)).isTrue();

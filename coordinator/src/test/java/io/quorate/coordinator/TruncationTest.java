@@ -6,7 +6,7 @@ import io.quorate.coordinator.SimulatedReplicas.Peer;
 import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.coordinator.write.BatchLogTest;
 import io.quorate.environment.Done;
-import io.quorate.environment.simulated.RecordedAnswer;
+import io.quorate.environment.simulated.RecordingCallback;
 import io.quorate.metadata.MetadataChange;
 import io.quorate.metadata.schema.Replication;
 import io.quorate.protocol.ConsistencyLevel;
@@ -68,7 +68,8 @@ class TruncationTest {
     nodes.world.links().cutOneWay("n1", "n2");
     nodes.world.links().cutOneWay("n1", "n3");
     int other = nodes.keyOf(third, 0);
-    RecordedAnswer<Done, RequestFailure> batch = first.writeBatch(ConsistencyLevel.ONE, key, other);
+    RecordingCallback<Done, RequestFailure> batch =
+        first.writeBatch(ConsistencyLevel.ONE, key, other);
     nodes.run(MOMENT_NANOS);
     assertThat(first.loggedBatches()).isEqualTo(1);
     assertThat(batch.isOpen()).isTrue();
@@ -89,7 +90,7 @@ class TruncationTest {
   @Test
   void aCoordinatorThatMissedTheTruncationPlansItsWriteAgain() {
     truncate(second);
-    RecordedAnswer<Done, RequestFailure> write = first.write(key, ConsistencyLevel.ONE);
+    RecordingCallback<Done, RequestFailure> write = first.write(key, ConsistencyLevel.ONE);
     nodes.run(MOMENT_NANOS);
     assertThat(write.isOpen()).isTrue();
     assertThat(second.has(key)).isFalse();
@@ -105,8 +106,8 @@ class TruncationTest {
     int own = nodes.keyOf(first, 0);
     nodes.change(new MetadataChange.TruncateTable(SimulatedReplicas.TABLE_ID));
     first.truncateOnly();
-    RecordedAnswer<Done, RequestFailure> write = first.write(own, ConsistencyLevel.ONE);
-    RecordedAnswer<Done, RequestFailure> remote = third.write(own, ConsistencyLevel.ONE);
+    RecordingCallback<Done, RequestFailure> write = first.write(own, ConsistencyLevel.ONE);
+    RecordingCallback<Done, RequestFailure> remote = third.write(own, ConsistencyLevel.ONE);
     nodes.run(MOMENT_NANOS);
     assertThat(write.isOpen()).isTrue();
     assertThat(remote.isOpen()).isTrue();

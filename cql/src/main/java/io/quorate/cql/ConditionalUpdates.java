@@ -16,7 +16,7 @@ import io.quorate.cql.transaction.ConditionalBatch;
 import io.quorate.cql.transaction.ResultForm;
 import io.quorate.cql.transaction.TransactionPlan;
 import io.quorate.cql.write.BoundModification;
-import io.quorate.environment.Answer;
+import io.quorate.environment.Callback;
 import io.quorate.metadata.Feature;
 import io.quorate.protocol.BoundValues;
 import io.quorate.protocol.ConsistencyLevel;
@@ -93,7 +93,7 @@ final class ConditionalUpdates {
             statement,
             serial,
             context.request(level, deadlineNanos),
-            new Answer<>() {
+            new Callback<>() {
               @Override
               public void succeeded(SerialStatement.Outcome outcome) {
                 Errors.answering(
@@ -168,7 +168,7 @@ final class ConditionalUpdates {
     transaction.check(statement.query().length(), requestId != null);
     warnOfLargeData(transaction, context);
     Md5 known = context.parameters().skipMetadata() ? knownMetadata : null;
-    Answer<Transaction.Outcome, RequestFailure> outcome =
+    Callback<Transaction.Outcome, RequestFailure> outcome =
         answering(answer, found -> form.response(found, plan.result(), known));
     UUID id = checkedOrNew(requestId);
     RequestContext request = context.request(level, deadlineNanos);
@@ -190,7 +190,7 @@ final class ConditionalUpdates {
               new PartitionTransaction(statement, transaction, context.parameters()),
               serial,
               request,
-              Answer.of(
+              Callback.of(
                   decided ->
                       outcome.succeeded(
                           new Transaction.Outcome(decided.applied(), decided.rows().fragment())),
@@ -202,7 +202,7 @@ final class ConditionalUpdates {
   private static void answerWithoutRows(
       Transaction transaction,
       ExecutionContext context,
-      Answer<Transaction.Outcome, RequestFailure> answer) {
+      Callback<Transaction.Outcome, RequestFailure> answer) {
     switch (transaction.evaluate(List.of(), 0, context.nowSeconds())) {
       case Transaction.Evaluated evaluated ->
           answer.succeeded(new Transaction.Outcome(false, evaluated.result()));
@@ -218,9 +218,9 @@ final class ConditionalUpdates {
     }
   }
 
-  private static Answer<Transaction.Outcome, RequestFailure> answering(
+  private static Callback<Transaction.Outcome, RequestFailure> answering(
       Consumer<Response> answer, Function<Transaction.Outcome, Response> response) {
-    return Answer.of(
+    return Callback.of(
         outcome -> Errors.answering(answer, () -> answer.accept(response.apply(outcome))),
         failure -> answer.accept(failure.response()));
   }
@@ -250,7 +250,7 @@ final class ConditionalUpdates {
             firstRow,
             context.request(quorumOf(context.parameters().serialConsistency()), deadlineNanos),
             // The outcome is known without the row. An error would hide it from the client.
-            Answer.of(finish, failure -> finish.accept(null)));
+            Callback.of(finish, failure -> finish.accept(null)));
   }
 
   /** Returns the id that the client has sent, or a new one. */

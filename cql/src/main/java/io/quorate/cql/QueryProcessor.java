@@ -32,7 +32,7 @@ import io.quorate.cql.transaction.ResultForm;
 import io.quorate.cql.write.BoundModification;
 import io.quorate.cql.write.ModificationPlan;
 import io.quorate.cql.write.Writes;
-import io.quorate.environment.Answer;
+import io.quorate.environment.Callback;
 import io.quorate.environment.Clock;
 import io.quorate.environment.FairThreads;
 import io.quorate.environment.MemoryBudget;
@@ -484,7 +484,7 @@ public final class QueryProcessor {
   }
 
   /** Plans a conditional statement that another node has forwarded. Answers on this shard. */
-  public void decode(byte[] encoded, Answer<SerialStatement, RequestFailure> answer) {
+  public void decode(byte[] encoded, Callback<SerialStatement, RequestFailure> answer) {
     ForwardedStatement received;
     try {
       received = ForwardedStatement.decode(encoded);

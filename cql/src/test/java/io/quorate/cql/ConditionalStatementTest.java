@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.coordinator.request.SerialStatement;
-import io.quorate.environment.Answer;
+import io.quorate.environment.Callback;
 import io.quorate.protocol.BoundValues;
 import io.quorate.protocol.ColumnSpec;
 import io.quorate.protocol.ConsistencyLevel;
@@ -91,7 +91,7 @@ class ConditionalStatementTest {
         .isEqualTo("[applied]: true");
     AtomicReference<SerialStatement> insert = new AtomicReference<>();
     cql.coordinator.decoder.decode(
-        cql.coordinator.forwarded, Answer.of(insert::set, failure -> {}));
+        cql.coordinator.forwarded, Callback.of(insert::set, failure -> {}));
     SerialStatement.Evaluation first = insert.get().evaluate(new byte[] {0}, 1, 0);
     Mutation row = Mutation.of(((SerialStatement.Applied) first).mutation());
     byte[] written = Arrays.copyOfRange(row.bytes(), row.fragmentOffset(), row.sizeBytes());
@@ -333,7 +333,8 @@ class ConditionalStatementTest {
       AtomicInteger failed = new AtomicInteger();
       cql.processor.decode(
           damaged,
-          Answer.of(statement -> succeeded.incrementAndGet(), failure -> failed.incrementAndGet()));
+          Callback.of(
+              statement -> succeeded.incrementAndGet(), failure -> failed.incrementAndGet()));
       cql.shards.run();
       assertThat(succeeded.get() + failed.get()).as("answered once").isOne();
       refused += failed.get();
@@ -351,7 +352,7 @@ class ConditionalStatementTest {
     empty[12] = 1;
     AtomicReference<String> message = new AtomicReference<>();
     cql.processor.decode(
-        empty, Answer.of(statement -> {}, failure -> message.set(failure.message())));
+        empty, Callback.of(statement -> {}, failure -> message.set(failure.message())));
     cql.shards.run();
     assertThat(message.get()).startsWith("A forwarded statement is malformed");
   }

@@ -11,7 +11,7 @@ import io.quorate.cql.request.ResponseReceiver;
 import io.quorate.cql.request.Timeouts;
 import io.quorate.cql.roles.Passwords;
 import io.quorate.cql.system.SystemTables;
-import io.quorate.environment.Answer;
+import io.quorate.environment.Callback;
 import io.quorate.environment.Clock;
 import io.quorate.environment.MemoryBudget;
 import io.quorate.environment.Randomness;
@@ -280,6 +280,7 @@ public final class Cql {
 
   /** Switches on all features of this build, as the end of an upgrade does. */
   void finalizeUpgrade() {
-    coordinator.change(new MetadataChange.EnableFeatures(Feature.KNOWN), 0, Answer.ended(() -> {}));
+    coordinator.change(
+        new MetadataChange.EnableFeatures(Feature.KNOWN), 0, Callback.ended(() -> {}));
   }
 }

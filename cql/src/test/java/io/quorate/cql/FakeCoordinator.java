@@ -19,7 +19,7 @@ import io.quorate.coordinator.request.Transaction;
 import io.quorate.coordinator.tracing.TraceRecord;
 import io.quorate.cql.read.ReplicaReducer;
 import io.quorate.cql.where.ClusteringSlices;
-import io.quorate.environment.Answer;
+import io.quorate.environment.Callback;
 import io.quorate.environment.Done;
 import io.quorate.environment.simulated.SimulatedWorld;
 import io.quorate.metadata.ChangeOutcome;
@@ -146,7 +146,7 @@ final class FakeCoordinator implements Coordinator, Traces {
     return Objects.requireNonNull(metadata.table("ks", table)).id();
   }
 
-  private boolean fails(Answer<?, RequestFailure> answer) {
+  private boolean fails(Callback<?, RequestFailure> answer) {
     RequestFailure failure = failNext;
     failNext = null;
     if (failure != null) {
@@ -183,7 +183,7 @@ final class FakeCoordinator implements Coordinator, Traces {
       Transaction transaction,
       ConsistencyLevel serialLevel,
       RequestContext context,
-      Answer<Transaction.Outcome, RequestFailure> answer) {
+      Callback<Transaction.Outcome, RequestFailure> answer) {
     if (fails(answer)) {
       return;
     }
@@ -269,7 +269,7 @@ final class FakeCoordinator implements Coordinator, Traces {
       SerialStatement statement,
       ConsistencyLevel serialLevel,
       RequestContext context,
-      Answer<SerialStatement.Outcome, RequestFailure> answer) {
+      Callback<SerialStatement.Outcome, RequestFailure> answer) {
     if (fails(answer)) {
       return;
     }
@@ -281,7 +281,7 @@ final class FakeCoordinator implements Coordinator, Traces {
     forwarded = statement.encoded();
     decoder.decode(
         forwarded,
-        new Answer<>() {
+        new Callback<>() {
           @Override
           public void succeeded(SerialStatement decoded) {
             answer(id, isRepeatable, decoded, answer);
@@ -298,7 +298,7 @@ final class FakeCoordinator implements Coordinator, Traces {
       UUID id,
       boolean isRepeatable,
       SerialStatement statement,
-      Answer<SerialStatement.Outcome, RequestFailure> answer) {
+      Callback<SerialStatement.Outcome, RequestFailure> answer) {
     byte[] wanted = rows(statement.table(), statement.key(), statement.rows(NOW_SECONDS));
     switch (statement.evaluate(wanted, nextTimestampMicros(), NOW_SECONDS)) {
       case SerialStatement.Answered answered ->
@@ -341,7 +341,7 @@ final class FakeCoordinator implements Coordinator, Traces {
       TableMetadata table,
       byte[] mutation,
       RequestContext context,
-      Answer<Done, RequestFailure> answer) {
+      Callback<Done, RequestFailure> answer) {
     if (!fails(answer)) {
       wasLastWriteBatch = context.isBatch();
       apply(mutation);
@@ -354,7 +354,7 @@ final class FakeCoordinator implements Coordinator, Traces {
       List<TableMutation> mutations,
       boolean logged,
       RequestContext context,
-      Answer<Done, RequestFailure> answer) {
+      Callback<Done, RequestFailure> answer) {
     if (!fails(answer)) {
       lastBatchLogged = logged;
       mutations.forEach(mutation -> apply(mutation.mutation()));
@@ -365,7 +365,9 @@ final class FakeCoordinator implements Coordinator, Traces {
   /** Stores each increment as a part of its own. */
   @Override
   public void writeCounters(
-      List<TableMutation> mutations, RequestContext context, Answer<Done, RequestFailure> answer) {
+      List<TableMutation> mutations,
+      RequestContext context,
+      Callback<Done, RequestFailure> answer) {
     if (!fails(answer)) {
       mutations.forEach(mutation ->
           apply(mutation.isIncrement() ? part(mutation.mutation()) : mutation.mutation()));
@@ -407,7 +409,7 @@ final class FakeCoordinator implements Coordinator, Traces {
 
   @Override
   public void read(
-      PartitionRead read, RequestContext context, Answer<ReadResult, RequestFailure> answer) {
+      PartitionRead read, RequestContext context, Callback<ReadResult, RequestFailure> answer) {
     if (failsReads) {
       answer.failed(RequestFailure.readTimeout(context.level(), 0, 1, false));
     } else if (!fails(answer)) {
@@ -448,11 +450,11 @@ final class FakeCoordinator implements Coordinator, Traces {
 
   @Override
   public void readRange(
-      RangeRead read, RequestContext context, Answer<RangeRows, RequestFailure> answer) {
+      RangeRead read, RequestContext context, Callback<RangeRows, RequestFailure> answer) {
     deliversRanges.accept(() -> readRange(read, answer));
   }
 
-  private void readRange(RangeRead read, Answer<RangeRows, RequestFailure> answer) {
+  private void readRange(RangeRead read, Callback<RangeRows, RequestFailure> answer) {
     if (fails(answer)) {
       return;
     }
@@ -565,7 +567,7 @@ final class FakeCoordinator implements Coordinator, Traces {
       RangeRead read,
       List<IndexCondition> conditions,
       RequestContext context,
-      Answer<RangeRows, RequestFailure> answer) {
+      Callback<RangeRows, RequestFailure> answer) {
     readRange(read, context, answer);
   }
 
@@ -574,7 +576,7 @@ final class FakeCoordinator implements Coordinator, Traces {
       RangeRead read,
       List<IndexCondition> conditions,
       RequestContext context,
-      Answer<Candidates, RequestFailure> answer) {
+      Callback<Candidates, RequestFailure> answer) {
     // Without indexes, nothing is known beyond the start.
     RangePosition next = new RangePosition(read.from().token(), new byte[1], new byte[] {0x40});
     answer.succeeded(new Candidates(List.of(next), next));
@@ -582,7 +584,7 @@ final class FakeCoordinator implements Coordinator, Traces {
 
   @Override
   public void findNearest(
-      NearestRead read, RequestContext context, Answer<Neighbours, RequestFailure> answer) {
+      NearestRead read, RequestContext context, Callback<Neighbours, RequestFailure> answer) {
     answer.succeeded(Neighbours.ABANDONED);
   }
 
@@ -593,20 +595,20 @@ final class FakeCoordinator implements Coordinator, Traces {
 
   @Override
   public void readChanges(
-      ChangeRead read, RequestContext context, Answer<ChangePage, RequestFailure> answer) {
+      ChangeRead read, RequestContext context, Callback<ChangePage, RequestFailure> answer) {
     answer.failed(RequestFailure.invalid("only real nodes have a change feed"));
   }
 
   @Override
   public void truncate(
-      TableMetadata table, long deadlineNanos, Answer<Done, RequestFailure> answer) {
+      TableMetadata table, long deadlineNanos, Callback<Done, RequestFailure> answer) {
     tables.remove(table.id());
     answer.succeeded(Done.DONE);
   }
 
   @Override
   public void change(
-      MetadataChange change, long deadlineNanos, Answer<ChangeOutcome, RequestFailure> answer) {
+      MetadataChange change, long deadlineNanos, Callback<ChangeOutcome, RequestFailure> answer) {
     ChangeOutcome outcome = metadata.apply(change);
     if (outcome instanceof ChangeOutcome.Applied applied) {
       metadata = applied.metadata();
@@ -615,12 +617,12 @@ final class FakeCoordinator implements Coordinator, Traces {
   }
 
   @Override
-  public void catchUp(long deadlineNanos, Answer<ClusterMetadata, RequestFailure> answer) {
+  public void catchUp(long deadlineNanos, Callback<ClusterMetadata, RequestFailure> answer) {
     answer.succeeded(metadata());
   }
 
   @Override
-  public void awaitAdoption(long deadlineNanos, Answer<List<NodeInfo>, RequestFailure> answer) {
+  public void awaitAdoption(long deadlineNanos, Callback<List<NodeInfo>, RequestFailure> answer) {
     answer.succeeded(List.of());
   }
 
@@ -631,7 +633,7 @@ final class FakeCoordinator implements Coordinator, Traces {
 
   @Override
   public void find(
-      UUID id, long deadlineNanos, Answer<Optional<TraceRecord>, RequestFailure> answer) {
+      UUID id, long deadlineNanos, Callback<Optional<TraceRecord>, RequestFailure> answer) {
     answer.succeeded(Optional.empty());
   }
 

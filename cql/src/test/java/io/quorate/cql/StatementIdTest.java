@@ -3,7 +3,7 @@ package io.quorate.cql;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.coordinator.request.SerialStatement;
-import io.quorate.environment.Answer;
+import io.quorate.environment.Callback;
 import io.quorate.protocol.BoundValues;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.ErrorCode;
@@ -167,7 +167,7 @@ class StatementIdTest {
     List<String> errors = new ArrayList<>();
     cql.coordinator.decoder.decode(
         cql.coordinator.forwarded,
-        Answer.of(planned::add, failure -> errors.add(failure.response().message())));
+        Callback.of(planned::add, failure -> errors.add(failure.response().message())));
     assertThat(planned).isEmpty();
     assertThat(errors).singleElement().asString().contains("have changed");
   }

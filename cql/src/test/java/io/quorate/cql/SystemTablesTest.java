@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.management.ThreadMXBean;
 import io.quorate.coordinator.request.RequestFailure;
-import io.quorate.environment.Answer;
+import io.quorate.environment.Callback;
 import io.quorate.environment.Endpoint;
 import io.quorate.metadata.ChangeOutcome;
 import io.quorate.metadata.MetadataChange;
@@ -53,7 +53,7 @@ class SystemTablesTest {
     cql.coordinator.change(
         change,
         0,
-        new Answer<>() {
+        new Callback<>() {
           @Override
           public void succeeded(ChangeOutcome outcome) {}
 

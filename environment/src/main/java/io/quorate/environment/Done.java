@@ -1,6 +1,6 @@
 package io.quorate.environment;
 
-/** The value in the {@link Answer} to an operation that returns nothing. */
+/** The value in the {@link Callback} to an operation that returns nothing. */
 public enum Done {
   DONE
 }

@@ -124,7 +124,7 @@ public final class Shards {
    *     calling shard; before this method returns only if no shard is asked
    */
   public <T, F> void askEach(
-      List<Shard> asked, BiConsumer<Shard, Answer<T, F>> question, Answer<List<T>, F> answer) {
+      List<Shard> asked, BiConsumer<Shard, Callback<T, F>> question, Callback<List<T>, F> answer) {
     if (asked.isEmpty()) {
       answer.succeeded(List.of());
       return;
@@ -132,7 +132,7 @@ public final class Shards {
     Replies<T, F> replies = new Replies<>(asked.size(), answer.on(currentOrFirst()));
     for (int i = 0; i < asked.size(); i++) {
       Shard shard = asked.get(i);
-      Answer<T, F> reply = replies.at(i);
+      Callback<T, F> reply = replies.at(i);
       shard.execute(() -> question.accept(shard, reply));
     }
   }
@@ -141,17 +141,17 @@ public final class Shards {
   private static final class Replies<T, F> {
     private final AtomicReferenceArray<T> values;
     private final AtomicInteger open;
-    private final Answer<List<T>, F> answer;
+    private final Callback<List<T>, F> answer;
     private volatile @Nullable F failure;
 
-    Replies(int count, Answer<List<T>, F> answer) {
+    Replies(int count, Callback<List<T>, F> answer) {
       this.values = new AtomicReferenceArray<>(count);
       this.open = new AtomicInteger(count);
       this.answer = answer;
     }
 
-    Answer<T, F> at(int position) {
-      return Answer.of(
+    Callback<T, F> at(int position) {
+      return Callback.of(
           value -> {
             values.set(position, value);
             arrived();

@@ -26,7 +26,7 @@
  *       io.quorate.environment.TimeUuid}: the layout of identifiers with a time.
  * </ul>
  *
- * <p>All modules of the server use {@link io.quorate.environment.Answer} for results that come
+ * <p>All modules of the server use {@link io.quorate.environment.Callback} for results that come
  * later, with typed failures. {@link io.quorate.environment.PersistentMap} and {@link
  * io.quorate.environment.PersistentSet} are for immutable state that changes in small steps. All
  * retries pause by a {@link io.quorate.environment.Backoff}, and all limits of bytes a second are a

@@ -1,6 +1,6 @@
 package io.quorate.node;
 
-import io.quorate.environment.Answer;
+import io.quorate.environment.Callback;
 import io.quorate.environment.Done;
 import io.quorate.environment.Environment;
 import io.quorate.node.metadata.MembershipRecord;
@@ -38,7 +38,7 @@ final class IdentityFile implements MembershipRecord {
   }
 
   @Override
-  public void becomeMember(Answer<Done, IOException> answer) {
+  public void becomeMember(Callback<Done, IOException> answer) {
     thread.execute(() -> {
       if (isLeaving) {
         return;
@@ -54,7 +54,7 @@ final class IdentityFile implements MembershipRecord {
   }
 
   /** Records that this node has left. It never becomes a member again, even if that fails. */
-  void leave(Answer<Done, IOException> answer) {
+  void leave(Callback<Done, IOException> answer) {
     thread.execute(() -> {
       isLeaving = true;
       try {

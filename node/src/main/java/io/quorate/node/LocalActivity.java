@@ -1,7 +1,7 @@
 package io.quorate.node;
 
 import io.quorate.cql.system.NodeActivity;
-import io.quorate.environment.Answer;
+import io.quorate.environment.Callback;
 import io.quorate.environment.FileFailure;
 import io.quorate.environment.Shard;
 import io.quorate.environment.Shards;
@@ -134,7 +134,7 @@ final class LocalActivity implements NodeActivity {
     engine
         .snapshots()
         .list(
-            Answer.of(
+            Callback.of(
                 give,
                 failure -> {
                   log.warn("cannot list the snapshots: {}", FileFailure.describe(failure));

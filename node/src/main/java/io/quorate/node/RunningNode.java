@@ -5,7 +5,7 @@ import static io.quorate.node.core.Procedure.steps;
 
 import io.quorate.coordinator.RingCoordinator;
 import io.quorate.coordinator.index.ViewIndex;
-import io.quorate.environment.Answer;
+import io.quorate.environment.Callback;
 import io.quorate.environment.Endpoint;
 import io.quorate.environment.Environment;
 import io.quorate.environment.FileFailure;
@@ -271,7 +271,7 @@ public final class RunningNode {
   }
 
   private void drainEngine(Runnable ended) {
-    node.engine().drain(Answer.ended(ended));
+    node.engine().drain(Callback.ended(ended));
   }
 
   /** Drains and stops the node. {@code done} is called when all data is on disk. */

@@ -3,7 +3,7 @@ package io.quorate.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.cql.request.ResponseReceiver;
-import io.quorate.environment.Answer;
+import io.quorate.environment.Callback;
 import io.quorate.environment.Done;
 import io.quorate.environment.Environment;
 import io.quorate.environment.MemoryBudget;
@@ -198,7 +198,7 @@ final class SimulatedNode {
     booted
         .shards()
         .get(0)
-        .execute(() -> engine.search(command, Answer.of(found -> ends.add(null), ends::add)));
+        .execute(() -> engine.search(command, Callback.of(found -> ends.add(null), ends::add)));
     assertThat(world.runUntil(() -> !ends.isEmpty(), PATIENCE_NANOS)).isTrue();
     return ends.getFirst();
   }
@@ -220,7 +220,7 @@ final class SimulatedNode {
   }
 
   private interface Work {
-    void begin(StorageEngine engine, UUID table, Answer<Done, IOException> answer);
+    void begin(StorageEngine engine, UUID table, Callback<Done, IOException> answer);
   }
 
   private void forEachTable(Work work) {
@@ -231,7 +231,7 @@ final class SimulatedNode {
       work.begin(
           engine,
           table,
-          Answer.of(
+          Callback.of(
               ended -> done.incrementAndGet(),
               failure -> {
                 throw new AssertionError(failure);

@@ -1,6 +1,6 @@
 package io.quorate.simulation;
 
-import io.quorate.environment.Answer;
+import io.quorate.environment.Callback;
 import io.quorate.environment.Done;
 import io.quorate.environment.ObjectStore;
 import io.quorate.environment.simulated.SimulatedHost;
@@ -109,7 +109,7 @@ final class BackupClients extends SimulatedBackups implements Actor {
       BackupControl control = cluster.node(host).parts().backup().control();
       cluster
           .shard(host, 0)
-          .execute(() -> control.schedule(BackupSchedule.NONE, Answer.ended(() -> {})));
+          .execute(() -> control.schedule(BackupSchedule.NONE, Callback.ended(() -> {})));
     });
   }
 
@@ -151,7 +151,7 @@ final class BackupClients extends SimulatedBackups implements Actor {
   private void act(SimulatedHost host) {
     RunningNode node = cluster.node(host);
     BackupControl control = node.parts().backup().control();
-    Answer<Done, String> ignored = Answer.ended(() -> {});
+    Callback<Done, String> ignored = Callback.ended(() -> {});
     List<KeptBackup> kept = state().kept();
     String name = "manual" + world.random().nextInt(2);
     String victim = kept.isEmpty() ? name : RandomQuery.any(kept, world.random()).name();
@@ -164,7 +164,7 @@ final class BackupClients extends SimulatedBackups implements Actor {
             case 3, 4, 5, 6 -> control.delete(victim, true, ignored);
             case 7 -> control.cancel(ignored);
             default ->
-                node.engine().maintenance().compact(table.table().id(), Answer.ended(() -> {}));
+                node.engine().maintenance().compact(table.table().id(), Callback.ended(() -> {}));
           }
         });
   }

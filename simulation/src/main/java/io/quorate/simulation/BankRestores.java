@@ -1,6 +1,6 @@
 package io.quorate.simulation;
 
-import io.quorate.environment.Answer;
+import io.quorate.environment.Callback;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.environment.simulated.SimulatedWorld;
 import io.quorate.metadata.BackupOrder;
@@ -94,7 +94,7 @@ final class BankRestores implements Actor {
     if (run.cluster.serves(host)) {
       BackupOrder order = new BackupOrder("at" + run.world.elapsedNanos(), "", "", false, false);
       BackupControl control = run.cluster.node(host).parts().backup().control();
-      run.cluster.shard(host, 0).execute(() -> control.begin(order, Answer.ended(() -> {})));
+      run.cluster.shard(host, 0).execute(() -> control.begin(order, Callback.ended(() -> {})));
     }
   }
 

@@ -3,7 +3,7 @@ package io.quorate.simulation;
 import io.quorate.coordinator.request.RequestContext;
 import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.coordinator.request.SerialStatement;
-import io.quorate.environment.Answer;
+import io.quorate.environment.Callback;
 import io.quorate.environment.simulated.Linearizability;
 import io.quorate.environment.simulated.Linearizability.Action;
 import io.quorate.environment.simulated.Linearizability.Operation;
@@ -151,7 +151,7 @@ public final class ConditionalRegisters implements Actor {
         host,
         register,
         world.random().nextInt(2) == 0 ? ConsistencyLevel.SERIAL : ConsistencyLevel.QUORUM,
-        Answer.of(
+        Callback.of(
             value -> {
               lastSeen[register] = value;
               attempt.end(new Action.Read(value));
@@ -166,14 +166,14 @@ public final class ConditionalRegisters implements Actor {
       SimulatedHost host,
       int register,
       ConsistencyLevel level,
-      Answer<Long, RequestFailure> answer) {
+      Callback<Long, RequestFailure> answer) {
     cluster.request(
         host,
         coordinator ->
             coordinator.read(
                 KeyedTables.read(TABLE, register),
                 new RequestContext(level, cluster.deadline(REQUEST_NANOS)),
-                Answer.of(
+                Callback.of(
                     result -> answer.succeeded(Registers.value(result.fragment())),
                     answer::failed)));
   }
@@ -184,7 +184,7 @@ public final class ConditionalRegisters implements Actor {
         cluster,
         host,
         statement,
-        Answer.of(
+        Callback.of(
             outcome -> {
               if (outcome.applied()) {
                 applied++;
@@ -211,7 +211,7 @@ public final class ConditionalRegisters implements Actor {
       SimulatedCluster cluster,
       SimulatedHost host,
       Swap statement,
-      Answer<SerialStatement.Outcome, RequestFailure> answer) {
+      Callback<SerialStatement.Outcome, RequestFailure> answer) {
     UUID id = cluster.world().random().nextUuid();
     cluster.request(
         host,

@@ -3,7 +3,7 @@ package io.quorate.simulation;
 import io.quorate.coordinator.request.Coordinator.TableMutation;
 import io.quorate.coordinator.request.RequestContext;
 import io.quorate.coordinator.request.RequestFailure;
-import io.quorate.environment.Answer;
+import io.quorate.environment.Callback;
 import io.quorate.environment.Done;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.environment.simulated.SimulatedWorld;
@@ -109,7 +109,7 @@ public final class Counters implements Actor {
         host,
         counter,
         level,
-        Answer.of(
+        Callback.of(
             done -> {
               certain[counter] += level == ConsistencyLevel.QUORUM ? 1 : 0;
               cluster.story().count("increments");
@@ -123,7 +123,7 @@ public final class Counters implements Actor {
       SimulatedHost host,
       int counter,
       ConsistencyLevel level,
-      Answer<Done, RequestFailure> answer) {
+      Callback<Done, RequestFailure> answer) {
     byte[] increment =
         KeyedTables.row(TABLE, counter).cell(1, null, 1, KeyedTables.bigint(1)).endRow().finish();
     cluster.request(
@@ -174,7 +174,7 @@ public final class Counters implements Actor {
                   .read(
                       KeyedTables.read(TABLE, counter),
                       new RequestContext(ConsistencyLevel.ALL, cluster.deadline(READ_NANOS)),
-                      Answer.of(result -> found[0] = value(result), failure -> {})));
+                      Callback.of(result -> found[0] = value(result), failure -> {})));
       world.runUntil(() -> found[0] >= 0, cluster.limit(TimeUnit.SECONDS.toNanos(3)));
     }
     return found[0];

@@ -2,7 +2,7 @@ package io.quorate.simulation;
 
 import io.quorate.coordinator.repair.TableRepair;
 import io.quorate.coordinator.request.Coordinator;
-import io.quorate.environment.Answer;
+import io.quorate.environment.Callback;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.environment.simulated.SimulatedWorld;
 import io.quorate.metadata.schema.TableOptions;
@@ -126,7 +126,7 @@ final class DeletedRows implements Actor {
     SimulatedHost host = any();
     RunningNode node = cluster.process(host);
     if (node != null && !(sparesFirstNode && host == cluster.dataHosts().getFirst())) {
-      node.engine().maintenance().compact(TABLE_ID, Answer.ended(() -> {}));
+      node.engine().maintenance().compact(TABLE_ID, Callback.ended(() -> {}));
     }
   }
 

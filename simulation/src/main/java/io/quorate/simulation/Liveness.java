@@ -4,7 +4,7 @@ import io.quorate.coordinator.RingCoordinator;
 import io.quorate.coordinator.internode.ReplicaRefusal;
 import io.quorate.coordinator.lock.HeldIntent;
 import io.quorate.coordinator.lock.Participant;
-import io.quorate.environment.Answer;
+import io.quorate.environment.Callback;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.metadata.RepairRounds;
 import io.quorate.metadata.Transition;
@@ -141,7 +141,7 @@ final class Liveness {
   /** Returns an empty list after a refusal. A node refuses while it restores damaged registers. */
   private <T> List<T> ask(
       SimulatedHost host,
-      Consumer<Answer<List<T>, ReplicaRefusal>> question,
+      Consumer<Callback<List<T>, ReplicaRefusal>> question,
       Consumer<ReplicaRefusal> refused) {
     return run.result(
         Simulation.PROGRESS_SECONDS,
@@ -151,7 +151,7 @@ final class Liveness {
                 .shard(host, 0)
                 .execute(() ->
                     question.accept(
-                        Answer.of(then, refused.andThen(why -> then.accept(List.of()))))));
+                        Callback.of(then, refused.andThen(why -> then.accept(List.of()))))));
   }
 
   /** Waits for the hints and the repair rounds on which the last checks of the workloads rely. */
@@ -190,7 +190,7 @@ final class Liveness {
           && work.what()
               .matches("(repair rounds are paused|compaction is paused|flushes omit).*")) {
         run.story.tell(host.name() + " resumes its paused work");
-        engine.maintenance().compact(table, Answer.ended(() -> {}));
+        engine.maintenance().compact(table, Callback.ended(() -> {}));
       }
     }
   }

@@ -1,6 +1,6 @@
 package io.quorate.simulation;
 
-import io.quorate.environment.Answer;
+import io.quorate.environment.Callback;
 import io.quorate.environment.simulated.Linearizability;
 import io.quorate.environment.simulated.Linearizability.Action;
 import io.quorate.environment.simulated.Linearizability.Operation;
@@ -146,7 +146,7 @@ final class MetadataRegister implements Actor {
         host,
         new MetadataChange.AlterTable(before, after),
         PATIENCE_NANOS,
-        Answer.of(
+        Callback.of(
             outcome -> {
               boolean isApplied = outcome instanceof ChangeOutcome.Applied;
               cluster.story().count("metadata_swaps", isApplied ? 1 : 0);

@@ -1,6 +1,6 @@
 package io.quorate.simulation;
 
-import io.quorate.environment.Answer;
+import io.quorate.environment.Callback;
 import io.quorate.environment.Randomness;
 import io.quorate.environment.simulated.SimulatedWorld;
 import io.quorate.metadata.schema.TableMetadata;
@@ -68,8 +68,8 @@ final class PairedRows implements Actor {
     TableMetadata table = node.coordinator().metadata().table("lists", "pairs");
     if (table != null) {
       Runnable compact =
-          () -> node.engine().maintenance().compact(table.id(), Answer.ended(() -> {}));
-      node.engine().flush(table.id(), Answer.ended(compact));
+          () -> node.engine().maintenance().compact(table.id(), Callback.ended(() -> {}));
+      node.engine().flush(table.id(), Callback.ended(compact));
     }
   }
 

@@ -2,7 +2,7 @@ package io.quorate.simulation;
 
 import io.quorate.coordinator.RingCoordinator;
 import io.quorate.coordinator.request.RequestFailure;
-import io.quorate.environment.Answer;
+import io.quorate.environment.Callback;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.environment.simulated.SimulatedWorld;
 import io.quorate.metadata.MetadataChange;
@@ -118,7 +118,7 @@ final class SchemaClient implements Actor {
   }
 
   /** Ignores a failure. Its outcome is visible in the metadata, which other checks compare. */
-  private <T> Answer<T, RequestFailure> counted() {
-    return Answer.of(outcome -> cluster.story().count("schema_changes"), failure -> {});
+  private <T> Callback<T, RequestFailure> counted() {
+    return Callback.of(outcome -> cluster.story().count("schema_changes"), failure -> {});
   }
 }

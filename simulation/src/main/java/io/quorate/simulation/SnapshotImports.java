@@ -2,7 +2,7 @@ package io.quorate.simulation;
 
 import io.quorate.coordinator.replica.PurgeHorizon;
 import io.quorate.coordinator.request.Coordinator;
-import io.quorate.environment.Answer;
+import io.quorate.environment.Callback;
 import io.quorate.environment.Randomness;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.environment.simulated.SimulatedWorld;
@@ -175,8 +175,8 @@ final class SnapshotImports {
     node.core().shard().execute(() -> node.core().worker().start(steps));
   }
 
-  private <T> Answer<T, IOException> then(SimulatedHost host, Runnable next) {
-    return Answer.of(
+  private <T> Callback<T, IOException> then(SimulatedHost host, Runnable next) {
+    return Callback.of(
         result -> next.run(),
         failure -> story.tell(host.name() + " imports nothing: " + failure.getMessage()));
   }

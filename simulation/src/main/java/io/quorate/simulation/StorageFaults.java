@@ -1,6 +1,6 @@
 package io.quorate.simulation;
 
-import io.quorate.environment.Answer;
+import io.quorate.environment.Callback;
 import io.quorate.environment.FileSystem.Operation;
 import io.quorate.environment.Randomness;
 import io.quorate.environment.simulated.SimulatedBucket;
@@ -66,8 +66,9 @@ final class StorageFaults {
     UUID table = RandomQuery.any(tables, random).id();
     for (SimulatedHost host : cluster.serving()) {
       switch (random.nextInt(6)) {
-        case 0 -> cluster.node(host).engine().maintenance().compact(table, Answer.ended(() -> {}));
-        case 1, 2, 3 -> cluster.node(host).engine().flush(table, Answer.ended(() -> {}));
+        case 0 ->
+            cluster.node(host).engine().maintenance().compact(table, Callback.ended(() -> {}));
+        case 1, 2, 3 -> cluster.node(host).engine().flush(table, Callback.ended(() -> {}));
         default -> {}
       }
     }
@@ -114,7 +115,7 @@ final class StorageFaults {
             .toList();
     StorageEngine engine = cluster.node(victim).engine();
     if (files.isEmpty()) {
-      engine.flush(table, Answer.ended(() -> {}));
+      engine.flush(table, Callback.ended(() -> {}));
       return;
     }
     Path file = RandomQuery.any(files, random);
@@ -129,7 +130,7 @@ final class StorageFaults {
     if (isState) {
       run.faults.nodes.goAway(victim, false, random);
     } else {
-      engine.maintenance().verify(table, Answer.ended(() -> {}));
+      engine.maintenance().verify(table, Callback.ended(() -> {}));
     }
   }
 
@@ -185,7 +186,7 @@ final class StorageFaults {
               run.schema.tables().stream().map(TableMetadata::id),
               Stream.of(InternalTable.REGISTERS.id()))
           .forEach(
-              id -> cluster.node(host).engine().maintenance().verify(id, Answer.ended(() -> {})));
+              id -> cluster.node(host).engine().maintenance().verify(id, Callback.ended(() -> {})));
     }
   }
 

@@ -1,6 +1,6 @@
 package io.quorate.simulation;
 
-import io.quorate.environment.Answer;
+import io.quorate.environment.Callback;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.environment.simulated.SimulatedWorld;
 import io.quorate.metadata.MetadataChange;
@@ -51,7 +51,7 @@ final class BackupCluster extends SimulatedBackups {
     if (answers.contains(false)) {
       throw new IllegalStateException("a write has failed");
     }
-    serving().forEach(host -> cluster.node(host).engine().flushAll(Answer.ended(() -> {})));
+    serving().forEach(host -> cluster.node(host).engine().flushAll(Callback.ended(() -> {})));
     world.runFor(TimeUnit.SECONDS.toNanos(1));
   }
 }

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.coordinator.internode.Verb;
 import io.quorate.coordinator.write.BatchLog;
-import io.quorate.environment.Answer;
+import io.quorate.environment.Callback;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.environment.simulated.SimulatedWorld;
 import io.quorate.metadata.Feature;
@@ -215,7 +215,7 @@ class BackupCutTest {
           10 * MILLISECOND,
           then -> {
             send(insert(), () -> {});
-            cluster.node(host).engine().flushAll(Answer.ended(() -> {}));
+            cluster.node(host).engine().flushAll(Callback.ended(() -> {}));
             then.run();
           });
     }
@@ -318,7 +318,7 @@ class BackupCutTest {
   void aNodeThatCannotAddItsBatchesAsksForNoOtherCut() {
     start(Feature.KNOWN);
     holdAfterTheCut();
-    cluster.node(first).engine().dropTable(InternalTable.BATCH_LOG.id(), Answer.ended(() -> {}));
+    cluster.node(first).engine().dropTable(InternalTable.BATCH_LOG.id(), Callback.ended(() -> {}));
     world.runFor(SECOND);
     messages.heal();
     backups.await(

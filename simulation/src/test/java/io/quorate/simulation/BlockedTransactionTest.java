@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.netty.buffer.ByteBuf;
-import io.quorate.environment.Answer;
+import io.quorate.environment.Callback;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.node.api.TransactionAnswers.TransactionLoad;
 import io.quorate.node.monitor.TransactionStatus;
@@ -71,7 +71,7 @@ class BlockedTransactionTest {
             TransactionStatus.ask(
                 cluster.node(host).core(),
                 cluster.node(host).parts().data().serial(),
-                Answer.of(status -> answers.add(status.describe()), why -> {})));
+                Callback.of(status -> answers.add(status.describe()), why -> {})));
     rounds.await(() -> !answers.isEmpty());
     return answers.getFirst();
   }

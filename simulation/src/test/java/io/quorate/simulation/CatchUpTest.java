@@ -2,7 +2,7 @@ package io.quorate.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.environment.Answer;
+import io.quorate.environment.Callback;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.metadata.ChangeOutcome;
 import io.quorate.metadata.ClusterMetadata;
@@ -87,7 +87,7 @@ class CatchUpTest {
     nodes.world.runFor(TimeUnit.SECONDS.toNanos(15));
     nodes.write(nodes.first, key, 1, ConsistencyLevel.QUORUM);
 
-    nodes.cluster.node(others.getFirst()).engine().flushAll(Answer.ended(() -> {}));
+    nodes.cluster.node(others.getFirst()).engine().flushAll(Callback.ended(() -> {}));
     nodes.world.runFor(TimeUnit.SECONDS.toNanos(1));
     nodes.damage(others.getFirst(), nodes.table.table().id());
     nodes.restart(others.getLast());

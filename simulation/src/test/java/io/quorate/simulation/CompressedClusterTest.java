@@ -3,7 +3,7 @@ package io.quorate.simulation;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.environment.Answer;
+import io.quorate.environment.Callback;
 import io.quorate.environment.FileSystem.Operation;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.environment.simulated.SimulatedWorld;
@@ -67,9 +67,9 @@ class CompressedClusterTest {
   }
 
   private void compact() {
-    cluster.node(first).engine().flush(table(), Answer.ended(() -> {}));
+    cluster.node(first).engine().flush(table(), Callback.ended(() -> {}));
     world.runFor(SECONDS.toNanos(1));
-    cluster.node(first).engine().maintenance().compact(table(), Answer.ended(() -> {}));
+    cluster.node(first).engine().maintenance().compact(table(), Callback.ended(() -> {}));
     world.runFor(SECONDS.toNanos(1));
   }
 
@@ -110,7 +110,7 @@ class CompressedClusterTest {
         first,
         new MetadataChange.EnableFeatures(Feature.KNOWN),
         SECONDS.toNanos(5),
-        Answer.ended(() -> {}));
+        Callback.ended(() -> {}));
     world.runFor(SECONDS.toNanos(10));
 
     assertThat(sstables()).allMatch(SSTable::isStrong);
@@ -142,7 +142,7 @@ class CompressedClusterTest {
     execute("INSERT INTO ks.t (k, v) VALUES (0, 'fresh')");
     execute(
         "ALTER TABLE ks.t WITH compaction = {'class': 'UnifiedCompactionStrategy', 'enabled': false}");
-    cluster.node(first).engine().flush(table(), Answer.ended(() -> {}));
+    cluster.node(first).engine().flush(table(), Callback.ended(() -> {}));
     world.runFor(SECONDS.toNanos(10));
     List<Path> before = sstables().stream().map(SSTable::path).toList();
 
@@ -162,7 +162,7 @@ class CompressedClusterTest {
     restart(first);
 
     assertThat(execute("SELECT * FROM ks.t")).isInstanceOf(Response.Failure.class);
-    cluster.node(first).engine().maintenance().verify(table(), Answer.ended(() -> {}));
+    cluster.node(first).engine().maintenance().verify(table(), Callback.ended(() -> {}));
     world.runFor(SECONDS.toNanos(1));
     await(
         "the rows are back",

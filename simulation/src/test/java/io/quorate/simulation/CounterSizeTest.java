@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.fail;
 
 import io.quorate.coordinator.request.RequestContext;
-import io.quorate.environment.Answer;
+import io.quorate.environment.Callback;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.protocol.ConsistencyLevel;
@@ -66,7 +66,9 @@ class CounterSizeTest {
         coordinator -> {
           for (int key = 0; key < COUNTERS; key++) {
             coordinator.read(
-                KeyedTables.read(table, key), all, Answer.of(results::add, e -> fail(e.message())));
+                KeyedTables.read(table, key),
+                all,
+                Callback.of(results::add, e -> fail(e.message())));
           }
         });
     story.await(() -> results.size() == COUNTERS);

@@ -6,9 +6,9 @@ import io.quorate.coordinator.paxos.PaxosRegister;
 import io.quorate.coordinator.paxos.RegisterRows;
 import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.coordinator.request.SerialStatement;
-import io.quorate.environment.Answer;
+import io.quorate.environment.Callback;
 import io.quorate.environment.Shards;
-import io.quorate.environment.simulated.RecordedAnswer;
+import io.quorate.environment.simulated.RecordingCallback;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.environment.simulated.SimulatedWorld;
 import io.quorate.metadata.MetadataChange;
@@ -54,7 +54,7 @@ class DamagedInternalTablesTest {
   }
 
   private boolean swap(int register, long expected, long next) {
-    RecordedAnswer<SerialStatement.Outcome, RequestFailure> answer = new RecordedAnswer<>();
+    RecordingCallback<SerialStatement.Outcome, RequestFailure> answer = new RecordingCallback<>();
     ConditionalRegisters.swap(
         cluster, victim, new ConditionalRegisters.Swap(register, expected, next), answer);
     world.runUntil(() -> !answer.isOpen(), TimeUnit.SECONDS.toNanos(5));
@@ -68,7 +68,7 @@ class DamagedInternalTablesTest {
 
   private void damageAndHeal(UUID table, List<SimulatedHost> victims, Runnable meanwhile)
       throws IOException {
-    victims.forEach(host -> cluster.node(host).engine().flushAll(Answer.ended(() -> {})));
+    victims.forEach(host -> cluster.node(host).engine().flushAll(Callback.ended(() -> {})));
     world.runFor(TimeUnit.SECONDS.toNanos(2));
     for (SimulatedHost host : victims) {
       host.kill();
@@ -82,7 +82,7 @@ class DamagedInternalTablesTest {
     world.runUntil(() -> victims.stream().allMatch(cluster::serves), TimeUnit.SECONDS.toNanos(20));
     List<StorageEngine> engines =
         victims.stream().map(host -> cluster.node(host).engine()).toList();
-    engines.forEach(engine -> engine.maintenance().verify(table, Answer.ended(() -> {})));
+    engines.forEach(engine -> engine.maintenance().verify(table, Callback.ended(() -> {})));
     assertThat(
             world.runUntil(
                 () ->
@@ -101,7 +101,7 @@ class DamagedInternalTablesTest {
     byte[] key = new ConditionalRegisters.Swap(register, 0, 0).key();
     ReadCommand read =
         new ReadCommand(InternalTable.REGISTERS.id(), Murmur3.token(key), key, ReadLimits.all(0));
-    RecordedAnswer<ReadResult, ReadFailure> answer = new RecordedAnswer<>();
+    RecordingCallback<ReadResult, ReadFailure> answer = new RecordingCallback<>();
     cluster
         .shard(victim, Shards.ownerIndex(read.token(), 2))
         .execute(() -> cluster.node(victim).engine().read(read, answer));

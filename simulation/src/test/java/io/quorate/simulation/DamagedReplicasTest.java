@@ -2,7 +2,7 @@ package io.quorate.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.environment.Answer;
+import io.quorate.environment.Callback;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.environment.simulated.SimulatedWorld;
 import io.quorate.metadata.MetadataChange;
@@ -43,7 +43,7 @@ class DamagedReplicasTest {
     SimulatedHost first = cluster.hosts().getFirst();
     rows.write(first, 1, 7, 1_800_000_000_000_000L, ConsistencyLevel.ALL, isDone -> {});
     world.runFor(TimeUnit.SECONDS.toNanos(2));
-    cluster.hosts().forEach(host -> cluster.node(host).engine().flushAll(Answer.ended(() -> {})));
+    cluster.hosts().forEach(host -> cluster.node(host).engine().flushAll(Callback.ended(() -> {})));
     world.runFor(TimeUnit.SECONDS.toNanos(2));
   }
 
@@ -55,7 +55,7 @@ class DamagedReplicasTest {
           victim.disk().flipBit(file, 80);
         }
       }
-      cluster.node(victim).engine().maintenance().verify(TABLE, Answer.ended(() -> {}));
+      cluster.node(victim).engine().maintenance().verify(TABLE, Callback.ended(() -> {}));
     }
     world.runFor(TimeUnit.SECONDS.toNanos(60));
     return victims.stream()

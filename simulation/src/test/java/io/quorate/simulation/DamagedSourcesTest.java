@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.coordinator.request.SerialStatement;
-import io.quorate.environment.simulated.RecordedAnswer;
+import io.quorate.environment.simulated.RecordingCallback;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.metadata.MetadataChange.BeginTransition;
 import io.quorate.metadata.MetadataChange.CancelTransition;
@@ -57,7 +57,7 @@ class DamagedSourcesTest {
   }
 
   private boolean swap(int register, long expected) {
-    RecordedAnswer<SerialStatement.Outcome, RequestFailure> answer = new RecordedAnswer<>();
+    RecordingCallback<SerialStatement.Outcome, RequestFailure> answer = new RecordingCallback<>();
     ConditionalRegisters.swap(
         nodes.cluster,
         nodes.first,

@@ -3,7 +3,7 @@ package io.quorate.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.coordinator.repair.TableRepair;
-import io.quorate.environment.Answer;
+import io.quorate.environment.Callback;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.environment.simulated.SimulatedWorld;
 import io.quorate.metadata.ClusterMetadata;
@@ -170,7 +170,7 @@ class ExpiryDuringAbsenceTest {
     for (int i = 0; i < 6; i++) {
       runFor(10);
       for (SimulatedHost host : cluster.hosts().subList(0, 2)) {
-        cluster.node(host).engine().maintenance().compact(table().id(), Answer.ended(() -> {}));
+        cluster.node(host).engine().maintenance().compact(table().id(), Callback.ended(() -> {}));
       }
     }
     cluster.start(absent);

@@ -6,7 +6,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.quorate.coordinator.internode.Verb;
-import io.quorate.environment.Answer;
+import io.quorate.environment.Callback;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.environment.simulated.SimulatedWorld;
 import io.quorate.metadata.schema.InternalTable;
@@ -236,7 +236,7 @@ final class FeedCluster {
   }
 
   void flush(SimulatedHost host) {
-    cluster.node(host).engine().flushAll(Answer.ended(() -> {}));
+    cluster.node(host).engine().flushAll(Callback.ended(() -> {}));
     run(200);
   }
 
@@ -264,7 +264,7 @@ final class FeedCluster {
         .node(host)
         .engine()
         .maintenance()
-        .verify(InternalTable.FEED.id(), Answer.ended(() -> {}));
+        .verify(InternalTable.FEED.id(), Callback.ended(() -> {}));
     run(8_000);
   }
 }

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
 import io.quorate.coordinator.internode.Verb;
-import io.quorate.environment.Answer;
+import io.quorate.environment.Callback;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.metadata.MetadataChange;
 import io.quorate.metadata.RestoreOrder.PresentRows;
@@ -270,7 +270,7 @@ class FeedGapsTest {
         new FeedCluster(false, cluster -> cluster.setBackups(SimulatedBackups.config(0)));
     for (var each : prepareImports(nodes).entrySet()) {
       if (hasEnded) {
-        each.getKey().begin(each.getValue(), Answer.ended(() -> {}));
+        each.getKey().begin(each.getValue(), Callback.ended(() -> {}));
       } else {
         each.getValue().targets().confirm();
       }
@@ -301,7 +301,7 @@ class FeedGapsTest {
     nodes.catchUp(nodes.c);
     begun.forEach((imports, request) -> {
       assertThatIOException().isThrownBy(request.targets()::confirm).withMessageContaining("miss");
-      imports.begin(request, Answer.ended(() -> {}));
+      imports.begin(request, Callback.ended(() -> {}));
     });
     nodes.run(5_000);
     nodes.catchUp(nodes.c); // no rows were added, so no node counts as lost

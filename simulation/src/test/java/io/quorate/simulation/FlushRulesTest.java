@@ -2,11 +2,11 @@ package io.quorate.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.environment.Answer;
+import io.quorate.environment.Callback;
 import io.quorate.environment.Environment;
 import io.quorate.environment.FileSystem.Operation;
 import io.quorate.environment.Shard;
-import io.quorate.environment.simulated.RecordedAnswer;
+import io.quorate.environment.simulated.RecordingCallback;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.environment.simulated.SimulatedWorld;
 import io.quorate.protocol.ConsistencyLevel;
@@ -95,8 +95,8 @@ class FlushRulesTest {
     boolean losesPowerAt(int operation, boolean sharesRecord) throws IOException {
       open();
       engine.prepareFirstWrite();
-      engine.createTable(FLUSHED, TableSettings.DEFAULT, new RecordedAnswer<>());
-      engine.createTable(OTHER, TableSettings.DEFAULT, new RecordedAnswer<>());
+      engine.createTable(FLUSHED, TableSettings.DEFAULT, new RecordingCallback<>());
+      engine.createTable(OTHER, TableSettings.DEFAULT, new RecordingCallback<>());
       world.runFor(100 * MILLISECOND);
       List<Mutation> record =
           sharesRecord ? List.of(rows(FLUSHED, 1), rows(OTHER, 1)) : List.of(rows(FLUSHED, 200));
@@ -106,7 +106,7 @@ class FlushRulesTest {
       world.runFor(sharesRecord ? MILLISECOND : 100 * MILLISECOND);
 
       host.disk().losePowerAt(operation);
-      engine.flush(FLUSHED, new RecordedAnswer<>());
+      engine.flush(FLUSHED, new RecordingCallback<>());
       world.runFor(100 * MILLISECOND);
       boolean hasLostPower = !host.isUp();
       host.disk().cancelPowerLoss();
@@ -162,8 +162,8 @@ class FlushRulesTest {
           answer -> engine.hasEntriesIn(table, List.of(TokenRange.ALL), answer::succeeded));
     }
 
-    private <T> T result(Consumer<Answer<T, IOException>> request) {
-      RecordedAnswer<T, IOException> answer = new RecordedAnswer<>();
+    private <T> T result(Consumer<Callback<T, IOException>> request) {
+      RecordingCallback<T, IOException> answer = new RecordingCallback<>();
       request.accept(answer);
       world.runFor(100 * MILLISECOND);
       return answer.value();

@@ -8,7 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.quorate.coordinator.paxos.RegisterRows;
 import io.quorate.environment.FileSystem.Operation;
 import io.quorate.environment.Shards;
-import io.quorate.environment.simulated.RecordedAnswer;
+import io.quorate.environment.simulated.RecordingCallback;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.MetadataChange;
@@ -153,7 +153,7 @@ class GainedRangesTest {
     ReadLimits all = ReadLimits.all(nodes.cluster.wallSeconds(host));
     ReadCommand read =
         new ReadCommand(InternalTable.REGISTERS.id(), token, KeyedTables.key(key), all);
-    RecordedAnswer<ReadResult, ReadFailure> found = new RecordedAnswer<>();
+    RecordingCallback<ReadResult, ReadFailure> found = new RecordingCallback<>();
     nodes
         .cluster
         .shard(host, Shards.ownerIndex(token, 2))

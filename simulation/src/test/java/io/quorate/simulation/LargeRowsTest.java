@@ -3,7 +3,7 @@ package io.quorate.simulation;
 import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.environment.Answer;
+import io.quorate.environment.Callback;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.environment.simulated.SimulatedWorld;
 import io.quorate.node.RunningNode;
@@ -317,7 +317,7 @@ class LargeRowsTest {
         UUID table = node.coordinator().metadata().table("k", "t").id();
         cluster
             .shard(host, 0)
-            .execute(() -> node.core().engine().flush(table, Answer.ended(() -> {})));
+            .execute(() -> node.core().engine().flush(table, Callback.ended(() -> {})));
       }
     }
     world.runFor(TimeUnit.SECONDS.toNanos(1));

@@ -3,7 +3,7 @@ package io.quorate.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.environment.Done;
-import io.quorate.environment.simulated.RecordedAnswer;
+import io.quorate.environment.simulated.RecordingCallback;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.environment.simulated.SimulatedWorld;
 import io.quorate.metadata.ClusterMetadata;
@@ -74,7 +74,7 @@ class NewDatacenterTest {
   private void addEmptyDatacenter() {
     addDatacenter();
     for (SimulatedHost host : newNodes) {
-      RecordedAnswer<Done, IOException> emptied = new RecordedAnswer<>();
+      RecordingCallback<Done, IOException> emptied = new RecordingCallback<>();
       ClusterMetadata metadata = cluster.node(host).coordinator().metadata();
       for (TableMetadata table :
           Objects.requireNonNull(metadata.keyspace(Registers.KEYSPACE)).tables().values()) {

@@ -3,7 +3,7 @@ package io.quorate.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.coordinator.repair.TableRepair;
-import io.quorate.environment.Answer;
+import io.quorate.environment.Callback;
 import io.quorate.environment.Done;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.environment.simulated.SimulatedWorld;
@@ -167,9 +167,9 @@ class ParallelJobsTest {
       return answers.getFirst();
     }
 
-    private void complete(Consumer<Answer<Done, IOException>> work) {
+    private void complete(Consumer<Callback<Done, IOException>> work) {
       List<Object> ended = new ArrayList<>();
-      work.accept(Answer.of(ended::add, ended::add));
+      work.accept(Callback.of(ended::add, ended::add));
       await(() -> !ended.isEmpty());
       assertThat(ended).containsExactly(Done.DONE);
     }

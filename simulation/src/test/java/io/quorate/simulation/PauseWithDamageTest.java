@@ -3,7 +3,7 @@ package io.quorate.simulation;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.environment.Answer;
+import io.quorate.environment.Callback;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.metadata.schema.InternalTable;
 import io.quorate.simulation.cluster.Accounts;
@@ -70,7 +70,7 @@ class PauseWithDamageTest {
                 .node(last)
                 .engine()
                 .maintenance()
-                .verify(registers, Answer.ended(() -> {})));
+                .verify(registers, Callback.ended(() -> {})));
 
     client.execute(nodes.first, "DROP KEYSPACE bank");
 

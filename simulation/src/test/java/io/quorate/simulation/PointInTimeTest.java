@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.coordinator.request.RequestFailure;
-import io.quorate.environment.Answer;
 import io.quorate.environment.Bucket;
+import io.quorate.environment.Callback;
 import io.quorate.environment.Done;
 import io.quorate.environment.MissingKeyException;
 import io.quorate.environment.ObjectStore;
@@ -679,16 +679,16 @@ class PointInTimeTest {
     assertThat(world.runUntil(condition, 120 * SECOND)).as("seed %d", world.seed()).isTrue();
   }
 
-  private <T, F> void run(Consumer<Answer<T, F>> work) {
+  private <T, F> void run(Consumer<Callback<T, F>> work) {
     run(cluster.hosts().getFirst(), work);
   }
 
-  private <T, F> void run(SimulatedHost host, Consumer<Answer<T, F>> work) {
+  private <T, F> void run(SimulatedHost host, Consumer<Callback<T, F>> work) {
     List<String> ended = new ArrayList<>();
     cluster
         .shard(host, 0)
         .execute(() ->
-            work.accept(Answer.of(done -> ended.add(""), failure -> ended.add("" + failure))));
+            work.accept(Callback.of(done -> ended.add(""), failure -> ended.add("" + failure))));
     await(() -> !ended.isEmpty());
     assertThat(ended).containsExactly("");
   }

@@ -2,7 +2,7 @@ package io.quorate.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.environment.Answer;
+import io.quorate.environment.Callback;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.environment.simulated.SimulatedWorld;
 import io.quorate.metadata.MetadataChange;
@@ -57,7 +57,7 @@ class PurgeAtStartTest {
             .node(host)
             .engine()
             .maintenance()
-            .compact(rows.table().id(), Answer.ended(() -> {}));
+            .compact(rows.table().id(), Callback.ended(() -> {}));
         world.runFor(MINUTE_NANOS);
         host.kill();
         cluster.start(host);

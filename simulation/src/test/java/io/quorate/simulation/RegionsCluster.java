@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.coordinator.internode.ReplicaRefusal;
 import io.quorate.coordinator.lock.HeldIntent;
-import io.quorate.environment.simulated.RecordedAnswer;
+import io.quorate.environment.simulated.RecordingCallback;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.environment.simulated.SimulatedPipe;
 import io.quorate.environment.simulated.SimulatedWorld;
@@ -204,7 +204,7 @@ final class RegionsCluster {
   int intents() {
     int count = 0;
     for (SimulatedHost host : cluster.serving()) {
-      RecordedAnswer<List<HeldIntent>, ReplicaRefusal> answer = new RecordedAnswer<>();
+      RecordingCallback<List<HeldIntent>, ReplicaRefusal> answer = new RecordingCallback<>();
       cluster
           .shard(host, 0)
           .execute(() -> cluster.node(host).coordinator().serial().intents(answer));

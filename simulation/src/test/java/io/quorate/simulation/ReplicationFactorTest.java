@@ -2,7 +2,7 @@ package io.quorate.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.environment.Answer;
+import io.quorate.environment.Callback;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.metadata.ChangeOutcome;
 import io.quorate.metadata.ClusterMetadata;
@@ -91,7 +91,10 @@ class ReplicationFactorTest {
   private static void change(StoryCluster nodes, MetadataChange change) {
     List<Object> outcomes = new ArrayList<>();
     nodes.cluster.propose(
-        nodes.first, change, TimeUnit.SECONDS.toNanos(10), Answer.of(outcomes::add, outcomes::add));
+        nodes.first,
+        change,
+        TimeUnit.SECONDS.toNanos(10),
+        Callback.of(outcomes::add, outcomes::add));
     nodes.await(() -> !outcomes.isEmpty() && !nodes.cluster.metadata(nodes.first).isChanging());
     assertThat(outcomes).hasOnlyElementsOfType(ChangeOutcome.Applied.class);
   }

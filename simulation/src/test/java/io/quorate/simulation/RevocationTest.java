@@ -3,7 +3,7 @@ package io.quorate.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.coordinator.RingCoordinator;
-import io.quorate.environment.Answer;
+import io.quorate.environment.Callback;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.environment.simulated.SimulatedWorld;
 import io.quorate.metadata.ChangeOutcome;
@@ -106,7 +106,7 @@ class RevocationTest {
       cluster
           .shard(first, 1)
           .execute(
-              () -> coordinator.change(change, deadline, Answer.of(answers::add, answers::add)));
+              () -> coordinator.change(change, deadline, Callback.of(answers::add, answers::add)));
       await(() -> !answers.isEmpty());
       assertThat(answers.getFirst()).isInstanceOf(ChangeOutcome.Applied.class);
       List<List<NodeInfo>> down = new ArrayList<>();
@@ -115,7 +115,7 @@ class RevocationTest {
       }
       cluster
           .shard(first, 1)
-          .execute(() -> coordinator.awaitAdoption(deadline, Answer.of(down::add, answers::add)));
+          .execute(() -> coordinator.awaitAdoption(deadline, Callback.of(down::add, answers::add)));
       await(() -> !down.isEmpty());
       return down.getFirst();
     }

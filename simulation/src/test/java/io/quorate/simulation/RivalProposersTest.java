@@ -10,7 +10,7 @@ import io.quorate.coordinator.lock.Step;
 import io.quorate.coordinator.lock.StepReply;
 import io.quorate.coordinator.paxos.ForwardedSteps;
 import io.quorate.coordinator.paxos.PaxosRequest.Partition;
-import io.quorate.environment.Answer;
+import io.quorate.environment.Callback;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.simulation.cluster.SimulatedCluster;
@@ -64,6 +64,6 @@ class RivalProposersTest {
                     new LockTable.Sender(Hop.LAST, ForwardedSteps.MAX_LEASE_NANOS),
                     metadata.epoch(),
                     Long.MAX_VALUE,
-                    Answer.of(replies::add, refusal -> fail(refusal.why()))));
+                    Callback.of(replies::add, refusal -> fail(refusal.why()))));
   }
 }

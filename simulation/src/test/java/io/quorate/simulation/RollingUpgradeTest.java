@@ -2,7 +2,7 @@ package io.quorate.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.environment.Answer;
+import io.quorate.environment.Callback;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.environment.simulated.SimulatedWorld;
 import io.quorate.metadata.ChangeOutcome;
@@ -91,7 +91,7 @@ class RollingUpgradeTest {
                 .change(
                     new MetadataChange.EnableFeatures(NEW),
                     deadline,
-                    Answer.of(heard::add, failure -> {})));
+                    Callback.of(heard::add, failure -> {})));
     await("an answer", () -> !heard.isEmpty());
     return heard.getFirst();
   }

@@ -1,6 +1,6 @@
 package io.quorate.simulation;
 
-import io.quorate.environment.Answer;
+import io.quorate.environment.Callback;
 import io.quorate.environment.Done;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.environment.simulated.SimulatedWorld;
@@ -140,10 +140,10 @@ final class RoundsCluster {
     atEachNode((engine, done) -> engine.maintenance().compact(InternalTable.REGISTERS.id(), done));
   }
 
-  private void atEachNode(BiConsumer<StorageEngine, Answer<Done, IOException>> work) {
+  private void atEachNode(BiConsumer<StorageEngine, Callback<Done, IOException>> work) {
     for (SimulatedHost host : cluster.hosts().stream().filter(cluster::serves).toList()) {
       List<Boolean> ended = new ArrayList<>();
-      work.accept(cluster.node(host).engine(), Answer.ended(() -> ended.add(true)));
+      work.accept(cluster.node(host).engine(), Callback.ended(() -> ended.add(true)));
       await(() -> !ended.isEmpty());
     }
   }
@@ -173,7 +173,7 @@ final class RoundsCluster {
   /** Damages each SSTable of a table, and returns when the node has noticed it. */
   void damage(SimulatedHost host, UUID tableId) throws IOException {
     flipBits(host, tableId);
-    cluster.node(host).engine().maintenance().verify(tableId, Answer.ended(() -> {}));
+    cluster.node(host).engine().maintenance().verify(tableId, Callback.ended(() -> {}));
     await(() -> isDamaged(host));
   }
 

@@ -2,7 +2,7 @@ package io.quorate.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.environment.Answer;
+import io.quorate.environment.Callback;
 import io.quorate.environment.FileSystem;
 import io.quorate.environment.Invariant;
 import io.quorate.environment.Shard;
@@ -115,7 +115,7 @@ class SetAsideWorkTest {
     bytes[bytes.length - 14] = (byte) 0xFF; // the flags of the cell
     applyOnFirst(bytes);
     assertThat(problems()).contains("k.t, partition bad: a write cannot be applied");
-    cluster.node(first).engine().flush(table, Answer.ended(() -> {}));
+    cluster.node(first).engine().flush(table, Callback.ended(() -> {}));
     runFor(1);
     restart();
 
@@ -152,7 +152,7 @@ class SetAsideWorkTest {
     run("SELECT v FROM k.t");
     long horizonSeconds = metadata().repairRounds().horizonSeconds();
 
-    cluster.node(first).engine().maintenance().scrub(table, Answer.ended(() -> {}));
+    cluster.node(first).engine().maintenance().scrub(table, Callback.ended(() -> {}));
     runFor(90);
 
     assertThat(problems()).isEmpty();

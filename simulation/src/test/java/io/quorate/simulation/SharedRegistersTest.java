@@ -12,7 +12,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.coordinator.internode.Verb;
 import io.quorate.coordinator.paxos.RegisterRows;
 import io.quorate.environment.Shards;
-import io.quorate.environment.simulated.RecordedAnswer;
+import io.quorate.environment.simulated.RecordingCallback;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.metadata.schema.InternalTable;
 import io.quorate.protocol.ConsistencyLevel;
@@ -105,7 +105,7 @@ class SharedRegistersTest {
     byte[] key = ByteBuffer.allocate(Integer.BYTES).putInt(row).array();
     ReadCommand read =
         new ReadCommand(InternalTable.REGISTERS.id(), Murmur3.token(key), key, ReadLimits.all(0));
-    RecordedAnswer<ReadResult, ReadFailure> answer = new RecordedAnswer<>();
+    RecordingCallback<ReadResult, ReadFailure> answer = new RecordingCallback<>();
     regions
         .cluster
         .shard(e, Shards.ownerIndex(read.token(), 2))

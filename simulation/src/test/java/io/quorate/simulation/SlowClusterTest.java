@@ -4,7 +4,7 @@ import static io.quorate.protocol.ConsistencyLevel.QUORUM;
 import static io.quorate.protocol.ConsistencyLevel.SERIAL;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.environment.Answer;
+import io.quorate.environment.Callback;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.metadata.BackupOrder;
 import io.quorate.metadata.KeptBackup;
@@ -90,7 +90,7 @@ class SlowClusterTest {
     cluster
         .shard(first, 0)
         .execute(() ->
-            cluster.node(first).parts().backup().control().begin(order, Answer.ended(() -> {})));
+            cluster.node(first).parts().backup().control().begin(order, Callback.ended(() -> {})));
 
     await(regions, "backup", () -> !cluster.metadata().backups().kept().isEmpty());
     return cluster.metadata().backups().kept().getFirst();
@@ -133,7 +133,7 @@ class SlowClusterTest {
     cluster
         .shard(first, 0)
         .execute(() ->
-            cluster.node(first).parts().backup().control().begin(order, Answer.ended(() -> {})));
+            cluster.node(first).parts().backup().control().begin(order, Callback.ended(() -> {})));
     await(regions, "backup", () -> !cluster.metadata().backups().kept().isEmpty());
 
     Exports folder = new BackupFolder(cluster.node(first).parts().backup().store(), "").exports();

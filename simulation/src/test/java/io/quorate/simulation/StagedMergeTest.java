@@ -2,7 +2,7 @@ package io.quorate.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.environment.Answer;
+import io.quorate.environment.Callback;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.environment.simulated.SimulatedWorld;
 import io.quorate.protocol.ConsistencyLevel;
@@ -80,7 +80,7 @@ class StagedMergeTest {
     Maintenance maintenance = cluster.node(host).engine().maintenance();
     long writtenBytes = maintenance.stats().writtenBytes();
     long completed = maintenance.stats().completed();
-    maintenance.compact(table(), Answer.ended(() -> {}));
+    maintenance.compact(table(), Callback.ended(() -> {}));
     assertThat(
             world.runUntil(() -> maintenance.stats().writtenBytes() > writtenBytes, PATIENCE_NANOS))
         .isTrue();
@@ -102,7 +102,7 @@ class StagedMergeTest {
 
   private void flush() {
     List<Boolean> ends = new ArrayList<>();
-    cluster.node(host).engine().flush(table(), Answer.ended(() -> ends.add(true)));
+    cluster.node(host).engine().flush(table(), Callback.ended(() -> ends.add(true)));
     world.runUntil(() -> !ends.isEmpty(), PATIENCE_NANOS);
   }
 

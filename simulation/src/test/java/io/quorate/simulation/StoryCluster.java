@@ -3,7 +3,7 @@ package io.quorate.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.fail;
 
-import io.quorate.environment.Answer;
+import io.quorate.environment.Callback;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.environment.simulated.SimulatedWorld;
 import io.quorate.protocol.ConsistencyLevel;
@@ -99,9 +99,9 @@ final class StoryCluster {
     StorageEngine engine = cluster.node(host).engine();
     UUID table = cluster.metadata(host).table("k", "t").id();
     List<String> done = new ArrayList<>();
-    engine.flushAll(Answer.of(_ -> done.add("flush"), e -> fail(e)));
+    engine.flushAll(Callback.of(_ -> done.add("flush"), e -> fail(e)));
     await(() -> done.size() == 1);
-    engine.maintenance().compact(table, Answer.of(_ -> done.add("compaction"), e -> fail(e)));
+    engine.maintenance().compact(table, Callback.of(_ -> done.add("compaction"), e -> fail(e)));
     await(() -> done.size() == 2);
   }
 }

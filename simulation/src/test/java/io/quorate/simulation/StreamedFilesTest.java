@@ -7,13 +7,13 @@ import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.buffer.ByteBuf;
-import io.quorate.environment.Answer;
+import io.quorate.environment.Callback;
 import io.quorate.environment.Done;
 import io.quorate.environment.Endpoint;
 import io.quorate.environment.Messaging;
 import io.quorate.environment.Shards;
 import io.quorate.environment.encrypted.KeySource;
-import io.quorate.environment.simulated.RecordedAnswer;
+import io.quorate.environment.simulated.RecordingCallback;
 import io.quorate.environment.simulated.Seeds;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.environment.simulated.SimulatedWorld;
@@ -164,7 +164,7 @@ class StreamedFilesTest {
         if (row % 100 == 99) {
           cluster
               .hosts()
-              .forEach(host -> cluster.node(host).engine().flush(table, Answer.ended(() -> {})));
+              .forEach(host -> cluster.node(host).engine().flush(table, Callback.ended(() -> {})));
         }
       }
       // The tombstones are in memtables, and most of their rows in SSTables.
@@ -233,7 +233,7 @@ class StreamedFilesTest {
         return false;
       }
       StorageEngine engine = cluster.node(host).engine();
-      RecordedAnswer<Done, IOException> verified = new RecordedAnswer<>();
+      RecordingCallback<Done, IOException> verified = new RecordingCallback<>();
       engine.maintenance().verify(table, verified);
       List<Boolean> hasOthers = new ArrayList<>();
       engine.hasEntriesIn(table, TokenRange.complement(owned(host)), hasOthers::add);
@@ -262,7 +262,7 @@ class StreamedFilesTest {
     }
 
     private String read(SimulatedHost host, long token, byte[] key) {
-      RecordedAnswer<ReadResult, ReadFailure> answer = new RecordedAnswer<>();
+      RecordingCallback<ReadResult, ReadFailure> answer = new RecordingCallback<>();
       ReadCommand command =
           new ReadCommand(table, token, key, ReadLimits.all(cluster.wallSeconds(host)));
       cluster
@@ -279,7 +279,7 @@ class StreamedFilesTest {
         case SOURCE_LOSES_POWER -> losePower(source);
         case SOURCE_FILE_DAMAGED -> damageFile(source);
         case SOURCE_COMPACTS ->
-            cluster.process(source).engine().maintenance().compact(table, Answer.ended(() -> {}));
+            cluster.process(source).engine().maintenance().compact(table, Callback.ended(() -> {}));
         case CHUNK_DAMAGED -> {
           int last = chunk.writerIndex() - 1;
           if (last > ENDS_PART_AT) {

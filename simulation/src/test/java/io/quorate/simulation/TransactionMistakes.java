@@ -236,7 +236,7 @@ final class TransactionMistakes {
               "NEW_OWNER_LACKS_THE_LIST",
               TransactionRace.INTENT_MOVES,
               "coordinator.paxos.Acceptor",
-              "Answer<Done, ReplicaRefusal> back =",
+              "Callback<Done, ReplicaRefusal> back =",
               "if (ON) { answer.succeeded(Done.DONE); return; } $"),
           new PlantedMistake(
               "transactions.RESTORE_COMPLETES_NOTHING",

@@ -16,7 +16,7 @@ import io.quorate.coordinator.lock.Step.Resolve;
 import io.quorate.coordinator.lock.Step.Stage;
 import io.quorate.coordinator.lock.Step.Validate;
 import io.quorate.cql.functions.TimeUuids;
-import io.quorate.environment.Answer;
+import io.quorate.environment.Callback;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.metadata.BackupOrder;
 import io.quorate.metadata.RestoreScope;
@@ -411,7 +411,7 @@ enum TransactionRace {
         BackupOrder order = new BackupOrder("first", "", "", false, false);
         race.cluster
             .shard(race.coordinator, 0)
-            .execute(() -> node.parts().backup().control().begin(order, Answer.ended(() -> {})));
+            .execute(() -> node.parts().backup().control().begin(order, Callback.ended(() -> {})));
         race.run(2_000);
         resolutions.open();
         race.await(() -> !node.coordinator().metadata().backups().kept().isEmpty());
@@ -612,8 +612,9 @@ enum TransactionRace {
 
   private static void compact(RaceCluster race, SimulatedHost host) {
     var engine = race.cluster.node(host).engine();
-    Runnable compact = () -> engine.maintenance().compact(race.a.tableId(), Answer.ended(() -> {}));
-    engine.flush(race.a.tableId(), Answer.ended(compact));
+    Runnable compact =
+        () -> engine.maintenance().compact(race.a.tableId(), Callback.ended(() -> {}));
+    engine.flush(race.a.tableId(), Callback.ended(compact));
     race.run(500);
   }
 

@@ -3,7 +3,7 @@ package io.quorate.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.fail;
 
-import io.quorate.environment.Answer;
+import io.quorate.environment.Callback;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.node.backup.BackupFolder;
 import io.quorate.protocol.ConsistencyLevel;
@@ -362,7 +362,7 @@ class WrongClockTest {
         .engine()
         .snapshots()
         .create(
-            new Snapshots.Request("s", "", 0, 60_000, origin, Map.of()), Answer.ended(() -> {}));
+            new Snapshots.Request("s", "", 0, 60_000, origin, Map.of()), Callback.ended(() -> {}));
     nodes.runFor(1);
     nodes.last.kill();
     nodes.last.jumpClock(ERROR_MICROS);
@@ -375,7 +375,7 @@ class WrongClockTest {
           .node(nodes.last)
           .engine()
           .snapshots()
-          .exists("s", Answer.of(exists::add, e -> fail(e)));
+          .exists("s", Callback.of(exists::add, e -> fail(e)));
       nodes.runFor(seconds);
     }
     assertThat(exists).containsExactly(true, false);

@@ -1,6 +1,6 @@
 package io.quorate.sstable;
 
-import io.quorate.environment.Answer;
+import io.quorate.environment.Callback;
 import io.quorate.environment.Clock;
 import io.quorate.environment.CorruptFileException;
 import io.quorate.environment.Environment;
@@ -161,7 +161,7 @@ final class EngineShard {
    * @param copiedBytes size of the rows that the read has copied from memtables
    */
   void readOnPool(
-      List<SSTable> tables, long copiedBytes, Answer<?, ReadFailure> answer, Runnable read) {
+      List<SSTable> tables, long copiedBytes, Callback<?, ReadFailure> answer, Runnable read) {
     readInSteps(
         false,
         tables,
@@ -183,7 +183,7 @@ final class EngineShard {
       boolean isLong,
       List<SSTable> tables,
       long heldBytes,
-      Answer<?, ReadFailure> answer,
+      Callback<?, ReadFailure> answer,
       BooleanSupplier step) {
     if (waitingReadBytes.get()
         >= Math.max(shard.scaled(LEAST_WAITING_BYTES), memoryLimitBytes / 4)) {
@@ -649,7 +649,7 @@ final class EngineShard {
    * Returns the memtables for a read of some tokens. Returns null after it has refused the read.
    */
   @Nullable TableShard readable(
-      UUID tableId, long firstToken, long lastToken, Answer<?, ReadFailure> answer) {
+      UUID tableId, long firstToken, long lastToken, Callback<?, ReadFailure> answer) {
     TableShard table = table(tableId);
     if (table == null) {
       answer.failed(unknown(tableId));
@@ -671,7 +671,7 @@ final class EngineShard {
     return table;
   }
 
-  void read(ReadCommand command, Answer<ReadResult, ReadFailure> answer) {
+  void read(ReadCommand command, Callback<ReadResult, ReadFailure> answer) {
     Invariant.check(shard.isCurrent(), "a read runs on the shard that owns its token");
     TableShard table = readable(command.tableId(), command.token(), command.token(), answer);
     if (table == null) {
@@ -713,7 +713,7 @@ final class EngineShard {
   }
 
   /** Answers a read that failed with a disk error, and quarantines a damaged SSTable. */
-  void readFailed(Table table, IOException failure, Answer<?, ReadFailure> answer) {
+  void readFailed(Table table, IOException failure, Callback<?, ReadFailure> answer) {
     if (failure instanceof CorruptFileException corrupt) {
       files.quarantine(table, corrupt);
       answer.failed(
@@ -735,7 +735,7 @@ final class EngineShard {
       byte @Nullable [] key,
       long token,
       RuntimeException bug,
-      Answer<?, ReadFailure> answer) {
+      Callback<?, ReadFailure> answer) {
     String what = "a read has failed" + (key == null ? " at or after token " + token : "");
     files.bugs().report(new SetAsideWork(table.id(), key, what), bug);
     shard.execute(() ->

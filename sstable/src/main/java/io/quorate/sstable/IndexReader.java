@@ -1,6 +1,6 @@
 package io.quorate.sstable;
 
-import io.quorate.environment.Answer;
+import io.quorate.environment.Callback;
 import io.quorate.environment.Shard;
 import io.quorate.sstable.block.BlockBuffers;
 import io.quorate.sstable.block.BlockNotResident;
@@ -31,7 +31,7 @@ final class IndexReader extends MultishardReader<CandidateSearch, Candidates> {
 
   private final IndexCommand command;
 
-  IndexReader(EngineShards shards, IndexCommand command, Answer<Candidates, ReadFailure> answer) {
+  IndexReader(EngineShards shards, IndexCommand command, Callback<Candidates, ReadFailure> answer) {
     super(shards, command.tableId(), command.from().token(), command.lastToken(), answer);
     this.command = command;
   }

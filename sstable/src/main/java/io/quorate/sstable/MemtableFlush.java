@@ -1,8 +1,8 @@
 package io.quorate.sstable;
 
-import io.quorate.environment.Answer;
 import io.quorate.environment.Background;
 import io.quorate.environment.Backoff;
+import io.quorate.environment.Callback;
 import io.quorate.environment.Done;
 import io.quorate.environment.Environment;
 import io.quorate.environment.Shard;
@@ -162,7 +162,7 @@ final class MemtableFlush implements FileTransfers.Flushes {
   }
 
   @Override
-  public void flushTable(UUID tableId, Answer<Done, IOException> answer) {
+  public void flushTable(UUID tableId, Callback<Done, IOException> answer) {
     thread.execute(() -> {
       TableFlush queue = queues.get(files.tables().get(tableId));
       flush(queue == null ? List.of() : List.of(queue), answer);
@@ -170,14 +170,14 @@ final class MemtableFlush implements FileTransfers.Flushes {
   }
 
   /** Flushes some tables. Succeeds when all writes that they have now are in SSTables. */
-  void flushWhere(Predicate<UUID> wanted, Answer<Done, IOException> answer) {
+  void flushWhere(Predicate<UUID> wanted, Callback<Done, IOException> answer) {
     thread.execute(() ->
         flush(
             queues.values().stream().filter(queue -> wanted.test(queue.table.id())).toList(),
             answer));
   }
 
-  private void flush(List<TableFlush> chosen, Answer<Done, IOException> answer) {
+  private void flush(List<TableFlush> chosen, Callback<Done, IOException> answer) {
     if (chosen.isEmpty()) {
       answer.succeeded(Done.DONE);
       return;
@@ -188,12 +188,12 @@ final class MemtableFlush implements FileTransfers.Flushes {
   }
 
   /** Gets an answer from each of some tables, and then gives one. */
-  private final class Caller implements Answer<Done, IOException> {
-    private final Answer<Done, IOException> answer;
+  private final class Caller implements Callback<Done, IOException> {
+    private final Callback<Done, IOException> answer;
     private int missing;
     private @Nullable IOException cause;
 
-    Caller(int tables, Answer<Done, IOException> answer) {
+    Caller(int tables, Callback<Done, IOException> answer) {
       this.missing = tables;
       this.answer = answer;
       awaited.incrementAndGet();
@@ -289,7 +289,7 @@ final class MemtableFlush implements FileTransfers.Flushes {
       Collection<Table> tables,
       Runnable frozen,
       Consumer<Table> flushed,
-      Answer<Done, IOException> answer) {
+      Callback<Done, IOException> answer) {
     thread.execute(() -> {
       List<TableFlush> chosen = tables.stream().map(queues::get).filter(Objects::nonNull).toList();
       if (isStopped) {
@@ -309,7 +309,7 @@ final class MemtableFlush implements FileTransfers.Flushes {
   }
 
   /** Waits for the flush of the memtables that a cut has frozen in one table. */
-  private final class TableCut implements Answer<Done, IOException> {
+  private final class TableCut implements Callback<Done, IOException> {
     private final TableFlush queue;
     private final Consumer<Table> flushed;
     private final Caller caller;
@@ -372,7 +372,7 @@ final class MemtableFlush implements FileTransfers.Flushes {
    * Removes the SSTables of a truncated table and stores the epoch. Called when all shards have
    * dropped their memtables.
    */
-  void endTruncation(Table table, long epoch, Answer<Done, IOException> answer) {
+  void endTruncation(Table table, long epoch, Callback<Done, IOException> answer) {
     runBetweenFlushes(
         table,
         () -> {
@@ -507,7 +507,8 @@ final class MemtableFlush implements FileTransfers.Flushes {
   private final class Freeze {
     private final long number = ++freezes;
     private final List<TableFlush> tables;
-    private final Map<TableFlush, List<Answer<Done, IOException>>> callers = new LinkedHashMap<>();
+    private final Map<TableFlush, List<Callback<Done, IOException>>> callers =
+        new LinkedHashMap<>();
     private final Queue<TableFlush.Frozen> handedOver = new ConcurrentLinkedQueue<>();
     private final AtomicInteger missingShards = new AtomicInteger(environment.shards().count());
 
@@ -566,7 +567,7 @@ final class MemtableFlush implements FileTransfers.Flushes {
   private final class Writing {
     private final TableFlush queue;
     private final List<TableFlush.Frozen> batch;
-    private final List<Answer<Done, IOException>> callers;
+    private final List<Callback<Done, IOException>> callers;
     private final boolean isUrgent;
     private final FlushJob job;
     private final long sinceNanos = environment.clock().nanos();

@@ -1,6 +1,6 @@
 package io.quorate.sstable;
 
-import io.quorate.environment.Answer;
+import io.quorate.environment.Callback;
 import io.quorate.environment.Invariant;
 import io.quorate.environment.Shard;
 import io.quorate.environment.ShardTurns;
@@ -59,7 +59,7 @@ abstract class MultishardReader<P, R> {
   /** The calling shard. */
   final EngineShard home;
 
-  final Answer<R, ReadFailure> answer;
+  final Callback<R, ReadFailure> answer;
   final WorkloadId workload;
   private final UUID tableId;
   private final long firstToken;
@@ -82,7 +82,7 @@ abstract class MultishardReader<P, R> {
       UUID tableId,
       long firstToken,
       long lastToken,
-      Answer<R, ReadFailure> answer) {
+      Callback<R, ReadFailure> answer) {
     this.shards = shards;
     this.home = shards.current();
     this.workload = shards.threads().workload();
@@ -163,7 +163,7 @@ abstract class MultishardReader<P, R> {
             (shard, part) ->
                 turnsOf(shard)
                     .execute(workload, () -> copyOn(shards.get(shard.index()), share, part)),
-            Answer.of(
+            Callback.of(
                 parts -> turnsOf(home.shard()).execute(workload, () -> then.accept(parts)),
                 failure -> {
                   endTurn();
@@ -171,7 +171,7 @@ abstract class MultishardReader<P, R> {
                 }));
   }
 
-  private void copyOn(EngineShard owner, double share, Answer<P, ReadFailure> reply) {
+  private void copyOn(EngineShard owner, double share, Callback<P, ReadFailure> reply) {
     TableShard memtables = owner.readable(tableId, firstToken, lastToken, reply);
     if (memtables == null) {
       return;

@@ -1,6 +1,6 @@
 package io.quorate.sstable;
 
-import io.quorate.environment.Answer;
+import io.quorate.environment.Callback;
 import io.quorate.environment.Shard;
 import io.quorate.environment.Shards;
 import io.quorate.sstable.block.BlockBuffers;
@@ -49,7 +49,7 @@ final class OrderedReader extends MultishardReader<OrderedReader.Part, OrderedSe
   OrderedReader(
       EngineShards shards,
       OrderedCommand command,
-      Answer<OrderedSearch.Found, ReadFailure> answer) {
+      Callback<OrderedSearch.Found, ReadFailure> answer) {
     super(shards, command.tableId(), command.span().first(), command.span().last(), answer);
     this.command = command;
     this.search =
@@ -157,7 +157,7 @@ final class OrderedReader extends MultishardReader<OrderedReader.Part, OrderedSe
   private static Runnable repeat(
       EngineShards shards,
       OrderedCommand command,
-      Answer<OrderedSearch.Found, ReadFailure> answer) {
+      Callback<OrderedSearch.Found, ReadFailure> answer) {
     return () -> new OrderedReader(shards, command, answer).start();
   }
 
@@ -182,7 +182,7 @@ final class OrderedReader extends MultishardReader<OrderedReader.Part, OrderedSe
   private void searchOnPool(Table table, List<SSTable> tables) {
     Iterator<SSTable> left = tables.iterator();
     BlockBuffers buffers = new BlockBuffers();
-    Answer<OrderedSearch.Found, ReadFailure> back = answer.on(home.shard());
+    Callback<OrderedSearch.Found, ReadFailure> back = answer.on(home.shard());
     home.readInSteps(false, tables, 0, answer, () -> searchNext(table, left, buffers, back));
   }
 
@@ -191,7 +191,7 @@ final class OrderedReader extends MultishardReader<OrderedReader.Part, OrderedSe
       Table table,
       Iterator<SSTable> left,
       BlockBuffers buffers,
-      Answer<OrderedSearch.Found, ReadFailure> back) {
+      Callback<OrderedSearch.Found, ReadFailure> back) {
     if (home.clock().nanos() - command.deadlineNanos() > 0) {
       back.failed(
           new ReadFailure(ReadFailure.Reason.OVERLOADED, "the read of a view has timed out"));

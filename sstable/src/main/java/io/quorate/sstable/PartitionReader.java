@@ -1,6 +1,6 @@
 package io.quorate.sstable;
 
-import io.quorate.environment.Answer;
+import io.quorate.environment.Callback;
 import io.quorate.environment.Shard;
 import io.quorate.sstable.block.BlockBuffers;
 import io.quorate.sstable.block.BlockNotResident;
@@ -47,7 +47,7 @@ final class PartitionReader {
   private final EngineShard owner;
   private final TableShard memtables;
   private final ReadCommand command;
-  private final Answer<ReadResult, ReadFailure> answer;
+  private final Callback<ReadResult, ReadFailure> answer;
   private final byte[] partition;
   private final int sampleWeight;
   private final long begunNanos;
@@ -70,7 +70,7 @@ final class PartitionReader {
       TableShard memtables,
       ReadCommand command,
       int sampleWeight,
-      Answer<ReadResult, ReadFailure> answer) {
+      Callback<ReadResult, ReadFailure> answer) {
     this.owner = owner;
     this.memtables = memtables;
     this.command = command;

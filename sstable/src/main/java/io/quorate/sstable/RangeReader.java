@@ -1,6 +1,6 @@
 package io.quorate.sstable;
 
-import io.quorate.environment.Answer;
+import io.quorate.environment.Callback;
 import io.quorate.environment.Shard;
 import io.quorate.sstable.block.BlockBuffers;
 import io.quorate.sstable.block.BlockNotResident;
@@ -76,7 +76,7 @@ final class RangeReader extends MultishardReader<MemtableRows, RangePage> {
    */
   private double expectedShare;
 
-  RangeReader(EngineShards shards, RangeCommand command, Answer<RangePage, ReadFailure> answer) {
+  RangeReader(EngineShards shards, RangeCommand command, Callback<RangePage, ReadFailure> answer) {
     super(shards, command.tableId(), command.from().token(), command.endToken(), answer);
     this.command = command;
     this.paused = new PausedCopy[shards.threads().count()];

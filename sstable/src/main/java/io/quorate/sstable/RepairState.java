@@ -1,6 +1,6 @@
 package io.quorate.sstable;
 
-import io.quorate.environment.Answer;
+import io.quorate.environment.Callback;
 import io.quorate.environment.Done;
 import io.quorate.sstable.file.SSTable;
 import io.quorate.sstable.row.TokenRange;
@@ -86,7 +86,8 @@ public final class RepairState {
    *
    * @param numbers of these SSTables, as {@link #quarantinedFiles} has returned them
    */
-  public void forgetQuarantined(UUID tableId, Set<Long> numbers, Answer<Done, IOException> answer) {
+  public void forgetQuarantined(
+      UUID tableId, Set<Long> numbers, Callback<Done, IOException> answer) {
     files.withTable(
         tableId,
         answer,
@@ -100,7 +101,7 @@ public final class RepairState {
    * Gives the least timestamp that each table has flushed or imported since the last acknowledged
    * report.
    */
-  public void reportArrivals(Answer<Map<UUID, Long>, IOException> answer) {
+  public void reportArrivals(Callback<Map<UUID, Long>, IOException> answer) {
     files.execute(() -> {
       try {
         answer.succeeded(files.arrivals().report());
@@ -131,7 +132,7 @@ public final class RepairState {
   }
 
   /** Acknowledges the last report of {@link #reportArrivals}. */
-  public void acknowledgeArrivals(Answer<Done, IOException> answer) {
+  public void acknowledgeArrivals(Callback<Done, IOException> answer) {
     files.execute(() -> {
       try {
         files.arrivals().acknowledge();

@@ -1,6 +1,6 @@
 package io.quorate.sstable;
 
-import io.quorate.environment.Answer;
+import io.quorate.environment.Callback;
 import io.quorate.environment.Shard;
 import io.quorate.sstable.block.BlockBuffers;
 import io.quorate.sstable.file.SSTable;
@@ -78,7 +78,7 @@ final class RowScans {
       OrderedCommand command,
       Sources lacking,
       Runnable again,
-      Answer<OrderedSearch.Found, ReadFailure> answer) {
+      Callback<OrderedSearch.Found, ReadFailure> answer) {
     if (owner.clock().nanos() - command.deadlineNanos() > 0) {
       answer.failed(
           new ReadFailure(
@@ -97,8 +97,8 @@ final class RowScans {
       return;
     }
     isScanning = true;
-    Answer<Result, ReadFailure> ended =
-        Answer.of(
+    Callback<Result, ReadFailure> ended =
+        Callback.of(
             result -> {
               keep(result);
               end(again);
@@ -114,7 +114,7 @@ final class RowScans {
       SecondaryIndex index,
       OrderedCommand command,
       Sources lacking,
-      Answer<Result, ReadFailure> ended) {
+      Callback<Result, ReadFailure> ended) {
     Shard shard = owner.shard();
     ScannedPostings postings =
         new ScannedPostings(command.range(), command.span(), owner.readEffort().bytes());

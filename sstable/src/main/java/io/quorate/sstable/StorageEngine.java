@@ -1,6 +1,6 @@
 package io.quorate.sstable;
 
-import io.quorate.environment.Answer;
+import io.quorate.environment.Callback;
 import io.quorate.environment.Done;
 import io.quorate.environment.Environment;
 import io.quorate.environment.FileSystem;
@@ -307,7 +307,7 @@ public final class StorageEngine {
    *
    * @param answer called on that shard, possibly before this method returns
    */
-  public void read(ReadCommand command, Answer<ReadResult, ReadFailure> answer) {
+  public void read(ReadCommand command, Callback<ReadResult, ReadFailure> answer) {
     shards.owner(command.token()).read(command, answer);
   }
 
@@ -316,12 +316,12 @@ public final class StorageEngine {
    *
    * @param answer called on that shard, possibly before this method returns
    */
-  public void readRange(RangeCommand command, Answer<RangePage, ReadFailure> answer) {
+  public void readRange(RangeCommand command, Callback<RangePage, ReadFailure> answer) {
     new RangeReader(shards, command, answer).start();
   }
 
   /** Searches a secondary index. The threads are those of {@link #readRange}. */
-  public void search(IndexCommand command, Answer<Candidates, ReadFailure> answer) {
+  public void search(IndexCommand command, Callback<Candidates, ReadFailure> answer) {
     new IndexReader(shards, command, answer).start();
   }
 
@@ -331,12 +331,12 @@ public final class StorageEngine {
    * @param answer called on any thread, possibly before this method returns
    */
   public void search(
-      VectorCommand command, long deadlineNanos, Answer<CodeSearch.Result, ReadFailure> answer) {
+      VectorCommand command, long deadlineNanos, Callback<CodeSearch.Result, ReadFailure> answer) {
     new VectorReader(shards, command, deadlineNanos, answer).start();
   }
 
   /** Searches an index in the order of its terms. The threads are those of {@link #readRange}. */
-  public void search(OrderedCommand command, Answer<OrderedSearch.Found, ReadFailure> answer) {
+  public void search(OrderedCommand command, Callback<OrderedSearch.Found, ReadFailure> answer) {
     new OrderedReader(shards, command, answer).start();
   }
 
@@ -357,7 +357,8 @@ public final class StorageEngine {
   }
 
   /** Creates a table that was never truncated. */
-  public void createTable(UUID tableId, TableSettings settings, Answer<Done, IOException> answer) {
+  public void createTable(
+      UUID tableId, TableSettings settings, Callback<Done, IOException> answer) {
     createTable(tableId, settings, 0, answer);
   }
 
@@ -369,7 +370,7 @@ public final class StorageEngine {
    * @param answer succeeds when every shard knows the table
    */
   public void createTable(
-      UUID tableId, TableSettings settings, long truncatedAt, Answer<Done, IOException> answer) {
+      UUID tableId, TableSettings settings, long truncatedAt, Callback<Done, IOException> answer) {
     files.execute(() -> {
       if (files.tables().containsKey(tableId)) {
         answer.succeeded(Done.DONE);
@@ -396,7 +397,7 @@ public final class StorageEngine {
   }
 
   /** Changes the settings of a table, durably. */
-  public void alterTable(UUID tableId, TableSettings settings, Answer<Done, IOException> answer) {
+  public void alterTable(UUID tableId, TableSettings settings, Callback<Done, IOException> answer) {
     files.withTable(
         tableId,
         answer,
@@ -417,7 +418,7 @@ public final class StorageEngine {
    * @param answer succeeds when the indexes can be searched
    */
   public void useIndexes(
-      UUID tableId, List<SecondaryIndex> indexes, Answer<Done, IOException> answer) {
+      UUID tableId, List<SecondaryIndex> indexes, Callback<Done, IOException> answer) {
     files.withTable(
         tableId,
         answer,
@@ -444,7 +445,7 @@ public final class StorageEngine {
   }
 
   /** Removes a table and its files. Does nothing when the table does not exist. */
-  public void dropTable(UUID tableId, Answer<Done, IOException> answer) {
+  public void dropTable(UUID tableId, Callback<Done, IOException> answer) {
     files.execute(() -> {
       Table table = files.remove(tableId);
       if (table == null) {
@@ -459,7 +460,7 @@ public final class StorageEngine {
     });
   }
 
-  private void drop(Table table, Answer<Done, IOException> answer) {
+  private void drop(Table table, Callback<Done, IOException> answer) {
     try {
       files.retire(table.drop(), () -> removeDirectory(table, answer));
     } catch (IOException e) {
@@ -467,7 +468,7 @@ public final class StorageEngine {
     }
   }
 
-  private void removeDirectory(Table table, Answer<Done, IOException> answer) {
+  private void removeDirectory(Table table, Callback<Done, IOException> answer) {
     if (snapshots.removesLater(table)) {
       answer.succeeded(Done.DONE);
       return;
@@ -489,7 +490,7 @@ public final class StorageEngine {
    * @param epoch epoch of the metadata that contains the truncation, the same on all nodes
    * @param answer succeeds when the truncation is durable. After a failure it can be repeated
    */
-  public void truncate(UUID tableId, long epoch, Answer<Done, IOException> answer) {
+  public void truncate(UUID tableId, long epoch, Callback<Done, IOException> answer) {
     files.withTable(
         tableId,
         answer,
@@ -525,12 +526,12 @@ public final class StorageEngine {
   // ---- flush, compaction, snapshots ----
 
   /** Flushes the memtables of a table. */
-  public void flush(UUID tableId, Answer<Done, IOException> answer) {
+  public void flush(UUID tableId, Callback<Done, IOException> answer) {
     flush.flushTable(tableId, answer);
   }
 
   /** Flushes the memtables of all tables. */
-  public void flushAll(Answer<Done, IOException> answer) {
+  public void flushAll(Callback<Done, IOException> answer) {
     flush.flushWhere(id -> true, answer);
   }
 
@@ -590,9 +591,9 @@ public final class StorageEngine {
   // ---- shutdown ----
 
   /** Flushes all memtables and syncs the commit log. */
-  public void drain(Answer<Done, IOException> answer) {
+  public void drain(Callback<Done, IOException> answer) {
     flushAll(
-        Answer.of(
+        Callback.of(
             flushed -> shards.drainLog(() -> answer.succeeded(flushed)),
             failure -> shards.drainLog(() -> answer.failed(failure))));
   }

@@ -1,7 +1,7 @@
 package io.quorate.sstable;
 
-import io.quorate.environment.Answer;
 import io.quorate.environment.Backoff;
+import io.quorate.environment.Callback;
 import io.quorate.environment.Done;
 import io.quorate.sstable.index.SecondaryIndex;
 import io.quorate.sstable.memtable.Memtable;
@@ -31,10 +31,10 @@ final class TableFlush {
   final FlushThreads.Work turn;
 
   /** The callers whose writes may still be in active memtables. */
-  final List<Answer<Done, IOException>> unfrozenCallers = new ArrayList<>();
+  final List<Callback<Done, IOException>> unfrozenCallers = new ArrayList<>();
 
   /** The callers whose writes are in {@link #waiting}, in the running job, or in SSTables. */
-  final List<Answer<Done, IOException>> callers = new ArrayList<>();
+  final List<Callback<Done, IOException>> callers = new ArrayList<>();
 
   final List<Frozen> waiting = new ArrayList<>();
   final List<Runnable> tasks = new ArrayList<>();
@@ -54,7 +54,7 @@ final class TableFlush {
   boolean isBackingOff;
 
   /** Not null from the freeze for a cut until the cut has retained the SSTables. */
-  @Nullable Answer<Done, IOException> cut;
+  @Nullable Callback<Done, IOException> cut;
 
   /** The requests for tasks that have come since that freeze. */
   final List<Runnable> afterCut = new ArrayList<>();

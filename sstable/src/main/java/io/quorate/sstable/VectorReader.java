@@ -1,6 +1,6 @@
 package io.quorate.sstable;
 
-import io.quorate.environment.Answer;
+import io.quorate.environment.Callback;
 import io.quorate.sstable.block.BlockBuffers;
 import io.quorate.sstable.file.SSTable;
 import io.quorate.sstable.index.CodeSearch;
@@ -30,7 +30,7 @@ final class VectorReader extends MultishardReader<Consumer<CodeSearch>, CodeSear
       EngineShards shards,
       VectorCommand command,
       long deadlineNanos,
-      Answer<CodeSearch.Result, ReadFailure> answer) {
+      Callback<CodeSearch.Result, ReadFailure> answer) {
     super(
         shards,
         command.tableId(),

@@ -5,7 +5,7 @@ import static io.quorate.sstable.EngineFixture.TABLE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.environment.Shard;
-import io.quorate.environment.simulated.RecordedAnswer;
+import io.quorate.environment.simulated.RecordingCallback;
 import io.quorate.sstable.commitlog.SyncStart;
 import io.quorate.sstable.row.ApplyOutcome;
 import io.quorate.sstable.row.Mutation;
@@ -71,7 +71,7 @@ class AtomicRecordTest {
         outcomes.add(isAtomic ? send(fixture, one, other) : send(fixture, other));
       }
       fixture.world.runFor(MILLISECOND);
-      fixture.engine.flush(TABLE, new RecordedAnswer<>());
+      fixture.engine.flush(TABLE, new RecordingCallback<>());
       fixture.world.runFor(operation % 2 == 0 ? 15 * MILLISECOND : 1_000 * MILLISECOND);
       fixture.host.disk().cancelPowerLoss();
       fixture.host.crash();

@@ -3,7 +3,7 @@ package io.quorate.sstable;
 import static io.quorate.sstable.EngineFixture.TABLE;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.environment.Answer;
+import io.quorate.environment.Callback;
 import io.quorate.environment.Shard;
 import io.quorate.sstable.commitlog.SyncMode;
 import io.quorate.sstable.row.ApplyOutcome;
@@ -284,7 +284,7 @@ class BackPressureTest {
     List<ReadFailure> failures = new ArrayList<>();
     Shard shard = fixture.environment.shards().get(0);
     Runnable read =
-        () -> fixture.engine.readRange(all, Answer.of(page -> applied++, failures::add));
+        () -> fixture.engine.readRange(all, Callback.of(page -> applied++, failures::add));
     for (int i = 0; i < 10_000; i++) {
       shard.execute(read);
     }

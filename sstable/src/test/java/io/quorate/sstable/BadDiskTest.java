@@ -9,7 +9,7 @@ import io.quorate.environment.Done;
 import io.quorate.environment.FileSystem.Mode;
 import io.quorate.environment.FileSystem.Operation;
 import io.quorate.environment.FileSystem.StoredFile;
-import io.quorate.environment.simulated.RecordedAnswer;
+import io.quorate.environment.simulated.RecordingCallback;
 import io.quorate.environment.simulated.SimulatedFileSystem;
 import io.quorate.sstable.block.BlockCache;
 import io.quorate.sstable.commitlog.SyncMode;
@@ -182,7 +182,7 @@ class BadDiskTest {
   private int refusedReads(UUID table) {
     int refused = 0;
     for (String key : rows(table).keySet()) {
-      RecordedAnswer<ReadResult, ReadFailure> read = fixture.read(table, key);
+      RecordingCallback<ReadResult, ReadFailure> read = fixture.read(table, key);
       if (read.hasFailed()) {
         assertThat(read.failure().message()).contains(DIRECTORY.toString());
         refused++;
@@ -504,7 +504,7 @@ class BadDiskTest {
             10,
             1 << 20,
             Purge.NONE);
-    RecordedAnswer<RangePage, ReadFailure> page = new RecordedAnswer<>();
+    RecordingCallback<RangePage, ReadFailure> page = new RecordingCallback<>();
     fixture
         .environment
         .shards()
@@ -644,7 +644,7 @@ class BadDiskTest {
   }
 
   private void trySnapshot(String name) {
-    RecordedAnswer<SnapshotManifest, IOException> snapshot = fixture.trySnapshot(name);
+    RecordingCallback<SnapshotManifest, IOException> snapshot = fixture.trySnapshot(name);
     if (snapshot.hasFailed()) {
       assertThat(snapshot.failure()).hasMessageContaining(DIRECTORY.toString());
     }

@@ -2,13 +2,13 @@ package io.quorate.sstable;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.environment.Answer;
+import io.quorate.environment.Callback;
 import io.quorate.environment.Done;
 import io.quorate.environment.Environment;
 import io.quorate.environment.FileSystem;
 import io.quorate.environment.Shard;
 import io.quorate.environment.simulated.PowerLoss;
-import io.quorate.environment.simulated.RecordedAnswer;
+import io.quorate.environment.simulated.RecordingCallback;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.environment.simulated.SimulatedWorld;
 import io.quorate.sstable.file.SSTableParts;
@@ -192,8 +192,8 @@ final class CrashingEngine {
   }
 
   /** Waits for an administrative action; false after a power loss. */
-  boolean await(Consumer<Answer<Done, IOException>> action) {
-    RecordedAnswer<Done, IOException> answer = new RecordedAnswer<>();
+  boolean await(Consumer<Callback<Done, IOException>> action) {
+    RecordingCallback<Done, IOException> answer = new RecordingCallback<>();
     action.accept(answer);
     world.runUntil(() -> !answer.isOpen() || !isUp(), PATIENCE_NANOS);
     if (!isUp()) {
@@ -206,24 +206,24 @@ final class CrashingEngine {
     return true;
   }
 
-  private boolean mayHaveFailed(RecordedAnswer<?, IOException> answer) {
+  private boolean mayHaveFailed(RecordingCallback<?, IOException> answer) {
     String noRoom = ".*(bytes are needed|No space left).*";
     return answer.hasFailed()
         && (damaging || (isNearlyFull && answer.failure().getMessage().matches(noRoom)));
   }
 
   /** Waits for an action, or continues while it runs. */
-  void awaitOrGoOn(Consumer<Answer<Done, IOException>> action) {
+  void awaitOrGoOn(Consumer<Callback<Done, IOException>> action) {
     if (random.nextBoolean()) {
       await(action);
     } else {
-      action.accept(Answer.ended(() -> {}));
+      action.accept(Callback.ended(() -> {}));
     }
   }
 
   /** Waits for an answer; false after a power loss, or when damage made the action fail. */
-  <T> boolean succeeds(Consumer<Answer<T, IOException>> action) {
-    RecordedAnswer<T, IOException> answer = new RecordedAnswer<>();
+  <T> boolean succeeds(Consumer<Callback<T, IOException>> action) {
+    RecordingCallback<T, IOException> answer = new RecordingCallback<>();
     action.accept(answer);
     world.runUntil(() -> !answer.isOpen() || !isUp(), PATIENCE_NANOS);
     if (!isUp()) {
@@ -280,18 +280,18 @@ final class CrashingEngine {
 
   /** Reads; null after a power loss, or when the read failed because of damage. */
   private @Nullable ReadResult read(ReadCommand command) {
-    RecordedAnswer<ReadResult, ReadFailure> answer = new RecordedAnswer<>();
+    RecordingCallback<ReadResult, ReadFailure> answer = new RecordingCallback<>();
     environment.shards().owner(command.token()).execute(() -> engine.read(command, answer));
     return resultOf(answer);
   }
 
   @Nullable RangePage readPage(int shard, RangeCommand command) {
-    RecordedAnswer<RangePage, ReadFailure> answer = new RecordedAnswer<>();
+    RecordingCallback<RangePage, ReadFailure> answer = new RecordingCallback<>();
     environment.shards().get(shard).execute(() -> engine.readRange(command, answer));
     return resultOf(answer);
   }
 
-  private <T> @Nullable T resultOf(RecordedAnswer<T, ReadFailure> answer) {
+  private <T> @Nullable T resultOf(RecordingCallback<T, ReadFailure> answer) {
     world.runUntil(() -> !answer.isOpen() || !isUp(), PATIENCE_NANOS);
     if (!isUp()) {
       return null;

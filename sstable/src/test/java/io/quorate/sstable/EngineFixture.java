@@ -2,12 +2,12 @@ package io.quorate.sstable;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.environment.Answer;
+import io.quorate.environment.Callback;
 import io.quorate.environment.Done;
 import io.quorate.environment.Environment;
 import io.quorate.environment.Shard;
 import io.quorate.environment.Shards;
-import io.quorate.environment.simulated.RecordedAnswer;
+import io.quorate.environment.simulated.RecordingCallback;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.environment.simulated.SimulatedWorld;
 import io.quorate.sstable.commitlog.SyncMode;
@@ -131,16 +131,16 @@ public final class EngineFixture {
     reopen();
   }
 
-  public void succeed(Consumer<Answer<Done, IOException>> action) {
+  public void succeed(Consumer<Callback<Done, IOException>> action) {
     run(action).value();
   }
 
-  public IOException fail(Consumer<Answer<Done, IOException>> action) {
+  public IOException fail(Consumer<Callback<Done, IOException>> action) {
     return run(action).failure();
   }
 
-  public <T> RecordedAnswer<T, IOException> run(Consumer<Answer<T, IOException>> action) {
-    RecordedAnswer<T, IOException> answer = new RecordedAnswer<>();
+  public <T> RecordingCallback<T, IOException> run(Consumer<Callback<T, IOException>> action) {
+    RecordingCallback<T, IOException> answer = new RecordingCallback<>();
     action.accept(answer);
     world.runUntil(() -> !answer.isOpen(), PATIENCE_NANOS);
     return answer;
@@ -151,7 +151,7 @@ public final class EngineFixture {
     trySnapshot(name).value();
   }
 
-  public RecordedAnswer<SnapshotManifest, IOException> trySnapshot(String name) {
+  public RecordingCallback<SnapshotManifest, IOException> trySnapshot(String name) {
     SnapshotManifest.Origin origin =
         new SnapshotManifest.Origin(
             new UUID(5, 5), "test", 1, List.of(), List.of(), SnapshotManifest.Schema.NONE);
@@ -209,12 +209,13 @@ public final class EngineFixture {
     assertThat(put(TABLE, key, value)).isEqualTo(ApplyOutcome.APPLIED);
   }
 
-  public RecordedAnswer<ReadResult, ReadFailure> read(UUID table, String key) {
+  public RecordingCallback<ReadResult, ReadFailure> read(UUID table, String key) {
     return read(table, key, ReadLimits.all(environment.clock().wallSeconds()));
   }
 
-  public RecordedAnswer<ReadResult, ReadFailure> read(UUID table, String key, ReadLimits limits) {
-    RecordedAnswer<ReadResult, ReadFailure> answer = new RecordedAnswer<>();
+  public RecordingCallback<ReadResult, ReadFailure> read(
+      UUID table, String key, ReadLimits limits) {
+    RecordingCallback<ReadResult, ReadFailure> answer = new RecordingCallback<>();
     ReadCommand command = new ReadCommand(table, token(key), bytes(key), limits);
     environment.shards().owner(command.token()).execute(() -> engine.read(command, answer));
     world.runUntil(() -> !answer.isOpen(), PATIENCE_NANOS);

@@ -3,10 +3,10 @@ package io.quorate.sstable;
 import static io.quorate.sstable.EngineFixture.TABLE;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.environment.Answer;
+import io.quorate.environment.Callback;
 import io.quorate.environment.Done;
 import io.quorate.environment.Shard;
-import io.quorate.environment.simulated.RecordedAnswer;
+import io.quorate.environment.simulated.RecordingCallback;
 import io.quorate.sstable.block.BlockCompression;
 import io.quorate.sstable.commitlog.SyncMode;
 import io.quorate.sstable.commitlog.SyncStart;
@@ -161,7 +161,7 @@ class MemtableFlushTest {
     node.host.slowSyncs(600 * MILLISECOND);
     for (int i = 0; i < 300; i++) {
       write(TABLE, 20, "value");
-      node.engine.flush(TABLE, new RecordedAnswer<>());
+      node.engine.flush(TABLE, new RecordingCallback<>());
       node.world.runFor(SECOND / 2);
     }
 
@@ -174,7 +174,7 @@ class MemtableFlushTest {
     start(4, 300, 64 << 20);
     tables.forEach(table -> write(table, 4, "value"));
     node.host.slowSyncs(SECOND);
-    RecordedAnswer<Done, IOException> all = new RecordedAnswer<>();
+    RecordingCallback<Done, IOException> all = new RecordingCallback<>();
     node.engine.flushAll(all);
     node.world.runFor(SECOND);
 
@@ -226,7 +226,7 @@ class MemtableFlushTest {
       if (second < 5) {
         assertThat(node.files(".sst")).isEmpty();
       } else {
-        node.engine.flushAll(Answer.ended(() -> waits.add(node.world.nowNanos() - beganNanos)));
+        node.engine.flushAll(Callback.ended(() -> waits.add(node.world.nowNanos() - beganNanos)));
       }
       node.world.runFor(SECOND);
     }
@@ -254,7 +254,7 @@ class MemtableFlushTest {
     write(TABLE, 100, "before");
     node.world.runFor(SECOND);
     node.host.pauseShard(paused, 60 * SECOND);
-    RecordedAnswer<Done, IOException> caller = new RecordedAnswer<>();
+    RecordingCallback<Done, IOException> caller = new RecordingCallback<>();
     node.engine.flush(TABLE, caller);
 
     for (int i = 0; i < 2_000; i++) {
@@ -281,7 +281,7 @@ class MemtableFlushTest {
     writeOn(0, TABLE, 150);
     node.world.runFor(MILLISECOND * 10);
     node.host.pauseShard(0, 150 * MILLISECOND);
-    node.engine.flushAll(new RecordedAnswer<>());
+    node.engine.flushAll(new RecordingCallback<>());
     node.world.runFor(MILLISECOND);
     writeOn(2, tables.getLast(), 100);
   }

@@ -3,13 +3,13 @@ package io.quorate.sstable;
 import static io.quorate.sstable.EngineFixture.TABLE;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.environment.Answer;
+import io.quorate.environment.Callback;
 import io.quorate.environment.Clock;
 import io.quorate.environment.Environment;
 import io.quorate.environment.ShardTurns;
 import io.quorate.environment.Shards;
 import io.quorate.environment.WorkloadId;
-import io.quorate.environment.simulated.RecordedAnswer;
+import io.quorate.environment.simulated.RecordingCallback;
 import io.quorate.environment.simulated.Seeds;
 import io.quorate.sstable.maintenance.CompactionOptions;
 import io.quorate.sstable.row.ApplyOutcome;
@@ -99,7 +99,7 @@ class RangeReaderTest {
     RangePage expected = page(fixture, start, 3_000, ALL, ALL);
 
     Shards shards = fixture.environment.shards();
-    RecordedAnswer<RangePage, ReadFailure> answer = new RecordedAnswer<>();
+    RecordingCallback<RangePage, ReadFailure> answer = new RecordingCallback<>();
     ReadLimits limits = ReadLimits.all(NOW_SECONDS).withLiveRows(3_000);
     RangeCommand command = new RangeCommand(TABLE, start, Long.MAX_VALUE, limits, ALL, ALL);
     ShardTurns turns = shards.turns(shards.get(0));
@@ -183,7 +183,8 @@ class RangeReaderTest {
           .get(0)
           .execute(() ->
               fixture.engine.readRange(
-                  all, Answer.of(page -> ends.add("page"), failure -> ends.add(failure.reason()))));
+                  all,
+                  Callback.of(page -> ends.add("page"), failure -> ends.add(failure.reason()))));
     }
     fixture.world.runFor(31_000_000_000L);
     assertThat(ends).containsExactlyInAnyOrder("page", ReadFailure.Reason.OVERLOADED);
@@ -234,7 +235,7 @@ class RangeReaderTest {
     ReadLimits limits = ReadLimits.all(NOW_SECONDS).withLiveRows(rows);
     RangeCommand command =
         new RangeCommand(TABLE, from, Long.MAX_VALUE, limits, perPartition, bytes);
-    RecordedAnswer<RangePage, ReadFailure> answer = new RecordedAnswer<>();
+    RecordingCallback<RangePage, ReadFailure> answer = new RecordingCallback<>();
     fixture.environment.shards().get(0).execute(() -> fixture.engine.readRange(command, answer));
     fixture.world.runUntil(() -> !answer.isOpen(), 60_000_000_000L);
     return answer.value();

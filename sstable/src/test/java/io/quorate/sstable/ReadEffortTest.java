@@ -5,7 +5,7 @@ import static io.quorate.sstable.EngineFixture.bytes;
 import static io.quorate.sstable.EngineFixture.token;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.environment.simulated.RecordedAnswer;
+import io.quorate.environment.simulated.RecordingCallback;
 import io.quorate.sstable.row.ApplyOutcome;
 import io.quorate.sstable.row.FragmentWriter;
 import io.quorate.sstable.row.Mutation;
@@ -78,7 +78,7 @@ class ReadEffortTest {
     fixture.succeed(done -> fixture.engine.flush(TABLE, done));
   }
 
-  private RecordedAnswer<ReadResult, ReadFailure> read(
+  private RecordingCallback<ReadResult, ReadFailure> read(
       List<Slice> slices, boolean reversed, int liveRows) {
     return fixture.read(TABLE, KEY, new ReadLimits(slices, false, reversed, liveRows, 1));
   }
@@ -139,7 +139,7 @@ class ReadEffortTest {
     fixture.host.disk().flipBit(oldest, 100);
   }
 
-  private void assertDamaged(RecordedAnswer<ReadResult, ReadFailure> read) {
+  private void assertDamaged(RecordingCallback<ReadResult, ReadFailure> read) {
     assertThat(read.failure().reason()).isEqualTo(ReadFailure.Reason.DAMAGED);
   }
 

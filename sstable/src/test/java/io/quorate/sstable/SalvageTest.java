@@ -4,7 +4,7 @@ import static io.quorate.sstable.EngineFixture.SMALL;
 import static io.quorate.sstable.EngineFixture.TABLE;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.environment.simulated.RecordedAnswer;
+import io.quorate.environment.simulated.RecordingCallback;
 import io.quorate.environment.simulated.SimulatedFileSystem;
 import io.quorate.sstable.block.BlockCompression;
 import io.quorate.sstable.commitlog.SyncMode;
@@ -81,7 +81,7 @@ class SalvageTest {
   private int refused() {
     int refused = 0;
     for (int row = 0; row < ROWS; row++) {
-      RecordedAnswer<ReadResult, ReadFailure> read = fixture.read(TABLE, "key" + row);
+      RecordingCallback<ReadResult, ReadFailure> read = fixture.read(TABLE, "key" + row);
       if (read.hasFailed()) {
         refused++;
       } else {

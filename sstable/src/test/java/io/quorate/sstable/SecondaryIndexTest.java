@@ -6,7 +6,7 @@ import static io.quorate.sstable.EngineFixture.bytes;
 import static io.quorate.sstable.EngineFixture.token;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.environment.simulated.RecordedAnswer;
+import io.quorate.environment.simulated.RecordingCallback;
 import io.quorate.environment.simulated.Seeds;
 import io.quorate.sstable.commitlog.SyncMode;
 import io.quorate.sstable.file.SSTableParts;
@@ -411,9 +411,9 @@ class SecondaryIndexTest {
     }
   }
 
-  private RecordedAnswer<Candidates, ReadFailure> ask(
+  private RecordingCallback<Candidates, ReadFailure> ask(
       SecondaryIndex index, TermRange terms, RangePosition from, int limit) {
-    RecordedAnswer<Candidates, ReadFailure> answer = new RecordedAnswer<>();
+    RecordingCallback<Candidates, ReadFailure> answer = new RecordingCallback<>();
     IndexCommand command =
         new IndexCommand(TABLE, index.signature(), terms, from, Long.MAX_VALUE, limit);
     fixture

@@ -7,10 +7,10 @@ import static io.quorate.sstable.EngineFixture.token;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.environment.Answer;
+import io.quorate.environment.Callback;
 import io.quorate.environment.FileSystem;
 import io.quorate.environment.Invariant;
-import io.quorate.environment.simulated.RecordedAnswer;
+import io.quorate.environment.simulated.RecordingCallback;
 import io.quorate.sstable.commitlog.SyncMode;
 import io.quorate.sstable.index.Candidates;
 import io.quorate.sstable.index.SecondaryIndex;
@@ -128,7 +128,7 @@ class SetAsideTest {
             }
           }
         };
-    node.engine.useIndexes(TABLE, List.of(index), Answer.ended(() -> {}));
+    node.engine.useIndexes(TABLE, List.of(index), Callback.ended(() -> {}));
     runMinutes(1);
   }
 
@@ -379,7 +379,7 @@ class SetAsideTest {
         };
     for (int i = 0; i < 4; i++) {
       node.put(BAD, "acknowledged");
-      node.engine.flush(TABLE, Answer.ended(() -> {}));
+      node.engine.flush(TABLE, Callback.ended(() -> {}));
       runMinutes(1);
     }
 
@@ -411,7 +411,7 @@ class SetAsideTest {
     assertThat(problems()).contains("a read has failed at or after token " + token(BAD));
   }
 
-  private RecordedAnswer<RangePage, ReadFailure> scan(String key) {
+  private RecordingCallback<RangePage, ReadFailure> scan(String key) {
     RangeCommand command =
         new RangeCommand(
             TABLE,
@@ -421,7 +421,7 @@ class SetAsideTest {
             10,
             1 << 20,
             Purge.NONE);
-    RecordedAnswer<RangePage, ReadFailure> answer = new RecordedAnswer<>();
+    RecordingCallback<RangePage, ReadFailure> answer = new RecordingCallback<>();
     node.environment
         .shards()
         .owner(token(key))
@@ -454,7 +454,7 @@ class SetAsideTest {
               RangePosition.startOf(token(key)),
               token(key),
               10);
-      RecordedAnswer<Candidates, ReadFailure> answer = new RecordedAnswer<>();
+      RecordingCallback<Candidates, ReadFailure> answer = new RecordingCallback<>();
       node.environment.shards().owner(token(key)).execute(() -> node.engine.search(search, answer));
       runMinutes(1);
       assertThat(answer.value().positions()).as(key).hasSize(1);
@@ -468,7 +468,7 @@ class SetAsideTest {
     for (int start = 0; start < 6; start++) {
       restart();
       useIndex(value -> die());
-      node.engine.flushAll(new RecordedAnswer<>());
+      node.engine.flushAll(new RecordingCallback<>());
       runMinutes(1);
     }
 

@@ -5,7 +5,7 @@ import static io.quorate.sstable.EngineFixture.bytes;
 import static io.quorate.sstable.EngineFixture.token;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.environment.simulated.RecordedAnswer;
+import io.quorate.environment.simulated.RecordingCallback;
 import io.quorate.sstable.row.ApplyOutcome;
 import io.quorate.sstable.row.CellKeys;
 import io.quorate.sstable.row.CellSelection;
@@ -86,7 +86,7 @@ class SplitRowsTest {
     fixture.host.disk().flipBit(file, Byte.SIZE * fixture.stats(TABLE).diskBytes() / 2);
   }
 
-  private RecordedAnswer<ReadResult, ReadFailure> readRow(int row, CellSelection cells) {
+  private RecordingCallback<ReadResult, ReadFailure> readRow(int row, CellSelection cells) {
     return fixture.read(
         TABLE, KEY, new ReadLimits(List.of(Slice.ofRow(key(row))), false, false, 1, 1, cells));
   }

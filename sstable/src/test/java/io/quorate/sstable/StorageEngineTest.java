@@ -9,7 +9,7 @@ import io.quorate.environment.CorruptFileException;
 import io.quorate.environment.Done;
 import io.quorate.environment.FileSystem.Operation;
 import io.quorate.environment.Shard;
-import io.quorate.environment.simulated.RecordedAnswer;
+import io.quorate.environment.simulated.RecordingCallback;
 import io.quorate.sstable.commitlog.SyncMode;
 import io.quorate.sstable.row.ApplyOutcome;
 import io.quorate.sstable.row.FragmentRows;
@@ -183,7 +183,7 @@ class StorageEngineTest {
       EngineFixture fixture = new EngineFixture();
       fixture.put("key", "value");
       fixture.succeed(done -> fixture.engine.flush(TABLE, done));
-      RecordedAnswer<Done, IOException> answer = new RecordedAnswer<>();
+      RecordingCallback<Done, IOException> answer = new RecordingCallback<>();
       fixture.host.disk().losePowerAt(operation);
       fixture.engine.dropTable(TABLE, answer);
       fixture.world.runFor(1_000_000_000L);
@@ -307,7 +307,7 @@ class StorageEngineTest {
       assertThat(fixture.stats(TABLE).tableCount()).as("the rows are in memory").isEqualTo(1);
       ReadLimits limits =
           new ReadLimits(List.of(Slice.ALL), true, reversed, 10, fixture.world.nowNanos());
-      RecordedAnswer<ReadResult, ReadFailure> answer = new RecordedAnswer<>();
+      RecordingCallback<ReadResult, ReadFailure> answer = new RecordingCallback<>();
       ReadCommand command =
           new ReadCommand(TABLE, EngineFixture.token("wide"), new byte[] {1}, limits);
       fixture.environment.shards().get(0).execute(() -> fixture.engine.read(command, answer));

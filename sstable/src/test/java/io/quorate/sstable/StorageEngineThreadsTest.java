@@ -4,7 +4,7 @@ import static io.quorate.sstable.EngineFixture.TABLE;
 import static io.quorate.sstable.EngineFixture.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.environment.Answer;
+import io.quorate.environment.Callback;
 import io.quorate.environment.Done;
 import io.quorate.environment.Environment;
 import io.quorate.environment.Shard;
@@ -63,9 +63,9 @@ class StorageEngineThreadsTest {
 
   private final Queue<String> wrong = new ConcurrentLinkedQueue<>();
 
-  private static void await(Consumer<Answer<Done, IOException>> action) throws Exception {
+  private static void await(Consumer<Callback<Done, IOException>> action) throws Exception {
     CompletableFuture<Done> done = new CompletableFuture<>();
-    action.accept(Answer.of(done::complete, done::completeExceptionally));
+    action.accept(Callback.of(done::complete, done::completeExceptionally));
     done.get(30, TimeUnit.SECONDS);
   }
 
@@ -111,7 +111,7 @@ class StorageEngineThreadsTest {
         version++;
         ReadCommand command =
             new ReadCommand(TABLE, token(key), bytes("key" + key), ReadLimits.all(1));
-        engine.read(command, Answer.of(this::read, this::refused));
+        engine.read(command, Callback.of(this::read, this::refused));
       } else if (outcome instanceof ApplyOutcome.Overloaded) {
         environment.shards().owner(token(key)).schedule(1_000_000, this::write);
       } else {
@@ -233,7 +233,7 @@ class StorageEngineThreadsTest {
       shard.execute(() -> {
         for (int i = 0; i < reads; i++) {
           engine.readRange(
-              all, Answer.of(page -> answered.countDown(), failure -> wrong.add("" + failure)));
+              all, Callback.of(page -> answered.countDown(), failure -> wrong.add("" + failure)));
         }
       });
       while (readsOnPool(environment) < reads && wrong.isEmpty()) {
@@ -296,7 +296,7 @@ class StorageEngineThreadsTest {
           .execute(() ->
               engine.readRange(
                   command,
-                  Answer.of(
+                  Callback.of(
                       answer::complete,
                       failure ->
                           answer.completeExceptionally(new AssertionError(failure.message())))));

@@ -6,7 +6,7 @@ import static io.quorate.sstable.EngineFixture.bytes;
 import static io.quorate.sstable.EngineFixture.token;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.environment.simulated.RecordedAnswer;
+import io.quorate.environment.simulated.RecordingCallback;
 import io.quorate.sstable.row.ApplyOutcome;
 import io.quorate.sstable.row.FragmentWriter;
 import io.quorate.sstable.row.Mutation;
@@ -60,7 +60,7 @@ class TableUseTest {
             ReadLimits.all(1),
             Integer.MAX_VALUE,
             1 << 20);
-    RecordedAnswer<RangePage, ReadFailure> answer = new RecordedAnswer<>();
+    RecordingCallback<RangePage, ReadFailure> answer = new RecordingCallback<>();
     fixture.environment.shards().get(0).execute(() -> fixture.engine.readRange(all, answer));
     fixture.world.runUntil(() -> !answer.isOpen(), PATIENCE_NANOS);
     assertThat(answer.value().liveRows()).isEqualTo(1);

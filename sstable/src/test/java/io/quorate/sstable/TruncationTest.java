@@ -4,7 +4,7 @@ import static io.quorate.sstable.EngineFixture.TABLE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorate.environment.Answer;
+import io.quorate.environment.Callback;
 import io.quorate.environment.Shard;
 import io.quorate.sstable.row.ApplyOutcome;
 import io.quorate.sstable.row.Mutation;
@@ -69,7 +69,7 @@ class TruncationTest {
   @Test
   void anInterruptedTruncationIsRepeated() throws IOException {
     put("old", 6);
-    fixture.engine.truncate(TABLE, 7, Answer.ended(() -> {}));
+    fixture.engine.truncate(TABLE, 7, Callback.ended(() -> {}));
     fixture.host.crash();
     fixture.reopen();
     truncate(7);

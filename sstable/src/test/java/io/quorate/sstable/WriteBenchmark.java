@@ -1,6 +1,6 @@
 package io.quorate.sstable;
 
-import io.quorate.environment.Answer;
+import io.quorate.environment.Callback;
 import io.quorate.environment.FileSystem;
 import io.quorate.environment.Shard;
 import io.quorate.environment.real.RealEnvironment;
@@ -216,7 +216,7 @@ public class WriteBenchmark {
               PurgeRule.AFTER_GRACE,
               new StorageEvents() {});
       await(done ->
-          engine.createTable(BenchmarkRows.TABLE, TableSettings.DEFAULT, Answer.ended(done)));
+          engine.createTable(BenchmarkRows.TABLE, TableSettings.DEFAULT, Callback.ended(done)));
       SplittableRandom random = new SplittableRandom(5);
       Semaphore inFlight = new Semaphore(1_000);
       for (int i = 0; i < LOGGED_ROWS; i++) {
@@ -284,7 +284,7 @@ public class WriteBenchmark {
     @TearDown(Level.Invocation)
     public void delete() throws Exception {
       StorageEngine engine = Objects.requireNonNull(started);
-      await(done -> engine.drain(Answer.ended(done)));
+      await(done -> engine.drain(Callback.ended(done)));
       await(engine::close);
       real.close();
       BenchmarkTables.deleteAll(copy);
@@ -303,7 +303,7 @@ public class WriteBenchmark {
   @OperationsPerInvocation(LOGGED_ROWS * ROW_BYTES)
   public long replayAndFlush(Crashed crashed) throws Exception {
     StorageEngine engine = crashed.start();
-    Crashed.await(done -> engine.flushAll(Answer.ended(done)));
+    Crashed.await(done -> engine.flushAll(Callback.ended(done)));
     return engine.status().replayedRecords();
   }
 }

@@ -14,7 +14,7 @@ import io.quorate.coordinator.quorum.RequestQuorum;
 import io.quorate.coordinator.request.RequestContext;
 import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.coordinator.write.WriteCoordination;
-import io.quorate.environment.Answer;
+import io.quorate.environment.Callback;
 import io.quorate.environment.Done;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.protocol.WriteType;
@@ -45,7 +45,7 @@ final class CounterCoordination extends TimeoutWheel.Entry {
   private final List<NodeInfo> leaders;
 
   private int refusals;
-  private @Nullable Answer<Done, RequestFailure> waiting;
+  private @Nullable Callback<Done, RequestFailure> waiting;
 
   CounterCoordination(
       Replicas replicas,
@@ -53,7 +53,7 @@ final class CounterCoordination extends TimeoutWheel.Entry {
       ForwardedIncrement increment,
       RequestQuorum quorum,
       RequestContext context,
-      Answer<Done, RequestFailure> answer) {
+      Callback<Done, RequestFailure> answer) {
     this.replicas = replicas;
     this.self = self;
     this.increment = increment;
@@ -106,9 +106,10 @@ final class CounterCoordination extends TimeoutWheel.Entry {
     internode.send(leader.internode(), request);
   }
 
-  private Answer<Done, RequestFailure> end() {
+  private Callback<Done, RequestFailure> end() {
     leaveWheel();
-    Answer<Done, RequestFailure> answer = Objects.requireNonNull(waiting, "an increment ends once");
+    Callback<Done, RequestFailure> answer =
+        Objects.requireNonNull(waiting, "an increment ends once");
     waiting = null;
     return answer;
   }
@@ -121,7 +122,7 @@ final class CounterCoordination extends TimeoutWheel.Entry {
   }
 
   /** The outcome at a leader. */
-  private final class Outcome implements Answer<Done, RequestFailure> {
+  private final class Outcome implements Callback<Done, RequestFailure> {
     @Override
     public void succeeded(Done done) {
       if (waiting != null) {

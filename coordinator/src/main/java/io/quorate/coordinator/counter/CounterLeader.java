@@ -4,7 +4,7 @@ import io.quorate.coordinator.internode.ClusterClock;
 import io.quorate.coordinator.internode.TimeoutWheel;
 import io.quorate.coordinator.quorum.Replicas;
 import io.quorate.coordinator.request.RequestFailure;
-import io.quorate.environment.Answer;
+import io.quorate.environment.Callback;
 import io.quorate.environment.Done;
 import io.quorate.environment.Shard;
 import io.quorate.environment.Shards;
@@ -60,7 +60,7 @@ final class CounterLeader {
       ConsistencyLevel level,
       long epoch,
       long deadlineNanos,
-      Answer<Done, RequestFailure> answer) {}
+      Callback<Done, RequestFailure> answer) {}
 
   /** The partitions of a shard. */
   private static final class Lane {
@@ -75,7 +75,7 @@ final class CounterLeader {
 
   /** Adds to counters for this node itself. The answer arrives on the calling shard. */
   void add(Increment increment) {
-    Answer<Done, RequestFailure> back = increment.answer().on(shards.currentOrFirst());
+    Callback<Done, RequestFailure> back = increment.answer().on(shards.currentOrFirst());
     Shard owner = shards.owner(increment.update().mutation().token());
     owner.execute(() ->
         add(

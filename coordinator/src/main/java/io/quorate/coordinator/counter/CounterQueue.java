@@ -13,7 +13,7 @@ import io.quorate.coordinator.request.PartitionRead;
 import io.quorate.coordinator.request.RequestContext;
 import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.coordinator.write.WriteCoordination;
-import io.quorate.environment.Answer;
+import io.quorate.environment.Callback;
 import io.quorate.environment.Done;
 import io.quorate.environment.Shard;
 import io.quorate.metadata.ClusterMetadata;
@@ -45,7 +45,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>When the totals are in the commit log, send them to the other replicas, as an ordinary
  *       write. If they left earlier and the log refused them, this node would continue from the
  *       totals before, and replace greater ones.
- *   <li>Answer when the consistency level is reached.
+ *   <li>Callback when the consistency level is reached.
  * </ol>
  *
  * <p>Until step 2 an increment can be refused, and the coordinator may try it elsewhere. From then
@@ -178,7 +178,7 @@ final class CounterQueue {
           new PartitionRead(table, token, totals.partitionKey(), rows),
           AwaitedUpdates.NONE,
           CoordinationTrace.NONE,
-          Answer.of(found -> readSome(totals, found), refusal -> refuseAll(refusal.why())));
+          Callback.of(found -> readSome(totals, found), refusal -> refuseAll(refusal.why())));
     }
 
     /** Continues a read that has ended early. */
@@ -214,7 +214,7 @@ final class CounterQueue {
       Replanning.<ReadResult>start(
           replicas,
           deadlineNanos,
-          Answer.of(
+          Callback.of(
               found -> {
                 ReadLimits rest = addStored(totals, found);
                 if (rest != null) {
@@ -262,7 +262,7 @@ final class CounterQueue {
           .apply(
               totals,
               metadata.epoch(),
-              Answer.of(done -> replicate(totals), refusal -> failAll(totals, refusal)));
+              Callback.of(done -> replicate(totals), refusal -> failAll(totals, refusal)));
       // Runs after the write, and reads what it has written.
       shard.execute(CounterQueue.this::beginNext);
     }
@@ -316,7 +316,7 @@ final class CounterQueue {
     }
 
     /** Answers all increments of the batch. */
-    private final class ToAll implements Answer<Done, RequestFailure> {
+    private final class ToAll implements Callback<Done, RequestFailure> {
       private final Mutation totals;
 
       ToAll(Mutation totals) {

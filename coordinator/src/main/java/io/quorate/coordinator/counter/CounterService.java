@@ -9,7 +9,7 @@ import io.quorate.coordinator.quorum.RequestQuorum;
 import io.quorate.coordinator.replica.ReplicaService;
 import io.quorate.coordinator.request.RequestContext;
 import io.quorate.coordinator.request.RequestFailure;
-import io.quorate.environment.Answer;
+import io.quorate.environment.Callback;
 import io.quorate.environment.Done;
 import io.quorate.environment.Endpoint;
 import io.quorate.environment.Environment;
@@ -93,7 +93,7 @@ public final class CounterService {
       TableMetadata table,
       Mutation amounts,
       RequestContext context,
-      Answer<Done, RequestFailure> answer) {
+      Callback<Done, RequestFailure> answer) {
     ConsistencyLevel level = context.level();
     Replanning.startOnce(
         replicas,

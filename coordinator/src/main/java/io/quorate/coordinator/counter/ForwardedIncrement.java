@@ -7,7 +7,7 @@ import io.quorate.coordinator.internode.Internode.Status;
 import io.quorate.coordinator.replica.ReadCodec;
 import io.quorate.coordinator.request.MetadataRing;
 import io.quorate.coordinator.request.RequestFailure;
-import io.quorate.environment.Answer;
+import io.quorate.environment.Callback;
 import io.quorate.environment.Done;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.ErrorCode;
@@ -66,7 +66,7 @@ record ForwardedIncrement(
    * @param ring has the metadata of this node
    */
   record Answerer(Reply reply, long epoch, MetadataRing ring)
-      implements Answer<Done, RequestFailure> {
+      implements Callback<Done, RequestFailure> {
     @Override
     public void succeeded(Done done) {
       reply.ok();

@@ -14,7 +14,7 @@ import io.quorate.coordinator.request.ChangePage;
 import io.quorate.coordinator.request.ChangeRead;
 import io.quorate.coordinator.request.RequestContext;
 import io.quorate.coordinator.request.RequestFailure;
-import io.quorate.environment.Answer;
+import io.quorate.environment.Callback;
 import io.quorate.environment.Done;
 import io.quorate.environment.Environment;
 import io.quorate.environment.Randomness;
@@ -101,7 +101,7 @@ public final class FeedService {
         };
     Consumer<ReplicaRefusal> refuse =
         why -> reply.refused(why.isStale() ? Status.STALE_EPOCH : Status.FAILED, why.why());
-    new TailRead(this, request, epoch, Answer.of(send, refuse)).start(deadlineNanos);
+    new TailRead(this, request, epoch, Callback.of(send, refuse)).start(deadlineNanos);
   }
 
   /** Asks a node for its tail. Answers by the deadline, and perhaps a second time afterwards. */
@@ -110,7 +110,7 @@ public final class FeedService {
       TailRequest request,
       long epoch,
       long deadlineNanos,
-      Answer<Tail, ReplicaRefusal> answer) {
+      Callback<Tail, ReplicaRefusal> answer) {
     if (replicas.isLocal(node)) {
       new TailRead(this, request, epoch, within(deadlineNanos, answer, ReplicaRefusal.NO_ANSWER))
           .start(deadlineNanos);
@@ -129,18 +129,18 @@ public final class FeedService {
   }
 
   /** Returns a receiver that passes on its outcome, or else a failure at the deadline. */
-  private <T, F> Answer<T, F> within(long deadlineNanos, Answer<T, F> answer, F timeout) {
+  private <T, F> Callback<T, F> within(long deadlineNanos, Callback<T, F> answer, F timeout) {
     Deadline<T, F> deadline = new Deadline<>(answer, timeout);
     replicas.internode().timeouts().enter(deadline, deadlineNanos);
     return deadline;
   }
 
-  private static final class Deadline<T, F> extends TimeoutWheel.Entry implements Answer<T, F> {
-    private final Answer<T, F> answer;
+  private static final class Deadline<T, F> extends TimeoutWheel.Entry implements Callback<T, F> {
+    private final Callback<T, F> answer;
     private final F timeout;
     private boolean isOver;
 
-    Deadline(Answer<T, F> answer, F timeout) {
+    Deadline(Callback<T, F> answer, F timeout) {
       this.answer = answer;
       this.timeout = timeout;
     }
@@ -174,7 +174,7 @@ public final class FeedService {
 
   /** Reads one page. The level of the context has no effect. */
   public void read(
-      ChangeRead read, RequestContext context, Answer<ChangePage, RequestFailure> answer) {
+      ChangeRead read, RequestContext context, Callback<ChangePage, RequestFailure> answer) {
     long deadlineNanos = context.deadlineNanos();
     byte[] given = read.cursor();
     FeedCursor cursor = given == null ? null : FeedCursor.decode(given);
@@ -193,8 +193,8 @@ public final class FeedService {
                 (metadata, planned) -> start(metadata, read, cursor, context, planned));
     // The coordinator of the last page may have had newer metadata.
     RequestFailure timeout = RequestFailure.readTimeout(ConsistencyLevel.LOCAL_QUORUM, 0, 1, false);
-    Answer<Done, RequestFailure> caughtUp =
-        within(deadlineNanos, Answer.of(_ -> start.run(), answer::failed), timeout);
+    Callback<Done, RequestFailure> caughtUp =
+        within(deadlineNanos, Callback.of(_ -> start.run(), answer::failed), timeout);
     replicas
         .ring()
         .whenApplied(
@@ -214,7 +214,7 @@ public final class FeedService {
       ChangeRead read,
       @Nullable FeedCursor last,
       RequestContext context,
-      Answer<ChangePage, RequestFailure> answer) {
+      Callback<ChangePage, RequestFailure> answer) {
     RequestFailure refusal =
         last == null ? refusalOfFirst(metadata, read) : refusal(metadata, read, last);
     if (refusal != null) {

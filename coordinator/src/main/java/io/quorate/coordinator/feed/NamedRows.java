@@ -11,7 +11,7 @@ import io.quorate.coordinator.request.ChangeRead;
 import io.quorate.coordinator.request.PartitionRead;
 import io.quorate.coordinator.request.RequestContext;
 import io.quorate.coordinator.request.RequestFailure;
-import io.quorate.environment.Answer;
+import io.quorate.environment.Callback;
 import io.quorate.sstable.row.PartitionRows;
 import io.quorate.sstable.row.ReadLimits;
 import io.quorate.sstable.row.ReadResult;
@@ -150,7 +150,7 @@ final class NamedRows {
             answered.stream().map(Read::rows).toList(),
             (index, part, answer) ->
                 readPart(replicas, part, answered.get(index).partition.namers, context, answer),
-            Answer.of(this::deliver, listener::failed))
+            Callback.of(this::deliver, listener::failed))
         .advance();
   }
 
@@ -160,7 +160,7 @@ final class NamedRows {
       PartitionRead part,
       List<UUID> namers,
       RequestContext context,
-      Answer<ReadResult, RequestFailure> answer) {
+      Callback<ReadResult, RequestFailure> answer) {
     Consumer<Found> checked =
         found -> {
           if (found.silent.isEmpty()) {
@@ -171,7 +171,7 @@ final class NamedRows {
                 RequestFailure.readTimeout(context.level(), received, namers.size(), true));
           }
         };
-    readFrom(replicas, part, namers, true, context, Answer.of(checked, answer::failed));
+    readFrom(replicas, part, namers, true, context, Callback.of(checked, answer::failed));
   }
 
   private static void readFrom(
@@ -180,7 +180,7 @@ final class NamedRows {
       List<UUID> allNamers,
       boolean awaitsNamers,
       RequestContext own,
-      Answer<Found, RequestFailure> answer) {
+      Callback<Found, RequestFailure> answer) {
     Replanning.start(
         replicas,
         own.deadlineNanos(),
@@ -201,7 +201,7 @@ final class NamedRows {
                 namers.removeAll(quorum.holders());
                 planned.succeeded(new Found(rows, namers));
               };
-          ReadCoordination.start(replicas, read, quorum, own, Answer.of(found, planned::failed));
+          ReadCoordination.start(replicas, read, quorum, own, Callback.of(found, planned::failed));
         });
   }
 
@@ -287,7 +287,12 @@ final class NamedRows {
           new RequestContext(
               context.level(), deadlineNanos, context.trace(), null, context.isBatch());
       readFrom(
-          replicas, read, partition.namers, awaitsNamers, own, Answer.of(this::succeeded, failed));
+          replicas,
+          read,
+          partition.namers,
+          awaitsNamers,
+          own,
+          Callback.of(this::succeeded, failed));
     }
 
     private void succeeded(Found found) {

@@ -11,7 +11,7 @@ import io.quorate.coordinator.request.Coordinator.RangeRows;
 import io.quorate.coordinator.request.RangeRead;
 import io.quorate.coordinator.request.RequestContext;
 import io.quorate.coordinator.request.RequestFailure;
-import io.quorate.environment.Answer;
+import io.quorate.environment.Callback;
 import io.quorate.environment.Shard;
 import io.quorate.environment.Timer;
 import io.quorate.metadata.ClusterMetadata;
@@ -60,7 +60,7 @@ final class PageCoordination implements NamedRows.Listener {
   private final ChangeRead read;
   private final FeedCursor cursor;
   private final RequestContext context;
-  private final Answer<ChangePage, RequestFailure> answer;
+  private final Callback<ChangePage, RequestFailure> answer;
   private final MemoryHold held;
 
   private final Map<UUID, Tail> tails = new TreeMap<>();
@@ -82,7 +82,7 @@ final class PageCoordination implements NamedRows.Listener {
       ChangeRead read,
       FeedCursor cursor,
       RequestContext context,
-      Answer<ChangePage, RequestFailure> answer) {
+      Callback<ChangePage, RequestFailure> answer) {
     this.feed = feed;
     this.replicas = feed.replicas;
     this.shard = feed.shards.currentOrFirst();
@@ -135,7 +135,7 @@ final class PageCoordination implements NamedRows.Listener {
               quorum.awaitedUpdates(timeoutNanos)),
           epoch,
           replicas.nowNanos() + timeoutNanos,
-          Answer.of(tail -> answered(node, tail), why -> refused(node, why)));
+          Callback.of(tail -> answered(node, tail), why -> refused(node, why)));
     }
   }
 
@@ -337,7 +337,7 @@ final class PageCoordination implements NamedRows.Listener {
         replicas,
         new RangeRead(read.table(), from, read.tokens().last(), whole, wanted),
         context,
-        Answer.of(scanned, this::failed));
+        Callback.of(scanned, this::failed));
   }
 
   private void completeScanned(RangeRows found, List<ChangePage.Part> parts, int pace) {
@@ -357,7 +357,7 @@ final class PageCoordination implements NamedRows.Listener {
             held,
             found.partitions(),
             (_, part, answer) -> NamedRows.readPart(replicas, part, List.of(), context, answer),
-            Answer.of(completed, this::failed))
+            Callback.of(completed, this::failed))
         .advance();
   }
 

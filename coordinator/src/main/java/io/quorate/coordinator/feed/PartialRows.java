@@ -6,7 +6,7 @@ import io.quorate.coordinator.request.ChangeRead;
 import io.quorate.coordinator.request.PartitionRead;
 import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.coordinator.request.RowCompletion;
-import io.quorate.environment.Answer;
+import io.quorate.environment.Callback;
 import io.quorate.environment.Shard;
 import io.quorate.sstable.row.CellSelection;
 import io.quorate.sstable.row.PartitionRows;
@@ -35,7 +35,7 @@ final class PartialRows {
   private final MemoryHold held;
   private final List<PartitionRows> partitions;
   private final Reader reader;
-  private final Answer<Completed, RequestFailure> answer;
+  private final Callback<Completed, RequestFailure> answer;
   private final long lastRowNanos;
   private final long lastPartNanos;
   private int current;
@@ -48,7 +48,7 @@ final class PartialRows {
 
   /** Reads a part of a row from the replicas that its partition needs. */
   interface Reader {
-    void read(int partition, PartitionRead part, Answer<ReadResult, RequestFailure> answer);
+    void read(int partition, PartitionRead part, Callback<ReadResult, RequestFailure> answer);
   }
 
   /**
@@ -72,7 +72,7 @@ final class PartialRows {
       MemoryHold held,
       List<PartitionRows> partitions,
       Reader reader,
-      Answer<Completed, RequestFailure> answer) {
+      Callback<Completed, RequestFailure> answer) {
     this.replicas = feed.replicas;
     this.shard = feed.shards.currentOrFirst();
     this.page = page;
@@ -134,8 +134,8 @@ final class PartialRows {
 
   /** The timer lets the shard serve other requests between two parts. */
   private void read(RowCompletion row, int partNumber) {
-    Answer<ReadResult, RequestFailure> added =
-        Answer.of(part -> add(row, partNumber, part), answer::failed);
+    Callback<ReadResult, RequestFailure> added =
+        Callback.of(part -> add(row, partNumber, part), answer::failed);
     shard.schedule(0, () -> reader.read(current, row.nextPart(), added));
   }
 

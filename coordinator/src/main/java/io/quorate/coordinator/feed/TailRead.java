@@ -3,7 +3,7 @@ package io.quorate.coordinator.feed;
 import io.quorate.coordinator.internode.ReplicaRefusal;
 import io.quorate.coordinator.quorum.Replicas;
 import io.quorate.coordinator.replica.AwaitedRange;
-import io.quorate.environment.Answer;
+import io.quorate.environment.Callback;
 import io.quorate.environment.Shard;
 import io.quorate.environment.Timer;
 import io.quorate.metadata.ChangeFeeds;
@@ -55,7 +55,7 @@ final class TailRead {
   private final TailRequest request;
   private final UUID table;
   private final long epoch;
-  private final Answer<Tail, ReplicaRefusal> answer;
+  private final Callback<Tail, ReplicaRefusal> answer;
 
   /** The stamp up to which each lane was read. */
   private final SortedMap<Integer, Long> lanes = new TreeMap<>();
@@ -82,7 +82,8 @@ final class TailRead {
   /**
    * @param epoch of the metadata with which the page was planned. This node has applied it
    */
-  TailRead(FeedService feed, TailRequest request, long epoch, Answer<Tail, ReplicaRefusal> answer) {
+  TailRead(
+      FeedService feed, TailRequest request, long epoch, Callback<Tail, ReplicaRefusal> answer) {
     this.feed = feed;
     this.replicas = feed.replicas;
     this.shard = feed.shards.currentOrFirst();
@@ -118,7 +119,7 @@ final class TailRead {
     feed.shards.<Boolean, ReplicaRefusal>askEach(
         feed.barrier.unclearShards(tokens.first(), tokens.last()),
         (_, passed) -> awaitOnShard(tokens, passed::succeeded),
-        Answer.of(
+        Callback.of(
             areApplied -> {
               if (!hasGivenUp) {
                 lacksUpdates = areApplied.contains(false);
@@ -154,7 +155,7 @@ final class TailRead {
     for (TokenRange range : owned) {
       feed.barrier.await(
           new AwaitedRange(request.updates(), table, range.first(), range.last(), _ -> true),
-          Answer.of(_ -> {}, _ -> ended.accept(false)),
+          Callback.of(_ -> {}, _ -> ended.accept(false)),
           () -> ended.accept(true));
     }
     ended.accept(true);
@@ -223,7 +224,8 @@ final class TailRead {
         .local()
         .read(
             new ReadCommand(InternalTable.FEED.id(), Murmur3.token(key), key, limits),
-            Answer.<ReadResult, ReplicaRefusal>of(rows -> add(lane, rows), this::refuse).on(shard));
+            Callback.<ReadResult, ReplicaRefusal>of(rows -> add(lane, rows), this::refuse)
+                .on(shard));
   }
 
   private void refuse(ReplicaRefusal why) {

@@ -4,8 +4,8 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.buffer.Unpooled;
 import io.netty.util.collection.LongObjectHashMap;
-import io.quorate.environment.Answer;
 import io.quorate.environment.Backoff;
+import io.quorate.environment.Callback;
 import io.quorate.environment.Clock;
 import io.quorate.environment.Done;
 import io.quorate.environment.Endpoint;
@@ -662,7 +662,7 @@ public final class Internode {
       long plannedEpoch,
       long deadlineNanos,
       Decoder<T> decoder,
-      Answer<T, ReplicaRefusal> answer) {
+      Callback<T, ReplicaRefusal> answer) {
     ask(to, verb, payload, plannedEpoch, deadlineNanos, false, pending(decoder, answer));
   }
 
@@ -680,7 +680,7 @@ public final class Internode {
       long plannedEpoch,
       long leastNanos,
       Decoder<T> decoder,
-      Answer<T, ReplicaRefusal> answer) {
+      Callback<T, ReplicaRefusal> answer) {
     long deadlineNanos = clock.nanos() + backgroundPatienceNanos(to, verb, leastNanos);
     ask(to.internode(), verb, payload, plannedEpoch, deadlineNanos, true, pending(decoder, answer));
   }
@@ -700,7 +700,7 @@ public final class Internode {
   }
 
   /** Returns a request that gives its decoded response, or the reason why there is none. */
-  public static <T> Pending pending(Decoder<T> decoder, Answer<T, ReplicaRefusal> answer) {
+  public static <T> Pending pending(Decoder<T> decoder, Callback<T, ReplicaRefusal> answer) {
     return new Question<>(decoder, answer);
   }
 
@@ -710,15 +710,15 @@ public final class Internode {
       Verb verb,
       long deadlineNanos,
       Decoder<T> decoder,
-      Answer<T, ReplicaRefusal> answer) {
+      Callback<T, ReplicaRefusal> answer) {
     ask(to, verb, payload -> {}, epoch(), deadlineNanos, decoder, answer);
   }
 
   private static final class Question<T> extends Pending {
     private final Decoder<T> decoder;
-    private final Answer<T, ReplicaRefusal> answer;
+    private final Callback<T, ReplicaRefusal> answer;
 
-    Question(Decoder<T> decoder, Answer<T, ReplicaRefusal> answer) {
+    Question(Decoder<T> decoder, Callback<T, ReplicaRefusal> answer) {
       this.decoder = decoder;
       this.answer = answer;
     }

@@ -10,8 +10,8 @@ import io.quorate.coordinator.replica.MemoryHold;
 import io.quorate.coordinator.replica.PurgeHorizon;
 import io.quorate.coordinator.request.MetadataRing;
 import io.quorate.coordinator.request.StatementOutcome;
-import io.quorate.environment.Answer;
 import io.quorate.environment.Backoff;
+import io.quorate.environment.Callback;
 import io.quorate.environment.Clock;
 import io.quorate.environment.Done;
 import io.quorate.environment.Invariant;
@@ -151,8 +151,8 @@ public final class Acceptor {
    * are in the rows of a majority.
    */
   public void applyFetched(
-      PartitionRows fetched, ClusterMetadata metadata, Answer<Done, ReplicaRefusal> answer) {
-    Answer<Done, ReplicaRefusal> back = answer.on(shards.currentOrFirst());
+      PartitionRows fetched, ClusterMetadata metadata, Callback<Done, ReplicaRefusal> answer) {
+    Callback<Done, ReplicaRefusal> back = answer.on(shards.currentOrFirst());
     Mutation whole =
         Mutation.of(
             InternalTable.REGISTERS.id(), fetched.token(), fetched.key(), fetched.fragment());
@@ -161,7 +161,7 @@ public final class Acceptor {
     writes.addAll(split(whole, Long.MAX_VALUE));
     applyAll(
         writes.iterator(),
-        Answer.of(
+        Callback.of(
             done -> shards.owner(fetched.token()).execute(() -> use(fetched, back)),
             answer::failed));
   }
@@ -205,15 +205,15 @@ public final class Acceptor {
     return mutation.split(maxMutationBytes()).stream().map(part -> new Write(part, epoch)).toList();
   }
 
-  private void applyAll(Iterator<Write> left, Answer<Done, ReplicaRefusal> answer) {
+  private void applyAll(Iterator<Write> left, Callback<Done, ReplicaRefusal> answer) {
     Write next = left.next();
     local.apply(
         next.mutation(),
         next.epoch(),
-        left.hasNext() ? Answer.of(done -> applyAll(left, answer), answer::failed) : answer);
+        left.hasNext() ? Callback.of(done -> applyAll(left, answer), answer::failed) : answer);
   }
 
-  private void use(PartitionRows fetched, Answer<Done, ReplicaRefusal> answer) {
+  private void use(PartitionRows fetched, Callback<Done, ReplicaRefusal> answer) {
     long token = fetched.token();
     if (token == RegisterFloor.PARTITION.token()) {
       floor.reload(() -> parts.forEach(part -> part.shard.execute(part.registers::forgetAll)));
@@ -274,7 +274,7 @@ public final class Acceptor {
       @Nullable Proposal predecessor,
       ReadLimits rows,
       List<UUID> statements,
-      Answer<PaxosReply, ReplicaRefusal> answer) {
+      Callback<PaxosReply, ReplicaRefusal> answer) {
     parts
         .get(shards.owner(partition.token()).index())
         .readOwn(partition, predecessor, rows, statements, answer);
@@ -285,7 +285,7 @@ public final class Acceptor {
    *
    * @param answer told on the shard that owns the partition
    */
-  void look(Partition partition, Answer<Done, ReplicaRefusal> answer) {
+  void look(Partition partition, Callback<Done, ReplicaRefusal> answer) {
     Shard owner = shards.owner(partition.token());
     owner.execute(() -> parts.get(owner.index()).look(List.of(partition), answer));
   }
@@ -307,7 +307,7 @@ public final class Acceptor {
   }
 
   /** Lists the intents of a shard, once those on the disk are known. Called on that shard. */
-  void intents(Shard shard, Answer<List<HeldIntent>, ReplicaRefusal> answer) {
+  void intents(Shard shard, Callback<List<HeldIntent>, ReplicaRefusal> answer) {
     OfShard part = parts.get(shard.index());
     part.open.whenNoted(answer, () -> answer.succeeded(part.intents.all()));
   }
@@ -321,7 +321,7 @@ public final class Acceptor {
   }
 
   /** Like {@link #intents}, for the partitions with an open update from before an epoch. */
-  void openBefore(long epoch, Shard shard, Answer<List<Partition>, ReplicaRefusal> answer) {
+  void openBefore(long epoch, Shard shard, Callback<List<Partition>, ReplicaRefusal> answer) {
     OpenProposals open = parts.get(shard.index()).open;
     open.whenNoted(answer, () -> answer.succeeded(open.before(epoch)));
   }
@@ -352,7 +352,7 @@ public final class Acceptor {
   }
 
   /** Answers a request on the calling shard. */
-  void handle(PaxosRequest request, Answer<PaxosReply, ReplicaRefusal> answer) {
+  void handle(PaxosRequest request, Callback<PaxosReply, ReplicaRefusal> answer) {
     if (!request.isOfChosen() && !takesPart.test(request.partition())) {
       answer.failed(
           new ReplicaRefusal(
@@ -404,7 +404,7 @@ public final class Acceptor {
       // This node may have lost the partition since its intents were noted.
       Runnable recover =
           () -> intents.old(partition).forEach(old -> intentRules.recover(partition, old));
-      look(List.of(partition), Answer.ended(recover));
+      look(List.of(partition), Callback.ended(recover));
     }
 
     @Override
@@ -415,7 +415,7 @@ public final class Acceptor {
     @Override
     public void settle(Partition partition) {
       // The register may have been restored from other replicas since the proposal was noted.
-      Answer<Done, ReplicaRefusal> settle = Answer.ended(() -> proposing.settle(partition));
+      Callback<Done, ReplicaRefusal> settle = Callback.ended(() -> proposing.settle(partition));
       registers.use(
           partition,
           settle,
@@ -431,7 +431,7 @@ public final class Acceptor {
     }
 
     /** Looks whether partitions have open proposals. */
-    void look(List<Partition> partitions, Answer<Done, ReplicaRefusal> answer) {
+    void look(List<Partition> partitions, Callback<Done, ReplicaRefusal> answer) {
       if (partitions.isEmpty()) {
         answer.succeeded(Done.DONE);
         return;
@@ -450,7 +450,7 @@ public final class Acceptor {
           });
     }
 
-    void handle(PaxosRequest request, Answer<PaxosReply, ReplicaRefusal> answer) {
+    void handle(PaxosRequest request, Callback<PaxosReply, ReplicaRefusal> answer) {
       registers.use(
           request.partition(),
           answer,
@@ -474,7 +474,7 @@ public final class Acceptor {
         @Nullable Proposal predecessor,
         ReadLimits rows,
         List<UUID> statements,
-        Answer<PaxosReply, ReplicaRefusal> answer) {
+        Callback<PaxosReply, ReplicaRefusal> answer) {
       registers.use(
           partition,
           answer,
@@ -492,7 +492,7 @@ public final class Acceptor {
     private void prepare(
         PaxosRegister register,
         PaxosRequest.Prepare prepare,
-        Answer<PaxosReply, ReplicaRefusal> answer) {
+        Callback<PaxosReply, ReplicaRefusal> answer) {
       if (!register.mayPromise(prepare.ballot())
           || (prepare.isPolite() && proposing.isAtWork(prepare.partition()))) {
         answer.succeeded(new PaxosReply.Higher(register.promised()));
@@ -504,7 +504,9 @@ public final class Acceptor {
     }
 
     private void read(
-        PaxosRegister register, PaxosRequest.Read read, Answer<PaxosReply, ReplicaRefusal> answer) {
+        PaxosRegister register,
+        PaxosRequest.Read read,
+        Callback<PaxosReply, ReplicaRefusal> answer) {
       if (isReady(register, read.partition(), read.ballot(), read.predecessor(), answer)) {
         rows(
             read.partition(),
@@ -516,14 +518,16 @@ public final class Acceptor {
     }
 
     private void confirmRows(
-        PaxosRequest.Read read, PaxosReply.Rows found, Answer<PaxosReply, ReplicaRefusal> answer) {
+        PaxosRequest.Read read,
+        PaxosReply.Rows found,
+        Callback<PaxosReply, ReplicaRefusal> answer) {
       MemoryHold held = new MemoryHold(local.memory());
       if (!held.takeUnlessFull(found.rowBytes())) {
         answer.failed(new ReplicaRefusal("there is no memory for the rows now"));
         return;
       }
-      Answer<PaxosReply, ReplicaRefusal> releasing =
-          Answer.of(
+      Callback<PaxosReply, ReplicaRefusal> releasing =
+          Callback.of(
               reply -> {
                 held.release();
                 answer.succeeded(reply);
@@ -538,7 +542,7 @@ public final class Acceptor {
     private void check(
         PaxosRegister register,
         PaxosRequest.Check check,
-        Answer<PaxosReply, ReplicaRefusal> answer) {
+        Callback<PaxosReply, ReplicaRefusal> answer) {
       if (isReady(register, check.partition(), check.ballot(), check.predecessor(), answer)) {
         compare(
             check.partition(),
@@ -555,7 +559,7 @@ public final class Acceptor {
     private void confirm(
         Partition partition,
         Ballot ballot,
-        Answer<PaxosReply, ReplicaRefusal> answer,
+        Callback<PaxosReply, ReplicaRefusal> answer,
         PaxosReply reply) {
       registers.use(
           partition,
@@ -573,7 +577,7 @@ public final class Acceptor {
     private void accept(
         PaxosRegister register,
         PaxosRequest.Accept accept,
-        Answer<PaxosReply, ReplicaRefusal> answer) {
+        Callback<PaxosReply, ReplicaRefusal> answer) {
       Partition partition = accept.partition();
       ProposalNumber number = accept.proposal().number();
       if (number.equals(register.acceptedNumber())) {
@@ -592,7 +596,7 @@ public final class Acceptor {
     private void store(
         PaxosRegister register,
         PaxosRequest.Accept accept,
-        Answer<PaxosReply, ReplicaRefusal> answer) {
+        Callback<PaxosReply, ReplicaRefusal> answer) {
       if (!open.hasRoomFor(accept.partition())) {
         answer.failed(new ReplicaRefusal("too many conditional updates have no known outcome"));
       } else if (register.mayAccept(accept.proposal().number())) {
@@ -610,7 +614,7 @@ public final class Acceptor {
     private void commit(
         PaxosRegister register,
         PaxosRequest.Commit commit,
-        Answer<PaxosReply, ReplicaRefusal> answer) {
+        Callback<PaxosReply, ReplicaRefusal> answer) {
       if (apply(register, commit.partition(), commit.proposal(), answer)) {
         SyncStart start = commit.isAwaited() ? SyncStart.AT_ONCE : SyncStart.SHARED;
         engine.whenSynced(start, synced(answer, new PaxosReply.Accepted()));
@@ -620,7 +624,7 @@ public final class Acceptor {
     private void chosen(
         PaxosRegister register,
         PaxosRequest.Chosen chosen,
-        Answer<PaxosReply, ReplicaRefusal> answer) {
+        Callback<PaxosReply, ReplicaRefusal> answer) {
       Proposal known =
           register.committedNumber().equals(chosen.number())
               ? register.committed()
@@ -636,7 +640,9 @@ public final class Acceptor {
     }
 
     private void peek(
-        PaxosRegister register, PaxosRequest.Peek peek, Answer<PaxosReply, ReplicaRefusal> answer) {
+        PaxosRegister register,
+        PaxosRequest.Peek peek,
+        Callback<PaxosReply, ReplicaRefusal> answer) {
       Partition partition = peek.partition();
       Proposal last = register.committed();
       if (!register.isSettled()
@@ -672,7 +678,7 @@ public final class Acceptor {
     private void forget(
         PaxosRegister register,
         PaxosRequest.Forget forget,
-        Answer<PaxosReply, ReplicaRefusal> answer) {
+        Callback<PaxosReply, ReplicaRefusal> answer) {
       Partition partition = forget.partition();
       boolean hasNewPromise =
           forget.promised() != null
@@ -702,11 +708,11 @@ public final class Acceptor {
         Partition partition,
         PaxosRegister register,
         Predicate<PaxosRegister> isUnused,
-        Answer<PaxosReply, ReplicaRefusal> answer) {
+        Callback<PaxosReply, ReplicaRefusal> answer) {
       floor.raise(
           register.latestBallot(),
           shard,
-          Answer.of(
+          Callback.of(
               done ->
                   registers.use(
                       partition,
@@ -722,7 +728,7 @@ public final class Acceptor {
     }
 
     private void delete(
-        Partition partition, PaxosRegister register, Answer<PaxosReply, ReplicaRefusal> answer) {
+        Partition partition, PaxosRegister register, Callback<PaxosReply, ReplicaRefusal> answer) {
       Mutation deletion =
           RegisterRows.deletion(
               partition.token(),
@@ -739,8 +745,8 @@ public final class Acceptor {
 
     /** See {@link Acceptor#drop}. */
     void drop(Partition partition, BooleanSupplier isUnused) {
-      Answer<PaxosReply, ReplicaRefusal> unawaited =
-          Answer.ended(() -> {}); // the next sweep tries again
+      Callback<PaxosReply, ReplicaRefusal> unawaited =
+          Callback.ended(() -> {}); // the next sweep tries again
       registers.use(
           partition,
           unawaited,
@@ -758,7 +764,7 @@ public final class Acceptor {
         Partition partition,
         Ballot ballot,
         ProposalNumber predecessor,
-        Answer<PaxosReply, ReplicaRefusal> answer) {
+        Callback<PaxosReply, ReplicaRefusal> answer) {
       // The predecessor comes first. After a promise to a proposer that has failed, this replica
       // refuses all requests of the present ballot, and would never learn about its open proposal.
       if (register.committedNumber().compareTo(predecessor) < 0) {
@@ -786,7 +792,7 @@ public final class Acceptor {
         PaxosRegister register,
         Partition partition,
         Proposal chosen,
-        Answer<PaxosReply, ReplicaRefusal> answer) {
+        Callback<PaxosReply, ReplicaRefusal> answer) {
       Proposal earlier = register.openUpTo(chosen.predecessor());
       PaxosRegister between = earlier == null ? register : register.withCommitted(earlier);
       if ((earlier != null && !write(register, partition, earlier, answer))
@@ -804,7 +810,7 @@ public final class Acceptor {
         PaxosRegister register,
         Partition partition,
         Proposal chosen,
-        Answer<PaxosReply, ReplicaRefusal> answer) {
+        Callback<PaxosReply, ReplicaRefusal> answer) {
       boolean changesRows =
           !chosen.isEmpty() && (!isSpread(chosen) || isOwnOpen(register, partition, chosen));
       if (!register.isNew(chosen)) {
@@ -853,7 +859,7 @@ public final class Acceptor {
      * StorageEngine#whenSynced}.
      */
     private boolean write(
-        List<Mutation> mutations, long epoch, Answer<PaxosReply, ReplicaRefusal> answer) {
+        List<Mutation> mutations, long epoch, Callback<PaxosReply, ReplicaRefusal> answer) {
       Written written = new Written();
       local.applyOnOwner(mutations, epoch, SyncStart.SHARED, shard, written);
       written.returned = true;
@@ -873,7 +879,7 @@ public final class Acceptor {
         Partition partition,
         PaxosRegister before,
         PaxosRegister after,
-        Answer<PaxosReply, ReplicaRefusal> answer,
+        Callback<PaxosReply, ReplicaRefusal> answer,
         PaxosReply reply) {
       if (write(List.of(change(partition, before, after, List.of())), Long.MAX_VALUE, answer)) {
         registers.replace(partition, after);
@@ -898,7 +904,7 @@ public final class Acceptor {
     }
 
     /** Sends a reply once all that it depends on is on disk. */
-    private ApplyCallback synced(Answer<PaxosReply, ReplicaRefusal> answer, PaxosReply reply) {
+    private ApplyCallback synced(Callback<PaxosReply, ReplicaRefusal> answer, PaxosReply reply) {
       return outcome -> {
         if (outcome instanceof ApplyOutcome.Unavailable unavailable) {
           answer.failed(new ReplicaRefusal(unavailable.reason()));
@@ -912,7 +918,7 @@ public final class Acceptor {
     private void compare(
         Partition partition,
         @Nullable Evidence evidence,
-        Answer<PaxosReply, ReplicaRefusal> answer,
+        Callback<PaxosReply, ReplicaRefusal> answer,
         Runnable equal) {
       if (evidence == null) {
         equal.run();
@@ -937,7 +943,7 @@ public final class Acceptor {
         Partition partition,
         ReadLimits limits,
         List<UUID> statements,
-        Answer<PaxosReply, ReplicaRefusal> answer,
+        Callback<PaxosReply, ReplicaRefusal> answer,
         Consumer<PaxosReply.Rows> then) {
       ReadCommand rows =
           new ReadCommand(partition.table(), partition.token(), partition.key(), limits);
@@ -964,12 +970,12 @@ public final class Acceptor {
     }
 
     private void read(
-        ReadCommand command, Answer<?, ReplicaRefusal> answer, Consumer<ReadResult> then) {
+        ReadCommand command, Callback<?, ReplicaRefusal> answer, Consumer<ReadResult> then) {
       local.read(
-          command, Answer.of(then, refusal -> answer.failed(new ReplicaRefusal(refusal.why()))));
+          command, Callback.of(then, refusal -> answer.failed(new ReplicaRefusal(refusal.why()))));
     }
 
-    private void load(Partition partition, Answer<PaxosRegister, ReplicaRefusal> answer) {
+    private void load(Partition partition, Callback<PaxosRegister, ReplicaRefusal> answer) {
       if (isDamaged(RegisterFloor.PARTITION.token())) {
         answer.failed(new ReplicaRefusal("the registers of conditional updates are damaged"));
         return;
@@ -981,7 +987,7 @@ public final class Acceptor {
           rows -> {
             PaxosRegister found = RegisterRows.register(rows.fragment(), registerKey);
             floor.read(
-                shard, Answer.of(least -> answer.succeeded(found.above(least)), answer::failed));
+                shard, Callback.of(least -> answer.succeeded(found.above(least)), answer::failed));
           });
     }
 
@@ -1001,7 +1007,7 @@ public final class Acceptor {
 
     private void flush() {
       engine.flushAll(
-          Answer.of(
+          Callback.of(
               done -> shard.execute(this::resume),
               failure -> shard.execute(() -> shard.schedule(backoff.nextNanos(), this::flush))));
     }

@@ -12,7 +12,7 @@ import io.quorate.coordinator.request.PartitionRead;
 import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.coordinator.request.SerialStatement;
 import io.quorate.coordinator.request.SerialStatement.Outcome;
-import io.quorate.environment.Answer;
+import io.quorate.environment.Callback;
 import io.quorate.environment.Endpoint;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.metadata.schema.TableMetadata;
@@ -81,7 +81,7 @@ public final class ForwardedStatements {
     } else {
       statements.decode(
           request.update(),
-          Answer.of(
+          Callback.of(
               statement -> {
                 if (statement.table().id().equals(request.table())
                     && Arrays.equals(statement.key(), request.key())) {
@@ -128,7 +128,7 @@ public final class ForwardedStatements {
    * until its deadline: the second copy of a message gets no outcome.
    */
   private final class Decided extends TimeoutWheel.Entry
-      implements Answer<Outcome, RequestFailure> {
+      implements Callback<Outcome, RequestFailure> {
     private final Reply reply;
     private int bytes;
     private boolean isTransaction;

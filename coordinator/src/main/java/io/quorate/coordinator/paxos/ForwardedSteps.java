@@ -12,7 +12,7 @@ import io.quorate.coordinator.lock.StepReply;
 import io.quorate.coordinator.paxos.PaxosRequest.Partition;
 import io.quorate.coordinator.quorum.Replicas;
 import io.quorate.coordinator.replica.ReplicaService;
-import io.quorate.environment.Answer;
+import io.quorate.environment.Callback;
 import io.quorate.environment.Endpoint;
 import io.quorate.metadata.NodeInfo;
 import java.util.Map;
@@ -87,7 +87,7 @@ public final class ForwardedSteps {
       Sender sender,
       long epoch,
       long deadlineNanos,
-      Answer<StepReply, ReplicaRefusal> answer) {
+      Callback<StepReply, ReplicaRefusal> answer) {
     Consumer<StepReply> heard =
         reply -> {
           heardNanos.put(to.hostId(), replicas.nowNanos());
@@ -106,7 +106,7 @@ public final class ForwardedSteps {
             epoch,
             deadlineNanos,
             StepCodec::readReply,
-            Answer.of(heard, answer::failed));
+            Callback.of(heard, answer::failed));
   }
 
   /** Returns whether a proposer has answered any step after a time. */

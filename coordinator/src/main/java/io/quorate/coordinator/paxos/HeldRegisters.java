@@ -2,7 +2,7 @@ package io.quorate.coordinator.paxos;
 
 import io.quorate.coordinator.internode.ReplicaRefusal;
 import io.quorate.coordinator.paxos.PaxosRequest.Partition;
-import io.quorate.environment.Answer;
+import io.quorate.environment.Callback;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -25,11 +25,11 @@ final class HeldRegisters {
 
   /** Reads a register from the storage engine. */
   interface Reader {
-    void read(Partition partition, Answer<PaxosRegister, ReplicaRefusal> answer);
+    void read(Partition partition, Callback<PaxosRegister, ReplicaRefusal> answer);
   }
 
   /** A request that needs a register. */
-  private record Waiting(Answer<?, ReplicaRefusal> answer, Consumer<PaxosRegister> then) {}
+  private record Waiting(Callback<?, ReplicaRefusal> answer, Consumer<PaxosRegister> then) {}
 
   private static final class Held {
     final int keyBytes;
@@ -87,7 +87,7 @@ final class HeldRegisters {
   }
 
   /** Calls {@code then} with a register, at once if it is in memory. */
-  void use(Partition partition, Answer<?, ReplicaRefusal> answer, Consumer<PaxosRegister> then) {
+  void use(Partition partition, Callback<?, ReplicaRefusal> answer, Consumer<PaxosRegister> then) {
     if (refusal != null) {
       answer.failed(refusal);
       return;
@@ -115,7 +115,7 @@ final class HeldRegisters {
   private void load(Partition partition, Held loading) {
     reader.read(
         partition,
-        Answer.of(
+        Callback.of(
             register -> {
               List<Waiting> waiting = loading.endLoading();
               if (held.get(partition) == loading) {

@@ -5,7 +5,7 @@ import io.quorate.coordinator.lock.Intent;
 import io.quorate.coordinator.paxos.PaxosRequest.Partition;
 import io.quorate.coordinator.replica.AwaitedRange;
 import io.quorate.coordinator.replica.ReadBarrier;
-import io.quorate.environment.Answer;
+import io.quorate.environment.Callback;
 import io.quorate.environment.Clock;
 import io.quorate.environment.Shard;
 import io.quorate.sstable.row.Mutation;
@@ -96,7 +96,7 @@ final class OpenProposals {
    */
   private @Nullable List<EarlyRead> early = new ArrayList<>();
 
-  private record EarlyRead(Answer<?, ReplicaRefusal> answer, Runnable await) {}
+  private record EarlyRead(Callback<?, ReplicaRefusal> answer, Runnable await) {}
 
   /** Set before a proposal is acknowledged. The next read that finds none clears it. */
   private volatile boolean mayHoldReads = true;
@@ -157,14 +157,14 @@ final class OpenProposals {
 
   private static final class WaitingRead {
     final AwaitedRange range;
-    final Answer<?, ReplicaRefusal> answer;
+    final Callback<?, ReplicaRefusal> answer;
     final Runnable read;
     final long sinceNanos;
     final List<Open> awaited = new ArrayList<>();
     boolean isAbandoned;
 
     WaitingRead(
-        AwaitedRange range, Answer<?, ReplicaRefusal> answer, Runnable read, long sinceNanos) {
+        AwaitedRange range, Callback<?, ReplicaRefusal> answer, Runnable read, long sinceNanos) {
       this.range = range;
       this.answer = answer;
       this.read = read;
@@ -347,7 +347,7 @@ final class OpenProposals {
     }
   }
 
-  private void run(AwaitedRange range, Answer<?, ReplicaRefusal> answer, Runnable read) {
+  private void run(AwaitedRange range, Callback<?, ReplicaRefusal> answer, Runnable read) {
     if (skipped.concern(range)) {
       answer.failed(SKIPPED);
     } else {
@@ -361,7 +361,7 @@ final class OpenProposals {
    *
    * @param answer gets a refusal if that takes too long, or if the rows may lack a proposal
    */
-  void await(AwaitedRange range, Answer<?, ReplicaRefusal> answer, Runnable read) {
+  void await(AwaitedRange range, Callback<?, ReplicaRefusal> answer, Runnable read) {
     if (early != null) {
       whenNoted(answer, () -> await(range, answer, read));
       return;
@@ -418,7 +418,7 @@ final class OpenProposals {
   }
 
   /** Runs a task once the registers on the disk were noted. */
-  void whenNoted(Answer<?, ReplicaRefusal> answer, Runnable task) {
+  void whenNoted(Callback<?, ReplicaRefusal> answer, Runnable task) {
     if (early == null) {
       task.run();
     } else if (early.size() < shard.scaled(MAX_READS)) {

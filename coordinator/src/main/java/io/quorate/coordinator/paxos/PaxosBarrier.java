@@ -3,7 +3,7 @@ package io.quorate.coordinator.paxos;
 import io.quorate.coordinator.internode.ReplicaRefusal;
 import io.quorate.coordinator.replica.AwaitedRange;
 import io.quorate.coordinator.replica.ReadBarrier;
-import io.quorate.environment.Answer;
+import io.quorate.environment.Callback;
 import io.quorate.environment.Clock;
 import io.quorate.environment.Shard;
 import io.quorate.environment.Shards;
@@ -45,7 +45,7 @@ public final class PaxosBarrier implements ReadBarrier {
   }
 
   @Override
-  public void await(AwaitedRange range, Answer<?, ReplicaRefusal> answer, Runnable read) {
+  public void await(AwaitedRange range, Callback<?, ReplicaRefusal> answer, Runnable read) {
     of(shards.currentOrFirst()).await(range, answer, read);
   }
 }

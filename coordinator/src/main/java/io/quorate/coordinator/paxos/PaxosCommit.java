@@ -8,7 +8,7 @@ import io.quorate.coordinator.quorum.QuorumTracker;
 import io.quorate.coordinator.quorum.Replicas;
 import io.quorate.coordinator.quorum.RequestQuorum;
 import io.quorate.coordinator.request.RequestFailure;
-import io.quorate.environment.Answer;
+import io.quorate.environment.Callback;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.WriteType;
@@ -145,7 +145,7 @@ final class PaxosCommit {
     }
   }
 
-  private final class Applied implements Answer<PaxosReply, ReplicaRefusal> {
+  private final class Applied implements Callback<PaxosReply, ReplicaRefusal> {
     private final NodeInfo replica;
 
     /** The request with the update, if the replica has not got that; otherwise null. */

@@ -19,7 +19,7 @@ import io.quorate.coordinator.replica.Reconciliation;
 import io.quorate.coordinator.request.PartitionRead;
 import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.coordinator.request.StatementOutcome;
-import io.quorate.environment.Answer;
+import io.quorate.environment.Callback;
 import io.quorate.environment.Invariant;
 import io.quorate.environment.Shard;
 import io.quorate.metadata.ClusterMetadata;
@@ -645,7 +645,7 @@ final class PaxosQueue {
             null,
             batch.rows(),
             List.of(),
-            Answer.of(
+            Callback.of(
                 own -> step(owners, () -> peek(owners, batch, own)), refusal -> prepare.run()));
   }
 
@@ -854,7 +854,7 @@ final class PaxosQueue {
             chosen,
             rows,
             ids,
-            Answer.of(
+            Callback.of(
                 reply -> {
                   if (owners == current && !held.takeUnlessFull(reply.rowBytes())) {
                     endBallot(highest);
@@ -930,7 +930,7 @@ final class PaxosQueue {
             owners.deciding(),
             new PartitionRead(owners.table, partition.token(), partition.key(), wanted),
             node.clock().nanos() + repairNanos(owners),
-            Answer.of(
+            Callback.of(
                 done -> {
                   failedRepairs = 0;
                   step(owners, () -> then.accept(found));

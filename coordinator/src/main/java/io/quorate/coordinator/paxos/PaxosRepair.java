@@ -5,7 +5,7 @@ import io.quorate.coordinator.quorum.Replicas;
 import io.quorate.coordinator.quorum.RequestQuorum;
 import io.quorate.coordinator.replica.WriteClass;
 import io.quorate.coordinator.request.PartitionRead;
-import io.quorate.environment.Answer;
+import io.quorate.environment.Callback;
 import io.quorate.environment.Done;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.sstable.row.FragmentDiff;
@@ -25,7 +25,7 @@ final class PaxosRepair {
   private final RequestQuorum quorum;
   private final PartitionRead read;
   private final long deadlineNanos;
-  private final Answer<Done, ReplicaRefusal> answer;
+  private final Callback<Done, ReplicaRefusal> answer;
   private final List<NodeInfo> spare = new ArrayList<>();
   private boolean ended;
 
@@ -38,7 +38,7 @@ final class PaxosRepair {
       RequestQuorum quorum,
       PartitionRead read,
       long deadlineNanos,
-      Answer<Done, ReplicaRefusal> answer) {
+      Callback<Done, ReplicaRefusal> answer) {
     this.replicas = replicas;
     this.quorum = quorum;
     this.read = read;
@@ -73,7 +73,7 @@ final class PaxosRepair {
         quorum.epoch(),
         deadlineNanos,
         WriteClass.URGENT,
-        Answer.of(done -> has(replica), refusal -> lacks(replica, refusal, rows)));
+        Callback.of(done -> has(replica), refusal -> lacks(replica, refusal, rows)));
   }
 
   private void has(NodeInfo replica) {

@@ -8,7 +8,7 @@ import io.quorate.coordinator.internode.Verb;
 import io.quorate.coordinator.quorum.Fanout;
 import io.quorate.coordinator.quorum.Replicas;
 import io.quorate.coordinator.quorum.RequestQuorum;
-import io.quorate.environment.Answer;
+import io.quorate.environment.Callback;
 import io.quorate.environment.Shard;
 import io.quorate.environment.Timer;
 import io.quorate.metadata.NodeInfo;
@@ -191,7 +191,7 @@ final class PaxosRound extends TimeoutWheel.Entry {
       PaxosRequest request,
       long epoch,
       long deadlineNanos,
-      Answer<PaxosReply, ReplicaRefusal> answer) {
+      Callback<PaxosReply, ReplicaRefusal> answer) {
     if (replicas.isLocal(replica)) {
       if (replicas.isStale(epoch)
           || (request.isFenced()
@@ -214,7 +214,7 @@ final class PaxosRound extends TimeoutWheel.Entry {
             answer);
   }
 
-  private final class Reply implements Answer<PaxosReply, ReplicaRefusal> {
+  private final class Reply implements Callback<PaxosReply, ReplicaRefusal> {
     private final NodeInfo replica;
     private final boolean prepares;
 

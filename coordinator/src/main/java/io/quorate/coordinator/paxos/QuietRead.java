@@ -5,7 +5,7 @@ import io.quorate.coordinator.internode.TimeoutWheel;
 import io.quorate.coordinator.paxos.PaxosReply.Quiet;
 import io.quorate.coordinator.quorum.Replicas;
 import io.quorate.coordinator.quorum.RequestQuorum;
-import io.quorate.environment.Answer;
+import io.quorate.environment.Callback;
 import io.quorate.metadata.NodeInfo;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -62,8 +62,8 @@ final class QuietRead extends TimeoutWheel.Entry {
         .filter(each -> majority.weight(each) > 0 && replicas.canAnswer(each, majority))
         .forEach(awaited::add);
     for (NodeInfo replica : List.copyOf(awaited)) {
-      Answer<PaxosReply, ReplicaRefusal> answer =
-          Answer.of(
+      Callback<PaxosReply, ReplicaRefusal> answer =
+          Callback.of(
               reply -> heard(replica, reply), refusal -> heard(replica, new PaxosReply.Differs()));
       PaxosRound.send(replicas, acceptor, replica, peek, majority.epoch(), deadlineNanos, answer);
     }

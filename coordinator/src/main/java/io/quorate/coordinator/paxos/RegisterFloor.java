@@ -3,7 +3,7 @@ package io.quorate.coordinator.paxos;
 import io.quorate.coordinator.internode.ReplicaRefusal;
 import io.quorate.coordinator.paxos.PaxosRequest.Partition;
 import io.quorate.coordinator.replica.LocalReplica;
-import io.quorate.environment.Answer;
+import io.quorate.environment.Callback;
 import io.quorate.environment.Clock;
 import io.quorate.environment.Done;
 import io.quorate.environment.Shard;
@@ -66,7 +66,7 @@ public final class RegisterFloor {
   }
 
   /** Gives the floor to the calling shard, at once if it is in memory. */
-  void read(Shard caller, Answer<Ballot, ReplicaRefusal> answer) {
+  void read(Shard caller, Callback<Ballot, ReplicaRefusal> answer) {
     Ballot known = floor;
     if (known != null) {
       answer.succeeded(known);
@@ -76,7 +76,7 @@ public final class RegisterFloor {
   }
 
   /** Reads the floor from the storage engine. Called on the owner. */
-  private void load(Answer<Ballot, ReplicaRefusal> answer) {
+  private void load(Callback<Ballot, ReplicaRefusal> answer) {
     byte[] registerKey = PARTITION.registerKey();
     local
         .engine()
@@ -91,7 +91,7 @@ public final class RegisterFloor {
                     false,
                     Integer.MAX_VALUE,
                     clock.wallSeconds())),
-            Answer.of(
+            Callback.of(
                 rows ->
                     answer.succeeded(
                         raised(RegisterRows.register(rows.fragment(), registerKey).promised())),
@@ -111,7 +111,7 @@ public final class RegisterFloor {
    * @param done called on the owner
    */
   void reload(Runnable done) {
-    owner.execute(() -> load(Answer.ended(done)));
+    owner.execute(() -> load(Callback.ended(done)));
   }
 
   /**
@@ -127,7 +127,7 @@ public final class RegisterFloor {
   }
 
   /** Raises the floor to a ballot or above it. Answers the calling shard when that is on disk. */
-  void raise(Ballot to, Shard caller, Answer<Done, ReplicaRefusal> answer) {
+  void raise(Ballot to, Shard caller, Callback<Done, ReplicaRefusal> answer) {
     if (covers(to)) {
       answer.succeeded(Done.DONE);
     } else {
@@ -135,7 +135,7 @@ public final class RegisterFloor {
     }
   }
 
-  private void store(Ballot to, Shard caller, Answer<Done, ReplicaRefusal> answer) {
+  private void store(Ballot to, Shard caller, Callback<Done, ReplicaRefusal> answer) {
     // Above all ballots of that microsecond: the deletion of a register also hides later cells with
     // this timestamp.
     long micros = Math.max(to.micros(), clock.wallMicros() - AGE_MICROS);

@@ -8,8 +8,8 @@ import io.quorate.coordinator.quorum.RequestQuorum;
 import io.quorate.coordinator.replica.LocalReplica;
 import io.quorate.coordinator.request.Coordinator.RangeRows;
 import io.quorate.coordinator.request.MetadataRing;
-import io.quorate.environment.Answer;
 import io.quorate.environment.Backoff;
+import io.quorate.environment.Callback;
 import io.quorate.environment.Clock;
 import io.quorate.environment.Randomness;
 import io.quorate.environment.Shard;
@@ -88,7 +88,7 @@ final class RegisterSweep {
   private void noteOpen(RangePosition from) {
     local.readRange(
         registers(from, MAX_PAGE_ROWS),
-        Answer.of(
+        Callback.of(
             page -> {
               List<Partition> open = new ArrayList<>();
               for (PartitionRows rows : page.partitions()) {
@@ -111,7 +111,7 @@ final class RegisterSweep {
       List<Partition> others = open.subList(1, open.size());
       acceptor.look(
           open.getFirst(),
-          Answer.of(
+          Callback.of(
               done -> shard.execute(() -> noteOpen(others, from, next)),
               refusal -> shard.execute(() -> noteLater(from, refusal))));
     } else if (next != null) {
@@ -144,7 +144,7 @@ final class RegisterSweep {
   private void read(RangePosition from, long idleMicros, Runnable done) {
     local.readRange(
         registers(from, PAGE_ROWS),
-        Answer.of(page -> visit(page, idleMicros, done), refusal -> done.run()));
+        Callback.of(page -> visit(page, idleMicros, done), refusal -> done.run()));
   }
 
   private RangeCommand registers(RangePosition from, int rows) {
@@ -189,7 +189,7 @@ final class RegisterSweep {
         acceptor.drop(partition, () -> isAbandoned(partition, table));
       }
     } else if (!register.isSettled()) {
-      acceptor.look(partition, Answer.ended(() -> {})); // if it fails, the next sweep looks again
+      acceptor.look(partition, Callback.ended(() -> {})); // if it fails, the next sweep looks again
     } else {
       long ageMicros = clock.wallMicros() - usedMicros(register);
       if (ageMicros > idleMicros) {
@@ -264,7 +264,7 @@ final class RegisterSweep {
                       last,
                       metadata.epoch(),
                       clock.nanos() + patienceNanos,
-                      Answer.ended(() -> {})); // the next sweep tries again
+                      Callback.ended(() -> {})); // the next sweep tries again
                 }
               }
 

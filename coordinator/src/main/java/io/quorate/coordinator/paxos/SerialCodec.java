@@ -8,7 +8,7 @@ import io.quorate.coordinator.replica.ReadCodec;
 import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.coordinator.request.SerialStatement;
 import io.quorate.coordinator.request.SerialStatement.Outcome;
-import io.quorate.environment.Answer;
+import io.quorate.environment.Callback;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.ErrorDetails;
 import io.quorate.protocol.Murmur3;
@@ -197,7 +197,7 @@ final class SerialCodec {
 
   /** A reply as it arrives. */
   interface Reply {
-    void tell(Answer<Outcome, RequestFailure> answer, Consumer<Submission.Redirect> redirected);
+    void tell(Callback<Outcome, RequestFailure> answer, Consumer<Submission.Redirect> redirected);
   }
 
   static Reply readReply(ByteBuf in) {

@@ -12,7 +12,7 @@ import io.quorate.coordinator.request.RequestContext;
 import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.coordinator.request.SerialStatement;
 import io.quorate.coordinator.request.SerialStatement.Outcome;
-import io.quorate.environment.Answer;
+import io.quorate.environment.Callback;
 import io.quorate.metadata.Feature;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.protocol.ConsistencyLevel;
@@ -52,7 +52,7 @@ final class SerialCoordination extends TimeoutWheel.Entry {
   private final ConsistencyLevel serial;
   private final ConsistencyLevel commit;
   private final long deadlineNanos;
-  private final Answer<Outcome, RequestFailure> answer;
+  private final Callback<Outcome, RequestFailure> answer;
   private int attempts;
 
   /** The number of candidates that were asked. The other attempts have followed a redirection. */
@@ -81,7 +81,7 @@ final class SerialCoordination extends TimeoutWheel.Entry {
       long token,
       ConsistencyLevel serial,
       RequestContext context,
-      Answer<Outcome, RequestFailure> answer) {
+      Callback<Outcome, RequestFailure> answer) {
     this.replicas = replicas;
 
     this.proposer = proposer;
@@ -167,7 +167,7 @@ final class SerialCoordination extends TimeoutWheel.Entry {
             quorum.epoch(),
             deadlineNanos,
             SerialCodec::readReply,
-            Answer.of(reply -> reply.tell(waiting, waiting::redirected), waiting::refused));
+            Callback.of(reply -> reply.tell(waiting, waiting::redirected), waiting::refused));
   }
 
   private RequestFailure timeout(RequestQuorum quorum) {
@@ -193,7 +193,7 @@ final class SerialCoordination extends TimeoutWheel.Entry {
   }
 
   /** The answer of one proposer. */
-  private final class Attempt implements Answer<Outcome, RequestFailure> {
+  private final class Attempt implements Callback<Outcome, RequestFailure> {
     private final int number;
 
     private final Hop hop;

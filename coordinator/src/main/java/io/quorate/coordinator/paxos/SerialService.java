@@ -22,7 +22,7 @@ import io.quorate.coordinator.request.RequestContext;
 import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.coordinator.request.SerialStatement;
 import io.quorate.coordinator.request.SerialStatement.Outcome;
-import io.quorate.environment.Answer;
+import io.quorate.environment.Callback;
 import io.quorate.environment.Clock;
 import io.quorate.environment.Environment;
 import io.quorate.environment.Shard;
@@ -117,7 +117,7 @@ public final class SerialService {
           Replied replied = new Replied(reply, request.isAwaited());
           acceptor.handle(
               request,
-              Answer.of(
+              Callback.of(
                   result -> {
                     if (!(result instanceof PaxosReply.Rows)
                         || requests.isBeforeCutElseRefuse(epoch, reply)) {
@@ -208,7 +208,7 @@ public final class SerialService {
    * Lists the intents and commit records of this replica, also those of open proposals. Answers on
    * the calling shard, after the registers on the disk were read.
    */
-  public void intents(Answer<List<HeldIntent>, ReplicaRefusal> answer) {
+  public void intents(Callback<List<HeldIntent>, ReplicaRefusal> answer) {
     collect(0, new ArrayList<>(), acceptor::intents, answer.on(caller()));
   }
 
@@ -216,9 +216,9 @@ public final class SerialService {
    * Tells whether this replica has an open update that was planned before an epoch, or has applied
    * such an update since the last call. Answers like {@link #intents}.
    */
-  public void hasOpenBefore(long epoch, Answer<Boolean, ReplicaRefusal> answer) {
-    Answer<List<Partition>, ReplicaRefusal> found =
-        Answer.of(
+  public void hasOpenBefore(long epoch, Callback<Boolean, ReplicaRefusal> answer) {
+    Callback<List<Partition>, ReplicaRefusal> found =
+        Callback.of(
             open ->
                 answer.succeeded(acceptor.takeLateCommit() || open.stream().anyMatch(this::holds)),
             answer::failed);
@@ -237,7 +237,7 @@ public final class SerialService {
   }
 
   /** Lists the partitions with locks or waiting requests at this proposer, in the same way. */
-  public void lockedPartitions(Answer<List<LockedPartition>, ReplicaRefusal> answer) {
+  public void lockedPartitions(Callback<List<LockedPartition>, ReplicaRefusal> answer) {
     collect(
         0,
         new ArrayList<>(),
@@ -253,8 +253,8 @@ public final class SerialService {
   private <T> void collect(
       int shardIndex,
       List<T> all,
-      BiConsumer<Shard, Answer<List<T>, ReplicaRefusal>> question,
-      Answer<List<T>, ReplicaRefusal> answer) {
+      BiConsumer<Shard, Callback<List<T>, ReplicaRefusal>> question,
+      Callback<List<T>, ReplicaRefusal> answer) {
     if (shardIndex == environment.shards().count()) {
       answer.succeeded(all);
       return;
@@ -265,7 +265,7 @@ public final class SerialService {
           all.addAll(found);
           collect(shardIndex + 1, all, question, answer);
         };
-    shard.execute(() -> question.accept(shard, Answer.of(next, answer::failed)));
+    shard.execute(() -> question.accept(shard, Callback.of(next, answer::failed)));
   }
 
   private final class OwnIntents implements Acceptor.IntentRules {
@@ -307,7 +307,7 @@ public final class SerialService {
       SerialStatement statement,
       ConsistencyLevel serial,
       RequestContext context,
-      Answer<Outcome, RequestFailure> answer) {
+      Callback<Outcome, RequestFailure> answer) {
     long token = Murmur3.token(statement.key());
     new SerialCoordination(
             replicas, proposer, id, isRepeatable, statement, token, serial, context, answer)
@@ -316,14 +316,14 @@ public final class SerialService {
 
   /** Reads rows at SERIAL or LOCAL_SERIAL. After a timeout the client may simply read again. */
   public void read(
-      PartitionRead read, RequestContext context, Answer<ReadResult, RequestFailure> answer) {
+      PartitionRead read, RequestContext context, Callback<ReadResult, RequestFailure> answer) {
     decide(
         environment.random().nextUuid(),
         false,
         new SerialRead(read),
         context.level(),
         context,
-        Answer.of(
+        Callback.of(
             outcome -> answer.succeeded(outcome.rows()),
             failure -> answer.failed(asReadFailure(failure))));
   }
@@ -371,12 +371,12 @@ public final class SerialService {
       read(
           new PartitionRead(table, partition.token(), partition.key(), nothing),
           new RequestContext(majority.level(), replicas.nowNanos() + limitNanos),
-          Answer.ended(() -> settling.remove(partition))); // if it fails, the replica asks again
+          Callback.ended(() -> settling.remove(partition))); // if it fails, the replica asks again
     }
   }
 
   private record Replied(Reply reply, boolean isAwaited)
-      implements Answer<PaxosReply, ReplicaRefusal> {
+      implements Callback<PaxosReply, ReplicaRefusal> {
     @Override
     public void succeeded(PaxosReply answer) {
       ByteBuf message = reply.begin(Status.OK, answer.sizeBytes());

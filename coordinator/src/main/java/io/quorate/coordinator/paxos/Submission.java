@@ -7,7 +7,7 @@ import io.quorate.coordinator.lock.LockTable;
 import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.coordinator.request.SerialStatement;
 import io.quorate.coordinator.request.SerialStatement.Outcome;
-import io.quorate.environment.Answer;
+import io.quorate.environment.Callback;
 import io.quorate.environment.Shard;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.WriteType;
@@ -75,7 +75,7 @@ final class Submission extends TimeoutWheel.Entry implements LockTable.Claimant 
 
   final ConsistencyLevel serial;
   private final Shard caller;
-  private @Nullable Answer<Outcome, RequestFailure> answer;
+  private @Nullable Callback<Outcome, RequestFailure> answer;
 
   /**
    * @param id identifies the statement; the same when it is sent again
@@ -90,7 +90,7 @@ final class Submission extends TimeoutWheel.Entry implements LockTable.Claimant 
       String datacenter,
       long deadlineNanos,
       Shard caller,
-      Answer<Outcome, RequestFailure> answer) {
+      Callback<Outcome, RequestFailure> answer) {
     this.id = id;
     this.isRepetition = isRepetition;
     this.statement = statement;
@@ -145,7 +145,7 @@ final class Submission extends TimeoutWheel.Entry implements LockTable.Claimant 
 
   /** Answers with the outcome that was decided. Does nothing if the client has an answer. */
   void succeed() {
-    Answer<Outcome, RequestFailure> waiting = answer;
+    Callback<Outcome, RequestFailure> waiting = answer;
     Outcome decided = outcome;
     if (waiting == null || decided == null) {
       return;
@@ -170,7 +170,7 @@ final class Submission extends TimeoutWheel.Entry implements LockTable.Claimant 
   }
 
   void fail(RequestFailure failure) {
-    Answer<Outcome, RequestFailure> waiting = answer;
+    Callback<Outcome, RequestFailure> waiting = answer;
     if (waiting != null) {
       answer = null;
       leaveWheel();

@@ -2,7 +2,7 @@ package io.quorate.coordinator.quorum;
 
 import io.quorate.coordinator.request.CausalSession;
 import io.quorate.coordinator.request.RequestFailure;
-import io.quorate.environment.Answer;
+import io.quorate.environment.Callback;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.metadata.schema.TableMetadata;
@@ -109,20 +109,20 @@ public final class CausalRequest {
    * Returns a receiver for the result of a request to one partition. The receiver updates the
    * context, and then passes the result to {@code answer}.
    */
-  public <T> Answer<T, RequestFailure> noting(
-      TableMetadata table, long token, RequestQuorum quorum, Answer<T, RequestFailure> answer) {
+  public <T> Callback<T, RequestFailure> noting(
+      TableMetadata table, long token, RequestQuorum quorum, Callback<T, RequestFailure> answer) {
     return new Noting<>(
         session.context().isFull() ? null : partition(table, token), quorum, answer);
   }
 
-  private final class Noting<T> implements Answer<T, RequestFailure> {
+  private final class Noting<T> implements Callback<T, RequestFailure> {
     /** Null if the context is full. Then the result is not recorded. */
     private final @Nullable Long partition;
 
     private final RequestQuorum quorum;
-    private final Answer<T, RequestFailure> answer;
+    private final Callback<T, RequestFailure> answer;
 
-    Noting(@Nullable Long partition, RequestQuorum quorum, Answer<T, RequestFailure> answer) {
+    Noting(@Nullable Long partition, RequestQuorum quorum, Callback<T, RequestFailure> answer) {
       this.partition = partition;
       this.quorum = quorum;
       this.answer = answer;

@@ -4,7 +4,7 @@ import io.quorate.coordinator.internode.Internode;
 import io.quorate.coordinator.internode.TimeoutWheel;
 import io.quorate.coordinator.request.MetadataRing;
 import io.quorate.coordinator.request.RequestFailure;
-import io.quorate.environment.Answer;
+import io.quorate.environment.Callback;
 import io.quorate.environment.Invariant;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.protocol.ErrorCode;
@@ -18,12 +18,12 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Owned by the calling shard.
  */
-public final class Replanning<T> extends TimeoutWheel.Entry implements Answer<T, RequestFailure> {
+public final class Replanning<T> extends TimeoutWheel.Entry implements Callback<T, RequestFailure> {
   private final MetadataRing ring;
   private final Internode internode;
   private final long deadlineNanos;
-  private final Answer<T, RequestFailure> answer;
-  private final BiConsumer<ClusterMetadata, Answer<T, RequestFailure>> request;
+  private final Callback<T, RequestFailure> answer;
+  private final BiConsumer<ClusterMetadata, Callback<T, RequestFailure>> request;
   private final boolean isRepeatable;
   private long plannedEpoch;
 
@@ -39,8 +39,8 @@ public final class Replanning<T> extends TimeoutWheel.Entry implements Answer<T,
   private Replanning(
       Replicas replicas,
       long deadlineNanos,
-      Answer<T, RequestFailure> answer,
-      BiConsumer<ClusterMetadata, Answer<T, RequestFailure>> request,
+      Callback<T, RequestFailure> answer,
+      BiConsumer<ClusterMetadata, Callback<T, RequestFailure>> request,
       boolean isRepeatable) {
     this.ring = replicas.ring();
     this.internode = replicas.internode();
@@ -56,8 +56,8 @@ public final class Replanning<T> extends TimeoutWheel.Entry implements Answer<T,
   public static <T> void start(
       Replicas replicas,
       long deadlineNanos,
-      Answer<T, RequestFailure> answer,
-      BiConsumer<ClusterMetadata, Answer<T, RequestFailure>> request) {
+      Callback<T, RequestFailure> answer,
+      BiConsumer<ClusterMetadata, Callback<T, RequestFailure>> request) {
     new Replanning<>(replicas, deadlineNanos, answer, request, true).plan();
   }
 
@@ -67,8 +67,8 @@ public final class Replanning<T> extends TimeoutWheel.Entry implements Answer<T,
   public static <T> void startOnce(
       Replicas replicas,
       long deadlineNanos,
-      Answer<T, RequestFailure> answer,
-      BiConsumer<ClusterMetadata, Answer<T, RequestFailure>> request) {
+      Callback<T, RequestFailure> answer,
+      BiConsumer<ClusterMetadata, Callback<T, RequestFailure>> request) {
     new Replanning<>(replicas, deadlineNanos, answer, request, false).plan();
   }
 

@@ -4,7 +4,7 @@ import io.quorate.coordinator.internode.TimeoutWheel;
 import io.quorate.coordinator.replica.WriteClass;
 import io.quorate.coordinator.request.RequestContext;
 import io.quorate.coordinator.request.RequestFailure;
-import io.quorate.environment.Answer;
+import io.quorate.environment.Callback;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.metadata.schema.TableMetadata;
@@ -77,8 +77,8 @@ public final class ReplicaWaits {
       List<Written> partitions,
       ConsistencyLevel level,
       RequestContext context,
-      Answer<T, RequestFailure> answer,
-      Consumer<Answer<T, RequestFailure>> request) {
+      Callback<T, RequestFailure> answer,
+      Consumer<Callback<T, RequestFailure>> request) {
     long now = replicas.nowNanos();
     if (Math.abs(now - sweptNanos) > MOST_NANOS) {
       sweptNanos = now;
@@ -127,12 +127,12 @@ public final class ReplicaWaits {
   }
 
   /** An answer that is given no earlier than some time, unless it is an error. */
-  private final class Held<T> extends TimeoutWheel.Entry implements Answer<T, RequestFailure> {
+  private final class Held<T> extends TimeoutWheel.Entry implements Callback<T, RequestFailure> {
     private final long dueNanos;
-    private final Answer<T, RequestFailure> answer;
+    private final Callback<T, RequestFailure> answer;
     private Runnable give = () -> {};
 
-    Held(long dueNanos, Answer<T, RequestFailure> answer) {
+    Held(long dueNanos, Callback<T, RequestFailure> answer) {
       this.dueNanos = dueNanos;
       this.answer = answer;
     }

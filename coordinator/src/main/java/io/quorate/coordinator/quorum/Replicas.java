@@ -15,7 +15,7 @@ import io.quorate.coordinator.request.Coordinator.RangeRows;
 import io.quorate.coordinator.request.MetadataRing;
 import io.quorate.coordinator.request.PartitionRead;
 import io.quorate.coordinator.request.RangeRead;
-import io.quorate.environment.Answer;
+import io.quorate.environment.Callback;
 import io.quorate.environment.Done;
 import io.quorate.environment.Endpoint;
 import io.quorate.environment.MemoryBudget;
@@ -281,7 +281,7 @@ public final class Replicas {
       PartitionRead read,
       AwaitedUpdates updates,
       CoordinationTrace trace,
-      Answer<ReadResult, ReplicaRefusal> answer) {
+      Callback<ReadResult, ReplicaRefusal> answer) {
     local.read(
         new ReadCommand(
             read.table().id(), read.token(), read.key(), read.limits(), trace.readObserver()),
@@ -290,7 +290,7 @@ public final class Replicas {
   }
 
   public void readRangeLocally(
-      RangeRead read, AwaitedUpdates updates, Answer<RangeRows, ReplicaRefusal> answer) {
+      RangeRead read, AwaitedUpdates updates, Callback<RangeRows, ReplicaRefusal> answer) {
     local.readRange(command(read), updates, answer);
   }
 
@@ -298,7 +298,7 @@ public final class Replicas {
       RangeRead read,
       AwaitedUpdates updates,
       boolean wantsDigest,
-      Answer<ScanAnswer, ReplicaRefusal> answer) {
+      Callback<ScanAnswer, ReplicaRefusal> answer) {
     local.scan(
         read.table(),
         new ScanRequest(command(read), updates, wantsDigest, read.reduction()),
@@ -341,7 +341,7 @@ public final class Replicas {
       long epoch,
       long deadlineNanos,
       WriteClass writer,
-      Answer<Done, ReplicaRefusal> answer) {
+      Callback<Done, ReplicaRefusal> answer) {
     long latestSeconds = clock.confirmedSeconds() + HybridClock.MAX_LEAD_MICROS / 1_000_000;
     if (mayHaveExpiredAfter(latestSeconds, read.limits(), missing)) {
       answer.failed(UNCONFIRMED_TIME);
@@ -360,11 +360,11 @@ public final class Replicas {
       long epoch,
       long deadlineNanos,
       WriteClass writer,
-      Answer<Done, ReplicaRefusal> last) {
+      Callback<Done, ReplicaRefusal> last) {
     Mutation mutation = parts.next();
-    Answer<Done, ReplicaRefusal> answer =
+    Callback<Done, ReplicaRefusal> answer =
         parts.hasNext()
-            ? Answer.of(
+            ? Callback.of(
                 done -> repair(replica, parts, epoch, deadlineNanos, writer, last), last::failed)
             : last;
     if (isStale(epoch)) { // this node's rows may be from after the cut of a backup

@@ -5,7 +5,7 @@ import io.quorate.coordinator.quorum.Replicas;
 import io.quorate.coordinator.request.RangeRead;
 import io.quorate.coordinator.request.RequestContext;
 import io.quorate.coordinator.request.RequestFailure;
-import io.quorate.environment.Answer;
+import io.quorate.environment.Callback;
 import io.quorate.sstable.IndexCommand;
 import io.quorate.sstable.index.Candidates;
 import java.util.List;
@@ -25,7 +25,7 @@ public final class CandidateLookup {
   private final RangeRead range;
   private final List<IndexCondition> conditions;
   private final RequestContext context;
-  private final Answer<Candidates, RequestFailure> answer;
+  private final Callback<Candidates, RequestFailure> answer;
   private final CandidateLists lists = new CandidateLists();
 
   /**
@@ -36,7 +36,7 @@ public final class CandidateLookup {
       RangeRead range,
       List<IndexCondition> conditions,
       RequestContext context,
-      Answer<Candidates, RequestFailure> answer) {
+      Callback<Candidates, RequestFailure> answer) {
     this.replicas = replicas;
     this.range = range;
     this.conditions = conditions;
@@ -65,7 +65,7 @@ public final class CandidateLookup {
             command,
             Math.min(range.rowLimit(), command.limit()),
             context),
-        Answer.of(
+        Callback.of(
             candidates -> {
               lists.add(candidates, condition.index().isOfPartitions());
               boolean areFew =

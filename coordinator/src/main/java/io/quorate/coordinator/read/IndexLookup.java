@@ -7,7 +7,7 @@ import io.quorate.coordinator.replica.AwaitedUpdates;
 import io.quorate.coordinator.replica.IndexRequest;
 import io.quorate.coordinator.request.RequestContext;
 import io.quorate.coordinator.request.RequestFailure;
-import io.quorate.environment.Answer;
+import io.quorate.environment.Callback;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.sstable.IndexCommand;
 import io.quorate.sstable.index.Candidates;
@@ -68,13 +68,13 @@ final class IndexLookup extends RingLookup<Candidates, Candidates> {
       Replicas replicas,
       ClusterMetadata metadata,
       Search search,
-      Answer<Candidates, RequestFailure> answer) {
+      Callback<Candidates, RequestFailure> answer) {
     super(replicas, metadata, search.context, answer);
     this.search = search;
     this.command = search.command;
   }
 
-  static void start(Replicas replicas, Search search, Answer<Candidates, RequestFailure> answer) {
+  static void start(Replicas replicas, Search search, Callback<Candidates, RequestFailure> answer) {
     Replanning.start(
         replicas,
         search.context.deadlineNanos(),

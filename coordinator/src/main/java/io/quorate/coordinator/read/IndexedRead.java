@@ -9,7 +9,7 @@ import io.quorate.coordinator.request.PartitionRead;
 import io.quorate.coordinator.request.RangeRead;
 import io.quorate.coordinator.request.RequestContext;
 import io.quorate.coordinator.request.RequestFailure;
-import io.quorate.environment.Answer;
+import io.quorate.environment.Callback;
 import io.quorate.sstable.index.Candidates;
 import io.quorate.sstable.row.PartitionRows;
 import io.quorate.sstable.row.RangePosition;
@@ -61,7 +61,7 @@ public final class IndexedRead {
   private final MemoryHold held;
   private final RangeRead range;
   private final List<IndexCondition> conditions;
-  private final Answer<RangeRows, RequestFailure> answer;
+  private final Callback<RangeRows, RequestFailure> answer;
 
   /** The candidates whose reads have not begun. */
   private final ArrayDeque<RangePosition> unread = new ArrayDeque<>();
@@ -82,7 +82,7 @@ public final class IndexedRead {
   private boolean done;
 
   /** The read of the candidates in one partition. */
-  private final class Read implements Answer<ReadResult, RequestFailure> {
+  private final class Read implements Callback<ReadResult, RequestFailure> {
     final RangePosition lastCandidate;
     @Nullable ReadResult result;
 
@@ -112,7 +112,7 @@ public final class IndexedRead {
       RangeRead range,
       List<IndexCondition> conditions,
       RequestContext context,
-      Answer<RangeRows, RequestFailure> answer) {
+      Callback<RangeRows, RequestFailure> answer) {
     this.replicas = replicas;
     this.context = context;
     this.held = new MemoryHold(replicas.memory());
@@ -124,7 +124,7 @@ public final class IndexedRead {
 
   public void start() {
     new CandidateLookup(
-            replicas, range, conditions, context, Answer.of(this::readCandidates, this::fail))
+            replicas, range, conditions, context, Callback.of(this::readCandidates, this::fail))
         .start();
   }
 

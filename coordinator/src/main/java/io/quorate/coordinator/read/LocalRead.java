@@ -1,7 +1,7 @@
 package io.quorate.coordinator.read;
 
 import io.quorate.coordinator.internode.ReplicaRefusal;
-import io.quorate.environment.Answer;
+import io.quorate.environment.Callback;
 import io.quorate.sstable.row.ReadResult;
 import org.jspecify.annotations.Nullable;
 
@@ -12,10 +12,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Owned by the calling shard.
  */
-final class LocalRead implements Answer<ReadResult, ReplicaRefusal> {
+final class LocalRead implements Callback<ReadResult, ReplicaRefusal> {
   private @Nullable ReadResult result;
   private @Nullable ReplicaRefusal refusal;
-  private @Nullable Answer<ReadResult, ReplicaRefusal> successor;
+  private @Nullable Callback<ReadResult, ReplicaRefusal> successor;
 
   /** Returns the rows; null if there are none yet. */
   @Nullable ReadResult result() {
@@ -27,7 +27,7 @@ final class LocalRead implements Answer<ReadResult, ReplicaRefusal> {
   }
 
   /** Forwards the answer to another receiver, now or when it arrives. */
-  void takeOver(Answer<ReadResult, ReplicaRefusal> other) {
+  void takeOver(Callback<ReadResult, ReplicaRefusal> other) {
     successor = other;
     if (result != null) {
       other.succeeded(result);

@@ -16,7 +16,7 @@ import io.quorate.coordinator.request.PartitionRead;
 import io.quorate.coordinator.request.RangeRead;
 import io.quorate.coordinator.request.RequestContext;
 import io.quorate.coordinator.request.RequestFailure;
-import io.quorate.environment.Answer;
+import io.quorate.environment.Callback;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.Feature;
 import io.quorate.metadata.NodeInfo;
@@ -83,7 +83,7 @@ public final class RangeCoordination {
   private final boolean sendsRepairs;
 
   private final WriteClass repairer;
-  private final Answer<RangeRows, RequestFailure> answer;
+  private final Callback<RangeRows, RequestFailure> answer;
   private final List<PartitionRows> rows = new ArrayList<>();
   private final List<byte[]> summaries = new ArrayList<>();
 
@@ -112,7 +112,7 @@ public final class RangeCoordination {
       Set<UUID> without,
       Repairs repairs,
       RequestContext context,
-      Answer<RangeRows, RequestFailure> answer) {
+      Callback<RangeRows, RequestFailure> answer) {
     this.without = without;
     this.sendsRepairs = repairs != Repairs.BY_OPTION || read.table().options().repairsOnRead();
     this.repairer = repairs == Repairs.ALWAYS ? WriteClass.BACKGROUND : WriteClass.URGENT;
@@ -132,7 +132,7 @@ public final class RangeCoordination {
       Replicas replicas,
       RangeRead read,
       RequestContext context,
-      Answer<RangeRows, RequestFailure> answer) {
+      Callback<RangeRows, RequestFailure> answer) {
     start(replicas, read, Set.of(), Repairs.BY_OPTION, context, answer);
   }
 
@@ -143,7 +143,7 @@ public final class RangeCoordination {
       Replicas replicas,
       RangeRead read,
       RequestContext context,
-      Answer<RangeRows, RequestFailure> answer) {
+      Callback<RangeRows, RequestFailure> answer) {
     start(replicas, read, Set.of(), Repairs.SYNCED, context, answer);
   }
 
@@ -157,7 +157,7 @@ public final class RangeCoordination {
       RangeRead read,
       Set<UUID> without,
       long deadlineNanos,
-      Answer<RangeRows, RequestFailure> answer) {
+      Callback<RangeRows, RequestFailure> answer) {
     start(
         replicas,
         read,
@@ -173,7 +173,7 @@ public final class RangeCoordination {
       Set<UUID> without,
       Repairs repairs,
       RequestContext context,
-      Answer<RangeRows, RequestFailure> answer) {
+      Callback<RangeRows, RequestFailure> answer) {
     Replanning.start(
         replicas,
         context.deadlineNanos(),
@@ -256,7 +256,7 @@ public final class RangeCoordination {
           RangeCoordination.this.replicas,
           RangeCoordination.this.metadata,
           RangeCoordination.this.context,
-          Answer.of(found -> addRows(piece, found), RangeCoordination.this::fail));
+          Callback.of(found -> addRows(piece, found), RangeCoordination.this::fail));
       this.piece = piece;
       this.quorum = quorum;
       addPiece(new TokenRange(piece.from().token(), piece.lastToken()), quorum);
@@ -401,7 +401,7 @@ public final class RangeCoordination {
       }
       Merged merged = new Merged(end);
       ReadRepairs<NodeInfo> repairs =
-          new ReadRepairs<>(Answer.of(done -> repaired(merged), this::replaceRefusing));
+          new ReadRepairs<>(Callback.of(done -> repaired(merged), this::replaceRefusing));
       // Partitions behind a cut are read again. They are repaired now, so that this happens once.
       for (var entry : byPosition.entrySet()) {
         mergePartition(entry.getKey(), entry.getValue(), merged, repairs);

@@ -23,7 +23,7 @@ import io.quorate.coordinator.request.CausalSession;
 import io.quorate.coordinator.request.PartitionRead;
 import io.quorate.coordinator.request.RequestContext;
 import io.quorate.coordinator.request.RequestFailure;
-import io.quorate.environment.Answer;
+import io.quorate.environment.Callback;
 import io.quorate.metadata.Feature;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.metadata.schema.TableMetadata;
@@ -73,7 +73,7 @@ public final class ReadCoordination extends TimeoutWheel.Entry {
 
   private final long deadlineNanos;
   private final AwaitedUpdates updates;
-  private final Answer<ReadResult, RequestFailure> answer;
+  private final Callback<ReadResult, RequestFailure> answer;
   private final List<Contact> contacts;
 
   /** Null until this read waits for answers while there are further replicas to ask. */
@@ -94,7 +94,7 @@ public final class ReadCoordination extends TimeoutWheel.Entry {
       RequestQuorum quorum,
       @Nullable LocalRead own,
       RequestContext context,
-      Answer<ReadResult, RequestFailure> answer) {
+      Callback<ReadResult, RequestFailure> answer) {
     this.replicas = replicas;
     this.read = read;
     this.quorum = quorum;
@@ -119,7 +119,7 @@ public final class ReadCoordination extends TimeoutWheel.Entry {
       Replicas replicas,
       PartitionRead read,
       RequestContext context,
-      Answer<ReadResult, RequestFailure> answer) {
+      Callback<ReadResult, RequestFailure> answer) {
     CausalSession session = context.session();
     if (session != null) {
       startCausal(replicas, read, new CausalRequest(replicas, session), context, answer);
@@ -172,7 +172,7 @@ public final class ReadCoordination extends TimeoutWheel.Entry {
       PartitionRead read,
       CausalRequest client,
       RequestContext context,
-      Answer<ReadResult, RequestFailure> answer) {
+      Callback<ReadResult, RequestFailure> answer) {
     Replanning.start(
         replicas,
         context.deadlineNanos(),
@@ -196,7 +196,7 @@ public final class ReadCoordination extends TimeoutWheel.Entry {
       PartitionRead read,
       RequestQuorum quorum,
       RequestContext context,
-      Answer<ReadResult, RequestFailure> answer) {
+      Callback<ReadResult, RequestFailure> answer) {
     start(replicas, read, quorum, null, context, answer);
   }
 
@@ -210,7 +210,7 @@ public final class ReadCoordination extends TimeoutWheel.Entry {
       RequestQuorum quorum,
       @Nullable LocalRead own,
       RequestContext context,
-      Answer<ReadResult, RequestFailure> answer) {
+      Callback<ReadResult, RequestFailure> answer) {
     Optional<RequestFailure> unavailable = quorum.unavailable(replicas::isAlive);
     if (unavailable.isPresent()) {
       answer.failed(unavailable.get());
@@ -481,7 +481,7 @@ public final class ReadCoordination extends TimeoutWheel.Entry {
     repairing = true;
     replicas.internode().timeouts().enter(this, deadlineNanos);
     ReadRepairs<Contact> repairs =
-        new ReadRepairs<>(Answer.of(done -> repaired(merged.result()), this::replaceRefusing));
+        new ReadRepairs<>(Callback.of(done -> repaired(merged.result()), this::replaceRefusing));
     for (Contact contact : complete) {
       byte[] missing =
           contact.result == null
@@ -583,7 +583,7 @@ public final class ReadCoordination extends TimeoutWheel.Entry {
   }
 
   /** One replica's part in this read. */
-  private final class Contact implements Answer<ReadResult, ReplicaRefusal> {
+  private final class Contact implements Callback<ReadResult, ReplicaRefusal> {
     private final NodeInfo replica;
     private boolean rowsWanted;
     private boolean refused;

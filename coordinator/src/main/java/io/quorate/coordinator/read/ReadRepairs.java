@@ -1,7 +1,7 @@
 package io.quorate.coordinator.read;
 
 import io.quorate.coordinator.internode.ReplicaRefusal;
-import io.quorate.environment.Answer;
+import io.quorate.environment.Callback;
 import io.quorate.environment.Done;
 import org.jspecify.annotations.Nullable;
 
@@ -18,7 +18,7 @@ final class ReadRepairs<R> {
   /** A replica that has refused its repair, with the reason. */
   record Refused<R>(R replica, String why) {}
 
-  private final Answer<Done, Refused<R>> answer;
+  private final Callback<Done, Refused<R>> answer;
 
   /** Number of repairs that have not ended, plus one until {@link #allSent}. */
   private int open = 1;
@@ -28,14 +28,14 @@ final class ReadRepairs<R> {
   /**
    * @param answer called when all repairs have ended; told the last refusal
    */
-  ReadRepairs(Answer<Done, Refused<R>> answer) {
+  ReadRepairs(Callback<Done, Refused<R>> answer) {
     this.answer = answer;
   }
 
   /** Returns the receiver for the answer of a replica to its repair, which is about to be sent. */
-  Answer<Done, ReplicaRefusal> of(R replica) {
+  Callback<Done, ReplicaRefusal> of(R replica) {
     open++;
-    return Answer.of(
+    return Callback.of(
         done -> ended(),
         refusal -> {
           refused = new Refused<>(replica, refusal.why());

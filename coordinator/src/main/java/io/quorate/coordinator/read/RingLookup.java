@@ -14,7 +14,7 @@ import io.quorate.coordinator.quorum.RequestQuorum;
 import io.quorate.coordinator.replica.AwaitedUpdates;
 import io.quorate.coordinator.request.RequestContext;
 import io.quorate.coordinator.request.RequestFailure;
-import io.quorate.environment.Answer;
+import io.quorate.environment.Callback;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.sstable.row.TokenRange;
@@ -46,7 +46,7 @@ abstract class RingLookup<A, R> extends TimeoutWheel.Entry {
   final ClusterMetadata metadata;
   final RequestContext context;
   final CoordinationTrace trace;
-  final Answer<R, RequestFailure> answer;
+  final Callback<R, RequestFailure> answer;
 
   /** The pieces in the order of their tokens. */
   final List<Piece> pieces = new ArrayList<>();
@@ -102,7 +102,7 @@ abstract class RingLookup<A, R> extends TimeoutWheel.Entry {
       Replicas replicas,
       ClusterMetadata metadata,
       RequestContext context,
-      Answer<R, RequestFailure> answer) {
+      Callback<R, RequestFailure> answer) {
     this.replicas = replicas;
     this.metadata = metadata;
     this.context = context;
@@ -222,7 +222,7 @@ abstract class RingLookup<A, R> extends TimeoutWheel.Entry {
       Verb verb,
       Consumer<ByteBuf> writer,
       Internode.Decoder<A> decoder,
-      Consumer<Answer<A, ReplicaRefusal>> locally) {
+      Consumer<Callback<A, ReplicaRefusal>> locally) {
     NodeInfo node = request.node;
     if (!replicas.isLocal(node)) {
       Internode internode = replicas.internode();
@@ -240,7 +240,7 @@ abstract class RingLookup<A, R> extends TimeoutWheel.Entry {
       handleRefusal(request, Replicas.STALE.why());
     } else {
       locally.accept(
-          Answer.of(
+          Callback.of(
               ofNode -> addAnswer(request, ofNode),
               refusal -> handleRefusal(request, refusal.why())));
     }

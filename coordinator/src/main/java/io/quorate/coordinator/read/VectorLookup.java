@@ -10,7 +10,7 @@ import io.quorate.coordinator.request.Neighbours;
 import io.quorate.coordinator.request.Neighbours.Neighbour;
 import io.quorate.coordinator.request.RequestContext;
 import io.quorate.coordinator.request.RequestFailure;
-import io.quorate.environment.Answer;
+import io.quorate.environment.Callback;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.sstable.VectorCommand;
 import io.quorate.sstable.index.WantedRows;
@@ -35,7 +35,7 @@ public final class VectorLookup extends RingLookup<Neighbours, Neighbours> {
       ClusterMetadata metadata,
       NearestRead read,
       RequestContext context,
-      Answer<Neighbours, RequestFailure> answer) {
+      Callback<Neighbours, RequestFailure> answer) {
     super(replicas, metadata, context, answer);
     this.read = read;
   }
@@ -44,7 +44,7 @@ public final class VectorLookup extends RingLookup<Neighbours, Neighbours> {
       Replicas replicas,
       NearestRead read,
       RequestContext context,
-      Answer<Neighbours, RequestFailure> answer) {
+      Callback<Neighbours, RequestFailure> answer) {
     Replanning.start(
         replicas,
         context.deadlineNanos(),

@@ -10,7 +10,7 @@ import io.quorate.coordinator.replica.ViewRequest;
 import io.quorate.coordinator.replica.ViewRow;
 import io.quorate.coordinator.request.RequestContext;
 import io.quorate.coordinator.request.RequestFailure;
-import io.quorate.environment.Answer;
+import io.quorate.environment.Callback;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.sstable.index.KeyRange;
@@ -78,7 +78,7 @@ final class ViewLookup extends RingLookup<ViewAnswer, ViewLookup.Found> {
       ClusterMetadata metadata,
       Search search,
       RequestContext context,
-      Answer<Found, RequestFailure> answer) {
+      Callback<Found, RequestFailure> answer) {
     super(replicas, metadata, context, answer);
     this.search = search;
     this.held = new MemoryHold(replicas.memory());
@@ -88,7 +88,7 @@ final class ViewLookup extends RingLookup<ViewAnswer, ViewLookup.Found> {
       Replicas replicas,
       Search search,
       RequestContext context,
-      Answer<Found, RequestFailure> answer) {
+      Callback<Found, RequestFailure> answer) {
     Replanning.start(
         replicas,
         context.deadlineNanos(),

@@ -10,7 +10,7 @@ import io.quorate.coordinator.request.PartitionRead;
 import io.quorate.coordinator.request.RangeRead;
 import io.quorate.coordinator.request.RequestContext;
 import io.quorate.coordinator.request.RequestFailure;
-import io.quorate.environment.Answer;
+import io.quorate.environment.Callback;
 import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.metadata.schema.ViewKeys;
 import io.quorate.protocol.Murmur3;
@@ -70,7 +70,7 @@ public final class ViewRead {
   /** The slices, the cells and the number of rows of the whole read. */
   private final ReadLimits limits;
 
-  private final Answer<ViewRows, RequestFailure> answer;
+  private final Callback<ViewRows, RequestFailure> answer;
   private final ViewRows rows;
   private final MemoryHold held;
   private final ArrayDeque<byte[]> disputed = new ArrayDeque<>();
@@ -94,7 +94,7 @@ public final class ViewRead {
       TokenRange tokens,
       ReadLimits wanted,
       RequestContext context,
-      Answer<ViewRows, RequestFailure> answer) {
+      Callback<ViewRows, RequestFailure> answer) {
     this.replicas = replicas;
     this.context = context;
     this.view = view;
@@ -126,7 +126,7 @@ public final class ViewRead {
       Replicas replicas,
       PartitionRead read,
       RequestContext context,
-      Answer<ReadResult, RequestFailure> answer) {
+      Callback<ReadResult, RequestFailure> answer) {
     ViewKeys keys = read.table().keys();
     ReadLimits limits = read.limits();
     byte[] key = keys.partitionKey(read.key());
@@ -142,7 +142,7 @@ public final class ViewRead {
             ofTable == null ? TokenRange.ALL : new TokenRange(token, token),
             isPart ? limits.withCells(CellSelection.of(List.of())) : limits,
             context,
-            Answer.of(
+            Callback.of(
                 rows -> {
                   if (isPart) {
                     readPart(replicas, read, rows, context, answer);
@@ -160,7 +160,7 @@ public final class ViewRead {
       PartitionRead read,
       ViewRows found,
       RequestContext context,
-      Answer<ReadResult, RequestFailure> answer) {
+      Callback<ReadResult, RequestFailure> answer) {
     ViewRow row = found.first();
     if (row == null) {
       answer.succeeded(found.ofPartition(1));
@@ -171,7 +171,8 @@ public final class ViewRead {
         replicas,
         ofTable(read.table(), row.candidate(), part.nowSeconds(), part.cells()),
         context,
-        Answer.of(result -> answer.succeeded(found.part(row, result.fragment())), answer::failed));
+        Callback.of(
+            result -> answer.succeeded(found.part(row, result.fragment())), answer::failed));
   }
 
   /** Reads the partitions of a view in the order of their tokens. */
@@ -179,7 +180,7 @@ public final class ViewRead {
       Replicas replicas,
       RangeRead read,
       RequestContext context,
-      Answer<Coordinator.RangeRows, RequestFailure> answer) {
+      Callback<Coordinator.RangeRows, RequestFailure> answer) {
     ReadLimits limits = read.limits();
     new ViewRead(
             replicas,
@@ -188,7 +189,7 @@ public final class ViewRead {
             TokenRange.ALL,
             limits.withLiveRows(read.rowLimit()),
             context,
-            Answer.of(rows -> answer.succeeded(rows.ofRange(limits.liveRows())), answer::failed))
+            Callback.of(rows -> answer.succeeded(rows.ofRange(limits.liveRows())), answer::failed))
         .beginRound();
   }
 
@@ -212,7 +213,7 @@ public final class ViewRead {
         replicas,
         new ViewLookup.Search(view, range, new TokenRange(firstToken, tokens.last()), limits, skew),
         context,
-        Answer.of(this::addFound, this::fail));
+        Callback.of(this::addFound, this::fail));
   }
 
   private void addFound(ViewLookup.Found found) {
@@ -273,7 +274,7 @@ public final class ViewRead {
         replicas,
         read,
         context,
-        Answer.of(
+        Callback.of(
             result -> {
               if (done) {
                 return;

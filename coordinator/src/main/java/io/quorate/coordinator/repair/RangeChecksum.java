@@ -6,7 +6,7 @@ import io.quorate.coordinator.internode.Wire;
 import io.quorate.coordinator.replica.LocalReplica;
 import io.quorate.coordinator.replica.ReadCodec;
 import io.quorate.coordinator.request.Coordinator.RangeRows;
-import io.quorate.environment.Answer;
+import io.quorate.environment.Callback;
 import io.quorate.environment.Clock;
 import io.quorate.environment.Pacer;
 import io.quorate.environment.Shard;
@@ -29,7 +29,7 @@ import java.util.UUID;
  *
  * <p>Owned by the shard on which it was started. The thread that reads a page also hashes it.
  */
-final class RangeChecksum implements Answer<RangeRows, ReplicaRefusal> {
+final class RangeChecksum implements Callback<RangeRows, ReplicaRefusal> {
   private static final int PAGE_BYTES = 256 << 10;
 
   /** Each page asks all shards and seeks in all SSTables, so a fast repair takes larger ones. */
@@ -101,7 +101,7 @@ final class RangeChecksum implements Answer<RangeRows, ReplicaRefusal> {
   private final LocalReplica local;
   private final Request request;
   private final long deadlineNanos;
-  private final Answer<Result, ReplicaRefusal> answer;
+  private final Callback<Result, ReplicaRefusal> answer;
   private final RangeSums sums;
   private final Pacer pacer;
   private final Throttle ofNode;
@@ -121,7 +121,7 @@ final class RangeChecksum implements Answer<RangeRows, ReplicaRefusal> {
       Throttle ofNode,
       Request request,
       long deadlineNanos,
-      Answer<Result, ReplicaRefusal> answer) {
+      Callback<Result, ReplicaRefusal> answer) {
     this.clock = clock;
     this.shard = shard;
     this.local = local;

@@ -10,7 +10,7 @@ import io.quorate.coordinator.quorum.Replicas;
 import io.quorate.coordinator.repair.RangeChecksum.Request;
 import io.quorate.coordinator.repair.RangeChecksum.Result;
 import io.quorate.coordinator.replica.ReplicaService;
-import io.quorate.environment.Answer;
+import io.quorate.environment.Callback;
 import io.quorate.environment.Environment;
 import io.quorate.environment.Shard;
 import io.quorate.environment.Throttle;
@@ -88,7 +88,7 @@ public final class RepairService {
     sum(
         request,
         deadlineNanos,
-        Answer.of(
+        Callback.of(
             result -> {
               running.decrementAndGet();
               ByteBuf response = reply.begin(Status.OK, Result.SIZE_BYTES);
@@ -104,7 +104,7 @@ public final class RepairService {
             }));
   }
 
-  private void sum(Request request, long deadlineNanos, Answer<Result, ReplicaRefusal> answer) {
+  private void sum(Request request, long deadlineNanos, Callback<Result, ReplicaRefusal> answer) {
     new RangeChecksum(
             environment.clock(),
             environment.shards().currentOrFirst(),
@@ -128,7 +128,7 @@ public final class RepairService {
       Request request,
       long epoch,
       long leastNanos,
-      Answer<Result, ReplicaRefusal> answer) {
+      Callback<Result, ReplicaRefusal> answer) {
     long deadlineNanos = environment.clock().nanos() + leastNanos;
     Internode internode = replicas.internode();
     if (replicas.isLocal(replica)) {

@@ -11,8 +11,8 @@ import io.quorate.coordinator.request.Coordinator.RangeRows;
 import io.quorate.coordinator.request.MetadataRing;
 import io.quorate.coordinator.request.RangeRead;
 import io.quorate.coordinator.request.RequestFailure;
-import io.quorate.environment.Answer;
 import io.quorate.environment.Backoff;
+import io.quorate.environment.Callback;
 import io.quorate.environment.Clock;
 import io.quorate.environment.Environment;
 import io.quorate.environment.Pacer;
@@ -218,7 +218,7 @@ public final class TableRepair {
     compareFrom(Long.MIN_VALUE);
   }
 
-  private <T, F> void delegate(Consumer<Answer<T, F>> request, Answer<T, F> answer) {
+  private <T, F> void delegate(Consumer<Callback<T, F>> request, Callback<T, F> answer) {
     if (messenger.equals(shard)) {
       request.accept(answer);
     } else {
@@ -422,7 +422,7 @@ public final class TableRepair {
       for (NodeInfo replica : replicas) {
         TableRepair.this.<Result, ReplicaRefusal>delegate(
             answer -> service.ask(replica, request, epoch, TIMEOUT_NANOS, answer),
-            Answer.of(
+            Callback.of(
                 result -> {
                   results.add(result);
                   answered.run();
@@ -595,7 +595,7 @@ public final class TableRepair {
       long deadlineNanos = beganNanos + limitNanos;
       TableRepair.this.<RangeRows, RequestFailure>delegate(
           answer -> RangeCoordination.startRepair(cluster, read, without(), deadlineNanos, answer),
-          Answer.of(
+          Callback.of(
               rows -> {
                 RangePosition next = rows.next();
                 Runnable following = next == null ? then : () -> read(next, last, then);

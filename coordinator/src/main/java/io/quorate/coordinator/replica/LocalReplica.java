@@ -5,7 +5,7 @@ import io.quorate.coordinator.internode.ReplicaRefusal;
 import io.quorate.coordinator.request.Coordinator.RangeRows;
 import io.quorate.coordinator.request.Neighbours;
 import io.quorate.coordinator.request.ScanReducer;
-import io.quorate.environment.Answer;
+import io.quorate.environment.Callback;
 import io.quorate.environment.Clock;
 import io.quorate.environment.Done;
 import io.quorate.environment.MemoryBudget;
@@ -124,7 +124,7 @@ public final class LocalReplica {
 
   /** Like {@link #apply}, for a mutation whose acknowledgement counts for a consistency level. */
   public void write(
-      Mutation mutation, long epoch, WriteClass writer, Answer<Done, ReplicaRefusal> answer) {
+      Mutation mutation, long epoch, WriteClass writer, Callback<Done, ReplicaRefusal> answer) {
     if (guard.wouldLose(mutation)) {
       shards.currentOrFirst().execute(() -> answer.failed(NOT_CAUGHT_UP));
     } else if (isFarBehind(mutation.tableId(), writer)) {
@@ -148,7 +148,7 @@ public final class LocalReplica {
   }
 
   /** Applies a mutation to a table that only this node has. */
-  public void apply(Mutation mutation, Answer<Done, ReplicaRefusal> answer) {
+  public void apply(Mutation mutation, Callback<Done, ReplicaRefusal> answer) {
     apply(mutation, Long.MAX_VALUE, answer);
   }
 
@@ -156,14 +156,14 @@ public final class LocalReplica {
    * @param epoch of the metadata with which the mutation was planned; if the table was truncated
    *     since, the mutation is refused
    */
-  public void apply(Mutation mutation, long epoch, Answer<Done, ReplicaRefusal> answer) {
+  public void apply(Mutation mutation, long epoch, Callback<Done, ReplicaRefusal> answer) {
     apply(mutation, epoch, WriteClass.INTERACTIVE, answer);
   }
 
   /** Like the method above. The answer is late if the table is behind, but no error is. */
   public void apply(
-      Mutation mutation, long epoch, WriteClass writer, Answer<Done, ReplicaRefusal> last) {
-    Answer<Done, ReplicaRefusal> answer =
+      Mutation mutation, long epoch, WriteClass writer, Callback<Done, ReplicaRefusal> last) {
+    Callback<Done, ReplicaRefusal> answer =
         writer == WriteClass.BACKGROUND || engine.writePacer().isPacing()
             ? paced(mutation, writer, last)
             : last;
@@ -175,8 +175,8 @@ public final class LocalReplica {
             mutation, epoch, SyncStart.AT_ONCE, caller, outcome -> applied(outcome, answer)));
   }
 
-  private Answer<Done, ReplicaRefusal> paced(
-      Mutation mutation, WriteClass writer, Answer<Done, ReplicaRefusal> answer) {
+  private Callback<Done, ReplicaRefusal> paced(
+      Mutation mutation, WriteClass writer, Callback<Done, ReplicaRefusal> answer) {
     Shard caller = shards.currentOrFirst();
     long beganNanos = clock.nanos();
     long waitNanos =
@@ -188,7 +188,7 @@ public final class LocalReplica {
     if (writer == WriteClass.URGENT) {
       return answer;
     }
-    return Answer.of(
+    return Callback.of(
         done -> {
           long tookNanos = clock.nanos() - beganNanos;
           long leftNanos =
@@ -250,7 +250,7 @@ public final class LocalReplica {
     engine.applyAtomically(record, epoch, start, caller, callback);
   }
 
-  private static void applied(ApplyOutcome outcome, Answer<Done, ReplicaRefusal> answer) {
+  private static void applied(ApplyOutcome outcome, Callback<Done, ReplicaRefusal> answer) {
     switch (outcome) {
       case ApplyOutcome.Applied applied -> answer.succeeded(Done.DONE);
       case ApplyOutcome.UnknownTable unknown ->
@@ -276,20 +276,20 @@ public final class LocalReplica {
   }
 
   /** Reads the rows as they are now. */
-  public void read(ReadCommand command, Answer<ReadResult, ReplicaRefusal> answer) {
+  public void read(ReadCommand command, Callback<ReadResult, ReplicaRefusal> answer) {
     read(command, AwaitedUpdates.NONE, answer);
   }
 
   /** Reads the rows once they have the conditional updates that this node has accepted. */
   public void read(
-      ReadCommand command, AwaitedUpdates updates, Answer<ReadResult, ReplicaRefusal> answer) {
+      ReadCommand command, AwaitedUpdates updates, Callback<ReadResult, ReplicaRefusal> answer) {
     Shard owner = shards.owner(command.token());
     if (owner.isCurrent()) {
       readHere(command, updates, answer);
       return;
     }
     Shard caller = shards.currentOrFirst();
-    Answer<ReadResult, ReplicaRefusal> back = new Back<>(caller, answer, ReadResult::sizeBytes);
+    Callback<ReadResult, ReplicaRefusal> back = new Back<>(caller, answer, ReadResult::sizeBytes);
     shards
         .turns(owner)
         .submit(
@@ -298,7 +298,7 @@ public final class LocalReplica {
   }
 
   private void readHere(
-      ReadCommand command, AwaitedUpdates updates, Answer<ReadResult, ReplicaRefusal> answer) {
+      ReadCommand command, AwaitedUpdates updates, Callback<ReadResult, ReplicaRefusal> answer) {
     if (updates.isNone() || barrier.isClear(command.token())) {
       readEngine(command, updates.isSynced(), answer);
     } else {
@@ -315,7 +315,7 @@ public final class LocalReplica {
   }
 
   private void readEngine(
-      ReadCommand command, boolean isSynced, Answer<ReadResult, ReplicaRefusal> answer) {
+      ReadCommand command, boolean isSynced, Callback<ReadResult, ReplicaRefusal> answer) {
     ReadTurns ofShard = turns.get(shards.owner(command.token()).index());
     if (ofShard.mustWait(command.token())) {
       ShardTurns here = shards.turns(shards.owner(command.token()));
@@ -327,7 +327,7 @@ public final class LocalReplica {
       return;
     }
     Predicate<PartitionRows> isOutdated = guard.outdatedIn(command.tableId());
-    Answer<ReadResult, ReplicaRefusal> guarded =
+    Callback<ReadResult, ReplicaRefusal> guarded =
         isOutdated == null
             ? answer
             : refusingIf(
@@ -340,14 +340,14 @@ public final class LocalReplica {
   }
 
   /** The turn counts the rows when they are read, and not when they are handed out. */
-  private Answer<ReadResult, ReadFailure> afterSync(EngineAnswer found) {
-    Answer<ReadResult, ReadFailure> held =
+  private Callback<ReadResult, ReadFailure> afterSync(EngineAnswer found) {
+    Callback<ReadResult, ReadFailure> held =
         synced.afterSync(
             found.token(),
             found.token(),
             ReadResult::sizeBytes,
-            Answer.of(found.answer()::succeeded, found::failed));
-    return Answer.of(
+            Callback.of(found.answer()::succeeded, found::failed));
+    return Callback.of(
         rows -> {
           found.turns().served(found.token(), rows.sizeBytes());
           held.succeeded(rows);
@@ -355,9 +355,9 @@ public final class LocalReplica {
         found::failed);
   }
 
-  private static <T> Answer<T, ReplicaRefusal> refusingIf(
-      Predicate<T> isOutdated, Answer<T, ReplicaRefusal> answer) {
-    return Answer.of(
+  private static <T> Callback<T, ReplicaRefusal> refusingIf(
+      Predicate<T> isOutdated, Callback<T, ReplicaRefusal> answer) {
+    return Callback.of(
         rows -> {
           if (isOutdated.test(rows)) {
             answer.failed(OUTDATED);
@@ -369,8 +369,8 @@ public final class LocalReplica {
   }
 
   private record EngineAnswer(
-      ReadTurns turns, long token, Answer<ReadResult, ReplicaRefusal> answer)
-      implements Answer<ReadResult, ReadFailure> {
+      ReadTurns turns, long token, Callback<ReadResult, ReplicaRefusal> answer)
+      implements Callback<ReadResult, ReadFailure> {
     @Override
     public void succeeded(ReadResult result) {
       turns.served(token, result.sizeBytes());
@@ -407,13 +407,13 @@ public final class LocalReplica {
   }
 
   /** Returns rows to the calling shard, and accounts for large ones while they are in transit. */
-  private final class Back<T> implements Answer<T, ReplicaRefusal> {
+  private final class Back<T> implements Callback<T, ReplicaRefusal> {
     private final WorkloadId workload = shards.workload();
     private final Shard caller;
-    private final Answer<T, ReplicaRefusal> answer;
+    private final Callback<T, ReplicaRefusal> answer;
     private final ToLongFunction<T> sizeBytes;
 
-    Back(Shard caller, Answer<T, ReplicaRefusal> answer, ToLongFunction<T> sizeBytes) {
+    Back(Shard caller, Callback<T, ReplicaRefusal> answer, ToLongFunction<T> sizeBytes) {
       this.caller = caller;
       this.answer = answer;
       this.sizeBytes = sizeBytes;
@@ -476,7 +476,7 @@ public final class LocalReplica {
   }
 
   /** Reads partitions of any part of the ring as they are now. */
-  public void readRange(RangeCommand command, Answer<RangeRows, ReplicaRefusal> answer) {
+  public void readRange(RangeCommand command, Callback<RangeRows, ReplicaRefusal> answer) {
     readRange(command, AwaitedUpdates.NONE, answer);
   }
 
@@ -485,8 +485,8 @@ public final class LocalReplica {
    * has accepted.
    */
   public void readRange(
-      RangeCommand command, AwaitedUpdates updates, Answer<RangeRows, ReplicaRefusal> answer) {
-    Answer<RangeRows, ReplicaRefusal> back =
+      RangeCommand command, AwaitedUpdates updates, Callback<RangeRows, ReplicaRefusal> answer) {
+    Callback<RangeRows, ReplicaRefusal> back =
         new Back<>(shards.currentOrFirst(), answer, RangeRows::sizeBytes);
     Predicate<PartitionRows> isOutdated = guard.outdatedIn(command.tableId());
     if (isOutdated != null) {
@@ -497,20 +497,20 @@ public final class LocalReplica {
 
   /** Like {@link #readRange}, but the rows are reduced and digested while they are read. */
   public void scan(
-      TableMetadata table, ScanRequest request, Answer<ScanAnswer, ReplicaRefusal> answer) {
+      TableMetadata table, ScanRequest request, Callback<ScanAnswer, ReplicaRefusal> answer) {
     RangeCommand command = request.command();
     byte[] reduction = request.reduction();
     ScanReducer reducer =
         reduction == null ? null : reducers.open(table, reduction, command.limits().nowSeconds());
     ReplicaScan scan = new ReplicaScan(request, reducer, guard.outdatedIn(table.id()));
-    Answer<ScanAnswer, ReplicaRefusal> back =
+    Callback<ScanAnswer, ReplicaRefusal> back =
         refusingIf(
             rows -> scan.hasOutdatedRows(),
             new Back<>(shards.currentOrFirst(), answer, ScanAnswer::sizeBytes));
     new RangeWalk(
             command.mappedBy(scan),
             request.updates(),
-            Answer.of(rows -> back.succeeded(scan.answer(rows)), back::failed))
+            Callback.of(rows -> back.succeeded(scan.answer(rows)), back::failed))
         .read();
   }
 
@@ -519,8 +519,8 @@ public final class LocalReplica {
    * that this node has accepted.
    */
   public void search(
-      ClusterMetadata metadata, IndexRequest request, Answer<Candidates, ReplicaRefusal> answer) {
-    Answer<Candidates, ReplicaRefusal> back =
+      ClusterMetadata metadata, IndexRequest request, Callback<Candidates, ReplicaRefusal> answer) {
+    Callback<Candidates, ReplicaRefusal> back =
         new Back<>(shards.currentOrFirst(), answer, found -> 0);
     IndexCommand command = request.command();
     TableMetadata table = metadata.table(command.tableId());
@@ -534,12 +534,12 @@ public final class LocalReplica {
         back,
         () ->
             engine.search(
-                command, Answer.of(back::succeeded, failure -> back.failed(refusal(failure)))));
+                command, Callback.of(back::succeeded, failure -> back.failed(refusal(failure)))));
   }
 
   /** Searches a vector index in any part of the ring. */
   public void search(
-      VectorRequest request, long deadlineNanos, Answer<Neighbours, ReplicaRefusal> answer) {
+      VectorRequest request, long deadlineNanos, Callback<Neighbours, ReplicaRefusal> answer) {
     new ReplicaSearch(this, clock, shards.currentOrFirst(), request, deadlineNanos, answer).start();
   }
 
@@ -559,13 +559,13 @@ public final class LocalReplica {
    *
    * @param answer gets a refusal on the calling shard if that takes too long
    */
-  void awaitUpdates(AwaitedRange range, Answer<?, ReplicaRefusal> answer, Runnable read) {
+  void awaitUpdates(AwaitedRange range, Callback<?, ReplicaRefusal> answer, Runnable read) {
     Shard caller = shards.currentOrFirst();
     WorkloadId workload = shards.workload();
     shards.<Done, ReplicaRefusal>askEach(
         unclearShards(range),
         (_, passed) -> barrier.await(range, passed, () -> passed.succeeded(Done.DONE)),
-        Answer.of(_ -> shards.turns(caller).submit(workload, read), answer::failed));
+        Callback.of(_ -> shards.turns(caller).submit(workload, read), answer::failed));
   }
 
   private List<Shard> unclearShards(AwaitedRange range) {
@@ -582,11 +582,11 @@ public final class LocalReplica {
       ViewKeys keys,
       ViewRequest request,
       long deadlineNanos,
-      Answer<ViewAnswer, ReplicaRefusal> answer) {
+      Callback<ViewAnswer, ReplicaRefusal> answer) {
     // All shards take part anyway. Another one leads, so that one connection can use two cores.
     Shard caller = shards.currentOrFirst();
     Shard walker = shards.get((caller.index() + 1) % shards.count());
-    Answer<ViewAnswer, ReplicaRefusal> back = new Back<>(caller, answer, ViewAnswer::sizeBytes);
+    Callback<ViewAnswer, ReplicaRefusal> back = new Back<>(caller, answer, ViewAnswer::sizeBytes);
     shards
         .turns(walker)
         .submit(
@@ -595,11 +595,11 @@ public final class LocalReplica {
   }
 
   /** One range read. It has two steps if a row is blocked. Owned by the calling shard. */
-  private final class RangeWalk implements Answer<RangePage, ReadFailure> {
+  private final class RangeWalk implements Callback<RangePage, ReadFailure> {
     private final WorkloadId workload = shards.workload();
     private final RangeCommand whole;
     private final AwaitedUpdates updates;
-    private final Answer<RangeRows, ReplicaRefusal> answer;
+    private final Callback<RangeRows, ReplicaRefusal> answer;
     private final List<PartitionRows> found = new ArrayList<>();
     private int rowsLeft;
     private RangePosition from;
@@ -608,7 +608,7 @@ public final class LocalReplica {
     private long end;
 
     RangeWalk(
-        RangeCommand whole, AwaitedUpdates updates, Answer<RangeRows, ReplicaRefusal> answer) {
+        RangeCommand whole, AwaitedUpdates updates, Callback<RangeRows, ReplicaRefusal> answer) {
       this.whole = whole;
       this.updates = updates;
       this.rowsLeft = whole.limits().liveRows();
@@ -622,7 +622,7 @@ public final class LocalReplica {
       shards.<Long, ReplicaRefusal>askEach(
           unclearShards(all),
           (_, last) -> last.succeeded(barrier.endBeforeBlocked(all)),
-          Answer.of(
+          Callback.of(
               ends -> readUpTo(ends.stream().reduce(whole.endToken(), Math::min)), answer::failed));
     }
 

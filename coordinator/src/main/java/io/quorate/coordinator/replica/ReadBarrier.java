@@ -1,7 +1,7 @@
 package io.quorate.coordinator.replica;
 
 import io.quorate.coordinator.internode.ReplicaRefusal;
-import io.quorate.environment.Answer;
+import io.quorate.environment.Callback;
 import io.quorate.environment.Shard;
 import java.util.List;
 
@@ -32,5 +32,5 @@ public interface ReadBarrier {
    *
    * @param answer gets a refusal if that takes too long
    */
-  void await(AwaitedRange range, Answer<?, ReplicaRefusal> answer, Runnable read);
+  void await(AwaitedRange range, Callback<?, ReplicaRefusal> answer, Runnable read);
 }

@@ -3,7 +3,7 @@ package io.quorate.coordinator.replica;
 import io.quorate.coordinator.internode.ReplicaRefusal;
 import io.quorate.coordinator.request.Neighbours;
 import io.quorate.coordinator.request.Neighbours.Neighbour;
-import io.quorate.environment.Answer;
+import io.quorate.environment.Callback;
 import io.quorate.environment.Clock;
 import io.quorate.environment.Shard;
 import io.quorate.environment.WorkloadId;
@@ -62,7 +62,7 @@ final class ReplicaSearch {
   private final VectorRequest request;
   private final VectorCommand command;
   private final long deadlineNanos;
-  private final Answer<Neighbours, ReplicaRefusal> answer;
+  private final Callback<Neighbours, ReplicaRefusal> answer;
   private final CellSelection cells;
   private final Set<RangePosition> read = new TreeSet<>();
   private final NavigableSet<Neighbour> best = new TreeSet<>();
@@ -80,7 +80,7 @@ final class ReplicaSearch {
       Shard home,
       VectorRequest request,
       long deadlineNanos,
-      Answer<Neighbours, ReplicaRefusal> answer) {
+      Callback<Neighbours, ReplicaRefusal> answer) {
     this.local = local;
     this.workload = local.shards().workload();
     this.clock = clock;
@@ -113,7 +113,7 @@ final class ReplicaSearch {
         .search(
             command.withCount(askedRows),
             deadlineNanos,
-            Answer.of(
+            Callback.of(
                 result ->
                     home.execute(() -> {
                       named = result;
@@ -178,7 +178,7 @@ final class ReplicaSearch {
               List.of(Slice.ofRow(row.afterRow())), false, false, 1, request.nowSeconds(), cells);
       local.read(
           new ReadCommand(command.tableId(), row.token(), row.key(), limits),
-          Answer.of(result -> score(row, result), this::fail));
+          Callback.of(result -> score(row, result), this::fail));
     }
   }
 

@@ -10,7 +10,7 @@ import io.quorate.coordinator.internode.Verb;
 import io.quorate.coordinator.replica.ReadCodec.Received;
 import io.quorate.coordinator.request.Coordinator.RangeRows;
 import io.quorate.coordinator.request.MetadataRing;
-import io.quorate.environment.Answer;
+import io.quorate.environment.Callback;
 import io.quorate.environment.Done;
 import io.quorate.metadata.CanaryTable;
 import io.quorate.metadata.ClusterMetadata;
@@ -147,7 +147,7 @@ public final class ReplicaService {
           local.readRange(
               read.command(),
               read.updates(),
-              Answer.of(
+              Callback.of(
                   rows -> {
                     if (isBeforeCutElseRefuse(epoch, reply)) {
                       encoded.succeeded(rows);
@@ -361,7 +361,7 @@ public final class ReplicaService {
   }
 
   /** An acknowledgement is empty, or has the wait of the next write: microseconds u32. */
-  private final class Written implements Answer<Done, ReplicaRefusal> {
+  private final class Written implements Callback<Done, ReplicaRefusal> {
     private final UUID table;
     private final WriteClass writer;
     private final Reply reply;
@@ -402,7 +402,7 @@ public final class ReplicaService {
   }
 
   private record Rows(ReplicaService service, long epoch, Reply reply, boolean digest)
-      implements Answer<ReadResult, ReplicaRefusal> {
+      implements Callback<ReadResult, ReplicaRefusal> {
     @Override
     public void succeeded(ReadResult result) {
       if (digest) {
@@ -426,7 +426,7 @@ public final class ReplicaService {
   }
 
   private record Encoded<T>(Reply reply, BiConsumer<ByteBuf, T> encoder)
-      implements Answer<T, ReplicaRefusal> {
+      implements Callback<T, ReplicaRefusal> {
     @Override
     public void succeeded(T value) {
       ByteBuf response = reply.begin(Status.OK, 1024);

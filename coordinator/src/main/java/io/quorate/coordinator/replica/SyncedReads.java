@@ -1,6 +1,6 @@
 package io.quorate.coordinator.replica;
 
-import io.quorate.environment.Answer;
+import io.quorate.environment.Callback;
 import io.quorate.environment.Shard;
 import io.quorate.environment.Shards;
 import io.quorate.sstable.StorageEngine;
@@ -42,15 +42,18 @@ final class SyncedReads {
   }
 
   /** Returns a receiver for rows of a range of tokens. It passes them on at its calling shard. */
-  <T> Answer<T, ReadFailure> afterSync(
-      long firstToken, long lastToken, ToLongFunction<T> sizeBytes, Answer<T, ReadFailure> answer) {
+  <T> Callback<T, ReadFailure> afterSync(
+      long firstToken,
+      long lastToken,
+      ToLongFunction<T> sizeBytes,
+      Callback<T, ReadFailure> answer) {
     List<Shard> owners = shards.owners(firstToken, lastToken);
-    return Answer.of(
+    return Callback.of(
         rows -> hold(owners, rows, READ_BYTES + sizeBytes.applyAsLong(rows), answer),
         answer::failed);
   }
 
-  private <T> void hold(List<Shard> owners, T rows, long bytes, Answer<T, ReadFailure> answer) {
+  private <T> void hold(List<Shard> owners, T rows, long bytes, Callback<T, ReadFailure> answer) {
     if (waitingBytes.get() > (bytes < LocalReplica.LARGE_BYTES ? 2 : 1) * MAX_WAITING_BYTES) {
       answer.failed(TOO_MANY);
       return;
@@ -59,7 +62,7 @@ final class SyncedReads {
     shards.<ApplyOutcome, ReadFailure>askEach(
         owners,
         (_, synced) -> engine.whenSynced(SyncStart.AT_ONCE, synced::succeeded),
-        Answer.of(
+        Callback.of(
             outcomes -> {
               waitingBytes.addAndGet(-bytes);
               if (outcomes.stream().allMatch(ApplyOutcome.Applied.class::isInstance)) {

@@ -2,7 +2,7 @@ package io.quorate.coordinator.replica;
 
 import io.quorate.coordinator.index.ViewIndex;
 import io.quorate.coordinator.internode.ReplicaRefusal;
-import io.quorate.environment.Answer;
+import io.quorate.environment.Callback;
 import io.quorate.environment.Shard;
 import io.quorate.environment.WorkloadId;
 import io.quorate.metadata.schema.ViewKeys;
@@ -49,7 +49,7 @@ final class ViewWalk {
   private final ViewRequest request;
   private final KeyRange range;
   private final long deadlineNanos;
-  private final Answer<ViewAnswer, ReplicaRefusal> answer;
+  private final Callback<ViewAnswer, ReplicaRefusal> answer;
   private final int wanted;
   private final int mostBytes;
 
@@ -77,7 +77,7 @@ final class ViewWalk {
       ViewKeys keys,
       ViewRequest request,
       long deadlineNanos,
-      Answer<ViewAnswer, ReplicaRefusal> answer) {
+      Callback<ViewAnswer, ReplicaRefusal> answer) {
     this.local = local;
     this.workload = local.shards().workload();
     this.shard = shard;
@@ -110,7 +110,7 @@ final class ViewWalk {
         .search(
             new OrderedCommand(
                 request.table(), keys.signature(), rest, request.owned(), limit, deadlineNanos),
-            Answer.of(
+            Callback.of(
                 result -> {
                   batch = result;
                   next = 0;
@@ -185,7 +185,7 @@ final class ViewWalk {
             key,
             ViewRow.limits(candidate, nowSeconds, request.limits().cells())),
         request.updates(),
-        Answer.of(
+        Callback.of(
             result -> {
               openReads--;
               ViewRow row =

@@ -1,6 +1,6 @@
 package io.quorate.coordinator.request;
 
-import io.quorate.environment.Answer;
+import io.quorate.environment.Callback;
 import io.quorate.metadata.ChangeOutcome;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.MetadataChange;
@@ -43,7 +43,7 @@ public interface ClusterView {
 
   /** Changes the metadata. The answer arrives when this node has applied the change. */
   void change(
-      MetadataChange change, long deadlineNanos, Answer<ChangeOutcome, RequestFailure> answer);
+      MetadataChange change, long deadlineNanos, Callback<ChangeOutcome, RequestFailure> answer);
 
   /**
    * Waits until this node has all changes of the metadata that were committed before the call.
@@ -51,12 +51,12 @@ public interface ClusterView {
    * @param answer receives the metadata. It fails if the ring has no majority that this node
    *     reaches
    */
-  void catchUp(long deadlineNanos, Answer<ClusterMetadata, RequestFailure> answer);
+  void catchUp(long deadlineNanos, Callback<ClusterMetadata, RequestFailure> answer);
 
   /**
    * Waits until all live nodes use the present metadata of this node, also after a restart.
    *
    * @param answer receives the nodes that are down. It fails if a live node does not confirm
    */
-  void awaitAdoption(long deadlineNanos, Answer<List<NodeInfo>, RequestFailure> answer);
+  void awaitAdoption(long deadlineNanos, Callback<List<NodeInfo>, RequestFailure> answer);
 }

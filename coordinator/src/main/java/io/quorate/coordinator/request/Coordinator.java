@@ -1,7 +1,7 @@
 package io.quorate.coordinator.request;
 
 import io.quorate.coordinator.index.IndexCondition;
-import io.quorate.environment.Answer;
+import io.quorate.environment.Callback;
 import io.quorate.environment.Done;
 import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.protocol.ConsistencyLevel;
@@ -36,7 +36,7 @@ public interface Coordinator extends ClusterView {
       TableMetadata table,
       byte[] mutation,
       RequestContext context,
-      Answer<Done, RequestFailure> answer);
+      Callback<Done, RequestFailure> answer);
 
   /**
    * Writes to several partitions.
@@ -47,7 +47,7 @@ public interface Coordinator extends ClusterView {
       List<TableMutation> mutations,
       boolean logged,
       RequestContext context,
-      Answer<Done, RequestFailure> answer);
+      Callback<Done, RequestFailure> answer);
 
   /**
    * Decides a conditional update.
@@ -64,7 +64,7 @@ public interface Coordinator extends ClusterView {
       SerialStatement statement,
       ConsistencyLevel serialLevel,
       RequestContext context,
-      Answer<SerialStatement.Outcome, RequestFailure> answer);
+      Callback<SerialStatement.Outcome, RequestFailure> answer);
 
   /**
    * Runs a transaction over several partitions. The parameters are those of {@link #decide}.
@@ -77,7 +77,7 @@ public interface Coordinator extends ClusterView {
       Transaction transaction,
       ConsistencyLevel serialLevel,
       RequestContext context,
-      Answer<Transaction.Outcome, RequestFailure> answer);
+      Callback<Transaction.Outcome, RequestFailure> answer);
 
   /**
    * Writes to tables with counters. Each mutation either deletes, or has {@link
@@ -85,7 +85,7 @@ public interface Coordinator extends ClusterView {
    * be repeated.
    */
   void writeCounters(
-      List<TableMutation> mutations, RequestContext context, Answer<Done, RequestFailure> answer);
+      List<TableMutation> mutations, RequestContext context, Callback<Done, RequestFailure> answer);
 
   /**
    * Returns whether this node alone can answer a read of a partition at this level. If so, the read
@@ -101,7 +101,8 @@ public interface Coordinator extends ClusterView {
    *     found. The result may be truncated and have fewer rows than requested: continue after the
    *     row that it reached (before it, when reversed)
    */
-  void read(PartitionRead read, RequestContext context, Answer<ReadResult, RequestFailure> answer);
+  void read(
+      PartitionRead read, RequestContext context, Callback<ReadResult, RequestFailure> answer);
 
   /** Returns the most bytes of one row that an answer holds. */
   default int mostRowBytes() {
@@ -109,7 +110,8 @@ public interface Coordinator extends ClusterView {
   }
 
   /** Reads partitions of a table or a view in token order. */
-  void readRange(RangeRead read, RequestContext context, Answer<RangeRows, RequestFailure> answer);
+  void readRange(
+      RangeRead read, RequestContext context, Callback<RangeRows, RequestFailure> answer);
 
   /**
    * Reads the rows of a range that may meet some conditions, in token order. The result has all
@@ -122,25 +124,25 @@ public interface Coordinator extends ClusterView {
       RangeRead read,
       List<IndexCondition> conditions,
       RequestContext context,
-      Answer<RangeRows, RequestFailure> answer);
+      Callback<RangeRows, RequestFailure> answer);
 
   /** Finds the first rows and partitions that {@link #readIndexed} would read, and reads none. */
   void findCandidates(
       RangeRead read,
       List<IndexCondition> conditions,
       RequestContext context,
-      Answer<Candidates, RequestFailure> answer);
+      Callback<Candidates, RequestFailure> answer);
 
   /** Finds the rows whose vectors are probably the nearest, and reads none. */
   void findNearest(
-      NearestRead read, RequestContext context, Answer<Neighbours, RequestFailure> answer);
+      NearestRead read, RequestContext context, Callback<Neighbours, RequestFailure> answer);
 
   /** Reads one page of a table's change feed, at a quorum of this data centre. */
   void readChanges(
-      ChangeRead read, RequestContext context, Answer<ChangePage, RequestFailure> answer);
+      ChangeRead read, RequestContext context, Callback<ChangePage, RequestFailure> answer);
 
   /** Removes all rows of a table on all nodes, all of which must be alive. */
-  void truncate(TableMetadata table, long deadlineNanos, Answer<Done, RequestFailure> answer);
+  void truncate(TableMetadata table, long deadlineNanos, Callback<Done, RequestFailure> answer);
 
   /**
    * A mutation with its table.

@@ -1,6 +1,6 @@
 package io.quorate.coordinator.request;
 
-import io.quorate.environment.Answer;
+import io.quorate.environment.Callback;
 import io.quorate.metadata.ChangeOutcome;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.MetadataChange;
@@ -18,7 +18,7 @@ public interface MetadataRing {
    * @param answer called on the calling shard when this node has applied the change
    */
   void change(
-      MetadataChange change, long deadlineNanos, Answer<ChangeOutcome, RequestFailure> answer);
+      MetadataChange change, long deadlineNanos, Callback<ChangeOutcome, RequestFailure> answer);
 
   /**
    * Runs {@code then} on the calling shard once this node has applied {@code epoch}; never if that

@@ -1,6 +1,6 @@
 package io.quorate.coordinator.request;
 
-import io.quorate.environment.Answer;
+import io.quorate.environment.Callback;
 import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.sstable.row.Lifetime;
 import io.quorate.sstable.row.ReadLimits;
@@ -86,6 +86,6 @@ public interface SerialStatement {
      *
      * @param answer called on the calling shard
      */
-    void decode(byte[] statement, Answer<SerialStatement, RequestFailure> answer);
+    void decode(byte[] statement, Callback<SerialStatement, RequestFailure> answer);
   }
 }

@@ -1,7 +1,7 @@
 package io.quorate.coordinator.request;
 
 import io.quorate.coordinator.tracing.TraceRecord;
-import io.quorate.environment.Answer;
+import io.quorate.environment.Callback;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
@@ -16,5 +16,5 @@ public interface Traces {
    *
    * @param answer empty if there is none, or no longer
    */
-  void find(UUID id, long deadlineNanos, Answer<Optional<TraceRecord>, RequestFailure> answer);
+  void find(UUID id, long deadlineNanos, Callback<Optional<TraceRecord>, RequestFailure> answer);
 }

@@ -6,7 +6,7 @@ import io.quorate.coordinator.internode.Verb;
 import io.quorate.coordinator.stream.FileCodec.Arrived;
 import io.quorate.coordinator.stream.FileCodec.Read;
 import io.quorate.coordinator.stream.FileCodec.Wanted;
-import io.quorate.environment.Answer;
+import io.quorate.environment.Callback;
 import io.quorate.environment.CongestionWindow;
 import io.quorate.environment.Done;
 import io.quorate.metadata.Feature;
@@ -152,7 +152,7 @@ public final class FileFetch {
             epoch,
             TIMEOUT_NANOS * Math.clamp(failures, 1, 3),
             wanted::readOffer,
-            Answer.of(this::offered, this::refused));
+            Callback.of(this::offered, this::refused));
   }
 
   private void offered(Offer part) {
@@ -197,7 +197,7 @@ public final class FileFetch {
             (timeouts + 1) * TIMEOUT_NANOS / 4
                 + TimeUnit.SECONDS.toNanos(chunkBytes) / SLOW_BYTES_PER_SECOND,
             FileCodec::readChunk,
-            Answer.of(
+            Callback.of(
                 arrived -> arrived(number, sentNanos, arrived),
                 refusal -> notRead(number, isAhead, refusal)));
   }
@@ -250,8 +250,8 @@ public final class FileFetch {
     Runnable written =
         chunk.endsPart() ? () -> node.after(pauseNanos, () -> end(part)) : this::written;
     ByteBuf message = arrived.message();
-    Answer<Done, IOException> answer =
-        Answer.of(
+    Callback<Done, IOException> answer =
+        Callback.of(
             done -> {
               message.release();
               long workedNanos = node.clock().nanos() - beganNanos;

@@ -8,7 +8,7 @@ import io.quorate.coordinator.internode.Verb;
 import io.quorate.coordinator.replica.ReplicaService;
 import io.quorate.coordinator.stream.FileCodec.Read;
 import io.quorate.coordinator.stream.FileCodec.Wanted;
-import io.quorate.environment.Answer;
+import io.quorate.environment.Callback;
 import io.quorate.environment.Clock;
 import io.quorate.environment.Pacer;
 import io.quorate.environment.Shards;
@@ -94,10 +94,10 @@ public final class FileService {
   }
 
   /** Returns an answer that encodes its result at once, and sends it from the calling shard. */
-  private <T> Answer<T, IOException> answer(Reply reply, Function<T, ByteBuf> response) {
-    Answer<ByteBuf, String> send =
-        Answer.<ByteBuf, String>of(reply::send, reply::failed).on(shards.currentOrFirst());
-    return Answer.of(
+  private <T> Callback<T, IOException> answer(Reply reply, Function<T, ByteBuf> response) {
+    Callback<ByteBuf, String> send =
+        Callback.<ByteBuf, String>of(reply::send, reply::failed).on(shards.currentOrFirst());
+    return Callback.of(
         value -> send.succeeded(response.apply(value)),
         failure -> send.failed(String.valueOf(failure.getMessage())));
   }

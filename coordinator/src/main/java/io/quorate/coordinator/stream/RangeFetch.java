@@ -16,8 +16,8 @@ import io.quorate.coordinator.replica.Reconciliation;
 import io.quorate.coordinator.replica.WriteClass;
 import io.quorate.coordinator.request.Coordinator.RangeRows;
 import io.quorate.coordinator.request.MetadataRing;
-import io.quorate.environment.Answer;
 import io.quorate.environment.Backoff;
+import io.quorate.environment.Callback;
 import io.quorate.environment.Done;
 import io.quorate.environment.Pacer;
 import io.quorate.environment.Randomness;
@@ -255,7 +255,7 @@ public final class RangeFetch {
         epoch,
         PAGE_TIMEOUT_NANOS,
         in -> new Page(in.readableBytes(), ReadCodec.readRows(in)),
-        Answer.of(received, this::refused));
+        Callback.of(received, this::refused));
   }
 
   private record Page(long sizeBytes, RangeRows rows) {}
@@ -324,8 +324,8 @@ public final class RangeFetch {
       open = partitions.size() + 1;
       withoutRoom = new ArrayList<>();
       for (PartitionRows partition : partitions) {
-        Answer<Done, ReplicaRefusal> answer =
-            Answer.of(done -> applied(), refusal -> refused(partition, refusal));
+        Callback<Done, ReplicaRefusal> answer =
+            Callback.of(done -> applied(), refusal -> refused(partition, refusal));
         if (ofRegisters) {
           node.acceptor.applyFetched(partition, node.ring.metadata(), answer);
         } else if (onlyMissing) {
@@ -370,11 +370,11 @@ public final class RangeFetch {
   }
 
   private void applyMissing(
-      PartitionRows partition, long epoch, Answer<Done, ReplicaRefusal> applied) {
+      PartitionRows partition, long epoch, Callback<Done, ReplicaRefusal> applied) {
     ReadLimits all = ReadLimits.allInParts(node.clock.confirmedSeconds());
     node.local.read(
         new ReadCommand(table, partition.token(), partition.key(), all),
-        Answer.of(
+        Callback.of(
             own -> {
               byte[] fetched = partition.fragment();
               // A read of a large partition ends early, and then says nothing about the rest.
@@ -425,7 +425,7 @@ public final class RangeFetch {
       node.acceptor.applyFetched(
           page.rows.partitions().getFirst(),
           node.ring.metadata(),
-          Answer.of(done -> fetchRegisters.run(), refusal -> fail(refusal.why())));
+          Callback.of(done -> fetchRegisters.run(), refusal -> fail(refusal.why())));
     }
   }
 

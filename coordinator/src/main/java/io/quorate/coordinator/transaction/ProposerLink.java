@@ -12,7 +12,7 @@ import io.quorate.coordinator.paxos.PaxosRequest.Partition;
 import io.quorate.coordinator.quorum.ReplicaOrder;
 import io.quorate.coordinator.quorum.Replicas;
 import io.quorate.coordinator.quorum.RequestQuorum;
-import io.quorate.environment.Answer;
+import io.quorate.environment.Callback;
 import io.quorate.environment.Invariant;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.NodeInfo;
@@ -157,7 +157,7 @@ final class ProposerLink {
   /** Gives up the lock, or the wait for it. If the message is lost, the lock expires. */
   void release(int number) {
     if ((holdsLock || step != null) && proposer != null) {
-      ask(proposer, new Step.Release(attempt.id(), number), Answer.ended(() -> {}));
+      ask(proposer, new Step.Release(attempt.id(), number), Callback.ended(() -> {}));
     }
     stop();
   }
@@ -176,7 +176,7 @@ final class ProposerLink {
     isRenewing = false;
     heardNanos = replicas.nowNanos();
     if (to != null) {
-      ask(to, sent, Answer.of(reply -> answered(copy, reply), refusal -> refused(copy, refusal)));
+      ask(to, sent, Callback.of(reply -> answered(copy, reply), refusal -> refused(copy, refusal)));
     }
   }
 
@@ -196,7 +196,7 @@ final class ProposerLink {
     return proposer;
   }
 
-  private void ask(NodeInfo to, Step sent, Answer<StepReply, ReplicaRefusal> answer) {
+  private void ask(NodeInfo to, Step sent, Callback<StepReply, ReplicaRefusal> answer) {
     // A renewal follows the answer to the last one, at the next tick.
     long leaseNanos = Math.max(LockTable.LEASE_NANOS, 3 * (travelNanos() + TICK_NANOS));
     leaseNanos <<= Math.min(retries, MAX_DOUBLINGS);
@@ -278,7 +278,7 @@ final class ProposerLink {
       ask(
           proposer,
           new Step.Renew(attempt.id()),
-          Answer.of(it -> renewed(copy, it), why -> notRenewed(copy, why)));
+          Callback.of(it -> renewed(copy, it), why -> notRenewed(copy, why)));
     }
   }
 

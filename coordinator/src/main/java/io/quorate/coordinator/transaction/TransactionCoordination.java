@@ -24,7 +24,7 @@ import io.quorate.coordinator.request.Transaction.Evaluated;
 import io.quorate.coordinator.request.Transaction.Outcome;
 import io.quorate.coordinator.request.Transaction.Part;
 import io.quorate.coordinator.write.WriteCoordination;
-import io.quorate.environment.Answer;
+import io.quorate.environment.Callback;
 import io.quorate.environment.Done;
 import io.quorate.environment.Invariant;
 import io.quorate.metadata.ClusterMetadata;
@@ -89,7 +89,7 @@ final class TransactionCoordination extends TimeoutWheel.Entry {
   private final Transaction transaction;
   private final ConsistencyLevel serial;
   private final RequestContext context;
-  private final Answer<Outcome, RequestFailure> answer;
+  private final Callback<Outcome, RequestFailure> answer;
 
   /** The parts in the order of their locks. */
   private final List<Member> members = new ArrayList<>();
@@ -123,7 +123,7 @@ final class TransactionCoordination extends TimeoutWheel.Entry {
       Transaction transaction,
       ConsistencyLevel serial,
       RequestContext context,
-      Answer<Outcome, RequestFailure> answer) {
+      Callback<Outcome, RequestFailure> answer) {
     this.node = node;
     this.replicas = node.replicas();
     this.id = id;
@@ -202,7 +202,7 @@ final class TransactionCoordination extends TimeoutWheel.Entry {
         new PartitionRead(of.part().table(), of.participant().token(), of.part().key(), rows),
         new RequestContext(
             level, context.deadlineNanos(), context.trace(), null, context.isBatch()),
-        Answer.of(then, failure -> refuse(hasStaged ? timeout() : failure)));
+        Callback.of(then, failure -> refuse(hasStaged ? timeout() : failure)));
   }
 
   private Optional<RequestFailure> obstacle(ClusterMetadata metadata, Attempt attempt, Member of) {
@@ -544,8 +544,8 @@ final class TransactionCoordination extends TimeoutWheel.Entry {
      * complete the transaction.
      */
     private void publish(Evaluated result, @Nullable StepReply[] votes, Outcome outcome) {
-      Answer<Done, RequestFailure> written =
-          Answer.of(
+      Callback<Done, RequestFailure> written =
+          Callback.of(
               done -> {
                 if (--unpublished == 0) {
                   report(outcome);

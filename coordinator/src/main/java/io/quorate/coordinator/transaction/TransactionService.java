@@ -13,7 +13,7 @@ import io.quorate.coordinator.quorum.RequestQuorum;
 import io.quorate.coordinator.request.RequestContext;
 import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.coordinator.request.Transaction;
-import io.quorate.environment.Answer;
+import io.quorate.environment.Callback;
 import io.quorate.environment.Environment;
 import io.quorate.environment.Randomness;
 import io.quorate.environment.Shards;
@@ -72,7 +72,7 @@ public final class TransactionService {
       Transaction transaction,
       ConsistencyLevel serial,
       RequestContext context,
-      Answer<Transaction.Outcome, RequestFailure> answer) {
+      Callback<Transaction.Outcome, RequestFailure> answer) {
     new TransactionCoordination(node, id, isRepeatable, transaction, serial, context, answer)
         .start();
   }

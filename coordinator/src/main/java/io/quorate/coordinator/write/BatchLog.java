@@ -13,8 +13,8 @@ import io.quorate.coordinator.request.MetadataRing;
 import io.quorate.coordinator.request.RequestContext;
 import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.coordinator.write.BatchEntry.Removal;
-import io.quorate.environment.Answer;
 import io.quorate.environment.Backoff;
+import io.quorate.environment.Callback;
 import io.quorate.environment.Done;
 import io.quorate.environment.Environment;
 import io.quorate.environment.LogLimit;
@@ -161,7 +161,7 @@ public final class BatchLog {
         (from, epoch, deadline, entry, reply) ->
             store(
                 entry.keptSince(environment.clock().wallMicros()),
-                Answer.of(done -> reply.ok(), refusal -> reply.failed(refusal.why()))));
+                Callback.of(done -> reply.ok(), refusal -> reply.failed(refusal.why()))));
     internode.onOneWay(Verb.BATCH_REMOVE, Removal::read, (from, removal) -> removeHere(removal));
   }
 
@@ -193,8 +193,8 @@ public final class BatchLog {
       long epoch,
       ConsistencyLevel level,
       long deadlineNanos,
-      Answer<Done, RequestFailure> answer,
-      Consumer<Answer<Done, RequestFailure>> send) {
+      Callback<Done, RequestFailure> answer,
+      Consumer<Callback<Done, RequestFailure>> send) {
     byte[] encoded = BatchEntry.encode(mutations);
     int limit = local.maxMutationBytes() - BatchEntry.OVERHEAD_BYTES;
     if (encoded.length > limit) {
@@ -218,7 +218,7 @@ public final class BatchLog {
     BatchEntry entry =
         new BatchEntry(
             environment.random().nextUuid(), micros, epoch, encoded, false, partner, micros);
-    Consumer<Answer<Done, RequestFailure>> sender =
+    Consumer<Callback<Done, RequestFailure>> sender =
         level == ConsistencyLevel.ANY ? remove -> send.accept(unlessHinted(remove, answer)) : send;
     new LoggedBatch(this, internode, entry, candidates, deadlineNanos, answer, sender).start();
   }
@@ -231,10 +231,10 @@ public final class BatchLog {
    * @param remove removes the entry, and answers the client
    * @param keep only answers the client
    */
-  private Answer<Done, RequestFailure> unlessHinted(
-      Answer<Done, RequestFailure> remove, Answer<Done, RequestFailure> keep) {
+  private Callback<Done, RequestFailure> unlessHinted(
+      Callback<Done, RequestFailure> remove, Callback<Done, RequestFailure> keep) {
     long hints = replicas.awaitedHints();
-    return Answer.of(
+    return Callback.of(
         done -> (replicas.awaitedHints() == hints ? remove : keep).succeeded(done), keep::failed);
   }
 
@@ -285,10 +285,10 @@ public final class BatchLog {
   }
 
   /** Stores an entry on this node. */
-  void store(BatchEntry entry, Answer<Done, ReplicaRefusal> answer) {
+  void store(BatchEntry entry, Callback<Done, ReplicaRefusal> answer) {
     local.apply(
         entry.mutation(),
-        Answer.of(
+        Callback.of(
             done -> {
               replayNeed.stored(entry.id());
               answer.succeeded(done);
@@ -352,7 +352,7 @@ public final class BatchLog {
   private void erase(Removal removal, Runnable ended) {
     local.apply(
         removal.mutation(environment.clock().wallSeconds()),
-        Answer.of(
+        Callback.of(
             done -> {
               replayNeed.removed(removal.id());
               ended.run();
@@ -397,7 +397,7 @@ public final class BatchLog {
       long epoch,
       ConsistencyLevel level,
       boolean keepsHints,
-      Answer<Done, RequestFailure> answer) {
+      Callback<Done, RequestFailure> answer) {
     resent.increment();
     if (ring.metadata().epoch() < epoch) {
       // This node has restarted, or keeps the batch for another one. It may not know the table yet.
@@ -461,7 +461,7 @@ public final class BatchLog {
   private void hasBefore(long epoch, RangePosition from, Consumer<Boolean> answer) {
     readEntries(
         from,
-        Answer.of(
+        Callback.of(
             rows -> {
               RangePosition next = rows.next();
               boolean isFound =
@@ -482,25 +482,25 @@ public final class BatchLog {
    *
    * @param answer called on the current shard
    */
-  public void logAgain(Answer<Done, ReplicaRefusal> answer) {
+  public void logAgain(Callback<Done, ReplicaRefusal> answer) {
     logAgain(RangePosition.startOf(Long.MIN_VALUE), answer);
   }
 
-  private void logAgain(@Nullable RangePosition from, Answer<Done, ReplicaRefusal> answer) {
+  private void logAgain(@Nullable RangePosition from, Callback<Done, ReplicaRefusal> answer) {
     if (from == null) {
       answer.succeeded(Done.DONE);
     } else {
-      readEntries(from, Answer.of(page -> logAgain(page, 0, answer), answer::failed));
+      readEntries(from, Callback.of(page -> logAgain(page, 0, answer), answer::failed));
     }
   }
 
-  private void logAgain(RangeRows page, int first, Answer<Done, ReplicaRefusal> answer) {
+  private void logAgain(RangeRows page, int first, Callback<Done, ReplicaRefusal> answer) {
     for (int index = first; index < page.partitions().size(); index++) {
       BatchEntry entry = entryToComplete(page.partitions().get(index));
       if (entry != null) {
         int next = index + 1;
         local.apply(
-            entry.mutation(), Answer.of(done -> logAgain(page, next, answer), answer::failed));
+            entry.mutation(), Callback.of(done -> logAgain(page, next, answer), answer::failed));
         return;
       }
     }
@@ -519,8 +519,8 @@ public final class BatchLog {
    *
    * @param answer called on the current shard
    */
-  public void read(RangePosition from, Answer<Page, ReplicaRefusal> answer) {
-    readEntries(from, Answer.of(rows -> answer.succeeded(page(rows)), answer::failed));
+  public void read(RangePosition from, Callback<Page, ReplicaRefusal> answer) {
+    readEntries(from, Callback.of(rows -> answer.succeeded(page(rows)), answer::failed));
   }
 
   private Page page(RangeRows rows) {
@@ -573,7 +573,7 @@ public final class BatchLog {
     local.engine().reportBug("a logged batch cannot be replayed, and is kept", bug);
   }
 
-  private void readEntries(RangePosition from, Answer<RangeRows, ReplicaRefusal> answer) {
+  private void readEntries(RangePosition from, Callback<RangeRows, ReplicaRefusal> answer) {
     ReadLimits all = ReadLimits.all(environment.clock().wallSeconds());
     local.readRange(
         LocalReplica.rangeCommand(
@@ -618,7 +618,7 @@ public final class BatchLog {
    *
    * <p>Owned by the calling shard.
    */
-  private final class Replay implements Answer<RangeRows, ReplicaRefusal> {
+  private final class Replay implements Callback<RangeRows, ReplicaRefusal> {
 
     private final Predicate<BatchEntry> isDue;
     private final long deadlineNanos;
@@ -704,7 +704,7 @@ public final class BatchLog {
   }
 
   /** One replay of one batch. Receives the answers to its mutations. */
-  private final class Replayed implements Answer<Done, RequestFailure> {
+  private final class Replayed implements Callback<Done, RequestFailure> {
     private final Replay replay;
     private final BatchEntry entry;
     private final Progress progress;
@@ -744,7 +744,7 @@ public final class BatchLog {
               entry,
               candidates,
               nowNanos() + timeoutNanos,
-              Answer.of(_ -> {}, _ -> sendAlone()),
+              Callback.of(_ -> {}, _ -> sendAlone()),
               _ -> {
                 progress.isCopied = true;
                 send();
@@ -785,7 +785,7 @@ public final class BatchLog {
             entry.epoch(),
             ConsistencyLevel.QUORUM,
             !progress.isHinted,
-            Answer.of(this::succeeded, _ -> hint(mutation)));
+            Callback.of(this::succeeded, _ -> hint(mutation)));
       }
     }
 

@@ -13,7 +13,7 @@ import io.quorate.coordinator.replica.LocalReplica;
 import io.quorate.coordinator.replica.PurgeHorizon;
 import io.quorate.coordinator.replica.WriteClass;
 import io.quorate.coordinator.request.MetadataRing;
-import io.quorate.environment.Answer;
+import io.quorate.environment.Callback;
 import io.quorate.environment.Clock;
 import io.quorate.environment.Done;
 import io.quorate.metadata.ClusterMetadata;
@@ -227,7 +227,7 @@ public final class HintDelivery {
               && !other.hostId().equals(target.hostId())
               && !internode.peers().isSick(other)
               && nodes.size() < Internode.MAX_RELAYED;
-      Answer<Done, ReplicaRefusal> copy = isNeighbour ? shared.add(other.hostId(), key) : null;
+      Callback<Done, ReplicaRefusal> copy = isNeighbour ? shared.add(other.hostId(), key) : null;
       if (copy != null) {
         nodes.add(other);
         answers.add(Internode.pending(Internode.EMPTY, copy));
@@ -326,7 +326,7 @@ public final class HintDelivery {
   }
 
   /** Acknowledges when all nodes have acknowledged. */
-  private static final class AllOf implements Answer<Done, ReplicaRefusal> {
+  private static final class AllOf implements Callback<Done, ReplicaRefusal> {
     private final Consumer<Boolean> acknowledged;
     private int open;
 

@@ -5,7 +5,7 @@ import io.quorate.coordinator.internode.ReplicaRefusal;
 import io.quorate.coordinator.internode.TimeoutWheel;
 import io.quorate.coordinator.internode.Verb;
 import io.quorate.coordinator.request.RequestFailure;
-import io.quorate.environment.Answer;
+import io.quorate.environment.Callback;
 import io.quorate.environment.Done;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.protocol.ConsistencyLevel;
@@ -40,8 +40,8 @@ final class LoggedBatch extends TimeoutWheel.Entry {
   private final Internode internode;
   private final BatchEntry entry;
   private final long deadlineNanos;
-  private final Answer<Done, RequestFailure> answer;
-  private final Consumer<Answer<Done, RequestFailure>> send;
+  private final Callback<Done, RequestFailure> answer;
+  private final Consumer<Callback<Done, RequestFailure>> send;
 
   /** Nodes that can be asked for a copy, the best one first. */
   private final Deque<NodeInfo> candidates;
@@ -65,8 +65,8 @@ final class LoggedBatch extends TimeoutWheel.Entry {
       BatchEntry entry,
       List<NodeInfo> candidates,
       long deadlineNanos,
-      Answer<Done, RequestFailure> answer,
-      Consumer<Answer<Done, RequestFailure>> send) {
+      Callback<Done, RequestFailure> answer,
+      Consumer<Callback<Done, RequestFailure>> send) {
     this.log = log;
     this.internode = internode;
     this.entry = entry;
@@ -78,7 +78,7 @@ final class LoggedBatch extends TimeoutWheel.Entry {
   }
 
   void start() {
-    log.store(entry, Answer.of(done -> stored(), this::refused));
+    log.store(entry, Callback.of(done -> stored(), this::refused));
     askAnother();
     waitForAnswers();
   }
@@ -109,7 +109,7 @@ final class LoggedBatch extends TimeoutWheel.Entry {
           internode.epoch(),
           deadlineNanos,
           Internode.EMPTY,
-          Answer.of(done -> stored(), this::refused));
+          Callback.of(done -> stored(), this::refused));
     }
   }
 
@@ -122,7 +122,7 @@ final class LoggedBatch extends TimeoutWheel.Entry {
         answer.failed(timeout()); // this node was paused: another one may be replaying the batch
       } else {
         // After a failure, a replay will complete the batch.
-        send.accept(Answer.of(done -> completed(), answer::failed));
+        send.accept(Callback.of(done -> completed(), answer::failed));
       }
     }
   }

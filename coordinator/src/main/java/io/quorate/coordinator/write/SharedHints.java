@@ -1,7 +1,7 @@
 package io.quorate.coordinator.write;
 
 import io.quorate.coordinator.internode.ReplicaRefusal;
-import io.quorate.environment.Answer;
+import io.quorate.environment.Callback;
 import io.quorate.environment.Done;
 import io.quorate.sstable.row.Digest;
 import java.util.HashMap;
@@ -39,10 +39,10 @@ final class SharedHints {
   record Key(Digest hint, long ownershipEpoch) {}
 
   /** A hint that is on its way to a target, or has arrived there. */
-  private static final class Copy implements Answer<Done, ReplicaRefusal> {
+  private static final class Copy implements Callback<Done, ReplicaRefusal> {
     boolean isAcknowledged;
     boolean hasFailed;
-    @Nullable Answer<Done, ReplicaRefusal> waiting;
+    @Nullable Callback<Done, ReplicaRefusal> waiting;
 
     @Override
     public void succeeded(Done done) {
@@ -74,7 +74,7 @@ final class SharedHints {
    *
    * @return the answer of its request; null if the target needs no copy
    */
-  @Nullable Answer<Done, ReplicaRefusal> add(UUID target, Key key) {
+  @Nullable Callback<Done, ReplicaRefusal> add(UUID target, Key key) {
     SequencedMap<Key, Copy> copies = byTarget.get(target);
     if (copies == null || copies.containsKey(key)) {
       return null;
@@ -92,7 +92,7 @@ final class SharedHints {
    *
    * @return false if there is no copy, so that the hint has to be sent
    */
-  boolean take(UUID target, Key key, Answer<Done, ReplicaRefusal> answer) {
+  boolean take(UUID target, Key key, Callback<Done, ReplicaRefusal> answer) {
     SequencedMap<Key, Copy> copies = byTarget.get(target);
     Copy copy = copies == null ? null : copies.remove(key);
     if (copy == null || copy.hasFailed) {

@@ -15,7 +15,7 @@ import io.quorate.coordinator.quorum.RequestQuorum;
 import io.quorate.coordinator.replica.WriteClass;
 import io.quorate.coordinator.request.RequestContext;
 import io.quorate.coordinator.request.RequestFailure;
-import io.quorate.environment.Answer;
+import io.quorate.environment.Callback;
 import io.quorate.environment.Done;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.protocol.ConsistencyLevel;
@@ -68,7 +68,7 @@ public final class WriteCoordination extends TimeoutWheel.Entry {
 
   private boolean keepsHints = true;
 
-  private @Nullable Answer<Done, RequestFailure> waiting;
+  private @Nullable Callback<Done, RequestFailure> waiting;
 
   public WriteCoordination(
       Replicas replicas,
@@ -76,7 +76,7 @@ public final class WriteCoordination extends TimeoutWheel.Entry {
       RequestQuorum quorum,
       WriteType kind,
       RequestContext context,
-      Answer<Done, RequestFailure> answer) {
+      Callback<Done, RequestFailure> answer) {
     this.replicas = replicas;
     this.mutation = mutation;
     this.quorum = quorum;
@@ -199,7 +199,7 @@ public final class WriteCoordination extends TimeoutWheel.Entry {
     if (quorum.answered(replica) && waiting != null) {
       trace.reached(quorum);
       leaveWheel();
-      Answer<Done, RequestFailure> answer = waiting;
+      Callback<Done, RequestFailure> answer = waiting;
       waiting = null;
       answer.succeeded(Done.DONE);
     }
@@ -248,7 +248,7 @@ public final class WriteCoordination extends TimeoutWheel.Entry {
   }
 
   private void fail(RequestFailure failure) {
-    Answer<Done, RequestFailure> answer = waiting;
+    Callback<Done, RequestFailure> answer = waiting;
     if (answer != null) {
       leaveWheel();
       waiting = null;
@@ -267,7 +267,7 @@ public final class WriteCoordination extends TimeoutWheel.Entry {
         tracker.level(), tracker.received(), tracker.required(), kind);
   }
 
-  private final class OwnCopy implements Answer<Done, ReplicaRefusal> {
+  private final class OwnCopy implements Callback<Done, ReplicaRefusal> {
     private final NodeInfo replica;
 
     OwnCopy(NodeInfo replica) {

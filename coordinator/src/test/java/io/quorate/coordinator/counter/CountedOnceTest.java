@@ -8,10 +8,10 @@ import io.quorate.coordinator.SimulatedReplicas.Peer;
 import io.quorate.coordinator.quorum.Replanning;
 import io.quorate.coordinator.quorum.RequestQuorum;
 import io.quorate.coordinator.request.RequestFailure;
-import io.quorate.environment.Answer;
+import io.quorate.environment.Callback;
 import io.quorate.environment.Done;
 import io.quorate.environment.Invariant;
-import io.quorate.environment.simulated.RecordedAnswer;
+import io.quorate.environment.simulated.RecordingCallback;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.metadata.schema.Replication;
 import io.quorate.protocol.ConsistencyLevel;
@@ -72,8 +72,8 @@ class CountedOnceTest {
 
   @Test
   void aRequestIsAnsweredOnce() {
-    List<Answer<Done, RequestFailure>> requests = new ArrayList<>();
-    RecordedAnswer<Done, RequestFailure> answer = new RecordedAnswer<>();
+    List<Callback<Done, RequestFailure>> requests = new ArrayList<>();
+    RecordingCallback<Done, RequestFailure> answer = new RecordingCallback<>();
     first.onShard(() ->
         Replanning.<Done>start(
             first.replicas,
@@ -81,7 +81,7 @@ class CountedOnceTest {
             answer,
             (metadata, planned) -> requests.add(planned)));
     nodes.run(TimeUnit.MILLISECONDS.toNanos(1));
-    Answer<Done, RequestFailure> planned = requests.getFirst();
+    Callback<Done, RequestFailure> planned = requests.getFirst();
     planned.succeeded(Done.DONE);
     assertThat(answer.value()).isEqualTo(Done.DONE);
     assertThatThrownBy(() -> planned.succeeded(Done.DONE)).isInstanceOf(Invariant.Broken.class);

@@ -10,7 +10,7 @@ import io.quorate.coordinator.request.Coordinator.TableMutation;
 import io.quorate.coordinator.request.RequestContext;
 import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.environment.Done;
-import io.quorate.environment.simulated.RecordedAnswer;
+import io.quorate.environment.simulated.RecordingCallback;
 import io.quorate.environment.simulated.Seeds;
 import io.quorate.metadata.Feature;
 import io.quorate.metadata.MetadataChange;
@@ -52,7 +52,7 @@ class CounterTest {
   }
 
   private static void addAtFirst(SimulatedReplicas nodes, long amount) {
-    RecordedAnswer<Done, RequestFailure> answer =
+    RecordingCallback<Done, RequestFailure> answer =
         nodes.peer(1).increment(KEY, amount, ConsistencyLevel.QUORUM);
     nodes.run(SimulatedReplicas.TIMEOUT_NANOS);
     answer.value();
@@ -89,7 +89,7 @@ class CounterTest {
     nodes.dead.clear();
 
     assertThat(restarted.counter(KEY, ConsistencyLevel.ALL)).isEqualTo(1_111);
-    RecordedAnswer<ReadResult, RequestFailure> read = restarted.read(KEY, ConsistencyLevel.ALL);
+    RecordingCallback<ReadResult, RequestFailure> read = restarted.read(KEY, ConsistencyLevel.ALL);
     nodes.run(MOMENT_NANOS);
     FragmentReader fragment = new FragmentReader().reset(read.value().fragment());
     assertThat(fragment.next()).isEqualTo(FragmentReader.Entry.ROW);
@@ -103,7 +103,7 @@ class CounterTest {
   @Test
   void incrementsAtAllNodesAddUp() throws IOException {
     SimulatedReplicas nodes = threeReplicas();
-    List<RecordedAnswer<Done, RequestFailure>> answers = new ArrayList<>();
+    List<RecordingCallback<Done, RequestFailure>> answers = new ArrayList<>();
     for (Peer peer : nodes.peers) {
       for (int i = 0; i < 10; i++) {
         answers.add(
@@ -112,7 +112,7 @@ class CounterTest {
       answers.add(peer.increment(KEY, -5, ConsistencyLevel.ALL));
     }
     nodes.run(MOMENT_NANOS);
-    answers.forEach(RecordedAnswer::value);
+    answers.forEach(RecordingCallback::value);
     for (Peer peer : nodes.peers) {
       assertThat(peer.counter(KEY, ConsistencyLevel.ONE)).isEqualTo(3 * (20 - 5));
     }
@@ -125,7 +125,7 @@ class CounterTest {
     nodes.dead.add(nodes.peer(3).info.hostId());
     Peer leader = nodes.peer(1);
     byte[] key = new byte[60_000];
-    List<RecordedAnswer<Done, RequestFailure>> answers = new ArrayList<>();
+    List<RecordingCallback<Done, RequestFailure>> answers = new ArrayList<>();
     leader.onShard(() -> {
       for (int number = 0; number < 20; number++) {
         FragmentWriter rows = new FragmentWriter().begin(TABLE.id(), Murmur3.token(key), key);
@@ -134,7 +134,7 @@ class CounterTest {
               .cell(1, null, 1, new byte[Long.BYTES])
               .endRow();
         }
-        answers.add(new RecordedAnswer<>());
+        answers.add(new RecordingCallback<>());
         leader.coordinator.writeCounters(
             List.of(new TableMutation(TABLE, rows.finish(), true)),
             new RequestContext(ConsistencyLevel.ONE, leader.deadline()),
@@ -153,10 +153,10 @@ class CounterTest {
   @Test
   void aNodeWithoutTheRowForwardsTheIncrement() throws IOException {
     SimulatedReplicas nodes = new SimulatedReplicas(3, new Replication.Simple(1));
-    List<RecordedAnswer<Done, RequestFailure>> answers = new ArrayList<>();
+    List<RecordingCallback<Done, RequestFailure>> answers = new ArrayList<>();
     nodes.peers.forEach(peer -> answers.add(peer.increment(KEY, 1, ConsistencyLevel.ONE)));
     nodes.run(MOMENT_NANOS);
-    answers.forEach(RecordedAnswer::value);
+    answers.forEach(RecordingCallback::value);
     assertThat(nodes.peer(1).counter(KEY, ConsistencyLevel.ONE)).isEqualTo(3);
   }
 
@@ -166,13 +166,14 @@ class CounterTest {
   void aNodeThatHasLostItsRowsBeginsANewPart(boolean keepsGeneration) throws IOException {
     SimulatedReplicas nodes = threeReplicas();
     nodes.keepsGeneration = keepsGeneration;
-    RecordedAnswer<Done, RequestFailure> before =
+    RecordingCallback<Done, RequestFailure> before =
         nodes.peer(1).increment(KEY, 100, ConsistencyLevel.ALL);
     nodes.run(MOMENT_NANOS);
     before.value();
     nodes.peer(1).loseTable();
     Peer restarted = nodes.peer(1).crashAndStart();
-    RecordedAnswer<Done, RequestFailure> after = restarted.increment(KEY, 1, ConsistencyLevel.ALL);
+    RecordingCallback<Done, RequestFailure> after =
+        restarted.increment(KEY, 1, ConsistencyLevel.ALL);
     nodes.run(MOMENT_NANOS);
     after.value();
     assertThat(restarted.counter(KEY, ConsistencyLevel.ALL)).isEqualTo(keepsGeneration ? 1 : 101);
@@ -191,7 +192,7 @@ class CounterTest {
     nodes.peer(1).loseTable();
     nodes.peer(1).crashAndStart();
     nodes.peers.forEach(peer -> peer.ring.adopt(nodes.metadata()));
-    RecordedAnswer<Done, RequestFailure> after =
+    RecordingCallback<Done, RequestFailure> after =
         nodes.peer(1).increment(KEY, 1, ConsistencyLevel.ALL);
     nodes.run(MOMENT_NANOS);
     after.value();
@@ -203,7 +204,7 @@ class CounterTest {
     SimulatedReplicas nodes = new SimulatedReplicas(2, new Replication.Simple(1));
     int key = nodes.keyOf(nodes.peer(2), 0);
     nodes.peer(2).host.pause(2 * SimulatedReplicas.TIMEOUT_NANOS);
-    RecordedAnswer<Done, RequestFailure> answer =
+    RecordingCallback<Done, RequestFailure> answer =
         nodes.peer(1).increment(key, 1, ConsistencyLevel.ONE);
     nodes.run(SimulatedReplicas.TIMEOUT_NANOS + MOMENT_NANOS);
     assertThat(answer.failure().details())
@@ -218,7 +219,7 @@ class CounterTest {
     int ofThird = nodes.keyOf(nodes.peer(3), 0);
     nodes.replicate(new Replication.Simple(2));
     nodes.peer(3).ring.adopt(nodes.metadata());
-    RecordedAnswer<Done, RequestFailure> answer =
+    RecordingCallback<Done, RequestFailure> answer =
         nodes.peer(2).incrementAll(1, ConsistencyLevel.ONE, ofFirst, ofThird);
     nodes.run(MOMENT_NANOS);
     assertThat(answer.isOpen()).as("node 3 has refused, and node 2 waits for metadata").isTrue();
@@ -240,7 +241,7 @@ class CounterTest {
     nodes.run(MOMENT_NANOS);
     nodes.change(new MetadataChange.TruncateTable(SimulatedReplicas.TABLE_ID));
     nodes.peer(2).adoptTruncation();
-    RecordedAnswer<Done, RequestFailure> answer =
+    RecordingCallback<Done, RequestFailure> answer =
         nodes.peer(1).increment(key, 1, ConsistencyLevel.ONE);
     nodes.run(MOMENT_NANOS);
     nodes.peer(1).adoptTruncation();
@@ -284,7 +285,7 @@ class CounterTest {
     SimulatedReplicas nodes = finalized(new SimulatedReplicas(seed, 3, new Replication.Simple(3)));
     Random random = Seeds.random(seed);
     nodes.world.links().unreliable(0.05, 0.1, 0.05);
-    List<RecordedAnswer<Done, RequestFailure>> answers = new ArrayList<>();
+    List<RecordingCallback<Done, RequestFailure>> answers = new ArrayList<>();
     long acknowledged = 0;
     long unknown = 0;
     for (int round = 0; round < 8; round++) {
@@ -302,7 +303,7 @@ class CounterTest {
         victim.crashAndStart();
       }
       nodes.run(SimulatedReplicas.TIMEOUT_NANOS + MOMENT_NANOS);
-      for (RecordedAnswer<Done, RequestFailure> answer : answers) {
+      for (RecordingCallback<Done, RequestFailure> answer : answers) {
         if (!answer.isOpen() && !answer.hasFailed()) {
           acknowledged++;
         } else if (answer.isOpen() || !answer.failure().hasNoEffect()) {
@@ -348,7 +349,7 @@ class CounterTest {
   void aTimeoutSaysHowManyReplicasHaveAnswered() throws IOException {
     SimulatedReplicas nodes = threeReplicas();
     nodes.peer(3).host.pause(10 * SimulatedReplicas.TIMEOUT_NANOS);
-    RecordedAnswer<Done, RequestFailure> answer =
+    RecordingCallback<Done, RequestFailure> answer =
         nodes.peer(1).increment(KEY, 1, ConsistencyLevel.ALL);
     nodes.run(SimulatedReplicas.TIMEOUT_NANOS + MOMENT_NANOS);
     assertThat(answer.failure().details())

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
-import io.quorate.environment.Answer;
+import io.quorate.environment.Callback;
 import io.quorate.environment.Endpoint;
 import io.quorate.environment.Environment;
 import io.quorate.environment.Messaging;
@@ -185,7 +185,7 @@ class InternodeTest {
                 0,
                 deadline,
                 Internode.EMPTY,
-                Answer.ended(() -> {}));
+                Callback.ended(() -> {}));
 
     turns.run(batch, scan);
     ChangeOutcome upgrade = metadata.apply(new MetadataChange.EnableFeatures(Feature.KNOWN));

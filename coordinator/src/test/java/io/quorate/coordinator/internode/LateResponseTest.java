@@ -6,7 +6,7 @@ import io.quorate.coordinator.SimulatedReplicas;
 import io.quorate.coordinator.SimulatedReplicas.Peer;
 import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.environment.Done;
-import io.quorate.environment.simulated.RecordedAnswer;
+import io.quorate.environment.simulated.RecordingCallback;
 import io.quorate.metadata.schema.Replication;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.ErrorDetails;
@@ -36,7 +36,7 @@ class LateResponseTest {
 
     Peer restarted = coordinator.crashAndStart();
     nodes.world.links().cutOneWay(coordinator.host.name(), replica.host.name());
-    RecordedAnswer<Done, RequestFailure> write = restarted.write(2, ConsistencyLevel.ALL);
+    RecordingCallback<Done, RequestFailure> write = restarted.write(2, ConsistencyLevel.ALL);
     nodes.run(2 * SimulatedReplicas.TIMEOUT_NANOS);
 
     assertThat(replica.has(2)).isFalse();

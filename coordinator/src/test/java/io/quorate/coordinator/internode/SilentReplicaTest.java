@@ -6,7 +6,7 @@ import io.quorate.coordinator.SimulatedReplicas;
 import io.quorate.coordinator.SimulatedReplicas.Peer;
 import io.quorate.coordinator.request.Coordinator;
 import io.quorate.coordinator.request.RequestFailure;
-import io.quorate.environment.simulated.RecordedAnswer;
+import io.quorate.environment.simulated.RecordingCallback;
 import io.quorate.metadata.schema.Replication;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.ErrorDetails;
@@ -34,7 +34,7 @@ class SilentReplicaTest {
   @Test
   void aSilentReplicaIsReplacedSoon() {
     second.host.crash();
-    RecordedAnswer<ReadResult, RequestFailure> oneSilent =
+    RecordingCallback<ReadResult, RequestFailure> oneSilent =
         reader.read(key, ConsistencyLevel.QUORUM);
     nodes.run(MOMENT_NANOS);
     assertThat(SimulatedReplicas.hasRows(oneSilent.value().fragment())).isTrue();
@@ -44,19 +44,19 @@ class SilentReplicaTest {
   @Test
   void itIsReplacedForManyReadsAtOnce() {
     second.host.crash();
-    List<RecordedAnswer<ReadResult, RequestFailure>> reads = new ArrayList<>();
+    List<RecordingCallback<ReadResult, RequestFailure>> reads = new ArrayList<>();
     for (int i = 0; i < 3 * ResponseTimes.MAX_PERMITS; i++) {
       reads.add(reader.read(key, ConsistencyLevel.QUORUM));
     }
     nodes.run(MOMENT_NANOS);
-    assertThat(reads).noneMatch(RecordedAnswer::isOpen);
+    assertThat(reads).noneMatch(RecordingCallback::isOpen);
   }
 
   @Test
   void withoutAnotherReplicaTheReadTimesOut() {
     second.host.crash();
     third.host.crash();
-    RecordedAnswer<ReadResult, RequestFailure> read = reader.read(key, ConsistencyLevel.QUORUM);
+    RecordingCallback<ReadResult, RequestFailure> read = reader.read(key, ConsistencyLevel.QUORUM);
     nodes.run(SimulatedReplicas.TIMEOUT_NANOS - MOMENT_NANOS);
     assertThat(read.isOpen()).isTrue();
     nodes.run(2 * MOMENT_NANOS);
@@ -71,12 +71,12 @@ class SilentReplicaTest {
     five.peer(2).host.crash();
     five.peer(4).host.crash();
     int row = five.keyOf(five.peer(1), 0);
-    List<RecordedAnswer<ReadResult, RequestFailure>> reads = new ArrayList<>();
+    List<RecordingCallback<ReadResult, RequestFailure>> reads = new ArrayList<>();
     for (int i = 0; i < 3 * ResponseTimes.MAX_PERMITS; i++) {
       reads.add(five.peer(1).read(row, ConsistencyLevel.QUORUM));
     }
     five.run(MOMENT_NANOS);
-    assertThat(reads).noneMatch(RecordedAnswer::isOpen);
+    assertThat(reads).noneMatch(RecordingCallback::isOpen);
   }
 
   /** Otherwise a read asks a further replica although this one answers as fast as the others. */
@@ -127,7 +127,7 @@ class SilentReplicaTest {
   void theTimeoutOfAScanSaysHowManyReplicasHaveAnswered() throws IOException {
     SimulatedReplicas three = new SimulatedReplicas(3, new Replication.Simple(3));
     three.peer(3).host.pause(10 * SimulatedReplicas.TIMEOUT_NANOS);
-    RecordedAnswer<Coordinator.RangeRows, RequestFailure> answer =
+    RecordingCallback<Coordinator.RangeRows, RequestFailure> answer =
         three.peer(1).readAll(ConsistencyLevel.ALL);
     three.run(2 * SimulatedReplicas.TIMEOUT_NANOS);
     assertThat(answer.failure().details())

@@ -18,7 +18,7 @@ import io.quorate.coordinator.request.RequestContext;
 import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.coordinator.request.SerialStatement;
 import io.quorate.environment.Done;
-import io.quorate.environment.simulated.RecordedAnswer;
+import io.quorate.environment.simulated.RecordingCallback;
 import io.quorate.environment.simulated.Seeds;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.NodeInfo;
@@ -50,7 +50,7 @@ public class ConditionalUpdatesTest {
   ConditionalUpdatesTest() throws IOException {}
 
   private SerialStatement.Outcome swap(Peer peer, long expected, long next) {
-    RecordedAnswer<SerialStatement.Outcome, RequestFailure> outcome = new RecordedAnswer<>();
+    RecordingCallback<SerialStatement.Outcome, RequestFailure> outcome = new RecordingCallback<>();
     peer.onShard(() ->
         peer.coordinator.decide(
             new UUID(next, expected),
@@ -115,7 +115,7 @@ public class ConditionalUpdatesTest {
     proposer.ring.adopt(after);
     assertThat(proposer.replicas.isStale(quorum.epoch())).isTrue();
 
-    RecordedAnswer<Done, ReplicaRefusal> repaired = new RecordedAnswer<>();
+    RecordingCallback<Done, ReplicaRefusal> repaired = new RecordingCallback<>();
     PartitionRead read = new PartitionRead(table, token, new byte[] {1}, ReadLimits.all(0));
     proposer.onShard(() ->
         new PaxosRepair(proposer.replicas, quorum, read, proposer.deadline(), repaired)
@@ -126,7 +126,7 @@ public class ConditionalUpdatesTest {
 
   /** Returns why a statement fails. */
   private RequestFailure failure(Peer peer, boolean isRepeatable, SwapStatement statement) {
-    RecordedAnswer<SerialStatement.Outcome, RequestFailure> outcome = new RecordedAnswer<>();
+    RecordingCallback<SerialStatement.Outcome, RequestFailure> outcome = new RecordingCallback<>();
     peer.onShard(() ->
         peer.coordinator.decide(
             ID,
@@ -212,7 +212,7 @@ public class ConditionalUpdatesTest {
     for (long micros = 0; micros < 20_000; micros += 500) {
       nodes = new SimulatedReplicas(3, new Replication.Simple(3));
       Peer proposer = proposer();
-      RecordedAnswer<SerialStatement.Outcome, RequestFailure> outcome = begin(proposer, 1, 0);
+      RecordingCallback<SerialStatement.Outcome, RequestFailure> outcome = begin(proposer, 1, 0);
       nodes.run(micros * 1_000);
       for (Peer other : nodes.peers) {
         if (other != proposer) {
@@ -237,9 +237,9 @@ public class ConditionalUpdatesTest {
   }
 
   /** Begins an update of {@code next - 1} to {@code next}. */
-  private RecordedAnswer<SerialStatement.Outcome, RequestFailure> begin(
+  private RecordingCallback<SerialStatement.Outcome, RequestFailure> begin(
       Peer peer, long next, int padding) {
-    RecordedAnswer<SerialStatement.Outcome, RequestFailure> outcome = new RecordedAnswer<>();
+    RecordingCallback<SerialStatement.Outcome, RequestFailure> outcome = new RecordingCallback<>();
     peer.onShard(() ->
         peer.coordinator.decide(
             new UUID(next, 0),
@@ -257,7 +257,7 @@ public class ConditionalUpdatesTest {
   void largeUpdatesAreDecidedInSeveralBatches() {
     int updates = 10;
     int bytes = nodes.peer(1).local.maxMutationBytes() / (updates - 2);
-    List<RecordedAnswer<SerialStatement.Outcome, RequestFailure>> outcomes = new ArrayList<>();
+    List<RecordingCallback<SerialStatement.Outcome, RequestFailure>> outcomes = new ArrayList<>();
     Peer proposer = proposer(); // it gets them in this order
     for (int i = 1; i <= updates; i++) {
       outcomes.add(begin(proposer, i, bytes));
@@ -271,7 +271,7 @@ public class ConditionalUpdatesTest {
   void anUpdateIsRefusedIfItsLevelCannotBeReached() {
     Peer coordinator = nodes.peer(1);
     nodes.dead.add(nodes.peer(3).info.hostId());
-    RecordedAnswer<SerialStatement.Outcome, RequestFailure> outcome = new RecordedAnswer<>();
+    RecordingCallback<SerialStatement.Outcome, RequestFailure> outcome = new RecordingCallback<>();
     coordinator.onShard(() ->
         coordinator.coordinator.decide(
             ID,
@@ -308,7 +308,7 @@ public class ConditionalUpdatesTest {
   /** Replicas would refuse it for ever, and with it all other updates of the partition. */
   @Test
   void anUpdateThatNoReplicaCanStoreIsRefused() {
-    RecordedAnswer<SerialStatement.Outcome, RequestFailure> outcome =
+    RecordingCallback<SerialStatement.Outcome, RequestFailure> outcome =
         begin(nodes.peer(1), 1, nodes.peer(1).local.maxMutationBytes());
     nodes.run(LONG_NANOS);
     assertThat(outcome.failure().code()).isEqualTo(ErrorCode.INVALID);
@@ -328,8 +328,8 @@ public class ConditionalUpdatesTest {
             .expiringCell(1, null, 1, 10, expiry, ByteBuffer.allocate(8).putLong(5).array())
             .endRow()
             .finish();
-    RecordedAnswer<Done, RequestFailure> written = new RecordedAnswer<>();
-    RecordedAnswer<ReadResult, RequestFailure> read = new RecordedAnswer<>();
+    RecordingCallback<Done, RequestFailure> written = new RecordingCallback<>();
+    RecordingCallback<ReadResult, RequestFailure> read = new RecordingCallback<>();
     peer.onShard(() ->
         peer.coordinator.write(
             SimulatedReplicas.TABLE,
@@ -402,7 +402,7 @@ public class ConditionalUpdatesTest {
           .filter(peer -> peer != asked && replicas.indexOf(peer.info) > 0)
           .limit(3)
           .forEach(peer -> peer.host.pause(10 * SimulatedReplicas.TIMEOUT_NANOS));
-      RecordedAnswer<SerialStatement.Outcome, RequestFailure> outcome =
+      RecordingCallback<SerialStatement.Outcome, RequestFailure> outcome =
           decide(asked, ConsistencyLevel.QUORUM);
       assertThat(outcome.failure().details())
           .isEqualTo(new ErrorDetails.WriteTimeout(ConsistencyLevel.SERIAL, 2, 3, WriteType.CAS));
@@ -420,9 +420,9 @@ public class ConditionalUpdatesTest {
         .isEqualTo(new ErrorDetails.WriteTimeout(ConsistencyLevel.ALL, 2, 3, WriteType.CAS));
   }
 
-  private RecordedAnswer<SerialStatement.Outcome, RequestFailure> decide(
+  private RecordingCallback<SerialStatement.Outcome, RequestFailure> decide(
       Peer peer, ConsistencyLevel commit) {
-    RecordedAnswer<SerialStatement.Outcome, RequestFailure> outcome = new RecordedAnswer<>();
+    RecordingCallback<SerialStatement.Outcome, RequestFailure> outcome = new RecordingCallback<>();
     peer.onShard(() ->
         peer.coordinator.decide(
             ID,

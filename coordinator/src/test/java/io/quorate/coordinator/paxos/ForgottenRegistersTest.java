@@ -12,7 +12,7 @@ import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.coordinator.request.SerialStatement;
 import io.quorate.coordinator.stream.RangeFetch;
 import io.quorate.environment.Throttle;
-import io.quorate.environment.simulated.RecordedAnswer;
+import io.quorate.environment.simulated.RecordingCallback;
 import io.quorate.metadata.MetadataChange;
 import io.quorate.metadata.schema.Replication;
 import io.quorate.protocol.ConsistencyLevel;
@@ -38,7 +38,7 @@ class ForgottenRegistersTest {
   ForgottenRegistersTest() throws IOException {}
 
   private boolean swap(Peer peer, long expected, long next) {
-    RecordedAnswer<SerialStatement.Outcome, RequestFailure> outcome = new RecordedAnswer<>();
+    RecordingCallback<SerialStatement.Outcome, RequestFailure> outcome = new RecordingCallback<>();
     peer.onShard(() ->
         peer.coordinator.decide(
             new UUID(next, expected),
@@ -68,7 +68,7 @@ class ForgottenRegistersTest {
             List.of(),
             new byte[0],
             List.of());
-    RecordedAnswer<PaxosReply, ReplicaRefusal> reply = new RecordedAnswer<>();
+    RecordingCallback<PaxosReply, ReplicaRefusal> reply = new RecordingCallback<>();
     peer.onShard(() -> peer.serial.acceptor().handle(new Accept(PARTITION, null, old), reply));
     nodes.run(SimulatedReplicas.TIMEOUT_NANOS);
     return reply.value();
@@ -143,7 +143,7 @@ class ForgottenRegistersTest {
     assertThat(swap(nodes.peer(1), 0, 1)).isTrue();
     Ballot ballot = register(nodes.peer(1)).promised();
     Peer old = nodes.peer(1);
-    RecordedAnswer<PaxosReply, ReplicaRefusal> forgotten = new RecordedAnswer<>();
+    RecordingCallback<PaxosReply, ReplicaRefusal> forgotten = new RecordingCallback<>();
     ProposalNumber last = register(old).committedNumber();
     old.onShard(() ->
         old.serial
@@ -156,7 +156,7 @@ class ForgottenRegistersTest {
     fetchRegisters(next, old, List.of(new UUID(9, 9)));
     Partition other =
         new Partition(PARTITION.table(), SimulatedReplicas.token(2), SimulatedReplicas.key(2), "");
-    RecordedAnswer<PaxosReply, ReplicaRefusal> reply = new RecordedAnswer<>();
+    RecordingCallback<PaxosReply, ReplicaRefusal> reply = new RecordingCallback<>();
     next.onShard(
         () -> next.serial.acceptor().handle(new PaxosRequest.Prepare(other, ballot, false), reply));
     nodes.run(SimulatedReplicas.TIMEOUT_NANOS);
@@ -196,7 +196,7 @@ class ForgottenRegistersTest {
     for (PaxosRequest request :
         List.of(
             new Accept(PARTITION, null, large), new PaxosRequest.Commit(PARTITION, large, true))) {
-      old.onShard(() -> old.serial.acceptor().handle(request, new RecordedAnswer<>()));
+      old.onShard(() -> old.serial.acceptor().handle(request, new RecordingCallback<>()));
       nodes.run(SimulatedReplicas.TIMEOUT_NANOS / 4);
     }
     assertThat(register(old).committedNumber()).isEqualTo(number);
@@ -216,7 +216,7 @@ class ForgottenRegistersTest {
       PaxosRequest prepare =
           new PaxosRequest.Prepare(
               new Partition(table, PARTITION.token(), PARTITION.key(), ""), ballot, false);
-      old.onShard(() -> old.serial.acceptor().handle(prepare, new RecordedAnswer<>()));
+      old.onShard(() -> old.serial.acceptor().handle(prepare, new RecordingCallback<>()));
     }
     nodes.run(SimulatedReplicas.TIMEOUT_NANOS / 2);
     fetchRegisters(nodes.peer(2), old, tables);
@@ -224,7 +224,7 @@ class ForgottenRegistersTest {
   }
 
   private void fetchRegisters(Peer next, Peer old, List<UUID> tables) {
-    RecordedAnswer<String, String> fetched = new RecordedAnswer<>();
+    RecordingCallback<String, String> fetched = new RecordingCallback<>();
     next.onShard(() ->
         new RangeFetch(
                 new RangeFetch.Services(

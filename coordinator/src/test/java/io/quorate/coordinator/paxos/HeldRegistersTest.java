@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.coordinator.internode.ReplicaRefusal;
 import io.quorate.coordinator.paxos.PaxosRequest.Partition;
-import io.quorate.environment.Answer;
-import io.quorate.environment.simulated.RecordedAnswer;
+import io.quorate.environment.Callback;
+import io.quorate.environment.simulated.RecordingCallback;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
@@ -14,11 +14,11 @@ import org.junit.jupiter.api.Test;
 class HeldRegistersTest {
   private static final Partition PARTITION = new Partition(new UUID(1, 2), 7, new byte[] {1}, "");
 
-  private final List<Answer<PaxosRegister, ReplicaRefusal>> reads = new ArrayList<>();
+  private final List<Callback<PaxosRegister, ReplicaRefusal>> reads = new ArrayList<>();
   private final HeldRegisters registers =
       new HeldRegisters(full -> full, (partition, answer) -> reads.add(answer));
   private final List<PaxosRegister> used = new ArrayList<>();
-  private final RecordedAnswer<Object, ReplicaRefusal> refused = new RecordedAnswer<>();
+  private final RecordingCallback<Object, ReplicaRefusal> refused = new RecordingCallback<>();
 
   private static PaxosRegister promised(long micros) {
     return PaxosRegister.EMPTY.withPromised(new Ballot(micros, new UUID(0, 1)));
@@ -60,7 +60,7 @@ class HeldRegistersTest {
     assertThat(refused.failure().why()).isEqualTo("no disk");
     assertThat(registers.sizeBytes()).isZero();
     registers.resume();
-    registers.use(PARTITION, new RecordedAnswer<>(), used::add);
+    registers.use(PARTITION, new RecordingCallback<>(), used::add);
     reads.get(1).succeeded(promised(1));
     assertThat(registers.sizeBytes()).isPositive();
     registers.forget(PARTITION.token());

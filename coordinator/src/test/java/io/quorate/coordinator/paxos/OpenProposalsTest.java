@@ -7,7 +7,7 @@ import io.quorate.coordinator.SimulatedReplicas.Peer;
 import io.quorate.coordinator.internode.ReplicaRefusal;
 import io.quorate.coordinator.request.RequestContext;
 import io.quorate.coordinator.request.RequestFailure;
-import io.quorate.environment.simulated.RecordedAnswer;
+import io.quorate.environment.simulated.RecordingCallback;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.metadata.schema.Replication;
 import io.quorate.protocol.ConsistencyLevel;
@@ -29,7 +29,7 @@ class OpenProposalsTest {
 
   /** Returns the value that a replica has itself. */
   private static long value(SimulatedReplicas nodes, Peer peer) {
-    RecordedAnswer<ReadResult, ReplicaRefusal> rows = new RecordedAnswer<>();
+    RecordingCallback<ReadResult, ReplicaRefusal> rows = new RecordingCallback<>();
     ReadCommand read =
         new ReadCommand(
             SimulatedReplicas.TABLE_ID, SimulatedReplicas.token(1), SimulatedReplicas.key(1), ALL);
@@ -51,7 +51,7 @@ class OpenProposalsTest {
             new SwapStatement(1, 0, 5),
             ConsistencyLevel.SERIAL,
             new RequestContext(ConsistencyLevel.QUORUM, proposer.deadline()),
-            new RecordedAnswer<>()));
+            new RecordingCallback<>()));
     nodes.run(TimeUnit.MICROSECONDS.toNanos(micros));
     proposer.host.crash();
     nodes.dead.add(first.hostId());
@@ -66,7 +66,8 @@ class OpenProposalsTest {
     long value = value(nodes, left.get(0));
     String when = "the proposer fails after " + micros + " µs";
     assertThat(value(nodes, left.get(1))).as(when).isEqualTo(value);
-    RecordedAnswer<ReadResult, RequestFailure> read = left.get(0).read(1, ConsistencyLevel.SERIAL);
+    RecordingCallback<ReadResult, RequestFailure> read =
+        left.get(0).read(1, ConsistencyLevel.SERIAL);
     nodes.run(SimulatedReplicas.TIMEOUT_NANOS);
     assertThat(SwapStatement.value(read.value().fragment())).as(when).isEqualTo(value);
   }

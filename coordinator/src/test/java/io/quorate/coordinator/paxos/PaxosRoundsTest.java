@@ -13,7 +13,7 @@ import io.quorate.coordinator.request.RequestContext;
 import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.coordinator.request.SerialStatement;
 import io.quorate.environment.FileSystem;
-import io.quorate.environment.simulated.RecordedAnswer;
+import io.quorate.environment.simulated.RecordingCallback;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.metadata.schema.Replication;
 import io.quorate.protocol.ConsistencyLevel;
@@ -52,9 +52,9 @@ class PaxosRoundsTest {
     return nodes.peers.stream().filter(peer -> peer != proposer()).toList();
   }
 
-  private RecordedAnswer<SerialStatement.Outcome, RequestFailure> begin(
+  private RecordingCallback<SerialStatement.Outcome, RequestFailure> begin(
       long expected, long next, ConsistencyLevel level) {
-    RecordedAnswer<SerialStatement.Outcome, RequestFailure> outcome = new RecordedAnswer<>();
+    RecordingCallback<SerialStatement.Outcome, RequestFailure> outcome = new RecordingCallback<>();
     Peer proposer = proposer();
     UUID id = new UUID(1, ++statements);
     proposer.onShard(() ->
@@ -69,13 +69,13 @@ class PaxosRoundsTest {
   }
 
   private boolean swap(long expected, long next) {
-    RecordedAnswer<SerialStatement.Outcome, RequestFailure> outcome =
+    RecordingCallback<SerialStatement.Outcome, RequestFailure> outcome =
         begin(expected, next, ConsistencyLevel.QUORUM);
     nodes.run(SimulatedReplicas.TIMEOUT_NANOS / 4);
     return outcome.value().applied();
   }
 
-  private RecordedAnswer<ReadResult, RequestFailure> read() {
+  private RecordingCallback<ReadResult, RequestFailure> read() {
     return proposer().read(1, ConsistencyLevel.SERIAL);
   }
 
@@ -90,7 +90,7 @@ class PaxosRoundsTest {
             .endRow()
             .finish();
     for (Peer peer : some) {
-      peer.onShard(() -> peer.local.apply(Mutation.of(row), new RecordedAnswer<>()));
+      peer.onShard(() -> peer.local.apply(Mutation.of(row), new RecordingCallback<>()));
     }
     nodes.run(SimulatedReplicas.TIMEOUT_NANOS);
   }
@@ -115,7 +115,7 @@ class PaxosRoundsTest {
     assertThat(swap(0, 2)).isFalse();
     assertThat(nodes.paxosRequests).containsExactly(Check.class, Check.class);
     nodes.paxosRequests.clear();
-    RecordedAnswer<ReadResult, RequestFailure> read = read();
+    RecordingCallback<ReadResult, RequestFailure> read = read();
     nodes.run(SimulatedReplicas.TIMEOUT_NANOS);
     assertThat(SwapStatement.value(read.value().fragment())).isEqualTo(1);
     assertThat(nodes.paxosRequests).containsExactly(Check.class, Check.class);
@@ -125,22 +125,22 @@ class PaxosRoundsTest {
   void statementsThatWaitAreDecidedTogether() {
     assertThat(swap(0, 1)).isTrue();
     nodes.paxosRequests.clear();
-    List<RecordedAnswer<SerialStatement.Outcome, RequestFailure>> updates = new ArrayList<>();
-    List<RecordedAnswer<ReadResult, RequestFailure>> reads = new ArrayList<>();
+    List<RecordingCallback<SerialStatement.Outcome, RequestFailure>> updates = new ArrayList<>();
+    List<RecordingCallback<ReadResult, RequestFailure>> reads = new ArrayList<>();
     for (int i = 1; i <= 50; i++) {
       updates.add(begin(i, i + 1, ConsistencyLevel.QUORUM));
       reads.add(read());
     }
     nodes.run(SimulatedReplicas.TIMEOUT_NANOS);
     assertThat(updates).allMatch(update -> update.value().applied());
-    assertThat(reads).noneMatch(RecordedAnswer::hasFailed);
+    assertThat(reads).noneMatch(RecordingCallback::hasFailed);
     assertThat(nodes.paxosRequests).hasSizeLessThan(20);
   }
 
   /** It would fail at all replicas, and hold up the partition until its time-out. */
   @Test
   void aStatementWithTooManyRowsIsRefused() {
-    RecordedAnswer<SerialStatement.Outcome, RequestFailure> outcome = new RecordedAnswer<>();
+    RecordingCallback<SerialStatement.Outcome, RequestFailure> outcome = new RecordingCallback<>();
     Peer proposer = proposer();
     proposer.onShard(() ->
         proposer.coordinator.decide(
@@ -159,7 +159,7 @@ class PaxosRoundsTest {
   void anUpdateAtAnyIsAnsweredWhenItIsDecided() {
     assertThat(swap(0, 1)).isTrue();
     nodes.paxosRequests.clear();
-    RecordedAnswer<SerialStatement.Outcome, RequestFailure> outcome =
+    RecordingCallback<SerialStatement.Outcome, RequestFailure> outcome =
         begin(1, 2, ConsistencyLevel.ANY);
     nodes.world.runUntil(() -> !outcome.isOpen(), SimulatedReplicas.TIMEOUT_NANOS);
     assertThat(outcome.value().applied()).isTrue();
@@ -170,7 +170,7 @@ class PaxosRoundsTest {
   void anUpdateNeedsNoSyncOfItsProposer() {
     assertThat(swap(0, 1)).isTrue();
     long syncs = proposer().host.disk().syncCount();
-    RecordedAnswer<SerialStatement.Outcome, RequestFailure> outcome =
+    RecordingCallback<SerialStatement.Outcome, RequestFailure> outcome =
         begin(1, 2, ConsistencyLevel.ANY);
     nodes.world.runUntil(() -> !outcome.isOpen(), SimulatedReplicas.TIMEOUT_NANOS);
     assertThat(outcome.value().applied()).isTrue();
@@ -183,7 +183,7 @@ class PaxosRoundsTest {
     assertThat(swap(0, 1)).isTrue();
     Peer slow = others().getLast();
     nodes.world.links().cut(proposer().host.name(), slow.host.name());
-    RecordedAnswer<SerialStatement.Outcome, RequestFailure> outcome =
+    RecordingCallback<SerialStatement.Outcome, RequestFailure> outcome =
         begin(1, 2, ConsistencyLevel.QUORUM);
     nodes.world.runUntil(() -> !outcome.isOpen(), TimeUnit.MILLISECONDS.toNanos(100));
     assertThat(outcome.value().applied()).isTrue();

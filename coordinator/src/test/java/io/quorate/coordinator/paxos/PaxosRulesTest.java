@@ -12,8 +12,8 @@ import io.quorate.coordinator.paxos.PaxosRequest.Partition;
 import io.quorate.coordinator.request.PartitionRead;
 import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.coordinator.request.SerialStatement;
-import io.quorate.environment.Answer;
-import io.quorate.environment.simulated.RecordedAnswer;
+import io.quorate.environment.Callback;
+import io.quorate.environment.simulated.RecordingCallback;
 import io.quorate.metadata.schema.Replication;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.sstable.row.ReadLimits;
@@ -44,7 +44,7 @@ class PaxosRulesTest {
 
   private SerialStatement.Outcome decide(
       Peer proposer, UUID id, boolean isRepetition, SerialStatement statement) {
-    RecordedAnswer<SerialStatement.Outcome, RequestFailure> outcome = new RecordedAnswer<>();
+    RecordingCallback<SerialStatement.Outcome, RequestFailure> outcome = new RecordingCallback<>();
     submit(proposer, id, isRepetition, statement, LONG_NANOS, outcome);
     nodes.world.runUntil(() -> !outcome.isOpen(), LONG_NANOS);
     nodes.run(LONG_NANOS / 100); // the others apply it, but nobody settles the partition
@@ -57,7 +57,7 @@ class PaxosRulesTest {
       boolean isRepetition,
       SerialStatement statement,
       long timeoutNanos,
-      Answer<SerialStatement.Outcome, RequestFailure> answer) {
+      Callback<SerialStatement.Outcome, RequestFailure> answer) {
     proposer.onShard(() ->
         proposer
             .serial
@@ -103,7 +103,7 @@ class PaxosRulesTest {
   }
 
   private static void tell(Peer peer, PaxosRequest request) {
-    peer.onShard(() -> peer.serial.acceptor().handle(request, Answer.ended(() -> {})));
+    peer.onShard(() -> peer.serial.acceptor().handle(request, Callback.ended(() -> {})));
   }
 
   /** Proposes {@code y = 1} at A. Only C accepts it, and the client gets a time-out. */
@@ -119,7 +119,7 @@ class PaxosRulesTest {
           }
           return null;
         };
-    RecordedAnswer<SerialStatement.Outcome, RequestFailure> outcome = new RecordedAnswer<>();
+    RecordingCallback<SerialStatement.Outcome, RequestFailure> outcome = new RecordingCallback<>();
     SwapStatement statement = new SwapStatement(1, Y, 0, 1, 0);
     submit(a, new UUID(1, ++statements), false, statement, LONG_NANOS / 10, outcome);
     nodes.run(LONG_NANOS / 10);

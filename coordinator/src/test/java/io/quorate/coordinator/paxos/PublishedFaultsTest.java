@@ -7,8 +7,8 @@ import io.quorate.coordinator.SimulatedReplicas.Peer;
 import io.quorate.coordinator.request.RequestContext;
 import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.coordinator.request.SerialStatement.Outcome;
-import io.quorate.environment.Answer;
-import io.quorate.environment.simulated.RecordedAnswer;
+import io.quorate.environment.Callback;
+import io.quorate.environment.simulated.RecordingCallback;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.metadata.schema.Replication;
 import io.quorate.protocol.ConsistencyLevel;
@@ -30,7 +30,7 @@ class PublishedFaultsTest {
   PublishedFaultsTest() throws IOException {}
 
   /** Adds 1 to the value of a row, again and again, until a number of updates is confirmed. */
-  private final class Adder implements Answer<Outcome, RequestFailure> {
+  private final class Adder implements Callback<Outcome, RequestFailure> {
     private final Peer peer;
     private UUID id = new UUID(0, 0);
     private long seen;
@@ -94,7 +94,7 @@ class PublishedFaultsTest {
   }
 
   private long read(Peer peer) {
-    RecordedAnswer<ReadResult, RequestFailure> rows = peer.read(1, ConsistencyLevel.SERIAL);
+    RecordingCallback<ReadResult, RequestFailure> rows = peer.read(1, ConsistencyLevel.SERIAL);
     nodes.world.runUntil(() -> !rows.isOpen(), 2 * SimulatedReplicas.TIMEOUT_NANOS);
     return SwapStatement.value(rows.value().fragment());
   }
@@ -137,7 +137,7 @@ class PublishedFaultsTest {
               new SwapStatement(1, 0, 1),
               ConsistencyLevel.SERIAL,
               new RequestContext(ConsistencyLevel.QUORUM, nodes.world.nowNanos() + CLIENT_NANOS),
-              new RecordedAnswer<>()));
+              new RecordingCallback<>()));
       nodes.run(TimeUnit.MICROSECONDS.toNanos(micros));
       cutOff(proposer);
       nodes.run(2 * CLIENT_NANOS);

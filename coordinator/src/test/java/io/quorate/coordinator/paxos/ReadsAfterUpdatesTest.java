@@ -11,7 +11,7 @@ import io.quorate.coordinator.request.Coordinator.RangeRows;
 import io.quorate.coordinator.request.RequestContext;
 import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.coordinator.request.SerialStatement;
-import io.quorate.environment.simulated.RecordedAnswer;
+import io.quorate.environment.simulated.RecordingCallback;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.metadata.schema.Replication;
 import io.quorate.protocol.ConsistencyLevel;
@@ -53,13 +53,14 @@ class ReadsAfterUpdatesTest {
         (from, to, request) -> request instanceof PaxosRequest.Commit ? null : request;
   }
 
-  private RecordedAnswer<SerialStatement.Outcome, RequestFailure> update(ConsistencyLevel level) {
+  private RecordingCallback<SerialStatement.Outcome, RequestFailure> update(
+      ConsistencyLevel level) {
     return update(proposer, level);
   }
 
-  private RecordedAnswer<SerialStatement.Outcome, RequestFailure> update(
+  private RecordingCallback<SerialStatement.Outcome, RequestFailure> update(
       Peer coordinator, ConsistencyLevel level) {
-    RecordedAnswer<SerialStatement.Outcome, RequestFailure> outcome = new RecordedAnswer<>();
+    RecordingCallback<SerialStatement.Outcome, RequestFailure> outcome = new RecordingCallback<>();
     coordinator.onShard(() ->
         coordinator.coordinator.decide(
             new UUID(1, 1),
@@ -79,7 +80,7 @@ class ReadsAfterUpdatesTest {
   }
 
   private long read(Peer peer, ConsistencyLevel level) {
-    RecordedAnswer<ReadResult, RequestFailure> rows = peer.read(1, level);
+    RecordingCallback<ReadResult, RequestFailure> rows = peer.read(1, level);
     nodes.world.runUntil(() -> !rows.isOpen(), SimulatedReplicas.TIMEOUT_NANOS);
     return SwapStatement.value(rows.value().fragment());
   }
@@ -94,7 +95,8 @@ class ReadsAfterUpdatesTest {
   @Test
   void soDoesAReadOfATokenRange() {
     updateAndLoseProposer();
-    RecordedAnswer<RangeRows, RequestFailure> rows = others.get(0).readAll(ConsistencyLevel.QUORUM);
+    RecordingCallback<RangeRows, RequestFailure> rows =
+        others.get(0).readAll(ConsistencyLevel.QUORUM);
     nodes.world.runUntil(() -> !rows.isOpen(), SimulatedReplicas.TIMEOUT_NANOS);
     assertThat(SwapStatement.value(rows.value().partitions().getFirst().fragment()))
         .isEqualTo(UPDATED);
@@ -105,7 +107,7 @@ class ReadsAfterUpdatesTest {
   void aRangeThatEndsBeforeItsBeginIsEmpty() {
     updateAndLoseProposer();
     Peer peer = others.get(0);
-    RecordedAnswer<RangeRows, ReplicaRefusal> rows = new RecordedAnswer<>();
+    RecordingCallback<RangeRows, ReplicaRefusal> rows = new RecordingCallback<>();
     RangeCommand range =
         LocalReplica.rangeCommand(
             SimulatedReplicas.TABLE_ID,
@@ -133,7 +135,8 @@ class ReadsAfterUpdatesTest {
   @Test
   void aReadAtOneDoesNotWait() {
     updateAndLoseProposer();
-    RecordedAnswer<ReadResult, RequestFailure> rows = others.get(0).read(1, ConsistencyLevel.ONE);
+    RecordingCallback<ReadResult, RequestFailure> rows =
+        others.get(0).read(1, ConsistencyLevel.ONE);
     nodes.run(SHORT_NANOS);
     assertThat(SwapStatement.value(rows.value().fragment())).isZero();
   }
@@ -168,7 +171,8 @@ class ReadsAfterUpdatesTest {
     proposer.host.crash();
     nodes.dead.add(proposer.info.hostId());
     Peer reader = others.stream().filter(peer -> isIn(peer, proposer)).toList().getFirst();
-    RecordedAnswer<ReadResult, RequestFailure> rows = reader.read(1, ConsistencyLevel.LOCAL_QUORUM);
+    RecordingCallback<ReadResult, RequestFailure> rows =
+        reader.read(1, ConsistencyLevel.LOCAL_QUORUM);
     nodes.run(SHORT_NANOS);
     assertThat(rows.isOpen()).isFalse();
   }

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.quorate.coordinator.request.RequestFailure;
-import io.quorate.environment.Answer;
+import io.quorate.environment.Callback;
 import io.quorate.protocol.ErrorDetails;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,7 +22,7 @@ class SerialCodecTest {
     ByteBuf message = Unpooled.buffer();
     SerialCodec.writeFailure(message, failure);
     List<Object> told = new ArrayList<>();
-    SerialCodec.readReply(message).tell(Answer.of(told::add, told::add), told::add);
+    SerialCodec.readReply(message).tell(Callback.of(told::add, told::add), told::add);
     assertThat(told).containsExactly(failure);
   }
 }

@@ -9,7 +9,7 @@ import io.quorate.coordinator.request.RangeRead;
 import io.quorate.coordinator.request.RequestContext;
 import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.coordinator.request.SerialStatement;
-import io.quorate.environment.Answer;
+import io.quorate.environment.Callback;
 import io.quorate.environment.Done;
 import io.quorate.environment.Randomness;
 import io.quorate.environment.simulated.Linearizability;
@@ -235,7 +235,7 @@ final class SerialSimulation {
           peer.coordinator.readRange(
               range,
               new RequestContext(ConsistencyLevel.QUORUM, deadline),
-              Answer.of(
+              Callback.of(
                   rows -> {
                     byte[] nothing = {0};
                     List<PartitionRows> found = rows.partitions();
@@ -266,7 +266,7 @@ final class SerialSimulation {
     peer.coordinator.read(
         read,
         new RequestContext(ConsistencyLevel.QUORUM, begin + OPERATION_NANOS),
-        new Answer<ReadResult, RequestFailure>() {
+        new Callback<ReadResult, RequestFailure>() {
           @Override
           public void succeeded(ReadResult rows) {
             long micros = peer.coordinator.nextTimestampMicros();
@@ -276,7 +276,7 @@ final class SerialSimulation {
                       swap.table(),
                       applied.mutation(),
                       new RequestContext(ConsistencyLevel.QUORUM, begin + OPERATION_NANOS),
-                      new Answer<Done, RequestFailure>() {
+                      new Callback<Done, RequestFailure>() {
                         @Override
                         public void succeeded(Done done) {
                           end.succeeded(new SerialStatement.Outcome(true, rows));
@@ -298,7 +298,7 @@ final class SerialSimulation {
         });
   }
 
-  private final class ReadEnd implements Answer<ReadResult, RequestFailure> {
+  private final class ReadEnd implements Callback<ReadResult, RequestFailure> {
     private final int register;
     private final long begin;
 
@@ -326,7 +326,7 @@ final class SerialSimulation {
     }
   }
 
-  private final class SwapEnd implements Answer<SerialStatement.Outcome, RequestFailure> {
+  private final class SwapEnd implements Callback<SerialStatement.Outcome, RequestFailure> {
     private final int register;
     private final long begin;
     private final long expected;

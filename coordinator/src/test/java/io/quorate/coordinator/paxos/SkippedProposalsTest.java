@@ -12,8 +12,8 @@ import io.quorate.coordinator.replica.AwaitedUpdates;
 import io.quorate.coordinator.request.Coordinator;
 import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.coordinator.request.SerialStatement;
-import io.quorate.environment.Answer;
-import io.quorate.environment.simulated.RecordedAnswer;
+import io.quorate.environment.Callback;
+import io.quorate.environment.simulated.RecordingCallback;
 import io.quorate.metadata.schema.Replication;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.sstable.ReadCommand;
@@ -59,7 +59,7 @@ class SkippedProposalsTest {
   }
 
   private void swap(Peer proposer, int row, long expected, long next) {
-    RecordedAnswer<SerialStatement.Outcome, RequestFailure> outcome = new RecordedAnswer<>();
+    RecordingCallback<SerialStatement.Outcome, RequestFailure> outcome = new RecordingCallback<>();
     proposer.onShard(() ->
         proposer
             .serial
@@ -82,14 +82,14 @@ class SkippedProposalsTest {
   }
 
   private void tellB(PaxosRequest request) {
-    b.onShard(() -> b.serial.acceptor().handle(request, Answer.ended(() -> {})));
+    b.onShard(() -> b.serial.acceptor().handle(request, Callback.ended(() -> {})));
     nodes.run(SHORT_NANOS);
   }
 
   /** Begins a read at C, which gets its own old rows, and then waits at B. */
-  private RecordedAnswer<ReadResult, RequestFailure> readAtC() {
+  private RecordingCallback<ReadResult, RequestFailure> readAtC() {
     nodes.dead.add(a.info.hostId());
-    RecordedAnswer<ReadResult, RequestFailure> read = c.read(key, ConsistencyLevel.QUORUM);
+    RecordingCallback<ReadResult, RequestFailure> read = c.read(key, ConsistencyLevel.QUORUM);
     nodes.run(SHORT_NANOS / 10);
     nodes.dead.clear();
     return read;
@@ -105,7 +105,7 @@ class SkippedProposalsTest {
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
   void aLaterCommitOfTheSameBallotAppliesTheOpenProposal(boolean rule) {
-    RecordedAnswer<ReadResult, RequestFailure> read = readAtC();
+    RecordingCallback<ReadResult, RequestFailure> read = readAtC();
     swap(a, Y, 0, 7);
     swap(a, Y, 7, 8);
     tellB(rule ? held.getLast() : SerialSimulation.withoutPredecessor(held.getLast()));
@@ -116,7 +116,7 @@ class SkippedProposalsTest {
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
   void aReplicaThatSkipsAProposalRefusesTheReadsThatWait(boolean rule) {
-    RecordedAnswer<ReadResult, RequestFailure> read = readAtC();
+    RecordingCallback<ReadResult, RequestFailure> read = readAtC();
     skip(rule);
     nodes.run(SHORT_NANOS);
     if (rule) {
@@ -127,7 +127,7 @@ class SkippedProposalsTest {
   }
 
   private boolean refuses(int partition, int timeoutMillis) {
-    RecordedAnswer<ReadResult, ReplicaRefusal> rows = new RecordedAnswer<>();
+    RecordingCallback<ReadResult, ReplicaRefusal> rows = new RecordingCallback<>();
     ReadCommand read =
         new ReadCommand(
             SimulatedReplicas.TABLE_ID,
@@ -159,8 +159,8 @@ class SkippedProposalsTest {
   void otherReplicasAnswerMeanwhile() {
     skip(true);
     for (ConsistencyLevel level : List.of(ConsistencyLevel.QUORUM, ConsistencyLevel.ALL)) {
-      RecordedAnswer<ReadResult, RequestFailure> read = b.read(key, level);
-      RecordedAnswer<Coordinator.RangeRows, RequestFailure> all = b.readAll(level);
+      RecordingCallback<ReadResult, RequestFailure> read = b.read(key, level);
+      RecordingCallback<Coordinator.RangeRows, RequestFailure> all = b.readAll(level);
       nodes.run(10 * SHORT_NANOS);
       assertThat(SwapStatement.value(read.value().fragment(), X)).isEqualTo(5);
       assertThat(SwapStatement.value(all.value().partitions().getFirst().fragment())).isEqualTo(5);

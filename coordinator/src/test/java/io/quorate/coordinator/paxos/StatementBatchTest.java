@@ -9,7 +9,7 @@ import io.quorate.coordinator.request.SerialStatement;
 import io.quorate.coordinator.request.SerialStatement.Outcome;
 import io.quorate.coordinator.request.StatementOutcome;
 import io.quorate.environment.Shard;
-import io.quorate.environment.simulated.RecordedAnswer;
+import io.quorate.environment.simulated.RecordingCallback;
 import io.quorate.environment.simulated.SimulatedWorld;
 import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.protocol.ConsistencyLevel;
@@ -45,7 +45,7 @@ class StatementBatchTest {
         "dc1",
         0,
         shard,
-        new RecordedAnswer<>());
+        new RecordingCallback<>());
   }
 
   /** {@code UPDATE t SET v = next WHERE k = 1 AND c IN (…) IF …}. */

@@ -3,7 +3,7 @@ package io.quorate.coordinator.paxos;
 import io.quorate.coordinator.SimulatedReplicas;
 import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.coordinator.request.SerialStatement;
-import io.quorate.environment.Answer;
+import io.quorate.environment.Callback;
 import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.sstable.row.FragmentReader;
 import io.quorate.sstable.row.FragmentWriter;
@@ -57,7 +57,7 @@ public record SwapStatement(int number, int row, long expected, long next, int p
         .array();
   }
 
-  public static void decode(byte[] statement, Answer<SerialStatement, RequestFailure> answer) {
+  public static void decode(byte[] statement, Callback<SerialStatement, RequestFailure> answer) {
     ByteBuffer in = ByteBuffer.wrap(statement);
     answer.succeeded(
         new SwapStatement(in.getInt(), in.getInt(), in.getLong(), in.getLong(), in.getInt()));

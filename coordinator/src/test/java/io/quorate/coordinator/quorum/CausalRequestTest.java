@@ -10,7 +10,7 @@ import io.quorate.coordinator.request.PartitionRead;
 import io.quorate.coordinator.request.RequestContext;
 import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.environment.Done;
-import io.quorate.environment.simulated.RecordedAnswer;
+import io.quorate.environment.simulated.RecordingCallback;
 import io.quorate.metadata.schema.Replication;
 import io.quorate.protocol.CausalContext;
 import io.quorate.protocol.ConsistencyLevel;
@@ -43,8 +43,8 @@ class CausalRequestTest {
           level, deadlineNanos, null, new CausalSession(context, next -> context = next));
     }
 
-    RecordedAnswer<Done, RequestFailure> write(Peer node, int key, ConsistencyLevel level) {
-      RecordedAnswer<Done, RequestFailure> answer = new RecordedAnswer<>();
+    RecordingCallback<Done, RequestFailure> write(Peer node, int key, ConsistencyLevel level) {
+      RecordingCallback<Done, RequestFailure> answer = new RecordingCallback<>();
       byte[] mutation = nodes.mutation(key);
       node.onShard(() ->
           node.coordinator.write(
@@ -53,8 +53,8 @@ class CausalRequestTest {
       return answer;
     }
 
-    RecordedAnswer<ReadResult, RequestFailure> read(Peer node, int key, ConsistencyLevel level) {
-      RecordedAnswer<ReadResult, RequestFailure> answer = new RecordedAnswer<>();
+    RecordingCallback<ReadResult, RequestFailure> read(Peer node, int key, ConsistencyLevel level) {
+      RecordingCallback<ReadResult, RequestFailure> answer = new RecordingCallback<>();
       PartitionRead read =
           new PartitionRead(
               SimulatedReplicas.TABLE,
@@ -71,7 +71,7 @@ class CausalRequestTest {
     }
   }
 
-  private static boolean hasRow(RecordedAnswer<ReadResult, RequestFailure> read) {
+  private static boolean hasRow(RecordingCallback<ReadResult, RequestFailure> read) {
     return SimulatedReplicas.hasRows(read.value().fragment());
   }
 
@@ -138,7 +138,7 @@ class CausalRequestTest {
     SimulatedReplicas nodes = threeNodes();
     Client client = afterAWriteOnNode1(nodes);
     nodes.peer(1).host.crash();
-    RecordedAnswer<ReadResult, RequestFailure> read =
+    RecordingCallback<ReadResult, RequestFailure> read =
         client.read(nodes.peer(2), KEY, ConsistencyLevel.ONE);
     nodes.run(SimulatedReplicas.TIMEOUT_NANOS);
     assertThat(read.failure().code()).isEqualTo(ErrorCode.READ_TIMEOUT);

@@ -18,7 +18,7 @@ import io.quorate.coordinator.request.Coordinator.RangeRows;
 import io.quorate.coordinator.request.RangeRead;
 import io.quorate.coordinator.request.RequestContext;
 import io.quorate.coordinator.request.RequestFailure;
-import io.quorate.environment.simulated.RecordedAnswer;
+import io.quorate.environment.simulated.RecordingCallback;
 import io.quorate.metadata.schema.ColumnMetadata;
 import io.quorate.metadata.schema.IndexMetadata;
 import io.quorate.metadata.schema.Replication;
@@ -194,7 +194,7 @@ class IndexedReadTest {
     nodes = start(3, 1);
     nodes.dead.add(peer(2).info.hostId());
 
-    RecordedAnswer<RangeRows, RequestFailure> answer =
+    RecordingCallback<RangeRows, RequestFailure> answer =
         ask(peer(1), ONE, RangePosition.startOf(Long.MIN_VALUE), is(V, 5));
     while (!answer.hasFailed()) {
       RangePosition next = answer.value().next();
@@ -294,11 +294,11 @@ class IndexedReadTest {
     return text.toString();
   }
 
-  private RecordedAnswer<RangeRows, RequestFailure> ask(
+  private RecordingCallback<RangeRows, RequestFailure> ask(
       Peer peer, ConsistencyLevel level, RangePosition from, IndexCondition... wanted) {
     ReadLimits limits = new ReadLimits(slices, true, false, Integer.MAX_VALUE, 1_800_000_000);
     RangeRead read = new RangeRead(TABLE, from, Long.MAX_VALUE, limits, 40);
-    RecordedAnswer<RangeRows, RequestFailure> answer = new RecordedAnswer<>();
+    RecordingCallback<RangeRows, RequestFailure> answer = new RecordingCallback<>();
     peer.onShard(() ->
         peer.coordinator.readIndexed(
             read, List.of(wanted), new RequestContext(level, peer.deadline()), answer));

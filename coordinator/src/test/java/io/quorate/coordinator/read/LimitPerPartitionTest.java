@@ -8,7 +8,7 @@ import io.quorate.coordinator.request.Coordinator.RangeRows;
 import io.quorate.coordinator.request.RangeRead;
 import io.quorate.coordinator.request.RequestContext;
 import io.quorate.coordinator.request.RequestFailure;
-import io.quorate.environment.simulated.RecordedAnswer;
+import io.quorate.environment.simulated.RecordingCallback;
 import io.quorate.metadata.schema.Replication;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.sstable.row.FragmentReader;
@@ -85,7 +85,7 @@ class LimitPerPartitionTest {
               Long.MAX_VALUE,
               ReadLimits.all(NOW_SECONDS).withLiveRows(rowsPerPartition),
               rowLimit);
-      RecordedAnswer<RangeRows, RequestFailure> answer = new RecordedAnswer<>();
+      RecordingCallback<RangeRows, RequestFailure> answer = new RecordingCallback<>();
       first.onShard(() ->
           first.coordinator.readRange(
               read, new RequestContext(ConsistencyLevel.QUORUM, first.deadline()), answer));

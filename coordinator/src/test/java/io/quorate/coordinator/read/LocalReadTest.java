@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.coordinator.SimulatedReplicas;
 import io.quorate.coordinator.SimulatedReplicas.Peer;
 import io.quorate.coordinator.request.RequestFailure;
-import io.quorate.environment.simulated.RecordedAnswer;
+import io.quorate.environment.simulated.RecordingCallback;
 import io.quorate.metadata.MetadataChange;
 import io.quorate.metadata.Transition;
 import io.quorate.metadata.schema.Replication;
@@ -37,7 +37,7 @@ class LocalReadTest {
   }
 
   private boolean sees(int key) {
-    RecordedAnswer<ReadResult, RequestFailure> read = reader.read(key, ConsistencyLevel.ONE);
+    RecordingCallback<ReadResult, RequestFailure> read = reader.read(key, ConsistencyLevel.ONE);
     nodes.run(MOMENT_NANOS);
     return SimulatedReplicas.hasRows(read.value().fragment());
   }
@@ -46,7 +46,7 @@ class LocalReadTest {
   void aReadFromMemoryIsAnsweredBeforeTheCallReturns() {
     List<Boolean> answered = new ArrayList<>();
     reader.onShard(() -> {
-      RecordedAnswer<ReadResult, RequestFailure> read = new RecordedAnswer<>();
+      RecordingCallback<ReadResult, RequestFailure> read = new RecordingCallback<>();
       reader.read(near, ConsistencyLevel.ONE, read);
       answered.add(SimulatedReplicas.hasRows(read.value().fragment()));
     });
@@ -79,7 +79,7 @@ class LocalReadTest {
     reader = reader.flushAndStart();
     reader.host.slowDisk(1_000_000);
     nodes.dead.add(other.info.hostId());
-    RecordedAnswer<ReadResult, RequestFailure> read = reader.read(near, ConsistencyLevel.ONE);
+    RecordingCallback<ReadResult, RequestFailure> read = reader.read(near, ConsistencyLevel.ONE);
     nodes.run(SimulatedReplicas.TIMEOUT_NANOS - MOMENT_NANOS);
     assertThat(read.isOpen()).isTrue();
     nodes.run(2 * MOMENT_NANOS);
@@ -101,7 +101,7 @@ class LocalReadTest {
     reader.loseTable();
     nodes.dead.add(other.info.hostId());
     for (int key : List.of(near, far)) {
-      RecordedAnswer<ReadResult, RequestFailure> read = reader.read(key, ConsistencyLevel.ONE);
+      RecordingCallback<ReadResult, RequestFailure> read = reader.read(key, ConsistencyLevel.ONE);
       nodes.run(MOMENT_NANOS);
       assertThat(read.failure())
           .isEqualTo(
@@ -120,7 +120,7 @@ class LocalReadTest {
     reader.loseTable();
     nodes.dead.add(other.info.hostId());
     nodes.change(MetadataChange.BeginTransition.of(Transition.Kind.LEAVE, other.info, true));
-    RecordedAnswer<ReadResult, RequestFailure> read = new RecordedAnswer<>();
+    RecordingCallback<ReadResult, RequestFailure> read = new RecordingCallback<>();
     reader.onShard(() -> {
       reader.read(far, ConsistencyLevel.ONE, read);
       reader.ring.adopt(nodes.metadata());

@@ -7,7 +7,7 @@ import io.quorate.coordinator.SimulatedReplicas;
 import io.quorate.coordinator.SimulatedReplicas.Peer;
 import io.quorate.coordinator.request.Coordinator.RangeRows;
 import io.quorate.coordinator.request.RequestFailure;
-import io.quorate.environment.simulated.RecordedAnswer;
+import io.quorate.environment.simulated.RecordingCallback;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.sstable.row.ReadResult;
@@ -32,14 +32,15 @@ class ReadAcrossStepsTest {
   ReadAcrossStepsTest() throws IOException {}
 
   private boolean sees(Peer coordinator) {
-    RecordedAnswer<ReadResult, RequestFailure> read =
+    RecordingCallback<ReadResult, RequestFailure> read =
         coordinator.read(KEY, ConsistencyLevel.QUORUM);
     nodes.run(MOMENT_NANOS);
     return SimulatedReplicas.hasRows(read.value().fragment());
   }
 
   private boolean scans(Peer coordinator) {
-    RecordedAnswer<RangeRows, RequestFailure> read = coordinator.readAll(ConsistencyLevel.QUORUM);
+    RecordingCallback<RangeRows, RequestFailure> read =
+        coordinator.readAll(ConsistencyLevel.QUORUM);
     nodes.run(MOMENT_NANOS);
     return read.value().partitions().stream()
         .anyMatch(partition -> SimulatedReplicas.hasRows(partition.fragment()));
@@ -120,7 +121,7 @@ class ReadAcrossStepsTest {
     nodes.put(KEY, leaving);
     row.isAnnouncedToAll();
     nodes.peers.forEach(peer -> nodes.dead.add(peer.info.hostId()));
-    RecordedAnswer<ReadResult, RequestFailure> read = leaving.read(KEY, ConsistencyLevel.ONE);
+    RecordingCallback<ReadResult, RequestFailure> read = leaving.read(KEY, ConsistencyLevel.ONE);
     nodes.run(MOMENT_NANOS);
     assertThat(SimulatedReplicas.hasRows(read.value().fragment())).isTrue();
   }

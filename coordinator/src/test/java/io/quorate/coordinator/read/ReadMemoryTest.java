@@ -6,7 +6,7 @@ import io.quorate.coordinator.SimulatedReplicas;
 import io.quorate.coordinator.SimulatedReplicas.Peer;
 import io.quorate.coordinator.request.Coordinator.RangeRows;
 import io.quorate.coordinator.request.RequestFailure;
-import io.quorate.environment.simulated.RecordedAnswer;
+import io.quorate.environment.simulated.RecordingCallback;
 import io.quorate.metadata.schema.Replication;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.ErrorCode;
@@ -31,13 +31,13 @@ class ReadMemoryTest {
 
   @Test
   void readsBeyondTheMemoryBudgetAreRefused() {
-    List<RecordedAnswer<ReadResult, RequestFailure>> reads = new ArrayList<>();
+    List<RecordingCallback<ReadResult, RequestFailure>> reads = new ArrayList<>();
     for (int i = 0; i < READS; i++) {
       reads.add(reader.read(key, ConsistencyLevel.ALL));
     }
     nodes.run(SimulatedReplicas.TIMEOUT_NANOS);
     int refused = 0;
-    for (RecordedAnswer<ReadResult, RequestFailure> read : reads) {
+    for (RecordingCallback<ReadResult, RequestFailure> read : reads) {
       refused += refused(read);
     }
     assertThat(refused).isBetween(1, READS - 1);
@@ -47,13 +47,13 @@ class ReadMemoryTest {
 
   @Test
   void rangeReadsBeyondTheMemoryBudgetAreRefused() {
-    List<RecordedAnswer<RangeRows, RequestFailure>> reads = new ArrayList<>();
+    List<RecordingCallback<RangeRows, RequestFailure>> reads = new ArrayList<>();
     for (int i = 0; i < READS; i++) {
       reads.add(reader.readAll(ConsistencyLevel.ALL));
     }
     nodes.run(SimulatedReplicas.TIMEOUT_NANOS);
     int refused = 0;
-    for (RecordedAnswer<RangeRows, RequestFailure> read : reads) {
+    for (RecordingCallback<RangeRows, RequestFailure> read : reads) {
       refused += refused(read);
     }
     assertThat(refused).isBetween(1, READS - 1);
@@ -68,7 +68,8 @@ class ReadMemoryTest {
     others.valueBytes = 64 << 10;
     others.put(1, others.peer(2), others.peer(3));
     others.memory.open().change(others.memory.totalBytes());
-    RecordedAnswer<RangeRows, RequestFailure> read = others.peer(1).readAll(ConsistencyLevel.ALL);
+    RecordingCallback<RangeRows, RequestFailure> read =
+        others.peer(1).readAll(ConsistencyLevel.ALL);
     others.run(SimulatedReplicas.TIMEOUT_NANOS);
     assertThat(read.failure().code()).isEqualTo(ErrorCode.OVERLOADED);
     assertThat(others.memory.usedBytes()).isEqualTo(others.memory.totalBytes());
@@ -80,14 +81,15 @@ class ReadMemoryTest {
     SimulatedReplicas others = new SimulatedReplicas(3, new Replication.Simple(3));
     others.put(1, others.peer(1), others.peer(2), others.peer(3));
     others.memory.open().change(others.memory.totalBytes());
-    RecordedAnswer<RangeRows, RequestFailure> read = others.peer(1).readAll(ConsistencyLevel.ALL);
+    RecordingCallback<RangeRows, RequestFailure> read =
+        others.peer(1).readAll(ConsistencyLevel.ALL);
     others.run(SimulatedReplicas.TIMEOUT_NANOS);
     assertThat(read.isOpen()).isFalse();
     assertThat(read.hasFailed()).isFalse();
     assertThat(others.memory.usedBytes()).isEqualTo(others.memory.totalBytes());
   }
 
-  private static int refused(RecordedAnswer<?, RequestFailure> read) {
+  private static int refused(RecordingCallback<?, RequestFailure> read) {
     assertThat(read.isOpen()).isFalse();
     if (!read.hasFailed()) {
       return 0;

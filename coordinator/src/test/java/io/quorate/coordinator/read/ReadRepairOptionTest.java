@@ -10,7 +10,7 @@ import io.quorate.coordinator.request.PartitionRead;
 import io.quorate.coordinator.request.RangeRead;
 import io.quorate.coordinator.request.RequestContext;
 import io.quorate.coordinator.request.RequestFailure;
-import io.quorate.environment.simulated.RecordedAnswer;
+import io.quorate.environment.simulated.RecordingCallback;
 import io.quorate.metadata.schema.Replication;
 import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.metadata.schema.TableOptions;
@@ -48,7 +48,7 @@ class ReadRepairOptionTest {
     PartitionRead read =
         new PartitionRead(
             table(option), SimulatedReplicas.token(KEY), SimulatedReplicas.key(KEY), ALL_ROWS);
-    RecordedAnswer<ReadResult, RequestFailure> answer = new RecordedAnswer<>();
+    RecordingCallback<ReadResult, RequestFailure> answer = new RecordingCallback<>();
     run(() ->
         reader.coordinator.read(
             read,
@@ -72,7 +72,7 @@ class ReadRepairOptionTest {
   @ParameterizedTest
   @ValueSource(strings = {"NONE", "BLOCKING"})
   void aScanFollowsTheOption(String option) {
-    RecordedAnswer<RangeRows, RequestFailure> answer = new RecordedAnswer<>();
+    RecordingCallback<RangeRows, RequestFailure> answer = new RecordingCallback<>();
     run(() ->
         reader.coordinator.readRange(
             allRows(option), new RequestContext(ConsistencyLevel.ALL, reader.deadline()), answer));
@@ -92,7 +92,11 @@ class ReadRepairOptionTest {
   void aRepairRoundAlwaysRepairs() {
     run(() ->
         RangeCoordination.startRepair(
-            reader.replicas, allRows("NONE"), Set.of(), reader.deadline(), new RecordedAnswer<>()));
+            reader.replicas,
+            allRows("NONE"),
+            Set.of(),
+            reader.deadline(),
+            new RecordingCallback<>()));
     assertThat(nodes.peer(3).has(KEY)).isTrue();
   }
 

@@ -3,7 +3,7 @@ package io.quorate.coordinator.read;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.coordinator.internode.ReplicaRefusal;
-import io.quorate.environment.Answer;
+import io.quorate.environment.Callback;
 import io.quorate.environment.Done;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,14 +17,14 @@ class ReadRepairsTest {
   private final List<String> told = new ArrayList<>();
   private final ReadRepairs<String> repairs =
       new ReadRepairs<>(
-          Answer.of(
+          Callback.of(
               done -> told.add("done"),
               refused -> told.add(refused.replica() + ": " + refused.why())));
 
   @Test
   void anEarlyRefusalDoesNotEndOtherRepairs() {
     repairs.of("first").failed(new ReplicaRefusal("its disk is full"));
-    Answer<Done, ReplicaRefusal> second = repairs.of("second");
+    Callback<Done, ReplicaRefusal> second = repairs.of("second");
     repairs.allSent();
     assertThat(told).as("the second has not answered").isEmpty();
     second.succeeded(Done.DONE);
@@ -33,8 +33,8 @@ class ReadRepairsTest {
 
   @Test
   void severalRefusalsAreReportedOnce() {
-    Answer<Done, ReplicaRefusal> first = repairs.of("first");
-    Answer<Done, ReplicaRefusal> second = repairs.of("second");
+    Callback<Done, ReplicaRefusal> first = repairs.of("first");
+    Callback<Done, ReplicaRefusal> second = repairs.of("second");
     repairs.allSent();
     first.failed(new ReplicaRefusal("it is busy"));
     assertThat(told).isEmpty();

@@ -8,7 +8,7 @@ import io.quorate.coordinator.request.Coordinator.RangeRows;
 import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.environment.Done;
 import io.quorate.environment.FileSystem.Operation;
-import io.quorate.environment.simulated.RecordedAnswer;
+import io.quorate.environment.simulated.RecordingCallback;
 import io.quorate.metadata.schema.Replication;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.ErrorDetails;
@@ -35,7 +35,7 @@ class RefusedRepairTest {
   void readsSucceedWhenAnOutdatedReplicaCannotBeRepaired() {
     nodes.dead.add(victim.info.hostId());
     for (int key = 0; key < ROWS; key++) {
-      RecordedAnswer<Done, RequestFailure> write =
+      RecordingCallback<Done, RequestFailure> write =
           nodes.peer(1).write(key, ConsistencyLevel.QUORUM);
       nodes.run(MOMENT_NANOS);
       write.value();
@@ -48,7 +48,7 @@ class RefusedRepairTest {
   void aPartitionReadUsesOtherReplicas() {
     for (Peer coordinator : nodes.peers) {
       for (int key = 0; key < ROWS; key++) {
-        RecordedAnswer<ReadResult, RequestFailure> read =
+        RecordingCallback<ReadResult, RequestFailure> read =
             coordinator.read(key, ConsistencyLevel.QUORUM);
         nodes.run(MOMENT_NANOS);
         assertThat(read.value().liveRows()).isOne();
@@ -59,7 +59,7 @@ class RefusedRepairTest {
   @Test
   void aRangeReadUsesOtherReplicas() {
     for (Peer coordinator : nodes.peers) {
-      RecordedAnswer<RangeRows, RequestFailure> range =
+      RecordingCallback<RangeRows, RequestFailure> range =
           coordinator.readAll(ConsistencyLevel.QUORUM);
       nodes.run(MOMENT_NANOS);
       assertThat(range.value().partitions()).hasSize(ROWS);
@@ -73,7 +73,7 @@ class RefusedRepairTest {
   @Test
   void aPartitionReadFailsWithoutOtherReplicas() {
     nodes.dead.add(nodes.peer(2).info.hostId());
-    RecordedAnswer<ReadResult, RequestFailure> read =
+    RecordingCallback<ReadResult, RequestFailure> read =
         nodes.peer(1).read(1, ConsistencyLevel.QUORUM);
     nodes.run(MOMENT_NANOS);
     assertThat(read.failure().details()).isInstanceOf(ErrorDetails.ReadFailure.class);
@@ -82,7 +82,7 @@ class RefusedRepairTest {
   @Test
   void aRangeReadFailsWithoutOtherReplicas() {
     nodes.dead.add(nodes.peer(2).info.hostId());
-    RecordedAnswer<RangeRows, RequestFailure> range =
+    RecordingCallback<RangeRows, RequestFailure> range =
         nodes.peer(1).readAll(ConsistencyLevel.QUORUM);
     nodes.run(MOMENT_NANOS);
     assertThat(range.failure().details()).isInstanceOf(ErrorDetails.ReadFailure.class);

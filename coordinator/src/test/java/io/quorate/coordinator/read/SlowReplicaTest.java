@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.coordinator.SimulatedReplicas;
 import io.quorate.coordinator.SimulatedReplicas.Peer;
-import io.quorate.environment.Answer;
+import io.quorate.environment.Callback;
 import io.quorate.metadata.schema.Replication;
 import io.quorate.protocol.ConsistencyLevel;
 import java.io.IOException;
@@ -47,7 +47,7 @@ class SlowReplicaTest {
           coordinator.read(
               key,
               ConsistencyLevel.QUORUM,
-              Answer.of(
+              Callback.of(
                   rows -> latencies.add(nodes.world.nowNanos() - sentNanos),
                   failure -> {
                     throw new AssertionError(failure);

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.coordinator.SimulatedReplicas;
 import io.quorate.coordinator.SimulatedReplicas.Peer;
 import io.quorate.coordinator.internode.ReplicaRefusal;
-import io.quorate.environment.Answer;
+import io.quorate.environment.Callback;
 import io.quorate.environment.Throttle;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.MetadataChange.BeginRound;
@@ -251,7 +251,7 @@ class TableRepairTest {
                 new Throttle(first.environment.clock(), 1),
                 slow,
                 first.environment.clock().nanos() + TimeUnit.MINUTES.toNanos(1),
-                Answer.of(result -> {}, refusals::add))
+                Callback.of(result -> {}, refusals::add))
             .start());
     nodes.run(TimeUnit.SECONDS.toNanos(1));
 

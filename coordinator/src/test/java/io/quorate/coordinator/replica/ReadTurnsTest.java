@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.coordinator.SimulatedReplicas;
 import io.quorate.coordinator.SimulatedReplicas.Peer;
 import io.quorate.coordinator.request.RequestFailure;
-import io.quorate.environment.Answer;
+import io.quorate.environment.Callback;
 import io.quorate.metadata.schema.Replication;
 import io.quorate.protocol.ErrorCode;
 import java.io.IOException;
@@ -31,7 +31,7 @@ class ReadTurnsTest {
 
   private void read(int key, int times) {
     for (int i = 0; i < times; i++) {
-      owner.read(key, ONE, Answer.of(_ -> answered.add(key), failures::add));
+      owner.read(key, ONE, Callback.of(_ -> answered.add(key), failures::add));
     }
   }
 

@@ -7,7 +7,7 @@ import io.quorate.coordinator.SimulatedReplicas.Peer;
 import io.quorate.coordinator.internode.ReplicaRefusal;
 import io.quorate.coordinator.request.Neighbours;
 import io.quorate.environment.Clock;
-import io.quorate.environment.simulated.RecordedAnswer;
+import io.quorate.environment.simulated.RecordingCallback;
 import io.quorate.metadata.schema.Replication;
 import io.quorate.sstable.VectorCommand;
 import io.quorate.sstable.index.SecondaryIndex;
@@ -42,7 +42,7 @@ class ReplicaSearchTest {
   private record StoppedClock(long nanos, long wallMicros) implements Clock {}
 
   /** The index answers in time. The rows are read at a time relative to the deadline. */
-  private static RecordedAnswer<Neighbours, ReplicaRefusal> search(long lateNanos)
+  private static RecordingCallback<Neighbours, ReplicaRefusal> search(long lateNanos)
       throws IOException {
     SimulatedReplicas nodes = new SimulatedReplicas(1, new Replication.Simple(1));
     Peer peer = nodes.peer(1);
@@ -50,7 +50,7 @@ class ReplicaSearchTest {
     WantedRows all = new WantedRows(List.of(TokenRange.ALL), null);
     VectorCommand command =
         new VectorCommand(SimulatedReplicas.TABLE_ID, SPACE, new float[] {1, 2}, all, 1);
-    RecordedAnswer<Neighbours, ReplicaRefusal> answer = new RecordedAnswer<>();
+    RecordingCallback<Neighbours, ReplicaRefusal> answer = new RecordingCallback<>();
     peer.onShard(() ->
         new ReplicaSearch(
                 peer.local,

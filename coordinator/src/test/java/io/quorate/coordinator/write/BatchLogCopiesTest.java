@@ -6,10 +6,10 @@ import io.quorate.coordinator.SimulatedReplicas;
 import io.quorate.coordinator.SimulatedReplicas.Peer;
 import io.quorate.coordinator.quorum.HintedMutation;
 import io.quorate.coordinator.request.RequestFailure;
-import io.quorate.environment.Answer;
+import io.quorate.environment.Callback;
 import io.quorate.environment.Done;
 import io.quorate.environment.Randomness;
-import io.quorate.environment.simulated.RecordedAnswer;
+import io.quorate.environment.simulated.RecordingCallback;
 import io.quorate.metadata.MetadataChange;
 import io.quorate.metadata.schema.InternalTable;
 import io.quorate.metadata.schema.Replication;
@@ -53,7 +53,7 @@ class BatchLogCopiesTest {
         seed, count, new Replication.Simple(1), node -> hasCopies ? "dc" : "dc" + node);
   }
 
-  private RecordedAnswer<Done, RequestFailure> write(ConsistencyLevel level) {
+  private RecordingCallback<Done, RequestFailure> write(ConsistencyLevel level) {
     return first.writeBatch(level, second, third);
   }
 
@@ -107,7 +107,7 @@ class BatchLogCopiesTest {
     SimulatedReplicas cluster = cluster(seed, 4, hasCopies);
     Randomness random = cluster.world.random();
     List<int[]> batches = new ArrayList<>();
-    List<RecordedAnswer<Done, RequestFailure>> answers = new ArrayList<>();
+    List<RecordingCallback<Done, RequestFailure>> answers = new ArrayList<>();
     int last = 0;
     for (int i = 0; i < 6; i++) {
       if (random.nextInt(3) == 0) {
@@ -157,12 +157,12 @@ class BatchLogCopiesTest {
   void aNodeThatCannotStoreTheBatchIsSkipped() {
     nodes.peer(2).loseTable(InternalTable.BATCH_LOG.id());
     for (int i = 0; i < 5; i++) { // the first node to be asked is chosen at random
-      RecordedAnswer<Done, RequestFailure> batch = write(ConsistencyLevel.ONE);
+      RecordingCallback<Done, RequestFailure> batch = write(ConsistencyLevel.ONE);
       nodes.run(MOMENT_NANOS);
       batch.value();
     }
     nodes.peer(3).loseTable(InternalTable.BATCH_LOG.id());
-    RecordedAnswer<Done, RequestFailure> batch = write(ConsistencyLevel.ONE);
+    RecordingCallback<Done, RequestFailure> batch = write(ConsistencyLevel.ONE);
     nodes.run(MOMENT_NANOS);
     assertThat(batch.failure().details())
         .isInstanceOfSatisfying(
@@ -174,7 +174,7 @@ class BatchLogCopiesTest {
   @Test
   void twoOtherNodesAreEnough() {
     first.loseTable(InternalTable.BATCH_LOG.id());
-    RecordedAnswer<Done, RequestFailure> batch = write(ConsistencyLevel.ONE);
+    RecordingCallback<Done, RequestFailure> batch = write(ConsistencyLevel.ONE);
     nodes.run(MOMENT_NANOS);
     batch.value();
   }
@@ -183,7 +183,7 @@ class BatchLogCopiesTest {
   void aBatchThatNoOtherNodeStoresTimesOutAndIsNotSent() {
     nodes.world.links().cutOneWay("n2", "n1");
     nodes.world.links().cutOneWay("n3", "n1");
-    RecordedAnswer<Done, RequestFailure> batch = write(ConsistencyLevel.ONE);
+    RecordingCallback<Done, RequestFailure> batch = write(ConsistencyLevel.ONE);
     nodes.run(2 * SimulatedReplicas.TIMEOUT_NANOS);
     assertThat(batch.failure().details())
         .isEqualTo(new ErrorDetails.WriteTimeout(ConsistencyLevel.TWO, 1, 2, WriteType.BATCH_LOG));
@@ -197,11 +197,12 @@ class BatchLogCopiesTest {
     int next = nodes.keyOf(first, own);
     nodes.dead.add(nodes.peer(2).info.hostId());
     nodes.dead.add(nodes.peer(3).info.hostId());
-    RecordedAnswer<Done, RequestFailure> batch = first.writeBatch(ConsistencyLevel.ONE, own, next);
+    RecordingCallback<Done, RequestFailure> batch =
+        first.writeBatch(ConsistencyLevel.ONE, own, next);
     nodes.run(MOMENT_NANOS);
     assertThat(batch.failure().code()).isEqualTo(ErrorCode.UNAVAILABLE);
     assertThat(first.has(own)).isFalse();
-    RecordedAnswer<Done, RequestFailure> any = first.writeBatch(ConsistencyLevel.ANY, own, next);
+    RecordingCallback<Done, RequestFailure> any = first.writeBatch(ConsistencyLevel.ANY, own, next);
     nodes.run(MOMENT_NANOS);
     any.value();
   }
@@ -214,7 +215,7 @@ class BatchLogCopiesTest {
     assertThat(copies() + first.loggedBatches()).isZero();
 
     nodes.dead.add(nodes.peer(3).info.hostId());
-    RecordedAnswer<Done, RequestFailure> hinted = write(ConsistencyLevel.ANY);
+    RecordingCallback<Done, RequestFailure> hinted = write(ConsistencyLevel.ANY);
     nodes.run(MOMENT_NANOS);
     hinted.value();
     assertThat(copies() + first.loggedBatches()).isEqualTo(2);
@@ -244,7 +245,7 @@ class BatchLogCopiesTest {
     nodes.run(TimeUnit.SECONDS.toNanos(30));
     BatchLogTest.startReplay(first);
     nodes.run(3 * SimulatedReplicas.BATCH_AGE_NANOS);
-    RecordedAnswer<ReadResult, RequestFailure> row =
+    RecordingCallback<ReadResult, RequestFailure> row =
         nodes.peer(3).read(third, ConsistencyLevel.ONE);
     nodes.run(MOMENT_NANOS);
     assertThat(row.value().fragment()).hasSizeGreaterThan(100);
@@ -271,7 +272,7 @@ class BatchLogCopiesTest {
     byte[] both = BatchEntry.encode(List.of(nodes.mutation(second), nodes.mutation(third)));
     BatchEntry entry =
         new BatchEntry(new UUID(1, 1), 1, nodes.metadata().epoch(), both, false, null, 1);
-    first.onShard(() -> first.batchLog.store(entry, Answer.ended(() -> {})));
+    first.onShard(() -> first.batchLog.store(entry, Callback.ended(() -> {})));
     nodes.run(MOMENT_NANOS);
     nodes.world.links().cutOneWay("n1", "n3");
     BatchLogTest.startReplay(first);
@@ -290,7 +291,7 @@ class BatchLogCopiesTest {
     byte[] both = BatchEntry.encode(List.of(nodes.mutation(second), nodes.mutation(third)));
     BatchEntry entry =
         new BatchEntry(new UUID(1, 1), 1, nodes.metadata().epoch(), both, false, null, 1);
-    first.onShard(() -> first.batchLog.store(entry, Answer.ended(() -> {})));
+    first.onShard(() -> first.batchLog.store(entry, Callback.ended(() -> {})));
     nodes.run(MOMENT_NANOS);
     nodes.world.links().cutOneWay("n1", "n2");
     nodes.world.links().cutOneWay("n1", "n3");
@@ -307,7 +308,7 @@ class BatchLogCopiesTest {
   /** The node would take the table for a dropped one. */
   @Test
   void aNodeWithOlderMetadataDoesNotReplayABatch() {
-    RecordedAnswer<Done, RequestFailure> replayed = new RecordedAnswer<>();
+    RecordingCallback<Done, RequestFailure> replayed = new RecordingCallback<>();
     byte[] mutation = HintedMutation.decode(first.hint(second)).mutation().bytes();
     long later = nodes.metadata().epoch() + 1;
     first.onShard(

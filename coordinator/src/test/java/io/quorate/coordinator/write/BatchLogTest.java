@@ -6,9 +6,9 @@ import io.quorate.coordinator.SimulatedReplicas;
 import io.quorate.coordinator.SimulatedReplicas.Peer;
 import io.quorate.coordinator.internode.ReplicaRefusal;
 import io.quorate.coordinator.request.RequestFailure;
-import io.quorate.environment.Answer;
+import io.quorate.environment.Callback;
 import io.quorate.environment.Done;
-import io.quorate.environment.simulated.RecordedAnswer;
+import io.quorate.environment.simulated.RecordingCallback;
 import io.quorate.metadata.MetadataChange;
 import io.quorate.metadata.schema.Replication;
 import io.quorate.metadata.schema.TableOptions;
@@ -39,7 +39,7 @@ public class BatchLogTest {
 
   BatchLogTest() throws IOException {}
 
-  private RecordedAnswer<Done, RequestFailure> write(Peer coordinator) {
+  private RecordingCallback<Done, RequestFailure> write(Peer coordinator) {
     return coordinator.writeBatch(ConsistencyLevel.ONE, second, third);
   }
 
@@ -52,7 +52,7 @@ public class BatchLogTest {
   @Test
   void anInterruptedBatchIsCompletedAfterARestart() throws IOException {
     nodes.world.links().cutOneWay("n1", "n3");
-    RecordedAnswer<Done, RequestFailure> batch = write(nodes.peer(1));
+    RecordingCallback<Done, RequestFailure> batch = write(nodes.peer(1));
     nodes.world.runUntil(() -> nodes.peer(2).has(second), SimulatedReplicas.TIMEOUT_NANOS);
     assertThat(batch.isOpen()).isTrue();
     Peer restarted = nodes.peer(1).crashAndStart();
@@ -75,7 +75,7 @@ public class BatchLogTest {
   void aLoggedBatchThatWasNotSentIsCompleted() throws IOException {
     nodes.world.links().cutOneWay("n1", "n2");
     nodes.world.links().cutOneWay("n1", "n3");
-    RecordedAnswer<Done, RequestFailure> batch = write(nodes.peer(1));
+    RecordingCallback<Done, RequestFailure> batch = write(nodes.peer(1));
     nodes.run(MOMENT_NANOS);
     assertThat(nodes.peer(1).loggedBatches()).isEqualTo(1);
     assertThat(batch.isOpen()).isTrue();
@@ -97,7 +97,7 @@ public class BatchLogTest {
     List<Throwable> logged = new ArrayList<>();
     restarted.host.onTaskFailure(logged::add);
     BatchEntry unreadable = new BatchEntry(new UUID(1, 1), 1, 1, new byte[1], false, null, 1);
-    restarted.onShard(() -> restarted.batchLog.store(unreadable, Answer.ended(() -> {})));
+    restarted.onShard(() -> restarted.batchLog.store(unreadable, Callback.ended(() -> {})));
 
     startReplay(restarted);
     nodes.run(3 * SimulatedReplicas.BATCH_AGE_NANOS);
@@ -124,7 +124,7 @@ public class BatchLogTest {
 
   @Test
   void aCompletedBatchIsNotSentAgain() throws IOException {
-    RecordedAnswer<Done, RequestFailure> batch = write(nodes.peer(1));
+    RecordingCallback<Done, RequestFailure> batch = write(nodes.peer(1));
     nodes.run(MOMENT_NANOS);
     batch.value();
     Peer restarted = nodes.peer(1).crashAndStart();
@@ -137,7 +137,7 @@ public class BatchLogTest {
   @Test
   void aLeavingNodeCompletesItsBatches() {
     nodes.world.links().cutOneWay("n1", "n3");
-    RecordedAnswer<Done, RequestFailure> batch = write(nodes.peer(1));
+    RecordingCallback<Done, RequestFailure> batch = write(nodes.peer(1));
     nodes.run(MOMENT_NANOS);
     assertThat(batch.isOpen()).isTrue();
     nodes.world.links().heal();
@@ -173,7 +173,7 @@ public class BatchLogTest {
   @Test
   void aBatchIsRefusedWhenOnePartHasTooFewReplicas() {
     nodes.dead.add(nodes.peer(3).info.hostId());
-    RecordedAnswer<Done, RequestFailure> batch = write(nodes.peer(1));
+    RecordingCallback<Done, RequestFailure> batch = write(nodes.peer(1));
     nodes.run(MOMENT_NANOS);
     assertThat(batch.failure().details()).isInstanceOf(ErrorDetails.Unavailable.class);
     assertThat(nodes.peer(2).has(second)).as("unavailable means that nothing was tried").isFalse();
@@ -183,7 +183,7 @@ public class BatchLogTest {
   @Test
   void aBatchThatLosesAReplicaAfterLoggingIsCompletedLater() {
     Peer coordinator = nodes.peer(1);
-    RecordedAnswer<Done, RequestFailure> batch = write(coordinator);
+    RecordingCallback<Done, RequestFailure> batch = write(coordinator);
     // Logging needs a sync. The replica is marked as down before the sync ends.
     coordinator.onShard(() -> nodes.dead.add(nodes.peer(3).info.hostId()));
     nodes.run(MOMENT_NANOS);
@@ -235,10 +235,10 @@ public class BatchLogTest {
             .finish();
     byte[] both = BatchEntry.encode(List.of(nodes.mutation(second), recent));
     BatchEntry entry = new BatchEntry(new UUID(1, 1), micros, 1, both, false, null, micros);
-    peer.onShard(() -> peer.batchLog.store(entry, Answer.ended(() -> {})));
+    peer.onShard(() -> peer.batchLog.store(entry, Callback.ended(() -> {})));
     nodes.run(TimeUnit.SECONDS.toNanos(ageSeconds));
 
-    RecordedAnswer<BatchLog.Page, ReplicaRefusal> page = new RecordedAnswer<>();
+    RecordingCallback<BatchLog.Page, ReplicaRefusal> page = new RecordingCallback<>();
     peer.onShard(() -> peer.batchLog.read(RangePosition.startOf(Long.MIN_VALUE), page));
     nodes.run(MOMENT_NANOS);
     assertThat(page.value().batches().getFirst().mutations())

@@ -8,7 +8,7 @@ import io.quorate.coordinator.SimulatedReplicas.Peer;
 import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.environment.Done;
 import io.quorate.environment.FileSystem.Operation;
-import io.quorate.environment.simulated.RecordedAnswer;
+import io.quorate.environment.simulated.RecordingCallback;
 import io.quorate.metadata.MetadataChange;
 import io.quorate.metadata.schema.Replication;
 import io.quorate.protocol.ConsistencyLevel;
@@ -41,7 +41,7 @@ class MissedWritesTest {
   void aWriteRefusedByTheLocalReplicaBecomesAHint() throws IOException {
     breakDisk(first);
     first.host.disk().fail(Operation.WRITE, "tables"); // or the refused write would be flushed
-    RecordedAnswer<Done, RequestFailure> write = first.write(KEY, ConsistencyLevel.QUORUM);
+    RecordingCallback<Done, RequestFailure> write = first.write(KEY, ConsistencyLevel.QUORUM);
     nodes.run(MOMENT_NANOS);
     write.value();
     assertThat(first.hinted).containsExactly(first.info.hostId());
@@ -65,7 +65,7 @@ class MissedWritesTest {
     nodes.change(new MetadataChange.TruncateTable(SimulatedReplicas.TABLE_ID));
     second.truncateOnly();
     third.host.pause(2 * SimulatedReplicas.TIMEOUT_NANOS);
-    RecordedAnswer<Done, RequestFailure> write = first.write(KEY, ConsistencyLevel.QUORUM);
+    RecordingCallback<Done, RequestFailure> write = first.write(KEY, ConsistencyLevel.QUORUM);
     second.ring.adopt(nodes.metadata());
     nodes.run(SimulatedReplicas.TIMEOUT_NANOS + MOMENT_NANOS);
     assertThat(write.failure().details()).isInstanceOf(ErrorDetails.WriteTimeout.class);
@@ -76,7 +76,7 @@ class MissedWritesTest {
   @Test
   void aWriteRefusedByAllReplicasLeavesNoHints() {
     nodes.peers.forEach(MissedWritesTest::breakDisk);
-    RecordedAnswer<Done, RequestFailure> write = first.write(KEY, ConsistencyLevel.ONE);
+    RecordingCallback<Done, RequestFailure> write = first.write(KEY, ConsistencyLevel.ONE);
     nodes.run(SimulatedReplicas.TIMEOUT_NANOS + MOMENT_NANOS);
     assertThat(write.failure().details()).isInstanceOf(ErrorDetails.WriteFailure.class);
     assertThat(first.hinted).isEmpty();
@@ -85,7 +85,7 @@ class MissedWritesTest {
   @Test
   void atAnyAHintReplacesAReplicaThatRefuses() {
     nodes.peers.forEach(MissedWritesTest::breakDisk);
-    RecordedAnswer<Done, RequestFailure> write = first.write(KEY, ConsistencyLevel.ANY);
+    RecordingCallback<Done, RequestFailure> write = first.write(KEY, ConsistencyLevel.ANY);
     nodes.run(MOMENT_NANOS);
     write.value();
     assertThat(first.hinted).hasSize(3);
@@ -97,7 +97,7 @@ class MissedWritesTest {
     LeavingOwner row = new LeavingOwner();
     row.isAnnouncedToAll();
     breakDisk(row.second);
-    RecordedAnswer<Done, RequestFailure> write =
+    RecordingCallback<Done, RequestFailure> write =
         row.second.write(LeavingOwner.KEY, ConsistencyLevel.QUORUM);
     row.nodes.run(MOMENT_NANOS);
     write.value();

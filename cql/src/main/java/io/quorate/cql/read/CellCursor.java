@@ -4,7 +4,7 @@ import io.quorate.coordinator.request.PartitionRead;
 import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.cql.request.Permissions;
 import io.quorate.cql.request.RequestException;
-import io.quorate.environment.Answer;
+import io.quorate.environment.Callback;
 import io.quorate.metadata.roles.Permission;
 import io.quorate.metadata.schema.ColumnMetadata;
 import io.quorate.sstable.row.FragmentReader;
@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * Reads one row {@code WITH cell_paging}. Each page has the row again, with the next of its cells.
  * The row key of the {@link PagingState} is the key of the next cell.
  */
-final class CellCursor extends SelectCursor implements Answer<ReadResult, RequestFailure> {
+final class CellCursor extends SelectCursor implements Callback<ReadResult, RequestFailure> {
   private final PartitionKey key;
   private final byte[] rowKey;
   private final byte[] fromCell;

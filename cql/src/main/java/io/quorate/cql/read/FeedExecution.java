@@ -12,7 +12,7 @@ import io.quorate.cql.request.ExecutionContext;
 import io.quorate.cql.request.RequestException;
 import io.quorate.cql.request.ValueSlot;
 import io.quorate.cql.request.Work;
-import io.quorate.environment.Answer;
+import io.quorate.environment.Callback;
 import io.quorate.metadata.schema.ColumnMetadata;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.ErrorCode;
@@ -118,7 +118,7 @@ final class FeedExecution {
                 .readChanges(
                     wanted,
                     context.request(ConsistencyLevel.LOCAL_QUORUM, deadlineNanos),
-                    Answer.of(write, failure -> answer.accept(failure.response())));
+                    Callback.of(write, failure -> answer.accept(failure.response())));
     Errors.answering(
         answer,
         () ->

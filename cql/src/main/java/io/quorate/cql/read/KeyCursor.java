@@ -7,7 +7,7 @@ import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.cql.request.ExecutionContext;
 import io.quorate.cql.where.ClusteringRestriction;
 import io.quorate.cql.where.ClusteringSlices;
-import io.quorate.environment.Answer;
+import io.quorate.environment.Callback;
 import io.quorate.protocol.types.RowKey;
 import io.quorate.sstable.row.FragmentMerger;
 import io.quorate.sstable.row.FragmentReader;
@@ -22,7 +22,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Reads the partitions of certain keys, one after the other. */
-final class KeyCursor extends SelectCursor implements Answer<ReadResult, RequestFailure> {
+final class KeyCursor extends SelectCursor implements Callback<ReadResult, RequestFailure> {
   /** The slice for the only row of a partition in a table without clustering columns. */
   private static final List<Slice> ONLY_ROW = List.of(Slice.ofRow(RowKey.onlyRow()));
 
@@ -117,7 +117,7 @@ final class KeyCursor extends SelectCursor implements Answer<ReadResult, Request
                 CHUNK_ROWS),
             searches,
             execution.request(),
-            Answer.of(rows -> succeeded(rowsOf(key, rows)), this::failed));
+            Callback.of(rows -> succeeded(rowsOf(key, rows)), this::failed));
   }
 
   /** Returns the rows of one partition. The range may have others with the same token. */

@@ -4,7 +4,7 @@ import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.coordinator.request.RowCompletion;
 import io.quorate.cql.expression.RowSource;
 import io.quorate.cql.request.ExecutionContext;
-import io.quorate.environment.Answer;
+import io.quorate.environment.Callback;
 import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.sstable.row.PartitionRows;
 import io.quorate.sstable.row.ReadResult;
@@ -92,8 +92,8 @@ final class LargeRows {
   }
 
   private void read(RowCompletion row) {
-    Answer<ReadResult, RequestFailure> answer =
-        Answer.of(part -> add(row, part), execution::failed);
+    Callback<ReadResult, RequestFailure> answer =
+        Callback.of(part -> add(row, part), execution::failed);
     execution.pauseOnShard(
         row.sizeBytes(),
         () -> context.coordinator().read(row.nextPart(), execution.request(), answer));

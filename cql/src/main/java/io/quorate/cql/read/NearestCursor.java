@@ -7,7 +7,7 @@ import io.quorate.coordinator.request.PartitionRead;
 import io.quorate.coordinator.request.RangeRead;
 import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.cql.where.ClusteringSlices;
-import io.quorate.environment.Answer;
+import io.quorate.environment.Callback;
 import io.quorate.sstable.index.Candidates;
 import io.quorate.sstable.index.WantedRows;
 import io.quorate.sstable.row.PartitionRows;
@@ -113,8 +113,8 @@ final class NearestCursor extends SelectCursor {
   }
 
   /** Returns an answer whose value the next step takes. */
-  private <T> Answer<T, RequestFailure> then(Consumer<T> next) {
-    return Answer.of(value -> continueWith(() -> next.accept(value)), execution::failed);
+  private <T> Callback<T, RequestFailure> then(Consumer<T> next) {
+    return Callback.of(value -> continueWith(() -> next.accept(value)), execution::failed);
   }
 
   private ReadLimits limits(List<Slice> wanted, int rows) {
@@ -294,7 +294,7 @@ final class NearestCursor extends SelectCursor {
           .read(
               new PartitionRead(plan.table(), row.token(), row.key(), limits),
               execution.request(),
-              Answer.of(take, execution::failed));
+              Callback.of(take, execution::failed));
     }
   }
 

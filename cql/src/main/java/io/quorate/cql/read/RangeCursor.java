@@ -6,7 +6,7 @@ import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.cql.request.ExecutionContext;
 import io.quorate.cql.where.ClusteringSlices;
 import io.quorate.cql.where.Restrictions;
-import io.quorate.environment.Answer;
+import io.quorate.environment.Callback;
 import io.quorate.sstable.row.PartitionRows;
 import io.quorate.sstable.row.RangePosition;
 import io.quorate.sstable.row.ReadLimits;
@@ -17,7 +17,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Reads the partitions of a token range, in the order of the ring. */
-final class RangeCursor extends SelectCursor implements Answer<RangeRows, RequestFailure> {
+final class RangeCursor extends SelectCursor implements Callback<RangeRows, RequestFailure> {
   /** The start of the next read; null at the end of the range. */
   private @Nullable RangePosition from;
 

@@ -3,7 +3,7 @@ package io.quorate.cql.read;
 import io.quorate.coordinator.request.Coordinator.RangeRows;
 import io.quorate.coordinator.request.RangeRead;
 import io.quorate.coordinator.request.RequestFailure;
-import io.quorate.environment.Answer;
+import io.quorate.environment.Callback;
 import io.quorate.sstable.row.RangePosition;
 import java.util.ArrayDeque;
 import org.jspecify.annotations.Nullable;
@@ -52,7 +52,7 @@ final class ReadAhead {
    *
    * @param rest its limit of rows is ignored
    */
-  void read(RangeRead rest, Answer<RangeRows, RequestFailure> answer) {
+  void read(RangeRead rest, Callback<RangeRows, RequestFailure> answer) {
     long first = rest.from().token();
     Segment current;
     if (ahead.isEmpty()) {
@@ -69,7 +69,7 @@ final class ReadAhead {
       last = ahead.getLast().read.lastToken();
     }
     current.passTo(
-        Answer.of(rows -> answer.succeeded(received(current.read, rows, rest)), answer::failed));
+        Callback.of(rows -> answer.succeeded(received(current.read, rows, rest)), answer::failed));
   }
 
   private long lastOfSegment(long first, RangeRead rest) {
@@ -100,9 +100,9 @@ final class ReadAhead {
   }
 
   /** One read, whose answer may arrive before the scan needs it. */
-  private final class Segment implements Answer<RangeRows, RequestFailure> {
+  private final class Segment implements Callback<RangeRows, RequestFailure> {
     final RangeRead read;
-    private @Nullable Answer<RangeRows, RequestFailure> taker;
+    private @Nullable Callback<RangeRows, RequestFailure> taker;
     private @Nullable RangeRows rows;
     private @Nullable RequestFailure failure;
 
@@ -117,7 +117,7 @@ final class ReadAhead {
       execution.context.coordinator().readRange(read, execution.request(), this);
     }
 
-    void passTo(Answer<RangeRows, RequestFailure> answer) {
+    void passTo(Callback<RangeRows, RequestFailure> answer) {
       if (rows != null) {
         execution.rows.hold(-rows.sizeBytes());
         answer.succeeded(rows);

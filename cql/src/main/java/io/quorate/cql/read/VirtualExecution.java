@@ -9,7 +9,7 @@ import io.quorate.cql.request.Work;
 import io.quorate.cql.system.VirtualTable;
 import io.quorate.cql.where.ClusteringSlices;
 import io.quorate.cql.where.RowFilter;
-import io.quorate.environment.Answer;
+import io.quorate.environment.Callback;
 import io.quorate.metadata.schema.ColumnMetadata;
 import io.quorate.protocol.Response;
 import io.quorate.protocol.types.ByteSink;
@@ -121,7 +121,7 @@ final class VirtualExecution {
       table.find(
           key,
           deadlineNanos,
-          Answer.of(
+          Callback.of(
               rows -> select.accept(() -> rows), failure -> answer.accept(failure.response())));
     } else {
       table.rows(named.wanted(), () -> context.work().expects(ROW_STEPS), select);

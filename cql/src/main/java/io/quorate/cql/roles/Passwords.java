@@ -2,7 +2,7 @@ package io.quorate.cql.roles;
 
 import at.favre.lib.crypto.bcrypt.BCrypt;
 import at.favre.lib.crypto.bcrypt.LongPasswordStrategies;
-import io.quorate.environment.Answer;
+import io.quorate.environment.Callback;
 import io.quorate.environment.Randomness;
 import io.quorate.environment.Shard;
 import io.quorate.environment.Shards;
@@ -90,7 +90,7 @@ public final class Passwords {
    *
    * @param answer called on this shard. It fails if the queue is full
    */
-  public void hash(String password, Answer<String, String> answer) {
+  public void hash(String password, Callback<String, String> answer) {
     byte[] bytes = password.getBytes(StandardCharsets.UTF_8);
     run(
         () -> {
@@ -106,7 +106,7 @@ public final class Passwords {
    * @param hash empty if there is none; then no password is right
    * @param answer called on this shard. It fails if the queue is full
    */
-  public void verify(String password, String hash, Answer<Boolean, String> answer) {
+  public void verify(String password, String hash, Callback<Boolean, String> answer) {
     byte[] given = password.getBytes(StandardCharsets.UTF_8);
     byte[] stored = (hash.isEmpty() ? NO_HASH : hash).getBytes(StandardCharsets.US_ASCII);
     // Cassandra accepts longer passwords, and its hashes are those of their first bytes.
@@ -115,7 +115,7 @@ public final class Passwords {
     run(() -> verifier.verify(given, stored).verified && !hash.isEmpty(), answer);
   }
 
-  private <T> void run(Supplier<T> work, Answer<T, String> answer) {
+  private <T> void run(Supplier<T> work, Callback<T, String> answer) {
     if (waiting.incrementAndGet() > MAX_WAITING) {
       waiting.decrementAndGet();
       answer.failed("This node has too many passwords to check. Try again");

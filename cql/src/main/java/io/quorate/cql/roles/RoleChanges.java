@@ -9,7 +9,7 @@ import io.quorate.cql.request.ClientState;
 import io.quorate.cql.request.Errors;
 import io.quorate.cql.request.RequestException;
 import io.quorate.cql.request.Schema;
-import io.quorate.environment.Answer;
+import io.quorate.environment.Callback;
 import io.quorate.environment.Clock;
 import io.quorate.environment.Randomness;
 import io.quorate.metadata.ChangeOutcome;
@@ -151,8 +151,8 @@ public final class RoleChanges {
     }
 
     private void hash(Password password) {
-      Answer<String, String> hashed =
-          Answer.of(
+      Callback<String, String> hashed =
+          Callback.of(
               hash -> {
                 passwordHash = hash;
                 propose();
@@ -181,7 +181,7 @@ public final class RoleChanges {
             cluster.change(
                 planned.change(),
                 deadlineNanos,
-                Answer.of(outcome -> proposed(outcome, planned.warnings()), this::failed));
+                Callback.of(outcome -> proposed(outcome, planned.warnings()), this::failed));
           });
     }
 
@@ -191,7 +191,8 @@ public final class RoleChanges {
           generated.clear();
         }
         cluster.awaitAdoption(
-            deadlineNanos, Answer.of(down -> answer.accept(result(warnings, down)), this::failed));
+            deadlineNanos,
+            Callback.of(down -> answer.accept(result(warnings, down)), this::failed));
       } else if (clock.nanos() - deadlineNanos < 0) {
         propose();
       } else {

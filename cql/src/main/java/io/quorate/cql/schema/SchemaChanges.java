@@ -9,7 +9,7 @@ import io.quorate.cql.request.ExecutionContext;
 import io.quorate.cql.request.RequestException;
 import io.quorate.cql.request.ResponseReceiver;
 import io.quorate.cql.request.Schema;
-import io.quorate.environment.Answer;
+import io.quorate.environment.Callback;
 import io.quorate.environment.Clock;
 import io.quorate.environment.Randomness;
 import io.quorate.metadata.ChangeOutcome;
@@ -102,7 +102,7 @@ public final class SchemaChanges {
     cluster.change(
         MetadataChange.by(access.name(), planned.change()),
         deadlineNanos,
-        new Answer<ChangeOutcome, RequestFailure>() {
+        new Callback<ChangeOutcome, RequestFailure>() {
           @Override
           public void succeeded(ChangeOutcome outcome) {
             switch (outcome) {
@@ -159,7 +159,7 @@ public final class SchemaChanges {
     long now = clock.nanos();
     cluster.catchUp(
         creates ? now + Math.min(deadlineNanos - now, CREATE_PATIENCE_NANOS) : deadlineNanos,
-        Answer.of(
+        Callback.of(
             then,
             failure ->
                 answer.accept(

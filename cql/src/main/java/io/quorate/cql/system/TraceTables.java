@@ -5,7 +5,7 @@ import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.coordinator.request.Traces;
 import io.quorate.coordinator.tracing.TraceIds;
 import io.quorate.coordinator.tracing.TraceRecord;
-import io.quorate.environment.Answer;
+import io.quorate.environment.Callback;
 import io.quorate.environment.Done;
 import io.quorate.environment.TimeUuid;
 import io.quorate.metadata.NodeInfo;
@@ -64,7 +64,7 @@ final class TraceTables {
       byte[] key,
       long deadlineNanos,
       VirtualTable.Rows rows,
-      Answer<Done, RequestFailure> answer,
+      Callback<Done, RequestFailure> answer,
       BiConsumer<TraceRecord, VirtualTable.Rows> fill) {
     if (key.length != UUID_BYTES) {
       answer.succeeded(Done.DONE); // an empty value is no id
@@ -73,7 +73,7 @@ final class TraceTables {
     traces.find(
         new UUID(BigEndian.readLong(key, 0), BigEndian.readLong(key, Long.BYTES)),
         deadlineNanos,
-        Answer.of(
+        Callback.of(
             found -> {
               found.ifPresent(trace -> fill.accept(trace, rows));
               answer.succeeded(Done.DONE);

@@ -1,7 +1,7 @@
 package io.quorate.cql.system;
 
 import io.quorate.coordinator.request.RequestFailure;
-import io.quorate.environment.Answer;
+import io.quorate.environment.Callback;
 import io.quorate.environment.Done;
 import io.quorate.metadata.roles.Access;
 import io.quorate.metadata.roles.Permission;
@@ -44,7 +44,7 @@ public final class VirtualTable {
      * @param found takes the rows
      * @param answer called on this shard when {@code found} has all rows
      */
-    void find(byte[] key, long deadlineNanos, Rows found, Answer<Done, RequestFailure> answer);
+    void find(byte[] key, long deadlineNanos, Rows found, Callback<Done, RequestFailure> answer);
   }
 
   /** The values of a row, in the order of the table's columns. */
@@ -255,10 +255,13 @@ public final class VirtualTable {
    * @param key value of the partition key
    * @param answer called on this shard, possibly before the call returns
    */
-  public void find(byte[] key, long deadlineNanos, Answer<List<Row>, RequestFailure> answer) {
+  public void find(byte[] key, long deadlineNanos, Callback<List<Row>, RequestFailure> answer) {
     Finder nodes = Objects.requireNonNull(finder, "every node has the same rows");
     Rows found = new Rows(metadata, (first, second) -> true);
     nodes.find(
-        key, deadlineNanos, found, Answer.of(done -> answer.succeeded(found.rows), answer::failed));
+        key,
+        deadlineNanos,
+        found,
+        Callback.of(done -> answer.succeeded(found.rows), answer::failed));
   }
 }

@@ -10,7 +10,7 @@ import io.quorate.cql.request.ExecutionContext;
 import io.quorate.cql.request.RequestException;
 import io.quorate.cql.request.Work;
 import io.quorate.cql.where.ClusteringSlices;
-import io.quorate.environment.Answer;
+import io.quorate.environment.Callback;
 import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.Response;
@@ -38,7 +38,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Owned by the shard of the request. The coordinator may answer before the call returns, and
  * {@link #advance} turns this recursion into a loop.
  */
-final class ReadBeforeWrite implements Answer<ReadResult, RequestFailure> {
+final class ReadBeforeWrite implements Callback<ReadResult, RequestFailure> {
   private final Iterator<BoundModification> parts;
   private final Work work;
   private final long deadlineNanos;

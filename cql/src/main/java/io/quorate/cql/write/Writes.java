@@ -7,7 +7,7 @@ import io.quorate.cql.request.RequestException;
 import io.quorate.cql.request.RequestKind;
 import io.quorate.cql.request.ResponseReceiver;
 import io.quorate.cql.request.Timeouts;
-import io.quorate.environment.Answer;
+import io.quorate.environment.Callback;
 import io.quorate.environment.Done;
 import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.protocol.ConsistencyLevel;
@@ -189,7 +189,7 @@ public final class Writes {
     return context.shedsLoad(mutations.getFirst().table(), only);
   }
 
-  private record WriteAnswer(Consumer<Response> answer) implements Answer<Done, RequestFailure> {
+  private record WriteAnswer(Consumer<Response> answer) implements Callback<Done, RequestFailure> {
     @Override
     public void succeeded(Done done) {
       answer.accept(Response.VoidResult.INSTANCE);

@@ -14,8 +14,8 @@
  *   <li>{@link io.quorate.environment.simulated.SimulatedMessaging} and {@link
  *       io.quorate.environment.simulated.SimulatedNetwork}: messages and byte streams over these
  *       links.
- *   <li>{@link io.quorate.environment.simulated.RecordedAnswer}: keeps the answer that a test waits
- *       for.
+ *   <li>{@link io.quorate.environment.simulated.RecordingCallback}: keeps the answer that a test
+ *       waits for.
  *   <li>{@link io.quorate.environment.simulated.Seeds}: the seeds that a randomized test runs.
  * </ul>
  *

@@ -2,7 +2,7 @@ package io.quorate.node.access;
 
 import io.quorate.coordinator.request.MetadataRing;
 import io.quorate.cql.roles.Passwords;
-import io.quorate.environment.Answer;
+import io.quorate.environment.Callback;
 import io.quorate.environment.Environment;
 import io.quorate.environment.LogLimit;
 import io.quorate.environment.Shard;
@@ -143,7 +143,7 @@ public final class Authenticator {
     passwords.verify(
         password,
         hash,
-        Answer.of(
+        Callback.of(
             isRight -> {
               Role now = roles().named(name);
               if (isRight && now != null && now.credentials().passwordHash().equals(hash)) {

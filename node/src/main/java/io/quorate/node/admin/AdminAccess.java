@@ -1,6 +1,6 @@
 package io.quorate.node.admin;
 
-import io.quorate.environment.Answer;
+import io.quorate.environment.Callback;
 import io.quorate.environment.Network.Connection;
 import io.quorate.metadata.roles.Access;
 import io.quorate.metadata.roles.Login;
@@ -85,7 +85,7 @@ final class AdminAccess {
       String action,
       Consumer<String> permitted,
       Consumer<Reply> refused) {
-    Answer<String, Reply> answer = Answer.of(permitted, refused);
+    Callback<String, Reply> answer = Callback.of(permitted, refused);
     if (authenticator == null) {
       answer.succeeded("");
       return;
@@ -147,7 +147,7 @@ final class AdminAccess {
       Permission needed,
       InetSocketAddress from,
       String action,
-      Answer<String, Reply> answer) {
+      Callback<String, Reply> answer) {
     String refusal = login.refusal(roles);
     if (refusal == null) {
       Access access = login.access(roles);

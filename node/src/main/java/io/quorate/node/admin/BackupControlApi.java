@@ -1,8 +1,8 @@
 package io.quorate.node.admin;
 
 import io.quorate.cql.request.BackdatedWrites;
-import io.quorate.environment.Answer;
 import io.quorate.environment.Bucket;
+import io.quorate.environment.Callback;
 import io.quorate.environment.Done;
 import io.quorate.metadata.BackupOrder;
 import io.quorate.metadata.BackupSchedule;
@@ -91,13 +91,13 @@ final class BackupControlApi {
                     : backdatedWrites.leastSince(table.id(), sinceMicros))));
   }
 
-  static <T> Answer<T, String> answering(Consumer<Reply> reply, Function<T, Object> body) {
-    return Answer.of(
+  static <T> Callback<T, String> answering(Consumer<Reply> reply, Function<T, Object> body) {
+    return Callback.of(
         value -> reply.accept(Reply.json(body.apply(value))),
         why -> reply.accept(Reply.error(409, why)));
   }
 
-  private Answer<Done, String> withStatus(Consumer<Reply> reply) {
+  private Callback<Done, String> withStatus(Consumer<Reply> reply) {
     return answering(reply, done -> backups.status());
   }
 

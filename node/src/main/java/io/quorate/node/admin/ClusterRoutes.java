@@ -4,7 +4,7 @@ import io.netty.buffer.ByteBuf;
 import io.quorate.coordinator.internode.Internode;
 import io.quorate.coordinator.internode.ReplicaRefusal;
 import io.quorate.coordinator.internode.Verb;
-import io.quorate.environment.Answer;
+import io.quorate.environment.Callback;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.metadata.roles.Access;
 import io.quorate.node.admin.AdminServer.Reply;
@@ -120,7 +120,7 @@ final class ClusterRoutes {
             (from, epoch, deadline, question, reply) ->
                 answer(
                     question,
-                    Answer.<String, String>of(body -> send(reply, body), reply::failed)
+                    Callback.<String, String>of(body -> send(reply, body), reply::failed)
                         .on(node.shard())));
   }
 
@@ -252,7 +252,7 @@ final class ClusterRoutes {
   }
 
   /** Runs a route of this node. Called on a shard. The answer may come on any thread. */
-  private void answer(Question question, Answer<String, String> answer) {
+  private void answer(Question question, Callback<String, String> answer) {
     Route route = routes.get(question.route());
     if (route == null) {
       answer.failed("route " + question.route() + " is unknown to this version");
@@ -282,7 +282,7 @@ final class ClusterRoutes {
   }
 
   /** Asks a node. Called on the first shard. The answer may come on any thread, or never. */
-  private void ask(NodeInfo to, Question question, Answer<String, String> answer) {
+  private void ask(NodeInfo to, Question question, Callback<String, String> answer) {
     if (to.hostId().equals(node.hostId())) {
       answer(question, answer);
       return;
@@ -295,7 +295,7 @@ final class ClusterRoutes {
             node.internode().epoch(),
             node.clock().nanos() + PATIENCE_NANOS + node.internode().peers().roundTripNanos(to),
             ClusterRoutes::text,
-            Answer.of(
+            Callback.of(
                 answer::succeeded,
                 refusal -> {
                   if (!refusal.equals(ReplicaRefusal.NO_ANSWER)) {
@@ -438,8 +438,8 @@ final class ClusterRoutes {
     private void await(NodeInfo next) {
       awaited.add(next.hostId());
       Question question = new Question(topic.name, merge.nextParameters(), role);
-      Answer<String, String> answer =
-          Answer.of(
+      Callback<String, String> answer =
+          Callback.of(
               body -> thread.execute(() -> heard(next, () -> add(next, body))),
               why -> thread.execute(() -> heard(next, () -> refused(next, why))));
       long patienceNanos =

@@ -1,6 +1,6 @@
 package io.quorate.node.admin;
 
-import io.quorate.environment.Answer;
+import io.quorate.environment.Callback;
 import io.quorate.environment.FileFailure;
 import io.quorate.environment.encrypted.MasterKeys;
 import io.quorate.metadata.BackupState;
@@ -202,7 +202,7 @@ final class EncryptionApi {
   private StartedTasks rewrite() {
     List<StorageTask> tasks =
         node.engine().tableIds().stream()
-            .map(id -> node.engine().maintenance().encrypt(id, Answer.ended(() -> {})))
+            .map(id -> node.engine().maintenance().encrypt(id, Callback.ended(() -> {})))
             .toList();
     return new StartedTasks(tasks.size(), ids(tasks));
   }

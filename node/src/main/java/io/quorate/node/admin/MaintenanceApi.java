@@ -1,7 +1,7 @@
 package io.quorate.node.admin;
 
 import io.quorate.coordinator.repair.TableRepair;
-import io.quorate.environment.Answer;
+import io.quorate.environment.Callback;
 import io.quorate.environment.FileFailure;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.NodeInfo;
@@ -77,20 +77,20 @@ final class MaintenanceApi {
 
     server.post(
         "/v1/compact",
-        each((table, ended) -> maintenance().compact(table.id(), Answer.ended(ended))));
+        each((table, ended) -> maintenance().compact(table.id(), Callback.ended(ended))));
     server.post(
         "/v1/scrub",
-        each((table, ended) -> maintenance().scrub(table.id(), Answer.ended(ended))));
+        each((table, ended) -> maintenance().scrub(table.id(), Callback.ended(ended))));
     server.post(
         "/v1/verify",
-        each((table, ended) -> maintenance().verify(table.id(), Answer.ended(ended))));
+        each((table, ended) -> maintenance().verify(table.id(), Callback.ended(ended))));
     server.post(
         "/v1/upgradesstables",
-        each((table, ended) -> maintenance().upgrade(table.id(), Answer.ended(ended))));
+        each((table, ended) -> maintenance().upgrade(table.id(), Callback.ended(ended))));
     server.post("/v1/cleanup", this::cleanup);
     server.post(
         "/v1/upgradesstables/all",
-        each((table, ended) -> maintenance().upgradeAll(table.id(), Answer.ended(ended))));
+        each((table, ended) -> maintenance().upgradeAll(table.id(), Callback.ended(ended))));
     server.post("/v1/repair", this::repair);
     server.post("/v1/repair/part", this::repair);
   }
@@ -104,13 +104,13 @@ final class MaintenanceApi {
           ClusterMetadata settled = node.metadata();
           AdminServer.Route route =
               each((table, ended) ->
-                  maintenance().cleanup(table.id(), kept(settled, table), Answer.ended(ended)));
+                  maintenance().cleanup(table.id(), kept(settled, table), Callback.ended(ended)));
           Runnable begin =
               () -> LaterSteps.durable(node, reply, () -> route.handle(request, reply));
           if (settled.backups().running() == null) {
             begin.run();
           } else { // a flush ends after an earlier cut has retained its rows
-            node.engine().flushAll(Answer.ended(() -> node.shard().execute(begin)));
+            node.engine().flushAll(Callback.ended(() -> node.shard().execute(begin)));
           }
         });
   }

@@ -1,6 +1,6 @@
 package io.quorate.node.admin;
 
-import io.quorate.environment.Answer;
+import io.quorate.environment.Callback;
 import io.quorate.environment.Endpoint;
 import io.quorate.metadata.ChangeOutcome;
 import io.quorate.metadata.ClusterMetadata;
@@ -406,7 +406,7 @@ final class OwnershipApi {
         .change(
             change,
             node.clock().nanos() + patienceNanos,
-            Answer.of(
+            Callback.of(
                 outcome -> {
                   reply.accept(
                       switch (outcome) {

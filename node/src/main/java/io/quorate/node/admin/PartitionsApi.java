@@ -2,7 +2,7 @@ package io.quorate.node.admin;
 
 import io.quorate.coordinator.paxos.SerialService;
 import io.quorate.cql.system.OutlierText;
-import io.quorate.environment.Answer;
+import io.quorate.environment.Callback;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.roles.Access;
 import io.quorate.metadata.schema.TableMetadata;
@@ -83,7 +83,7 @@ final class PartitionsApi {
     TransactionStatus.ask(
         node,
         serial,
-        Answer.of(
+        Callback.of(
             status -> reply.accept(Reply.json(status.describe(request.viewer(node)))),
             why -> reply.accept(Reply.error(503, why))));
   }

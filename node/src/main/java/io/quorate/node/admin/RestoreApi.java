@@ -1,6 +1,6 @@
 package io.quorate.node.admin;
 
-import io.quorate.environment.Answer;
+import io.quorate.environment.Callback;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.RestoreOrder;
 import io.quorate.metadata.RestoreOrder.PresentRows;
@@ -118,7 +118,7 @@ final class RestoreApi {
         request.parameter("as_table"));
   }
 
-  private static Answer<RestoreStatus, String> answer(Consumer<Reply> reply) {
+  private static Callback<RestoreStatus, String> answer(Consumer<Reply> reply) {
     return BackupControlApi.answering(reply, status -> status);
   }
 

@@ -2,7 +2,7 @@ package io.quorate.node.admin;
 
 import io.quorate.coordinator.RingCoordinator;
 import io.quorate.cql.system.SettingsTable.Setting;
-import io.quorate.environment.Answer;
+import io.quorate.environment.Callback;
 import io.quorate.metadata.ChangeOutcome;
 import io.quorate.metadata.MetadataChange.ChangeSetting;
 import io.quorate.metadata.NodeInfo;
@@ -63,7 +63,7 @@ final class SettingsApi {
         .change(
             new ChangeSetting(key, text == null ? null : node.settings().checked(key, text)),
             node.clock().nanos() + node.ring().patienceNanos(PATIENCE_NANOS),
-            Answer.of(
+            Callback.of(
                 outcome -> {
                   if (outcome instanceof ChangeOutcome.Invalid invalid) {
                     reply.accept(Reply.error(409, invalid.message()));
@@ -82,7 +82,7 @@ final class SettingsApi {
   private void awaitNodes(String key, Consumer<Reply> reply) {
     coordinator.awaitAdoption(
         node.clock().nanos() + node.ring().patienceNanos(PATIENCE_NANOS),
-        Answer.of(
+        Callback.of(
             down -> reply.accept(changed(key, down.isEmpty() ? null : later(down))),
             failure -> reply.accept(changed(key, failure.message()))));
   }

@@ -1,6 +1,6 @@
 package io.quorate.node.admin;
 
-import io.quorate.environment.Answer;
+import io.quorate.environment.Callback;
 import io.quorate.environment.FileFailure;
 import io.quorate.environment.Shard;
 import io.quorate.node.admin.AdminServer.Reply;
@@ -114,9 +114,9 @@ final class SnapshotApi {
   }
 
   /** Returns a receiver that replies with the result, or with the reason of a failure. */
-  static <T> Answer<T, IOException> answering(Consumer<Reply> reply, Function<T, Object> body) {
+  static <T> Callback<T, IOException> answering(Consumer<Reply> reply, Function<T, Object> body) {
 
-    return Answer.of(
+    return Callback.of(
         value -> reply.accept(Reply.json(body.apply(value))),
         why -> reply.accept(Reply.error(500, FileFailure.describe(why))));
   }
@@ -206,7 +206,7 @@ final class SnapshotApi {
   }
 
   private interface LongWork<T> {
-    StorageTask begin(Answer<T, IOException> answer);
+    StorageTask begin(Callback<T, IOException> answer);
   }
 
   /** Starts a task. Replies when it is over, or at once with its ID. */
@@ -216,7 +216,7 @@ final class SnapshotApi {
       return;
     }
     // The result is available from the task.
-    reply.accept(started(work.begin(Answer.ended(() -> {}))));
+    reply.accept(started(work.begin(Callback.ended(() -> {}))));
   }
 
   /** Returns the reply with the ID of a task that has begun. */

@@ -1,7 +1,7 @@
 package io.quorate.node.admin;
 
 import io.quorate.cql.schema.Descriptions;
-import io.quorate.environment.Answer;
+import io.quorate.environment.Callback;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.metadata.codec.MetadataCodec;
@@ -214,7 +214,7 @@ final class TablesApi {
       node.engine()
           .flush(
               table.id(),
-              Answer.of(
+              Callback.of(
                   done -> oneEnded.run(),
                   failure -> {
                     synchronized (failures) {

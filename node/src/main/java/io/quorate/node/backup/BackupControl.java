@@ -1,6 +1,6 @@
 package io.quorate.node.backup;
 
-import io.quorate.environment.Answer;
+import io.quorate.environment.Callback;
 import io.quorate.environment.CorruptFileException;
 import io.quorate.environment.Done;
 import io.quorate.environment.FileFailure;
@@ -103,14 +103,14 @@ public final class BackupControl {
   }
 
   /** Runs a command with the latest state. */
-  private void withState(Answer<?, String> answer, Consumer<BackupState> command) {
+  private void withState(Callback<?, String> answer, Consumer<BackupState> command) {
     start(
         node.catchUp()
             .run(() -> command.accept(node.metadata().backups()))
             .ifFailed(why -> answer.failed("the metadata ring does not answer: " + why)));
   }
 
-  private void propose(BackupChange change, Answer<Done, String> answer) {
+  private void propose(BackupChange change, Callback<Done, String> answer) {
     Function<ChangeOutcome, Procedure> check =
         outcome ->
             switch (outcome) {
@@ -133,7 +133,7 @@ public final class BackupControl {
   // ---- changes of the metadata ----
 
   /** Begins a backup, unless it is running already. */
-  public void begin(BackupOrder order, Answer<Done, String> answer) {
+  public void begin(BackupOrder order, Callback<Done, String> answer) {
     withState(
         answer,
         state -> {
@@ -145,7 +145,7 @@ public final class BackupControl {
         });
   }
 
-  public void cancel(Answer<Done, String> answer) {
+  public void cancel(Callback<Done, String> answer) {
     withState(
         answer,
         state -> {
@@ -160,7 +160,7 @@ public final class BackupControl {
   /**
    * @param isForced true to delete even the last complete backup, or one that a command reads
    */
-  public void delete(String name, boolean isForced, Answer<Done, String> answer) {
+  public void delete(String name, boolean isForced, Callback<Done, String> answer) {
     withState(
         answer,
         state -> {
@@ -180,7 +180,7 @@ public final class BackupControl {
    * Takes or renews a {@linkplain BackupState.Lease lease} of a backup. Does nothing for the export
    * of a snapshot, or in the folder of another cluster: this cluster deletes neither.
    */
-  public void takeLease(Exports place, String name, UUID reader, Answer<Done, String> answer) {
+  public void takeLease(Exports place, String name, UUID reader, Callback<Done, String> answer) {
     BackupFolder folder = new BackupFolder(place.store(), place.folder());
     inBackground(
         answer::failed,
@@ -196,21 +196,21 @@ public final class BackupControl {
         });
   }
 
-  public void endLease(UUID reader, Answer<Done, String> answer) {
+  public void endLease(UUID reader, Callback<Done, String> answer) {
     propose(new BackupChange.EndLease(reader), answer);
   }
 
-  public void schedule(BackupSchedule schedule, Answer<Done, String> answer) {
+  public void schedule(BackupSchedule schedule, Callback<Done, String> answer) {
     propose(new BackupChange.Schedule(schedule, node.checkedClock().wallMillis() / 1_000), answer);
   }
 
   /** Records that a drill has restored a backup. */
-  public void drilled(Answer<Done, String> answer) {
+  public void drilled(Callback<Done, String> answer) {
     propose(new BackupChange.Drilled(node.checkedClock().wallMillis()), answer);
   }
 
   /** Makes this cluster the owner of its folder, and of the backups in it. */
-  public void takeOver(Answer<Done, String> answer) {
+  public void takeOver(Callback<Done, String> answer) {
     withState(
         answer,
         state -> {
@@ -271,7 +271,7 @@ public final class BackupControl {
   // ---- reading the store ----
 
   /** Lists the backups in a folder, oldest first. That of another cluster needs no metadata. */
-  public void list(Exports place, Answer<List<ListedBackup>, String> answer) {
+  public void list(Exports place, Callback<List<ListedBackup>, String> answer) {
     inBackground(
         answer::failed,
         () -> answer.succeeded(list(new BackupFolder(place.store(), place.folder()))));
@@ -314,7 +314,7 @@ public final class BackupControl {
         backup.bytes());
   }
 
-  public void manifest(Exports place, String name, Answer<BackupManifest, String> answer) {
+  public void manifest(Exports place, String name, Callback<BackupManifest, String> answer) {
     BackupFolder folder = new BackupFolder(place.store(), place.folder());
     inBackground(answer::failed, () -> answer.succeeded(folder.manifest(find(folder, name))));
   }
@@ -408,7 +408,7 @@ public final class BackupControl {
     private void mark(BackupCheck check, List<Long> numbers, Procedure.Blocking then) {
       propose(
           new BackupChange.MarkDamaged(numbers),
-          Answer.of(
+          Callback.of(
               done -> onThread(then),
               why -> fail(check.problems().getFirst() + "; this cannot be recorded: " + why)));
     }

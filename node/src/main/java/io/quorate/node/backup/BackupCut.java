@@ -6,7 +6,7 @@ import static io.quorate.node.core.Procedure.steps;
 
 import io.quorate.coordinator.internode.ReplicaRefusal;
 import io.quorate.coordinator.write.BatchLog;
-import io.quorate.environment.Answer;
+import io.quorate.environment.Callback;
 import io.quorate.environment.FileFailure;
 import io.quorate.environment.Timer;
 import io.quorate.metadata.BackupOrder;
@@ -271,8 +271,8 @@ final class BackupCut implements RaftMetadataRing.Cut {
   private void complete() {
     releaseBatches();
     boolean hasPause = at.transactions().pauseOf(backup) != null;
-    Answer<SnapshotManifest, IOException> answer =
-        Answer.of(
+    Callback<SnapshotManifest, IOException> answer =
+        Callback.of(
             _ -> outcome.made(),
             // Another attempt would need another pause of all nodes.
             failure ->

@@ -5,8 +5,8 @@ import static io.quorate.node.core.Procedure.steps;
 
 import io.quorate.coordinator.internode.ReplicaRefusal;
 import io.quorate.coordinator.write.BatchLog;
-import io.quorate.environment.Answer;
 import io.quorate.environment.Backoff;
+import io.quorate.environment.Callback;
 import io.quorate.environment.CorruptFileException;
 import io.quorate.environment.Done;
 import io.quorate.environment.FileFailure;
@@ -172,7 +172,7 @@ public final class BackupMember implements NodeService {
               BackupId id = BackupId.parse(name);
               return id != null && !needsSnapshot(node.metadata().backups(), id.number());
             },
-            Answer.of(done -> {}, warn));
+            Callback.of(done -> {}, warn));
   }
 
   /** One step of one backup. */
@@ -295,7 +295,7 @@ public final class BackupMember implements NodeService {
           .snapshots()
           .exists(
               id.toString(),
-              Answer.<Boolean, IOException>of(
+              Callback.<Boolean, IOException>of(
                       exists -> {
                         if (exists) {
                           made();

@@ -2,7 +2,7 @@ package io.quorate.node.backup;
 
 import io.quorate.coordinator.lock.SerialRows;
 import io.quorate.coordinator.paxos.RegisterRows;
-import io.quorate.environment.Answer;
+import io.quorate.environment.Callback;
 import io.quorate.environment.FileFailure;
 import io.quorate.environment.Timer;
 import io.quorate.metadata.BackupState;
@@ -177,7 +177,7 @@ public final class LogArchiver implements NodeService {
       run.accept(archive::stop);
     } else {
       archive.markEnd(
-          Answer.of(
+          Callback.of(
               end -> run.accept(() -> uploadUpTo(end)),
               refusal ->
                   run.accept(() -> {

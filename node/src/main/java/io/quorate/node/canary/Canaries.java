@@ -7,7 +7,7 @@ import io.quorate.coordinator.internode.Verb;
 import io.quorate.coordinator.request.Coordinator;
 import io.quorate.coordinator.request.RequestContext;
 import io.quorate.coordinator.request.RequestFailure;
-import io.quorate.environment.Answer;
+import io.quorate.environment.Callback;
 import io.quorate.environment.Done;
 import io.quorate.environment.Randomness;
 import io.quorate.metadata.CanaryTable;
@@ -170,7 +170,7 @@ public final class Canaries implements NodeFeature {
 
     /** Asks another node to read the row. If no other node is up, this node reads it. */
     private void readThrough(
-        @Nullable NodeInfo reader, long deadlineNanos, Answer<RowVersion, String> answer) {
+        @Nullable NodeInfo reader, long deadlineNanos, Callback<RowVersion, String> answer) {
       if (reader == null) {
         ownReader.read(row, deadlineNanos, answer);
       } else {
@@ -182,7 +182,7 @@ public final class Canaries implements NodeFeature {
                 node.internode().epoch(),
                 deadlineNanos,
                 RowVersion::read,
-                Answer.of(answer::succeeded, refusal -> answer.failed(refusal.why())));
+                Callback.of(answer::succeeded, refusal -> answer.failed(refusal.why())));
       }
     }
 

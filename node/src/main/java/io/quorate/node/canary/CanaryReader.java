@@ -5,7 +5,7 @@ import io.quorate.coordinator.internode.Internode;
 import io.quorate.coordinator.internode.Verb;
 import io.quorate.coordinator.request.Coordinator;
 import io.quorate.coordinator.request.RequestContext;
-import io.quorate.environment.Answer;
+import io.quorate.environment.Callback;
 import io.quorate.environment.Clock;
 import io.quorate.protocol.ConsistencyLevel;
 
@@ -28,7 +28,7 @@ final class CanaryReader {
             read(
                 row,
                 deadline,
-                Answer.of(
+                Callback.of(
                     seen -> {
                       ByteBuf response = reply.begin(Internode.Status.OK, 2 * Long.BYTES);
                       seen.write(response);
@@ -42,11 +42,11 @@ final class CanaryReader {
    *
    * @param answer gets the reason if the row could not be read
    */
-  void read(CanaryRow row, long deadlineNanos, Answer<RowVersion, String> answer) {
+  void read(CanaryRow row, long deadlineNanos, Callback<RowVersion, String> answer) {
     coordinator.read(
         row.reading(clock.wallSeconds()),
         new RequestContext(ConsistencyLevel.QUORUM, deadlineNanos),
-        Answer.of(
+        Callback.of(
             result ->
                 answer.succeeded(
                     new RowVersion(

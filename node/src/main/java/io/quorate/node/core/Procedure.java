@@ -1,6 +1,6 @@
 package io.quorate.node.core;
 
-import io.quorate.environment.Answer;
+import io.quorate.environment.Callback;
 import io.quorate.environment.Done;
 import io.quorate.environment.FileFailure;
 import io.quorate.environment.Invariant;
@@ -37,7 +37,7 @@ import java.util.function.Supplier;
  * exception is a bug. It is not caught, so it reaches the shard like that of any other task.
  *
  * <p>All steps run on one shard, whichever thread answers an operation. Requests of clients use
- * {@link Answer} instead, which allocates nothing.
+ * {@link Callback} instead, which allocates nothing.
  */
 public final class Procedure {
   /** Does nothing, and succeeds. */
@@ -126,18 +126,18 @@ public final class Procedure {
    * @param reason describes a failure
    */
   public <T, F> Procedure ask(
-      Consumer<Answer<T, F>> operation, Function<F, String> reason, Function<T, Procedure> next) {
+      Consumer<Callback<T, F>> operation, Function<F, String> reason, Function<T, Procedure> next) {
     return this.<Procedure>receive(
         outcome ->
             operation.accept(
-                Answer.of(
+                Callback.of(
                     value -> outcome.accept(steps().then(() -> next.apply(value))),
                     failure -> outcome.accept(fail(reason.apply(failure))))),
         outcome -> outcome);
   }
 
   /** Adds an operation on files that has no result, such as a flush. */
-  public Procedure io(Consumer<Answer<Done, IOException>> operation) {
+  public Procedure io(Consumer<Callback<Done, IOException>> operation) {
     return ask(operation, FileFailure::describe, done -> NOTHING);
   }
 

@@ -2,7 +2,7 @@ package io.quorate.node.core;
 
 import io.quorate.coordinator.request.MetadataRing;
 import io.quorate.coordinator.request.RequestFailure;
-import io.quorate.environment.Answer;
+import io.quorate.environment.Callback;
 import io.quorate.environment.Environment;
 import io.quorate.environment.Invariant;
 import io.quorate.environment.RetryTimeout;
@@ -211,7 +211,7 @@ public final class RaftMetadataRing implements MetadataRing, StateMachine {
 
   @Override
   public void change(
-      MetadataChange change, long deadlineNanos, Answer<ChangeOutcome, RequestFailure> answer) {
+      MetadataChange change, long deadlineNanos, Callback<ChangeOutcome, RequestFailure> answer) {
     Shard caller = environment.shards().currentOrFirst();
     byte[] command;
     try {
@@ -226,7 +226,7 @@ public final class RaftMetadataRing implements MetadataRing, StateMachine {
                 command, deadlineNanos, outcome -> caller.execute(() -> answer(outcome, answer))));
   }
 
-  private void answer(ProposalOutcome outcome, Answer<ChangeOutcome, RequestFailure> answer) {
+  private void answer(ProposalOutcome outcome, Callback<ChangeOutcome, RequestFailure> answer) {
     switch (outcome) {
       // Committed is not enough: the client's next request must see the change on this node.
       case ProposalOutcome.Committed committed ->

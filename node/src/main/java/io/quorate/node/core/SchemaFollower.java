@@ -3,8 +3,8 @@ package io.quorate.node.core;
 import io.quorate.coordinator.index.ColumnIndex;
 import io.quorate.coordinator.index.ViewIndex;
 import io.quorate.coordinator.internode.CheckedClock;
-import io.quorate.environment.Answer;
 import io.quorate.environment.Backoff;
+import io.quorate.environment.Callback;
 import io.quorate.environment.Done;
 import io.quorate.environment.Randomness;
 import io.quorate.environment.Shard;
@@ -213,7 +213,7 @@ final class SchemaFollower implements RaftMetadataRing.Preparation {
           id,
           settings(next, keyspace, table),
           truncatedAt,
-          Answer.of(
+          Callback.of(
               // The table may exist since an earlier start that missed the truncation.
               created -> useIndexes(table, () -> truncate(id, truncatedAt, oneReady)),
               failure -> {
@@ -267,7 +267,7 @@ final class SchemaFollower implements RaftMetadataRing.Preparation {
         id,
         settings(known, keyspace, table),
         known.truncatedAt(table),
-        Answer.of(
+        Callback.of(
             created -> shard.execute(() -> createdLate(id)), again -> createLater(id, again)));
   }
 
@@ -304,7 +304,7 @@ final class SchemaFollower implements RaftMetadataRing.Preparation {
     engine.truncate(
         id,
         epoch,
-        Answer.of(
+        Callback.of(
             truncated -> done.run(),
             failure -> {
               // Checked only now, because the table may have been about to be created before.
@@ -318,8 +318,8 @@ final class SchemaFollower implements RaftMetadataRing.Preparation {
   }
 
   /** Logs a failure. Other tables are not affected. */
-  private static Answer<Done, IOException> logging(String what, UUID table, Runnable then) {
-    return Answer.of(
+  private static Callback<Done, IOException> logging(String what, UUID table, Runnable then) {
+    return Callback.of(
         done -> then.run(),
         failure -> {
           log.error(

@@ -4,8 +4,8 @@ import static io.quorate.node.core.Procedure.steps;
 
 import io.quorate.coordinator.feed.FeedLog;
 import io.quorate.coordinator.feed.FeedState;
-import io.quorate.environment.Answer;
 import io.quorate.environment.Backoff;
+import io.quorate.environment.Callback;
 import io.quorate.environment.LogLimit;
 import io.quorate.metadata.schema.InternalTable;
 import io.quorate.node.core.NodeCore;
@@ -179,7 +179,7 @@ public final class FeedUpkeep implements NodeService {
     StorageEngine engine = node.engine();
     return steps()
         // On a full disk the flush fails, and the removal makes room.
-        .await(ended -> engine.flush(TABLE, Answer.ended(ended)))
+        .await(ended -> engine.flush(TABLE, Callback.ended(ended)))
         .io(answer -> engine.maintenance().dropOld(TABLE, below / 1_000, answer))
         .run(() -> removedBelow = below)
         .orElse(why -> pauseAfter("cannot remove old entries of the change feed", why));
@@ -193,7 +193,7 @@ public final class FeedUpkeep implements NodeService {
     log.warn("the change feed has a damaged SSTable; its consumers will rely on other replicas");
     RepairState damage = node.engine().repairState();
     return steps()
-        .await(ended -> node.engine().maintenance().salvage(TABLE, Answer.ended(ended)))
+        .await(ended -> node.engine().maintenance().salvage(TABLE, Callback.ended(ended)))
         .then(() -> {
           Set<Long> files = damage.quarantinedFiles(TABLE);
           countAsLost();

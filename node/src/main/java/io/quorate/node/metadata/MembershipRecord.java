@@ -1,6 +1,6 @@
 package io.quorate.node.metadata;
 
-import io.quorate.environment.Answer;
+import io.quorate.environment.Callback;
 import io.quorate.environment.Done;
 import java.io.IOException;
 
@@ -17,5 +17,5 @@ public interface MembershipRecord {
    * Writes the record, and answers on a background thread. Does neither if this node is leaving the
    * cluster.
    */
-  void becomeMember(Answer<Done, IOException> answer);
+  void becomeMember(Callback<Done, IOException> answer);
 }

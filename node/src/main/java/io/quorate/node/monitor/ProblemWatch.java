@@ -1,7 +1,7 @@
 package io.quorate.node.monitor;
 
 import io.quorate.cql.request.LargeData.Violation;
-import io.quorate.environment.Answer;
+import io.quorate.environment.Callback;
 import io.quorate.gossip.Member;
 import io.quorate.hintedhandoff.HintStats.Target;
 import io.quorate.metadata.ClusterMetadata;
@@ -134,7 +134,9 @@ public final class ProblemWatch {
         future -> storage.usedPartitions(used -> thread.execute(() -> look(used, future))));
     // Damaged registers are reported as damaged files.
     TransactionStatus.ask(
-        node, parts.data().serial(), Answer.of(status -> transactions = status, unreadable -> {}));
+        node,
+        parts.data().serial(),
+        Callback.of(status -> transactions = status, unreadable -> {}));
   }
 
   private void look(UsedPartitions used, Map<UUID, Long> futureTimestamps) {

@@ -1,6 +1,6 @@
 package io.quorate.node.monitor;
 
-import io.quorate.environment.Answer;
+import io.quorate.environment.Callback;
 import io.quorate.environment.FileFailure;
 import io.quorate.node.state.Alert;
 import io.quorate.node.state.Problem;
@@ -86,7 +86,7 @@ public final class StorageWatch {
         });
   }
 
-  private final class NewestSnapshot implements Answer<List<Snapshots.Listed>, IOException> {
+  private final class NewestSnapshot implements Callback<List<Snapshots.Listed>, IOException> {
     @Override
     public void succeeded(List<Snapshots.Listed> listed) {
       long newest = 0;

@@ -6,7 +6,7 @@ import io.quorate.coordinator.lock.LockedPartition;
 import io.quorate.coordinator.lock.Participant;
 import io.quorate.coordinator.lock.TransactionMetrics;
 import io.quorate.coordinator.paxos.SerialService;
-import io.quorate.environment.Answer;
+import io.quorate.environment.Callback;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.metadata.TransactionPause;
@@ -43,7 +43,7 @@ public record TransactionStatus(
    * @param answer called on any thread; fails while the registers cannot be read
    */
   public static void ask(
-      NodeCore node, SerialService serial, Answer<TransactionStatus, String> answer) {
+      NodeCore node, SerialService serial, Callback<TransactionStatus, String> answer) {
     if (node.metadata().transactions().tables().isEmpty()) {
       answer.succeeded(none(node, serial));
       return;
@@ -57,9 +57,9 @@ public record TransactionStatus(
                   .toList();
           Consumer<List<LockedPartition>> end =
               locked -> answer.succeeded(new TransactionStatus(node, serial, intents, locked));
-          serial.lockedPartitions(Answer.of(end, failed));
+          serial.lockedPartitions(Callback.of(end, failed));
         };
-    serial.intents(Answer.of(askLocks, failed));
+    serial.intents(Callback.of(askLocks, failed));
   }
 
   static TransactionStatus none(NodeCore node, SerialService serial) {

@@ -3,7 +3,7 @@ package io.quorate.node.ownership;
 import static io.quorate.node.core.Procedure.NOTHING;
 import static io.quorate.node.core.Procedure.steps;
 
-import io.quorate.environment.Answer;
+import io.quorate.environment.Callback;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.schema.KeyspaceMetadata;
 import io.quorate.metadata.schema.TableMetadata;
@@ -147,7 +147,7 @@ public final class Cleanup implements NodeService {
         .await(node.ring()::whenDurable)
         // A flush also waits until the cut of a backup has retained its rows.
         // On a full disk the flush fails, and the cleanup is needed all the more.
-        .await(ended -> engine.flush(table.id(), Answer.ended(ended)))
+        .await(ended -> engine.flush(table.id(), Callback.ended(ended)))
         .io(answer ->
             engine.maintenance().cleanup(table.id(), orOwned(node, table, tokens), answer))
         .run(() -> lookAfter(DELAY_NANOS))

@@ -1,7 +1,7 @@
 package io.quorate.node.ownership;
 
-import io.quorate.environment.Answer;
 import io.quorate.environment.Backoff;
+import io.quorate.environment.Callback;
 import io.quorate.environment.RetryTimeout;
 import io.quorate.metadata.ChangeOutcome;
 import io.quorate.metadata.ClusterMetadata;
@@ -312,7 +312,7 @@ public final class Joining {
     ring.change(
         change,
         core.ringDeadlineNanos(),
-        Answer.of(
+        Callback.of(
             outcome -> {
               switch (outcome) {
                 case ChangeOutcome.Applied applied -> join();

@@ -1,6 +1,6 @@
 package io.quorate.node.ownership;
 
-import io.quorate.environment.Answer;
+import io.quorate.environment.Callback;
 import io.quorate.environment.Done;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.NodeInfo;
@@ -146,8 +146,8 @@ public final class Rebuild {
       begun.start();
       return;
     }
-    Answer<Done, IOException> marked =
-        Answer.of(
+    Callback<Done, IOException> marked =
+        Callback.of(
             done -> markAndStart(keyspaces, begun),
             failure -> {
               if (running == begun) {

@@ -4,7 +4,7 @@ import io.netty.buffer.ByteBuf;
 import io.quorate.coordinator.internode.Internode;
 import io.quorate.coordinator.internode.Verb;
 import io.quorate.coordinator.internode.Wire;
-import io.quorate.environment.Answer;
+import io.quorate.environment.Callback;
 import io.quorate.environment.Clock;
 import io.quorate.environment.Shard;
 import io.quorate.metadata.ClusterMetadata;
@@ -236,7 +236,7 @@ final class SharedFetch {
         internode.epoch(),
         clock.nanos() + PATIENCE_NANOS / 10,
         SharedFetch::readRanges,
-        Answer.of(
+        Callback.of(
             ranges -> answered(neighbour, ranges),
             refusal -> {
               if (clock.nanos() - heardNanos < PATIENCE_NANOS) {

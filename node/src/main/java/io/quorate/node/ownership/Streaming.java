@@ -2,8 +2,8 @@ package io.quorate.node.ownership;
 
 import io.quorate.coordinator.stream.FileFetch;
 import io.quorate.coordinator.stream.RangeFetch;
-import io.quorate.environment.Answer;
 import io.quorate.environment.Backoff;
+import io.quorate.environment.Callback;
 import io.quorate.environment.Clock;
 import io.quorate.environment.CongestionWindow;
 import io.quorate.environment.Done;
@@ -196,7 +196,7 @@ public final class Streaming {
      *
      * @param answer called on the shard
      */
-    void finish(Answer<Done, IOException> answer);
+    void finish(Callback<Done, IOException> answer);
   }
 
   private final Clock clock;
@@ -654,7 +654,7 @@ public final class Streaming {
 
   private void finish() {
     if (!stopped) {
-      tables.finish(Answer.of(done -> report(), this::finishLater));
+      tables.finish(Callback.of(done -> report(), this::finishLater));
     }
   }
 

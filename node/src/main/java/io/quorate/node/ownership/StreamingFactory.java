@@ -3,7 +3,7 @@ package io.quorate.node.ownership;
 import io.quorate.coordinator.internode.Peers;
 import io.quorate.coordinator.stream.FileFetch;
 import io.quorate.coordinator.stream.RangeFetch;
-import io.quorate.environment.Answer;
+import io.quorate.environment.Callback;
 import io.quorate.environment.Done;
 import io.quorate.environment.Parallelism;
 import io.quorate.metadata.ClusterMetadata;
@@ -161,7 +161,7 @@ record StreamingFactory(NodeCore node, RangeFetch.Services fetches, Executor not
       node.engine()
           .flush(
               table,
-              Answer.of(
+              Callback.of(
                   done -> node.shard().execute(flushed),
                   failure ->
                       log.warn(
@@ -172,7 +172,7 @@ record StreamingFactory(NodeCore node, RangeFetch.Services fetches, Executor not
     }
 
     @Override
-    public void finish(Answer<Done, IOException> answer) {
+    public void finish(Callback<Done, IOException> answer) {
       node.engine().flushAll(answer.on(node.shard()));
     }
   }

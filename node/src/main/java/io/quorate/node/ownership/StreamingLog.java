@@ -1,6 +1,6 @@
 package io.quorate.node.ownership;
 
-import io.quorate.environment.Answer;
+import io.quorate.environment.Callback;
 import io.quorate.environment.Done;
 import io.quorate.environment.FileSystem;
 import io.quorate.environment.FileSystem.StoredFile;
@@ -181,7 +181,7 @@ final class StreamingLog {
    *
    * @param answer called on the background thread
    */
-  void create(Answer<Done, IOException> answer) {
+  void create(Callback<Done, IOException> answer) {
     background.execute(() -> {
       try {
         if (!exists()) {

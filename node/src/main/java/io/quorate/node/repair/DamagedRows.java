@@ -5,8 +5,8 @@ import static io.quorate.node.core.Procedure.fail;
 import static io.quorate.node.core.Procedure.steps;
 
 import io.quorate.coordinator.stream.RangeFetch;
-import io.quorate.environment.Answer;
 import io.quorate.environment.Backoff;
+import io.quorate.environment.Callback;
 import io.quorate.environment.Done;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.NodeInfo;
@@ -115,9 +115,9 @@ public final class DamagedRows implements NodeService {
     log.warn("internal table {} has a damaged SSTable; its lost rows are not needed", table);
     pause(table);
     return steps()
-        .await(ended -> node.engine().maintenance().salvage(table, Answer.ended(ended)))
+        .await(ended -> node.engine().maintenance().salvage(table, Callback.ended(ended)))
         .await(ended ->
-            state.forgetQuarantined(table, state.quarantinedFiles(table), Answer.ended(ended)));
+            state.forgetQuarantined(table, state.quarantinedFiles(table), Callback.ended(ended)));
   }
 
   private void pause(UUID table) {
@@ -310,7 +310,7 @@ public final class DamagedRows implements NodeService {
           : fail("the replicas of the rows have changed, or have purged tombstones");
     }
 
-    private void answerReads(Answer<Done, IOException> answer) {
+    private void answerReads(Callback<Done, IOException> answer) {
       if (table.isCounter()) {
         countersRestored.run();
       }

@@ -1,6 +1,6 @@
 package io.quorate.node.restore;
 
-import io.quorate.environment.Answer;
+import io.quorate.environment.Callback;
 import io.quorate.environment.FileFailure;
 import io.quorate.environment.ObjectStore;
 import io.quorate.metadata.ClusterMetadata;
@@ -91,7 +91,7 @@ public final class LocalImports {
   }
 
   /** Reads from the directory of a restore in the background. */
-  <T> void read(RestoreOrder order, Reading<T> reading, Answer<T, String> answer) {
+  <T> void read(RestoreOrder order, Reading<T> reading, Callback<T, String> answer) {
     reader.execute(() -> {
       try {
         Exports place =
@@ -131,12 +131,12 @@ public final class LocalImports {
 
   /** Begins an import, after its {@link ImportAdmission}. */
   public StorageTask begin(
-      SnapshotImport.Request request, Answer<SnapshotImport.Imported, IOException> answer) {
+      SnapshotImport.Request request, Callback<SnapshotImport.Imported, IOException> answer) {
     return node.engine()
         .snapshots()
         .importFrom(
             request,
-            Answer.of(
+            Callback.of(
                 imported -> {
                   ended(request);
                   answer.succeeded(imported);

@@ -4,7 +4,7 @@ import static io.quorate.node.core.Procedure.NOTHING;
 import static io.quorate.node.core.Procedure.fail;
 
 import io.quorate.coordinator.request.RequestFailure;
-import io.quorate.environment.Answer;
+import io.quorate.environment.Callback;
 import io.quorate.metadata.ChangeOutcome;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.Feature;
@@ -47,7 +47,7 @@ public final class RestoreControl {
   }
 
   /** Begins a restore, unless it is running already. */
-  public void begin(RestoreOrder order, Answer<RestoreStatus, String> answer) {
+  public void begin(RestoreOrder order, Callback<RestoreStatus, String> answer) {
     command(
         answer,
         () -> {
@@ -69,7 +69,7 @@ public final class RestoreControl {
         });
   }
 
-  public void cancel(Answer<RestoreStatus, String> answer) {
+  public void cancel(Callback<RestoreStatus, String> answer) {
     command(
         answer,
         () -> {
@@ -81,7 +81,7 @@ public final class RestoreControl {
   }
 
   /** Runs a command with the latest metadata, and answers with the status after it. */
-  private void command(Answer<RestoreStatus, String> answer, Supplier<Procedure> command) {
+  private void command(Callback<RestoreStatus, String> answer, Supplier<Procedure> command) {
     Procedure steps =
         node.catchUp()
             .orElse(why -> fail("the metadata ring does not answer: " + why))

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.coordinator.stream.FileFetch;
 import io.quorate.coordinator.stream.RangeFetch;
-import io.quorate.environment.Answer;
+import io.quorate.environment.Callback;
 import io.quorate.environment.Done;
 import io.quorate.environment.Endpoint;
 import io.quorate.environment.Environment;
@@ -60,7 +60,7 @@ class StreamingTest {
     }
 
     @Override
-    public void finish(Answer<Done, IOException> answer) {
+    public void finish(Callback<Done, IOException> answer) {
       if (isFull) {
         answer.failed(new IOException("No space left on device"));
       } else {

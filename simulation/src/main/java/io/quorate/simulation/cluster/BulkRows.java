@@ -3,7 +3,7 @@ package io.quorate.simulation.cluster;
 import io.quorate.coordinator.RingCoordinator;
 import io.quorate.coordinator.request.RequestContext;
 import io.quorate.coordinator.request.RequestFailure;
-import io.quorate.environment.Answer;
+import io.quorate.environment.Callback;
 import io.quorate.environment.Done;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.environment.simulated.SimulatedWorld;
@@ -85,7 +85,7 @@ public final class BulkRows {
   public void flush() {
     cluster
         .serving()
-        .forEach(host -> cluster.node(host).engine().flush(TABLE.id(), Answer.ended(() -> {})));
+        .forEach(host -> cluster.node(host).engine().flush(TABLE.id(), Callback.ended(() -> {})));
   }
 
   public int anyKey() {
@@ -140,7 +140,7 @@ public final class BulkRows {
 
   private <T> void send(
       String count,
-      BiConsumer<RingCoordinator, Answer<T, RequestFailure>> request,
+      BiConsumer<RingCoordinator, Callback<T, RequestFailure>> request,
       Consumer<T> succeeded,
       Consumer<Boolean> then) {
     Once<Boolean> once =
@@ -154,8 +154,8 @@ public final class BulkRows {
       return;
     }
     once.timeOut(cluster, TIMEOUT_NANOS + REFUSAL_NANOS, false);
-    Answer<T, RequestFailure> answer =
-        Answer.of(succeeded.andThen(_ -> once.accept(true)), _ -> once.accept(false));
+    Callback<T, RequestFailure> answer =
+        Callback.of(succeeded.andThen(_ -> once.accept(true)), _ -> once.accept(false));
     cluster.request(
         hosts.get(world.random().nextInt(hosts.size())), node -> request.accept(node, answer));
   }

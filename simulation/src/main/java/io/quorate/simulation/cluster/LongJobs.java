@@ -2,7 +2,7 @@ package io.quorate.simulation.cluster;
 
 import io.quorate.coordinator.index.ColumnIndex;
 import io.quorate.coordinator.repair.TableRepair;
-import io.quorate.environment.Answer;
+import io.quorate.environment.Callback;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.environment.simulated.SimulatedWorld;
 import io.quorate.metadata.BackupOrder;
@@ -146,7 +146,7 @@ public final class LongJobs {
     if (state.kept().isEmpty() && state.running() == null) {
       BackupControl control = cluster.node(via).parts().backup().control();
       BackupOrder order = new BackupOrder("loaded", "", "", false, false);
-      cluster.shard(via, 0).execute(() -> control.begin(order, Answer.ended(() -> {})));
+      cluster.shard(via, 0).execute(() -> control.begin(order, Callback.ended(() -> {})));
     }
     return !state.kept().isEmpty();
   }

@@ -1,7 +1,7 @@
 package io.quorate.simulation.cluster;
 
 import io.quorate.coordinator.RingCoordinator;
-import io.quorate.environment.Answer;
+import io.quorate.environment.Callback;
 import io.quorate.environment.Randomness;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.environment.simulated.SimulatedWorld;
@@ -706,7 +706,7 @@ public final class Operator {
         via,
         change,
         PATIENCE_NANOS,
-        Answer.of(
+        Callback.of(
             outcome -> {
               if (outcome instanceof ChangeOutcome.Invalid invalid) {
                 story.tell("operator: refused: " + invalid.message());

@@ -4,7 +4,7 @@ import io.quorate.coordinator.RingCoordinator;
 import io.quorate.coordinator.request.CausalSession;
 import io.quorate.coordinator.request.RequestContext;
 import io.quorate.coordinator.request.RequestFailure;
-import io.quorate.environment.Answer;
+import io.quorate.environment.Callback;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.environment.simulated.SimulatedWorld;
 import io.quorate.metadata.ChangeOutcome;
@@ -101,7 +101,7 @@ public final class Registers {
         host,
         change,
         CLIENT_TIMEOUT_NANOS,
-        Answer.of(
+        Callback.of(
             outcome ->
                 once.accept(
                     outcome instanceof ChangeOutcome.Applied
@@ -209,7 +209,7 @@ public final class Registers {
             coordinator.read(
                 KeyedTables.read(table, register),
                 new RequestContext(level, cluster.deadline(READ_NANOS), null, session),
-                Answer.of(
+                Callback.of(
                     result -> {
                       value[0] = value(result.fragment());
                       once.accept(Outcome.OK);
@@ -260,8 +260,8 @@ public final class Registers {
   }
 
   /** Returns an answer that passes on only the outcome of a request. */
-  public static <T> Answer<T, RequestFailure> answer(Consumer<Outcome> done) {
-    return Answer.of(result -> done.accept(Outcome.OK), failure -> done.accept(outcome(failure)));
+  public static <T> Callback<T, RequestFailure> answer(Consumer<Outcome> done) {
+    return Callback.of(result -> done.accept(Outcome.OK), failure -> done.accept(outcome(failure)));
   }
 
   public static Outcome outcome(RequestFailure failure) {

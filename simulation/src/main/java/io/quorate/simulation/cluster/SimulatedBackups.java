@@ -1,7 +1,7 @@
 package io.quorate.simulation.cluster;
 
-import io.quorate.environment.Answer;
 import io.quorate.environment.Bucket;
+import io.quorate.environment.Callback;
 import io.quorate.environment.Done;
 import io.quorate.environment.ObjectStore;
 import io.quorate.environment.simulated.SimulatedBucket;
@@ -83,12 +83,12 @@ public class SimulatedBackups {
 
   /** Runs a command at a node. Returns the reason of its failure; empty if it has succeeded. */
   public String command(
-      SimulatedHost via, BiConsumer<BackupControl, Answer<Done, String>> command) {
+      SimulatedHost via, BiConsumer<BackupControl, Callback<Done, String>> command) {
     List<String> answers = new ArrayList<>();
     BackupControl control = cluster.node(via).parts().backup().control();
     cluster
         .shard(via, 0)
-        .execute(() -> command.accept(control, Answer.of(done -> answers.add(""), answers::add)));
+        .execute(() -> command.accept(control, Callback.of(done -> answers.add(""), answers::add)));
     await(() -> !answers.isEmpty());
     return answers.getFirst();
   }
@@ -176,7 +176,7 @@ public class SimulatedBackups {
           .snapshots()
           .importFrom(
               new SnapshotImport.Request(exports, name, "ks.t"::equals, (origin, any) -> target),
-              Answer.of(results::add, results::add));
+              Callback.of(results::add, results::add));
       await(() -> !results.isEmpty());
       if (results.getFirst() instanceof IOException failure) {
         throw new UncheckedIOException(failure);

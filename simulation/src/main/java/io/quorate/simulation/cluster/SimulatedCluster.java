@@ -2,7 +2,7 @@ package io.quorate.simulation.cluster;
 
 import io.quorate.coordinator.RingCoordinator;
 import io.quorate.coordinator.request.RequestFailure;
-import io.quorate.environment.Answer;
+import io.quorate.environment.Callback;
 import io.quorate.environment.Clock;
 import io.quorate.environment.Endpoint;
 import io.quorate.environment.Environment;
@@ -562,7 +562,7 @@ public final class SimulatedCluster {
       SimulatedHost via,
       MetadataChange change,
       long patienceNanos,
-      Answer<ChangeOutcome, RequestFailure> answer) {
+      Callback<ChangeOutcome, RequestFailure> answer) {
     RingCoordinator coordinator = node(via).coordinator();
     shard(via, 0).execute(() -> coordinator.change(change, deadline(patienceNanos), answer));
   }

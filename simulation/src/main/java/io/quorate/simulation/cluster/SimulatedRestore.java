@@ -1,6 +1,6 @@
 package io.quorate.simulation.cluster;
 
-import io.quorate.environment.Answer;
+import io.quorate.environment.Callback;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.metadata.Restore;
 import io.quorate.metadata.RestoreOrder;
@@ -72,7 +72,7 @@ public final class SimulatedRestore {
     RestoreControl control = cluster.node(via).parts().restore().control();
     cluster
         .shard(via, 0)
-        .execute(() -> control.begin(order, Answer.of(begun -> answers.add(""), answers::add)));
+        .execute(() -> control.begin(order, Callback.of(begun -> answers.add(""), answers::add)));
     cluster.world().runUntil(() -> !answers.isEmpty(), cluster.limit(LIMIT_NANOS));
     if (!answers.equals(List.of(""))) {
       throw new IllegalStateException("the restore does not begin: " + answers);

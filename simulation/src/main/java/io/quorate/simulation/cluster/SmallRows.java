@@ -2,7 +2,7 @@ package io.quorate.simulation.cluster;
 
 import io.quorate.coordinator.request.Coordinator;
 import io.quorate.coordinator.request.RequestContext;
-import io.quorate.environment.Answer;
+import io.quorate.environment.Callback;
 import io.quorate.environment.Shards;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.environment.simulated.SimulatedWorld;
@@ -112,7 +112,7 @@ public final class SmallRows {
                 table,
                 mutation,
                 new RequestContext(level, cluster.deadline(TIMEOUT_NANOS)),
-                Answer.of(done -> once.accept(0L), failure -> once.accept(-1L))));
+                Callback.of(done -> once.accept(0L), failure -> once.accept(-1L))));
   }
 
   private FragmentWriter mutation(
@@ -144,7 +144,7 @@ public final class SmallRows {
             coordinator.read(
                 KeyedTables.read(table, key, cluster.wallSeconds(host)),
                 new RequestContext(level, cluster.deadline(TIMEOUT_NANOS)),
-                Answer.of(
+                Callback.of(
                     result -> once.accept(Registers.value(result.fragment())),
                     failure -> once.accept(-1L))));
   }
@@ -179,8 +179,8 @@ public final class SmallRows {
         ReadCommand read =
             new ReadCommand(
                 table.id(), token, partition, ReadLimits.all(cluster.wallSeconds(host)));
-        Answer<ReadResult, ReadFailure> answer =
-            Answer.of(
+        Callback<ReadResult, ReadFailure> answer =
+            Callback.of(
                 result -> values.put(host.name(), value.applyAsLong(result.fragment())),
                 failure -> values.put(host.name(), -1L));
         cluster

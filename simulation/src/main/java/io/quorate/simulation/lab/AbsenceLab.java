@@ -1,6 +1,6 @@
 package io.quorate.simulation.lab;
 
-import io.quorate.environment.Answer;
+import io.quorate.environment.Callback;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.environment.simulated.SimulatedWorld;
 import io.quorate.metadata.MetadataChange;
@@ -138,7 +138,11 @@ public final class AbsenceLab {
   private void compact(int second) {
     SimulatedHost host = cluster.hosts().get(second % 2);
     for (SmallRows table : tables) {
-      cluster.node(host).engine().maintenance().compact(table.table().id(), Answer.ended(() -> {}));
+      cluster
+          .node(host)
+          .engine()
+          .maintenance()
+          .compact(table.table().id(), Callback.ended(() -> {}));
     }
   }
 

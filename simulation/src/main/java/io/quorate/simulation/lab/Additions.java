@@ -1,6 +1,6 @@
 package io.quorate.simulation.lab;
 
-import io.quorate.environment.Answer;
+import io.quorate.environment.Callback;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.environment.simulated.SimulatedWorld;
 import io.quorate.protocol.ConsistencyLevel;
@@ -91,7 +91,7 @@ public final class Additions {
         cluster,
         host,
         new ConditionalRegisters.Swap(number, expected, expected + 1),
-        Answer.of(
+        Callback.of(
             outcome -> {
               if (outcome.applied()) {
                 lastSeen[number] = expected + 1;
@@ -139,7 +139,7 @@ public final class Additions {
             host,
             number,
             ConsistencyLevel.SERIAL,
-            Answer.of(value -> found[0] = value, failure -> {}));
+            Callback.of(value -> found[0] = value, failure -> {}));
       } else {
         registers.read(
             -1,

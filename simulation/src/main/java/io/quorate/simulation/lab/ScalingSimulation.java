@@ -3,7 +3,7 @@ package io.quorate.simulation.lab;
 import io.quorate.cql.QueryProcessor;
 import io.quorate.cql.request.ClientState;
 import io.quorate.cql.request.ResponseReceiver;
-import io.quorate.environment.Answer;
+import io.quorate.environment.Callback;
 import io.quorate.environment.MemoryBudget;
 import io.quorate.environment.Shard;
 import io.quorate.environment.Shards;
@@ -294,7 +294,7 @@ public final class ScalingSimulation {
         .engine()
         .flush(
             table,
-            Answer.of(
+            Callback.of(
                 _ -> hasEnded.set(true),
                 failure -> {
                   throw new IllegalStateException("the flush has failed", failure);

@@ -1,6 +1,6 @@
 package io.quorate.sstable.commitlog;
 
-import io.quorate.environment.Answer;
+import io.quorate.environment.Callback;
 import io.quorate.environment.CheckedFile;
 import io.quorate.environment.CorruptFileException;
 import io.quorate.environment.FileSystem;
@@ -173,7 +173,7 @@ public final class CommitLogArchive {
    *
    * @param answer called on the log's thread; must not block
    */
-  public void markEnd(Answer<Position, IOException> answer) {
+  public void markEnd(Callback<Position, IOException> answer) {
     log()
         .note(
             LogNote.Kind.TIME,

@@ -1,6 +1,6 @@
 package io.quorate.sstable.maintenance;
 
-import io.quorate.environment.Answer;
+import io.quorate.environment.Callback;
 import io.quorate.environment.Clock;
 import io.quorate.environment.CorruptFileException;
 import io.quorate.environment.Done;
@@ -377,7 +377,7 @@ public final class Compaction {
       Table table,
       StorageTask.Kind kind,
       String what,
-      BiConsumer<UUID, Answer<Done, IOException>> request) {
+      BiConsumer<UUID, Callback<Done, IOException>> request) {
     CompactionQueue queue = queue(table);
     if (!queue.requested.add(kind)) {
       return;
@@ -389,7 +389,7 @@ public final class Compaction {
         };
     request.accept(
         table.id(),
-        Answer.of(
+        Callback.of(
             done -> thread.execute(again),
             failure -> {
               if (files.tables().containsKey(table.id())) {

@@ -1,6 +1,6 @@
 package io.quorate.sstable.maintenance;
 
-import io.quorate.environment.Answer;
+import io.quorate.environment.Callback;
 import io.quorate.environment.Done;
 import io.quorate.sstable.compaction.CompactionStrategy;
 import io.quorate.sstable.file.SSTable;
@@ -66,7 +66,7 @@ public final class Maintenance {
    * Merges the SSTables of a table into as few as its strategy allows, also those that are set
    * aside.
    */
-  public StorageTask compact(UUID tableId, Answer<Done, IOException> answer) {
+  public StorageTask compact(UUID tableId, Callback<Done, IOException> answer) {
     return request(
         StorageTask.Kind.MAJOR_COMPACTION,
         tableId,
@@ -97,7 +97,7 @@ public final class Maintenance {
    * @param owned returns the tokens that this node owns at the moment; called on any thread
    */
   public StorageTask cleanup(
-      UUID tableId, Supplier<List<TokenRange>> owned, Answer<Done, IOException> answer) {
+      UUID tableId, Supplier<List<TokenRange>> owned, Callback<Done, IOException> answer) {
     return request(
         StorageTask.Kind.CLEANUP, tableId, answer, (table, task) -> cleanup(table, owned, task));
   }
@@ -119,7 +119,7 @@ public final class Maintenance {
   }
 
   /** Deletes the SSTables whose timestamps are all below a bound. This needs no disk space. */
-  public void dropOld(UUID tableId, long belowMicros, Answer<Done, IOException> answer) {
+  public void dropOld(UUID tableId, long belowMicros, Callback<Done, IOException> answer) {
     request(
         StorageTask.Kind.CLEANUP,
         tableId,
@@ -146,7 +146,7 @@ public final class Maintenance {
    * Rewrites SSTables that have other settings than the table has now, or a secondary index that
    * was dropped.
    */
-  public StorageTask upgrade(UUID tableId, Answer<Done, IOException> answer) {
+  public StorageTask upgrade(UUID tableId, Callback<Done, IOException> answer) {
     return rewriteEach(
         StorageTask.Kind.UPGRADE,
         tableId,
@@ -157,17 +157,17 @@ public final class Maintenance {
   }
 
   /** Like {@link #upgrade}, for every SSTable. */
-  public StorageTask upgradeAll(UUID tableId, Answer<Done, IOException> answer) {
+  public StorageTask upgradeAll(UUID tableId, Callback<Done, IOException> answer) {
     return rewriteEach(StorageTask.Kind.UPGRADE, tableId, answer, (table, sstable) -> true);
   }
 
   /** Rewrites SSTables that lack a secondary index. */
-  void buildIndexes(UUID tableId, Answer<Done, IOException> answer) {
+  void buildIndexes(UUID tableId, Callback<Done, IOException> answer) {
     rewriteEach(StorageTask.Kind.INDEX_BUILD, tableId, answer, compaction::needsIndexBuild);
   }
 
   /** Restores the writes that flushes have put into the quarantine. */
-  void restoreWrites(UUID tableId, Answer<Done, IOException> answer) {
+  void restoreWrites(UUID tableId, Callback<Done, IOException> answer) {
     request(StorageTask.Kind.SCRUB, tableId, answer, this::restoreWrites);
   }
 
@@ -178,7 +178,7 @@ public final class Maintenance {
   }
 
   /** Rewrites SSTables from the time before encryption was switched on. */
-  public StorageTask encrypt(UUID tableId, Answer<Done, IOException> answer) {
+  public StorageTask encrypt(UUID tableId, Callback<Done, IOException> answer) {
     return rewriteEach(
         StorageTask.Kind.ENCRYPTION,
         tableId,
@@ -196,7 +196,10 @@ public final class Maintenance {
    * @param beforeMicros data with a lower timestamp is removed
    */
   public void removeOld(
-      UUID tableId, List<TokenRange> tokens, long beforeMicros, Answer<Done, IOException> answer) {
+      UUID tableId,
+      List<TokenRange> tokens,
+      long beforeMicros,
+      Callback<Done, IOException> answer) {
     Purge old = Purge.olderThan(beforeMicros);
     LongFunction<Purge> ofToken = token -> TokenRange.anyContains(tokens, token) ? old : Purge.NONE;
     remove(tableId, tokens, beforeMicros, new RewriteJob.LeftOut(ofToken, null), answer);
@@ -212,7 +215,7 @@ public final class Maintenance {
       UUID tableId,
       List<TokenRange> tokens,
       LongFunction<List<Slice>> rows,
-      Answer<Done, IOException> answer) {
+      Callback<Done, IOException> answer) {
     remove(
         tableId, tokens, Long.MAX_VALUE, new RewriteJob.LeftOut(token -> Purge.NONE, rows), answer);
   }
@@ -222,10 +225,10 @@ public final class Maintenance {
       List<TokenRange> tokens,
       long beforeMicros,
       RewriteJob.LeftOut leftOut,
-      Answer<Done, IOException> answer) {
+      Callback<Done, IOException> answer) {
     Set<Long> quarantined = files.version(tableId).quarantinedNumbers();
-    Answer<Done, IOException> removed =
-        Answer.of(
+    Callback<Done, IOException> removed =
+        Callback.of(
             done -> {
               if (quarantined.containsAll(files.version(tableId).quarantinedNumbers())) {
                 answer.succeeded(done);
@@ -239,7 +242,7 @@ public final class Maintenance {
     if (quarantined.isEmpty()) {
       rewrite.run();
     } else {
-      salvage(tableId, Answer.of(done -> rewrite.run(), answer::failed));
+      salvage(tableId, Callback.of(done -> rewrite.run(), answer::failed));
     }
   }
 
@@ -248,7 +251,7 @@ public final class Maintenance {
       List<TokenRange> tokens,
       long beforeMicros,
       RewriteJob.LeftOut leftOut,
-      Answer<Done, IOException> answer) {
+      Callback<Done, IOException> answer) {
     Table present = files.tables().get(tableId);
     if (present == null || withOld(present, tokens, beforeMicros).isEmpty()) {
       answer.succeeded(Done.DONE);
@@ -274,7 +277,7 @@ public final class Maintenance {
   }
 
   private StorageTask rewriteEach(
-      StorageTask.Kind kind, UUID tableId, Answer<Done, IOException> answer, Choice choice) {
+      StorageTask.Kind kind, UUID tableId, Callback<Done, IOException> answer, Choice choice) {
     return request(
         kind,
         tableId,
@@ -293,7 +296,7 @@ public final class Maintenance {
   }
 
   /** Reads and verifies every block. Damaged SSTables are quarantined, and the request fails. */
-  public StorageTask verify(UUID tableId, Answer<Done, IOException> answer) {
+  public StorageTask verify(UUID tableId, Callback<Done, IOException> answer) {
     return request(
         StorageTask.Kind.VERIFY,
         tableId,
@@ -309,7 +312,7 @@ public final class Maintenance {
    * Recovers the readable rows of damaged SSTables, quarantined ones included. Reads of tokens with
    * lost rows are refused until the rows were fetched from other replicas.
    */
-  public StorageTask scrub(UUID tableId, Answer<Done, IOException> answer) {
+  public StorageTask scrub(UUID tableId, Callback<Done, IOException> answer) {
     return request(
         StorageTask.Kind.SCRUB,
         tableId,
@@ -327,7 +330,7 @@ public final class Maintenance {
   }
 
   /** Recovers the readable rows of quarantined SSTables. The others are not read. */
-  public StorageTask salvage(UUID tableId, Answer<Done, IOException> answer) {
+  public StorageTask salvage(UUID tableId, Callback<Done, IOException> answer) {
     return request(StorageTask.Kind.SCRUB, tableId, answer, this::salvage);
   }
 
@@ -355,12 +358,12 @@ public final class Maintenance {
   }
 
   private StorageTask request(
-      StorageTask.Kind kind, UUID tableId, Answer<Done, IOException> answer, Jobs jobs) {
+      StorageTask.Kind kind, UUID tableId, Callback<Done, IOException> answer, Jobs jobs) {
     StorageTask task = new StorageTask(kind, tableId);
     events.taskBegan(task);
     files.withTable(
         tableId,
-        Answer.of(
+        Callback.of(
             answer::succeeded,
             noTable -> {
               task.end(StorageTask.State.FAILED, String.valueOf(noTable.getMessage()));

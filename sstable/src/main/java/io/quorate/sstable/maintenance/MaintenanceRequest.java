@@ -1,6 +1,6 @@
 package io.quorate.sstable.maintenance;
 
-import io.quorate.environment.Answer;
+import io.quorate.environment.Callback;
 import io.quorate.environment.Done;
 import io.quorate.sstable.table.StorageTask;
 import io.quorate.sstable.table.Table;
@@ -20,7 +20,7 @@ final class MaintenanceRequest {
   final Table table;
   final StorageTask task;
   private final Supplier<List<CompactionJob>> jobs;
-  private final Answer<Done, IOException> answer;
+  private final Callback<Done, IOException> answer;
   private final List<String> findings = new ArrayList<>();
 
   /** The jobs that have not ended. */
@@ -37,7 +37,7 @@ final class MaintenanceRequest {
       Table table,
       StorageTask task,
       Supplier<List<CompactionJob>> jobs,
-      Answer<Done, IOException> answer) {
+      Callback<Done, IOException> answer) {
     this.table = table;
     this.task = task;
     this.jobs = jobs;

@@ -3,7 +3,7 @@ package io.quorate.sstable.row;
 import java.util.UUID;
 
 /**
- * The outcome of a write. It is a value, unlike an {@link io.quorate.environment.Answer}, because
+ * The outcome of a write. It is a value, unlike an {@link io.quorate.environment.Callback}, because
  * one outcome is the answer to all writes that the commit log has written together. Success is a
  * constant, so that a write allocates nothing for it.
  */

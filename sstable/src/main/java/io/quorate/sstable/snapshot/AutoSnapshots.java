@@ -1,6 +1,6 @@
 package io.quorate.sstable.snapshot;
 
-import io.quorate.environment.Answer;
+import io.quorate.environment.Callback;
 import io.quorate.environment.CorruptFileException;
 import io.quorate.environment.DirectoryStore;
 import io.quorate.environment.Done;
@@ -251,9 +251,9 @@ public final class AutoSnapshots {
   /** Flushes twice. The second flush is short, and has the writes that came during the first. */
   private void flush(Request request, Consumer<Boolean> isFlushed) {
     Predicate<UUID> chosen = request.tables()::contains;
-    Answer<Done, IOException> last =
-        Answer.of(_ -> isFlushed.accept(true), _ -> isFlushed.accept(false));
-    flusher.flush(chosen, Answer.ended(() -> flusher.flush(chosen, last)));
+    Callback<Done, IOException> last =
+        Callback.of(_ -> isFlushed.accept(true), _ -> isFlushed.accept(false));
+    flusher.flush(chosen, Callback.ended(() -> flusher.flush(chosen, last)));
   }
 
   /** Runs a task when the snapshots that were requested so far exist. */
@@ -428,7 +428,7 @@ public final class AutoSnapshots {
   // ---- deletion ----
 
   /** Deletes some snapshots durably, and answers with them. */
-  public void clear(Predicate<Summary> chosen, Answer<List<Summary>, IOException> answer) {
+  public void clear(Predicate<Summary> chosen, Callback<List<Summary>, IOException> answer) {
     whenTaken(() -> {
       try {
         answer.succeeded(clear(chosen));

@@ -1,6 +1,6 @@
 package io.quorate.sstable.snapshot;
 
-import io.quorate.environment.Answer;
+import io.quorate.environment.Callback;
 import io.quorate.environment.Done;
 import io.quorate.sstable.file.SSTable;
 import io.quorate.sstable.memtable.Memtable;
@@ -68,7 +68,7 @@ public final class SnapshotCut {
         Collection<Table> tables,
         Runnable frozen,
         Consumer<Table> flushed,
-        Answer<Done, IOException> answer);
+        Callback<Done, IOException> answer);
   }
 
   /**
@@ -94,7 +94,7 @@ public final class SnapshotCut {
         tables.values(),
         frozen,
         table -> retained.put(table.id(), table.retainVersion()),
-        Answer.of(_ -> flushed(null), this::flushed));
+        Callback.of(_ -> flushed(null), this::flushed));
   }
 
   private void flushed(@Nullable IOException cause) {
@@ -116,7 +116,7 @@ public final class SnapshotCut {
   }
 
   /** Adds writes to the snapshot, but not to the tables. Ignores those of other tables. */
-  public void add(List<Mutation> writes, Answer<Done, IOException> answer) {
+  public void add(List<Mutation> writes, Callback<Done, IOException> answer) {
     thread.execute(() -> {
       for (Mutation write : writes) {
         if (tables.containsKey(write.tableId())) {

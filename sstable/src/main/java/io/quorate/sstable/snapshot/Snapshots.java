@@ -1,7 +1,7 @@
 package io.quorate.sstable.snapshot;
 
-import io.quorate.environment.Answer;
 import io.quorate.environment.Background;
+import io.quorate.environment.Callback;
 import io.quorate.environment.Clock;
 import io.quorate.environment.CorruptFileException;
 import io.quorate.environment.Done;
@@ -140,7 +140,7 @@ public final class Snapshots {
 
   /** Flushes the memtables of the chosen tables. */
   public interface Flusher {
-    void flush(Predicate<UUID> tables, Answer<Done, IOException> answer);
+    void flush(Predicate<UUID> tables, Callback<Done, IOException> answer);
   }
 
   /**
@@ -205,11 +205,11 @@ public final class Snapshots {
     T run() throws IOException;
   }
 
-  private <T> void answer(Answer<T, IOException> answer, Work<T> work) {
+  private <T> void answer(Callback<T, IOException> answer, Work<T> work) {
     answer(thread, answer, work);
   }
 
-  private static <T> void answer(Executor executor, Answer<T, IOException> answer, Work<T> work) {
+  private static <T> void answer(Executor executor, Callback<T, IOException> answer, Work<T> work) {
     executor.execute(() -> {
       T value;
       try {
@@ -229,7 +229,7 @@ public final class Snapshots {
   }
 
   /** Runs long work, unless it was cancelled while it waited. */
-  private <T> void answer(StorageTask task, Answer<T, IOException> answer, Work<T> work) {
+  private <T> void answer(StorageTask task, Callback<T, IOException> answer, Work<T> work) {
     run(
         task,
         answer,
@@ -239,16 +239,16 @@ public final class Snapshots {
         });
   }
 
-  private <T> void run(StorageTask task, Answer<T, IOException> answer, Work<T> work) {
+  private <T> void run(StorageTask task, Callback<T, IOException> answer, Work<T> work) {
     boolean isTransfer =
         task.kind() == StorageTask.Kind.EXPORT || task.kind() == StorageTask.Kind.IMPORT;
     answer(isTransfer ? transfers : thread, ending(task, answer), work);
   }
 
   /** Ends the task, and then answers. */
-  private static <T> Answer<T, IOException> ending(
-      StorageTask task, Answer<T, IOException> answer) {
-    return Answer.of(
+  private static <T> Callback<T, IOException> ending(
+      StorageTask task, Callback<T, IOException> answer) {
+    return Callback.of(
         value -> {
           task.succeed(value);
           answer.succeeded(value);
@@ -277,7 +277,7 @@ public final class Snapshots {
   }
 
   /** Makes the snapshot of a cut, when its memtables are flushed. */
-  public void complete(SnapshotCut cut, Answer<SnapshotManifest, IOException> answer) {
+  public void complete(SnapshotCut cut, Callback<SnapshotManifest, IOException> answer) {
     StorageTask task = began(StorageTask.Kind.SNAPSHOT, cut.request.name());
     Work<SnapshotManifest> work =
         () -> {
@@ -323,13 +323,13 @@ public final class Snapshots {
   }
 
   /** Flushes the tables and makes a snapshot of them. */
-  public StorageTask create(Request request, Answer<SnapshotManifest, IOException> answer) {
+  public StorageTask create(Request request, Callback<SnapshotManifest, IOException> answer) {
     StorageTask task = began(StorageTask.Kind.SNAPSHOT, request.name());
     long beganMillis = nowMillis();
     archive.noteTime();
     flusher.flush(
         request.tables().keySet()::contains,
-        Answer.of(
+        Callback.of(
             flushed ->
                 tableFiles.execute(
                     () -> create(request, beganMillis, tableFiles.tables(), task, answer)),
@@ -342,7 +342,7 @@ public final class Snapshots {
       long beganMillis,
       Map<UUID, Table> tables,
       StorageTask task,
-      Answer<SnapshotManifest, IOException> answer) {
+      Callback<SnapshotManifest, IOException> answer) {
     List<Kept> kept = new ArrayList<>();
     request
         .tables()
@@ -526,12 +526,12 @@ public final class Snapshots {
   // ---- listing and verification ----
 
   /** Tells whether there is a complete snapshot with a name. */
-  public void exists(String name, Answer<Boolean, IOException> answer) {
+  public void exists(String name, Callback<Boolean, IOException> answer) {
     answer(answer, () -> files.exists(directory.resolve(name).resolve(SnapshotManifest.FILE_NAME)));
   }
 
   /** Lists all snapshots, oldest first and damaged ones last. */
-  public void list(Answer<List<Listed>, IOException> answer) {
+  public void list(Callback<List<Listed>, IOException> answer) {
     tableFiles.execute(() -> {
       Set<String> live = new TreeSet<>();
       tableFiles
@@ -595,7 +595,7 @@ public final class Snapshots {
   }
 
   /** Verifies the checksums of all files of a snapshot. */
-  public StorageTask verify(String name, Answer<Verified, IOException> answer) {
+  public StorageTask verify(String name, Callback<Verified, IOException> answer) {
     StorageTask task = began(StorageTask.Kind.VERIFY_SNAPSHOT, name);
     answer(task, answer, () -> verified(name, task));
     return task;
@@ -624,7 +624,7 @@ public final class Snapshots {
   // ---- deletion ----
 
   /** Deletes a snapshot. It may be damaged. */
-  public void clear(String name, Answer<String, IOException> answer) {
+  public void clear(String name, Callback<String, IOException> answer) {
     answer(
         answer,
         () -> {
@@ -641,7 +641,7 @@ public final class Snapshots {
    *
    * @param chosen called on another thread
    */
-  public void clearAll(Predicate<String> chosen, Answer<Done, IOException> answer) {
+  public void clearAll(Predicate<String> chosen, Callback<Done, IOException> answer) {
     answer(
         answer,
         () -> {
@@ -755,7 +755,7 @@ public final class Snapshots {
       String name,
       Exports target,
       @Nullable String since,
-      Answer<SnapshotExport.Exported, IOException> answer) {
+      Callback<SnapshotExport.Exported, IOException> answer) {
     StorageTask task = began(StorageTask.Kind.EXPORT, name);
     answer(
         task,
@@ -779,7 +779,7 @@ public final class Snapshots {
    * Gives the longest lifetime of the values that an import would add, by the id of their table.
    */
   public void lifetimesOf(
-      SnapshotImport.Request request, Answer<Map<UUID, Long>, IOException> answer) {
+      SnapshotImport.Request request, Callback<Map<UUID, Long>, IOException> answer) {
     tableFiles.execute(() -> {
       Map<UUID, Table> known = new TreeMap<>(tableFiles.tables());
       answer(
@@ -792,7 +792,7 @@ public final class Snapshots {
 
   /** Imports the rows of an exported snapshot that this node owns; see {@link SnapshotImport}. */
   public StorageTask importFrom(
-      SnapshotImport.Request request, Answer<SnapshotImport.Imported, IOException> answer) {
+      SnapshotImport.Request request, Callback<SnapshotImport.Imported, IOException> answer) {
     StorageTask task = began(StorageTask.Kind.IMPORT, request.name());
     tableFiles.execute(() -> {
       Map<UUID, Table> known = new TreeMap<>(tableFiles.tables());

@@ -1,6 +1,6 @@
 package io.quorate.sstable.table;
 
-import io.quorate.environment.Answer;
+import io.quorate.environment.Callback;
 import io.quorate.environment.CorruptFileException;
 import io.quorate.environment.DiskFullException;
 import io.quorate.environment.Done;
@@ -167,7 +167,7 @@ public final class TableFiles {
    * Runs an action on the admin thread. The answer gets the failure, also if there is no such
    * table.
    */
-  public void withTable(UUID tableId, Answer<Done, IOException> answer, TableAction action) {
+  public void withTable(UUID tableId, Callback<Done, IOException> answer, TableAction action) {
     adminThread.execute(() -> {
       Table table = tables.get(tableId);
       if (table == null) {

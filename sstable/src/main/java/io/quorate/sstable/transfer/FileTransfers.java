@@ -2,7 +2,7 @@ package io.quorate.sstable.transfer;
 
 import static io.quorate.sstable.table.TokenCuts.bytesIn;
 
-import io.quorate.environment.Answer;
+import io.quorate.environment.Callback;
 import io.quorate.environment.CorruptFileException;
 import io.quorate.environment.Done;
 import io.quorate.environment.Environment;
@@ -78,7 +78,7 @@ public final class FileTransfers {
     /** Gives the memory that the memtables of a table take. */
     void memtableBytes(UUID tableId, LongConsumer answer);
 
-    void flushTable(UUID tableId, Answer<Done, IOException> answer);
+    void flushTable(UUID tableId, Callback<Done, IOException> answer);
 
     /** Runs a task that may block, while no flush, truncation or drop of a table runs. */
     void runBetweenFlushes(Table table, Runnable task);
@@ -131,7 +131,7 @@ public final class FileTransfers {
    * @param stream a random number that the receiver repeats in its requests, or {@link #NO_STREAM}
    */
   public void offer(
-      UUID tableId, List<TokenRange> wanted, long stream, Answer<Offer, IOException> answer) {
+      UUID tableId, List<TokenRange> wanted, long stream, Callback<Offer, IOException> answer) {
     List<TokenRange> ranges = TokenRange.union(wanted);
     flushes.memtableBytes(
         tableId,
@@ -144,7 +144,7 @@ public final class FileTransfers {
       List<TokenRange> ranges,
       long stream,
       long memtableBytes,
-      Answer<Offer, IOException> answer) {
+      Callback<Offer, IOException> answer) {
     double shareOfRing =
         ranges.stream()
             .mapToDouble(range -> ((double) range.last() - range.first()) / 0x1p64)
@@ -161,7 +161,7 @@ public final class FileTransfers {
       streamFlushes.flush(
           tableId,
           purgesByAge ? NO_STREAM : stream,
-          Answer.of(
+          Callback.of(
               done -> thread.execute(() -> offer(tableId, ranges, true, answer)),
               failure -> thread.execute(() -> offer(tableId, ranges, false, answer))));
     }
@@ -172,7 +172,10 @@ public final class FileTransfers {
   }
 
   private void offer(
-      UUID tableId, List<TokenRange> ranges, boolean isFlushed, Answer<Offer, IOException> answer) {
+      UUID tableId,
+      List<TokenRange> ranges,
+      boolean isFlushed,
+      Callback<Offer, IOException> answer) {
     Table table = files.tables().get(tableId);
     if (table == null || isStopped) {
       answer.failed(new IOException("there is no table " + tableId));
@@ -292,7 +295,7 @@ public final class FileTransfers {
    *     the later ones. A later one is refused if this node has no memory for it
    * @param answer gets a chunk that is valid during the call only
    */
-  public void read(long id, long number, long firstNeeded, Answer<Chunk, IOException> answer) {
+  public void read(long id, long number, long firstNeeded, Callback<Chunk, IOException> answer) {
     workerOf(id)
         .execute(() -> {
           OutgoingFiles offered = outgoing.get(id);
@@ -335,7 +338,7 @@ public final class FileTransfers {
     return new IOException(what, bug);
   }
 
-  private void failed(Table table, IOException failure, Answer<?, IOException> answer) {
+  private void failed(Table table, IOException failure, Callback<?, IOException> answer) {
     if (failure instanceof CorruptFileException damage) {
       files.quarantine(table, damage);
     }
@@ -395,7 +398,7 @@ public final class FileTransfers {
     incoming.remove(part);
   }
 
-  void install(IncomingFiles part, Answer<Done, IOException> answer) {
+  void install(IncomingFiles part, Callback<Done, IOException> answer) {
     forget(part);
     flushes.runBetweenFlushes(
         part.table,

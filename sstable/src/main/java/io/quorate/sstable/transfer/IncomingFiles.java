@@ -1,6 +1,6 @@
 package io.quorate.sstable.transfer;
 
-import io.quorate.environment.Answer;
+import io.quorate.environment.Callback;
 import io.quorate.environment.Done;
 import io.quorate.sstable.file.NewFile;
 import io.quorate.sstable.file.SSTable;
@@ -64,7 +64,7 @@ public final class IncomingFiles {
    * @param partBytes the estimated size of this chunk and all later ones
    * @param answer called on a background thread
    */
-  public void write(Chunk chunk, long partBytes, Answer<Done, IOException> answer) {
+  public void write(Chunk chunk, long partBytes, Callback<Done, IOException> answer) {
     worker.execute(() -> {
       try {
         write(chunk, partBytes);

@@ -1,6 +1,6 @@
 package io.quorate.sstable.transfer;
 
-import io.quorate.environment.Answer;
+import io.quorate.environment.Callback;
 import io.quorate.environment.Done;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -22,7 +22,7 @@ final class StreamFlushes {
   private final FileTransfers.Flushes flushes;
 
   /** The requests that wait for each flush; none if it has succeeded. The newest comes last. */
-  private final SequencedMap<Key, List<Answer<Done, IOException>>> begun = new LinkedHashMap<>();
+  private final SequencedMap<Key, List<Callback<Done, IOException>>> begun = new LinkedHashMap<>();
 
   private record Key(UUID tableId, long stream) {}
 
@@ -33,18 +33,19 @@ final class StreamFlushes {
   /**
    * @param answer must not block
    */
-  synchronized void flush(UUID tableId, long stream, Answer<Done, IOException> answer) {
+  synchronized void flush(UUID tableId, long stream, Callback<Done, IOException> answer) {
     Key key = new Key(tableId, stream);
-    List<Answer<Done, IOException>> known = begun.get(key);
+    List<Callback<Done, IOException>> known = begun.get(key);
     if (stream == FileTransfers.NO_STREAM) {
       flushes.flushTable(tableId, answer);
     } else if (known == null) {
-      List<Answer<Done, IOException>> waiting = new ArrayList<>(List.of(answer));
+      List<Callback<Done, IOException>> waiting = new ArrayList<>(List.of(answer));
       begun.put(key, waiting);
       if (begun.size() > MAX_REMEMBERED) {
         begun.pollFirstEntry();
       }
-      flushes.flushTable(tableId, Answer.of(_ -> succeeded(waiting), e -> failed(key, waiting, e)));
+      flushes.flushTable(
+          tableId, Callback.of(_ -> succeeded(waiting), e -> failed(key, waiting, e)));
     } else if (known.isEmpty()) {
       answer.succeeded(Done.DONE);
     } else {
@@ -52,13 +53,13 @@ final class StreamFlushes {
     }
   }
 
-  private synchronized void succeeded(List<Answer<Done, IOException>> waiting) {
+  private synchronized void succeeded(List<Callback<Done, IOException>> waiting) {
     waiting.forEach(answer -> answer.succeeded(Done.DONE));
     waiting.clear();
   }
 
   private synchronized void failed(
-      Key key, List<Answer<Done, IOException>> waiting, IOException cause) {
+      Key key, List<Callback<Done, IOException>> waiting, IOException cause) {
     begun.remove(key);
     waiting.forEach(answer -> answer.failed(cause));
   }

@@ -7,7 +7,7 @@ import static io.quorate.sstable.EngineFixture.token;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorate.environment.Answer;
+import io.quorate.environment.Callback;
 import io.quorate.sstable.EngineFixture;
 import io.quorate.sstable.EngineOptions;
 import io.quorate.sstable.ReadEffort;
@@ -423,7 +423,7 @@ class FullDiskTest {
   /** Begins to merge everything, and waits for the end of the first stage. */
   private void awaitFirstStage() {
     maintenance.configure(new CompactionOptions(1, 100_000, 0.8, 64));
-    maintenance.compact(TABLE, Answer.ended(() -> {}));
+    maintenance.compact(TABLE, Callback.ended(() -> {}));
     fixture.world.runUntil(() -> maintenance.stats().writtenBytes() > 0, 600 * SECOND);
     assertThat(maintenance.stats().writtenBytes()).isPositive();
     assertThat(maintenance.stats().completed()).isZero();
@@ -466,7 +466,7 @@ class FullDiskTest {
     flush(IntStream.range(ROWS, ROWS + 200).mapToObj(this::row).toList());
     Path first = fixture.files("/2.sst").getFirst();
     maintenance.configure(new CompactionOptions(1, 100_000, 0.8, 8));
-    maintenance.compact(TABLE, Answer.ended(() -> {}));
+    maintenance.compact(TABLE, Callback.ended(() -> {}));
     fixture.world.runUntil(() -> maintenance.stats().readBytes() > 1_000_000, 600 * SECOND);
     // The stage has read this block already. A read finds the damage, and quarantines the file.
     fixture.host.disk().flipBit(first, 800);

@@ -6,11 +6,11 @@ import static io.quorate.sstable.EngineFixture.TABLE;
 import static io.quorate.sstable.EngineFixture.token;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.environment.Answer;
+import io.quorate.environment.Callback;
 import io.quorate.environment.CorruptFileException;
 import io.quorate.environment.Done;
 import io.quorate.environment.FileSystem.Operation;
-import io.quorate.environment.simulated.RecordedAnswer;
+import io.quorate.environment.simulated.RecordingCallback;
 import io.quorate.sstable.EngineFixture;
 import io.quorate.sstable.compaction.CompactionSettings;
 import io.quorate.sstable.row.FragmentWriter;
@@ -196,7 +196,7 @@ class MaintenanceTest {
     EngineFixture fixture = quiet();
     fixture.engine.maintenance().configure(new CompactionOptions(1, 0, 0.8, 10));
     flushTables(fixture, 3, 200);
-    RecordedAnswer<Done, IOException> answer = new RecordedAnswer<>();
+    RecordingCallback<Done, IOException> answer = new RecordingCallback<>();
     fixture.engine.maintenance().compact(TABLE, answer);
     StorageTask task = last(fixture);
     fixture.world.runUntil(() -> task.doneBytes() > 0, 10 * SECOND);
@@ -417,7 +417,7 @@ class MaintenanceTest {
     EngineFixture fixture = quiet();
     fixture.engine.maintenance().configure(new CompactionOptions(1, 0, 0.8, 5));
     flushTables(fixture, 3, 100);
-    fixture.engine.maintenance().compact(TABLE, Answer.ended(() -> {}));
+    fixture.engine.maintenance().compact(TABLE, Callback.ended(() -> {}));
     StorageTask task = last(fixture);
     fixture.world.runUntil(() -> task.doneBytes() > 0, 10 * SECOND);
     fixture.succeed(done -> fixture.engine.dropTable(TABLE, done));
@@ -432,9 +432,9 @@ class MaintenanceTest {
     EngineFixture fixture = quiet();
     fixture.engine.maintenance().configure(new CompactionOptions(1, 0, 0.8, 5));
     flushTables(fixture, 3, 100);
-    RecordedAnswer<Done, IOException> running = new RecordedAnswer<>();
-    RecordedAnswer<Done, IOException> waiting = new RecordedAnswer<>();
-    RecordedAnswer<Done, IOException> late = new RecordedAnswer<>();
+    RecordingCallback<Done, IOException> running = new RecordingCallback<>();
+    RecordingCallback<Done, IOException> waiting = new RecordingCallback<>();
+    RecordingCallback<Done, IOException> late = new RecordingCallback<>();
     fixture.engine.maintenance().compact(TABLE, running);
     StorageTask task = last(fixture);
     fixture.engine.maintenance().compact(TABLE, waiting);

@@ -5,10 +5,10 @@ import static io.quorate.sstable.EngineFixture.SMALL;
 import static io.quorate.sstable.EngineFixture.TABLE;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.environment.Answer;
+import io.quorate.environment.Callback;
 import io.quorate.environment.Environment;
 import io.quorate.environment.FileSystem;
-import io.quorate.environment.simulated.RecordedAnswer;
+import io.quorate.environment.simulated.RecordingCallback;
 import io.quorate.sstable.EngineFixture;
 import io.quorate.sstable.ForwardingFileSystem;
 import io.quorate.sstable.StorageEngine;
@@ -103,8 +103,8 @@ class SnapshotTasksTest {
     fixture.snapshot("s");
   }
 
-  private <T> StorageTask done(Function<Answer<T, IOException>, StorageTask> work) {
-    RecordedAnswer<T, IOException> ended = new RecordedAnswer<>();
+  private <T> StorageTask done(Function<Callback<T, IOException>, StorageTask> work) {
+    RecordingCallback<T, IOException> ended = new RecordingCallback<>();
     StorageTask task = work.apply(ended);
     fixture.world.runUntil(() -> !ended.isOpen(), 60_000_000_000L);
     assertThat(task.state()).isEqualTo(StorageTask.State.DONE);
@@ -114,8 +114,8 @@ class SnapshotTasksTest {
   }
 
   private <T> StorageTask cancelled(
-      String part, Function<Answer<T, IOException>, StorageTask> work) {
-    RecordedAnswer<T, IOException> ended = new RecordedAnswer<>();
+      String part, Function<Callback<T, IOException>, StorageTask> work) {
+    RecordingCallback<T, IOException> ended = new RecordingCallback<>();
     StorageTask task = work.apply(ended);
     files.part = part;
     files.created = 0;
@@ -128,14 +128,14 @@ class SnapshotTasksTest {
     return task;
   }
 
-  private StorageTask export(Answer<Exported, IOException> answer) {
+  private StorageTask export(Callback<Exported, IOException> answer) {
     return fixture
         .engine
         .snapshots()
         .export("s", Exports.inDirectory(fixture.environment, EXPORTS), null, answer);
   }
 
-  private StorageTask bringIn(List<TokenRange> owned, Answer<Imported, IOException> answer) {
+  private StorageTask bringIn(List<TokenRange> owned, Callback<Imported, IOException> answer) {
     return fixture
         .engine
         .snapshots()
@@ -175,8 +175,8 @@ class SnapshotTasksTest {
 
   @Test
   void aTaskCancelledWhileWaitingDoesNotStart() {
-    RecordedAnswer<Exported, IOException> first = new RecordedAnswer<>();
-    RecordedAnswer<Snapshots.Verified, IOException> second = new RecordedAnswer<>();
+    RecordingCallback<Exported, IOException> first = new RecordingCallback<>();
+    RecordingCallback<Snapshots.Verified, IOException> second = new RecordingCallback<>();
     export(first);
     StorageTask waiting = fixture.engine.snapshots().verify("s", second);
     assertThat(waiting.state()).isEqualTo(StorageTask.State.WAITING);

@@ -2,10 +2,10 @@ package io.quorate.sstable.snapshot;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.environment.Answer;
+import io.quorate.environment.Callback;
 import io.quorate.environment.CorruptFileException;
 import io.quorate.environment.simulated.PowerLoss;
-import io.quorate.environment.simulated.RecordedAnswer;
+import io.quorate.environment.simulated.RecordingCallback;
 import io.quorate.sstable.EngineFixture;
 import io.quorate.sstable.RepairState;
 import io.quorate.sstable.compaction.CompactionSettings;
@@ -58,8 +58,8 @@ class SnapshotsTest {
   // ---- helpers ----
 
   /** Waits for the answer, or for a power loss. */
-  private <T> RecordedAnswer<T, IOException> ask(Consumer<Answer<T, IOException>> request) {
-    RecordedAnswer<T, IOException> ended = new RecordedAnswer<>();
+  private <T> RecordingCallback<T, IOException> ask(Consumer<Callback<T, IOException>> request) {
+    RecordingCallback<T, IOException> ended = new RecordingCallback<>();
     request.accept(ended);
     fixture.world.runUntil(
         () -> !ended.isOpen() || !fixture.host.isUp(), TimeUnit.MINUTES.toNanos(5));
@@ -108,17 +108,17 @@ class SnapshotsTest {
     return this.<Snapshots.Verified>ask(to -> snapshots().verify(name, to)).value().problems();
   }
 
-  private RecordedAnswer<Exported, IOException> export(String name, @Nullable String since) {
+  private RecordingCallback<Exported, IOException> export(String name, @Nullable String since) {
     return ask(to ->
         snapshots().export(name, Exports.inDirectory(fixture.environment, EXPORTS), since, to));
   }
 
-  private RecordedAnswer<Imported, IOException> bringIn(
+  private RecordingCallback<Imported, IOException> bringIn(
       String name, UUID table, List<TokenRange> owned) {
     return bringIn(name, new Target(table, owned, SnapshotImport.PurgedTombstones.IGNORED));
   }
 
-  private RecordedAnswer<Imported, IOException> bringIn(String name, Target target) {
+  private RecordingCallback<Imported, IOException> bringIn(String name, Target target) {
     SnapshotImport.Request request =
         new SnapshotImport.Request(
             Exports.inDirectory(fixture.environment, EXPORTS),
@@ -173,11 +173,11 @@ class SnapshotsTest {
     assertThat(list().getFirst().manifest()).isEqualTo(manifest);
     assertThat(verify("daily")).isEmpty();
     assertThat(
-            ask((Answer<SnapshotManifest, IOException> to) ->
+            ask((Callback<SnapshotManifest, IOException> to) ->
                     snapshots().create(request("daily", "", 0, 0), to))
                 .failure())
         .hasMessageContaining("already");
-    ask((Answer<String, IOException> to) -> snapshots().clear("daily", to)).value();
+    ask((Callback<String, IOException> to) -> snapshots().clear("daily", to)).value();
     assertThat(fixture.files("/snapshots/")).isEmpty();
     assertThat(names()).isEmpty();
   }
@@ -210,7 +210,7 @@ class SnapshotsTest {
             .findFirst()
             .orElseThrow();
     fixture.host.disk().flipBit(table, 80);
-    RecordedAnswer<SnapshotManifest, IOException> ended =
+    RecordingCallback<SnapshotManifest, IOException> ended =
         ask(to -> snapshots().create(request("s", "", 0, 0), to));
     assertThat(ended.failure()).hasMessageContaining("corrupt");
     assertThat(fixture.files("/snapshots/")).isEmpty();
@@ -248,7 +248,7 @@ class SnapshotsTest {
     create("other");
     for (int i = 0; i < 5; i++) {
       int number = i;
-      ask((Answer<SnapshotManifest, IOException> to) ->
+      ask((Callback<SnapshotManifest, IOException> to) ->
               snapshots().create(request("daily-" + number, "daily", 3, 0), to))
           .value();
       fixture.world.runFor(TimeUnit.SECONDS.toNanos(1));
@@ -261,10 +261,10 @@ class SnapshotsTest {
   void expiredSnapshotsAreRemovedAlsoAfterARestart() throws IOException {
     fill(0, 30);
     long day = TimeUnit.DAYS.toMillis(1);
-    ask((Answer<SnapshotManifest, IOException> to) ->
+    ask((Callback<SnapshotManifest, IOException> to) ->
             snapshots().create(request("one", "", 0, day), to))
         .value();
-    ask((Answer<SnapshotManifest, IOException> to) ->
+    ask((Callback<SnapshotManifest, IOException> to) ->
             snapshots().create(request("two", "", 0, 2 * day), to))
         .value();
     create("kept");
@@ -292,13 +292,13 @@ class SnapshotsTest {
     assertThat(names()).containsExactly("damaged", "lost");
     assertThat(list()).allMatch(one -> one.manifest() == null);
     assertThat(
-            ask((Answer<Snapshots.Verified, IOException> to) -> snapshots().verify("damaged", to))
+            ask((Callback<Snapshots.Verified, IOException> to) -> snapshots().verify("damaged", to))
                 .failure())
         .hasMessageContaining("corrupt");
     assertThat(export("damaged", null).failure()).hasMessageContaining("corrupt");
     assertThat(export("lost", null).failure()).hasMessageContaining("there is no snapshot lost");
-    ask((Answer<String, IOException> to) -> snapshots().clear("damaged", to)).value();
-    ask((Answer<String, IOException> to) -> snapshots().clear("lost", to)).value();
+    ask((Callback<String, IOException> to) -> snapshots().clear("damaged", to)).value();
+    ask((Callback<String, IOException> to) -> snapshots().clear("lost", to)).value();
     assertThat(fixture.files("/snapshots/")).isEmpty();
   }
 
@@ -334,11 +334,11 @@ class SnapshotsTest {
     export("s", null).value();
     // Data of another node of the old cluster: other values, and newer ones.
     fill(60, 100);
-    ask((Answer<SnapshotManifest, IOException> to) ->
+    ask((Callback<SnapshotManifest, IOException> to) ->
             snapshots().create(request(OTHER_HOST, "s2", "", 0, 0), to))
         .value();
-    ask((Answer<String, IOException> to) -> snapshots().clear("s", to)).value();
-    ask((Answer<SnapshotManifest, IOException> to) ->
+    ask((Callback<String, IOException> to) -> snapshots().clear("s", to)).value();
+    ask((Callback<SnapshotManifest, IOException> to) ->
             snapshots().create(request(OTHER_HOST, "s", "", 0, 0), to))
         .value();
     export("s", null).value();
@@ -473,10 +473,10 @@ class SnapshotsTest {
   // ---- power losses ----
 
   /** Cuts the power at the given change of the disk. Returns false when the work ended before. */
-  private <T> boolean interrupted(long operations, Consumer<Answer<T, IOException>> work)
+  private <T> boolean interrupted(long operations, Consumer<Callback<T, IOException>> work)
       throws IOException {
     fixture.host.disk().losePowerAt(operations);
-    RecordedAnswer<T, IOException> ended = new RecordedAnswer<>();
+    RecordingCallback<T, IOException> ended = new RecordingCallback<>();
     try {
       work.accept(ended);
       fixture.world.runUntil(
@@ -505,12 +505,12 @@ class SnapshotsTest {
       more =
           interrupted(
               operations,
-              (Answer<SnapshotManifest, IOException> to) ->
+              (Callback<SnapshotManifest, IOException> to) ->
                   snapshots().create(request(name, "", 0, 0), to));
       if (names().contains(name)) {
         whole++;
         assertThat(verify(name)).isEmpty();
-        ask((Answer<String, IOException> to) -> snapshots().clear(name, to)).value();
+        ask((Callback<String, IOException> to) -> snapshots().clear(name, to)).value();
       } else {
         none++;
       }
@@ -529,10 +529,11 @@ class SnapshotsTest {
       String name = "s" + operations;
       create(name);
       more =
-          interrupted(operations, (Answer<String, IOException> to) -> snapshots().clear(name, to));
+          interrupted(
+              operations, (Callback<String, IOException> to) -> snapshots().clear(name, to));
       if (names().contains(name)) {
         assertThat(verify(name)).isEmpty();
-        ask((Answer<String, IOException> to) -> snapshots().clear(name, to)).value();
+        ask((Callback<String, IOException> to) -> snapshots().clear(name, to)).value();
       }
       assertThat(fixture.files("/snapshots/")).as("nothing half is left").isEmpty();
     }
@@ -548,13 +549,13 @@ class SnapshotsTest {
     for (int operations = 2; operations < 40; operations++) {
       if (!interrupted(
           operations,
-          (Answer<Exported, IOException> to) ->
+          (Callback<Exported, IOException> to) ->
               snapshots()
                   .export("s", Exports.inDirectory(fixture.environment, EXPORTS), null, to))) {
         break;
       }
       crashes++;
-      RecordedAnswer<Imported, IOException> early = bringIn("s", RESTORED, ALL);
+      RecordingCallback<Imported, IOException> early = bringIn("s", RESTORED, ALL);
       if (!early.hasFailed()) {
         assertThat(rows(RESTORED)).as("whole, when it says so").isEqualTo(model);
         fixture.truncate(RESTORED);
@@ -588,7 +589,7 @@ class SnapshotsTest {
       more =
           interrupted(
               operations,
-              (Answer<Imported, IOException> to) -> snapshots().importFrom(request, to));
+              (Callback<Imported, IOException> to) -> snapshots().importFrom(request, to));
       Map<String, String> rows = rows(RESTORED);
       if (rows.isEmpty()) {
         none++;

@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.environment.CorruptFileException;
 import io.quorate.environment.Done;
-import io.quorate.environment.simulated.RecordedAnswer;
+import io.quorate.environment.simulated.RecordingCallback;
 import io.quorate.sstable.EngineFixture;
 import io.quorate.sstable.block.BlockCompression;
 import io.quorate.sstable.commitlog.SyncMode;
@@ -66,25 +66,25 @@ class FileTransfersTest {
       offer = offer(ranges).value();
     }
 
-    RecordedAnswer<Chunk, IOException> read() {
+    RecordingCallback<Chunk, IOException> read() {
       long next = number++;
       return read(next, next);
     }
 
-    RecordedAnswer<Chunk, IOException> read(long chunk, long firstNeeded) {
+    RecordingCallback<Chunk, IOException> read(long chunk, long firstNeeded) {
       return source.run(
           answer -> source.engine.transfers().read(offer.id(), chunk, firstNeeded, answer));
     }
 
-    RecordedAnswer<Done, IOException> write(Chunk chunk) {
+    RecordingCallback<Done, IOException> write(Chunk chunk) {
       return receiver.run(answer -> incoming.write(chunk, 0, answer));
     }
 
     /** Copies chunks up to the end of a file, or of the part; returns the answer to the last. */
-    RecordedAnswer<Done, IOException> copyUntil(Predicate<Chunk> isLast) {
+    RecordingCallback<Done, IOException> copyUntil(Predicate<Chunk> isLast) {
       while (true) {
         Chunk chunk = read().value();
-        RecordedAnswer<Done, IOException> written = write(chunk);
+        RecordingCallback<Done, IOException> written = write(chunk);
         if (isLast.test(chunk)) {
           return written;
         }
@@ -98,7 +98,7 @@ class FileTransfersTest {
     }
   }
 
-  private RecordedAnswer<Offer, IOException> offer(List<TokenRange> ranges) {
+  private RecordingCallback<Offer, IOException> offer(List<TokenRange> ranges) {
     return source.run(answer -> source.engine.transfers().offer(TABLE, ranges, stream, answer));
   }
 
@@ -329,7 +329,7 @@ class FileTransfersTest {
     source.host.disk().capacity(1L << 40);
     source.events.failed.clear();
     source.host.slowSyncs(SECOND);
-    source.engine.transfers().offer(TABLE, ALL, stream, new RecordedAnswer<>());
+    source.engine.transfers().offer(TABLE, ALL, stream, new RecordingCallback<>());
     new Part(ALL).copy(); // a repetition, while the flush runs
     assertReceiverHas(ALL);
 

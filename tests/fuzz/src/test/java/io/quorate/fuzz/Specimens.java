@@ -1,7 +1,7 @@
 package io.quorate.fuzz;
 
 import io.quorate.environment.ObjectStore;
-import io.quorate.environment.simulated.RecordedAnswer;
+import io.quorate.environment.simulated.RecordingCallback;
 import io.quorate.environment.simulated.SimulatedFileSystem;
 import io.quorate.metadata.BackupOrder;
 import io.quorate.protocol.ConsistencyLevel;
@@ -76,7 +76,8 @@ final class Specimens {
 
   private void backUp() {
     BackupOrder order = new BackupOrder(FileFuzzing.BACKUP, "", "", false, false);
-    nodes.onFirst(() -> nodes.firstParts().backup().control().begin(order, new RecordedAnswer<>()));
+    nodes.onFirst(
+        () -> nodes.firstParts().backup().control().begin(order, new RecordingCallback<>()));
     nodes.await(() -> nodes.first().metadata().backups().newestWhole() != null);
   }
 

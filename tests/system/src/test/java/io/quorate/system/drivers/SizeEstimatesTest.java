@@ -9,7 +9,7 @@ import com.datastax.oss.driver.api.core.CqlSession;
 import com.datastax.oss.driver.api.core.cql.Row;
 import com.datastax.oss.driver.api.core.cql.SimpleStatement;
 import com.datastax.oss.driver.api.core.metadata.Node;
-import io.quorate.environment.Answer;
+import io.quorate.environment.Callback;
 import io.quorate.system.TestCluster;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -98,7 +98,7 @@ class SizeEstimatesTest {
           .node(number)
           .running()
           .engine()
-          .flushAll(Answer.of(done::complete, done::completeExceptionally));
+          .flushAll(Callback.of(done::complete, done::completeExceptionally));
       done.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
     }
   }

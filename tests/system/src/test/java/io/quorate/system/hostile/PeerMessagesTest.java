@@ -11,7 +11,7 @@ import com.datastax.oss.driver.api.core.cql.SimpleStatement;
 import io.quorate.coordinator.RingCoordinator;
 import io.quorate.coordinator.request.RangeRead;
 import io.quorate.coordinator.request.RequestContext;
-import io.quorate.environment.Answer;
+import io.quorate.environment.Callback;
 import io.quorate.environment.Environment;
 import io.quorate.node.Patience;
 import io.quorate.sstable.row.RangePosition;
@@ -130,7 +130,7 @@ class PeerMessagesTest {
     environment
         .shards()
         .get(0)
-        .execute(() -> coordinator.readRange(read, request, Answer.ended(ended::countDown)));
+        .execute(() -> coordinator.readRange(read, request, Callback.ended(ended::countDown)));
     ended.await();
   }
 
@@ -160,7 +160,7 @@ class PeerMessagesTest {
     theClusterServes();
     // The rows of accepted messages are flushed, and reads merge them.
     CountDownLatch flushed = new CountDownLatch(1);
-    cluster.node(1).running().engine().flushAll(Answer.ended(flushed::countDown));
+    cluster.node(1).running().engine().flushAll(Callback.ended(flushed::countDown));
     assertThat(flushed.await(Patience.MILLIS, TimeUnit.MILLISECONDS)).isTrue();
     theClusterServes();
   }

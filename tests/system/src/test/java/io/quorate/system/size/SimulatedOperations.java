@@ -8,7 +8,7 @@ import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.cql.request.ClientState;
-import io.quorate.environment.Answer;
+import io.quorate.environment.Callback;
 import io.quorate.environment.Done;
 import io.quorate.environment.MemoryBudget;
 import io.quorate.environment.encrypted.KeySource;
@@ -285,8 +285,8 @@ final class SimulatedOperations implements Dimension.Database {
     await("a change of the metadata", () -> metadata().epoch() > epoch);
   }
 
-  private static <T, F> Answer<T, F> orFail(Consumer<T> then) {
-    return Answer.of(
+  private static <T, F> Callback<T, F> orFail(Consumer<T> then) {
+    return Callback.of(
         then,
         failure -> {
           throw new AssertionError(failure);

@@ -10,14 +10,14 @@ import java.util.function.Consumer;
  *
  * @param <F> describes failures that are expected, such as a full disk. Bugs are exceptions
  */
-public interface Answer<T, F> {
+public interface Callback<T, F> {
   void succeeded(T value);
 
   void failed(F failure);
 
-  /** Returns an answer that consists of two functions. */
-  static <T, F> Answer<T, F> of(Consumer<? super T> succeeded, Consumer<? super F> failed) {
-    return new Answer<>() {
+  /** Returns a callback that consists of two functions. */
+  static <T, F> Callback<T, F> of(Consumer<? super T> succeeded, Consumer<? super F> failed) {
+    return new Callback<>() {
       @Override
       public void succeeded(T value) {
         succeeded.accept(value);
@@ -30,15 +30,15 @@ public interface Answer<T, F> {
     };
   }
 
-  /** Returns an answer that passes the result on to this one, in a task of a shard. */
-  default Answer<T, F> on(Shard shard) {
+  /** Returns a callback that passes the result on to this one, in a task of a shard. */
+  default Callback<T, F> on(Shard shard) {
     return of(
         value -> shard.execute(() -> succeeded(value)),
         failure -> shard.execute(() -> failed(failure)));
   }
 
-  /** Returns an answer that runs a task in either case. */
-  static <T, F> Answer<T, F> ended(Runnable then) {
+  /** Returns a callback that runs a task in either case. */
+  static <T, F> Callback<T, F> ended(Runnable then) {
     return of(value -> then.run(), failure -> then.run());
   }
 }

@@ -1,13 +1,13 @@
 package io.quorate.environment.simulated;
 
-import io.quorate.environment.Answer;
+import io.quorate.environment.Callback;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps the answer to an operation that a test has started. A second answer is an error. Belongs to
  * the thread of the simulation.
  */
-public final class RecordedAnswer<T, F> implements Answer<T, F> {
+public final class RecordingCallback<T, F> implements Callback<T, F> {
   private @Nullable T value;
   private @Nullable F failure;
 
