@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>While a node is silent, a read or an idempotent write that waits for it is also sent to the
  * next node of the same data centre. The same is done for a prepared read that takes longer than 99
- * % of its kind ({@link UsualTime}), also if the node answers other requests. The first result
+ * % of its kind ({@link HedgeDelay}), also if the node answers other requests. The first result
  * counts. Errors of the second node do not, because the first one may still have the result.
  *
  * <p>An idempotent write has the same timestamp each time it is sent. Example: A is paused, and B
@@ -284,7 +284,7 @@ final class Execution implements Connection.Callback {
     latencies.record(nanos);
     PreparedStatement prepared = statement.prepared();
     if (prepared != null) {
-      prepared.usualTime().add(nanos);
+      prepared.hedgeDelay().add(nanos);
     }
   }
 
@@ -542,7 +542,7 @@ final class Execution implements Connection.Callback {
   @Override
   public void late(long waitedNanos) {
     PreparedStatement prepared = statement.prepared();
-    if (prepared != null && statement.isRead() && prepared.usualTime().isExceededBy(waitedNanos)) {
+    if (prepared != null && statement.isRead() && prepared.hedgeDelay().isExceededBy(waitedNanos)) {
       sendCopy();
     }
   }

@@ -37,7 +37,7 @@ public final class PreparedStatement {
   private final boolean isConditional;
   private final TextKind kind;
   private final boolean hasTimestamp;
-  private final UsualTime usualTime = new UsualTime();
+  private final HedgeDelay hedgeDelay = new HedgeDelay();
   private final long preparedNanos = System.nanoTime();
   private volatile Md5 id;
   private volatile ResultMetadata result;
@@ -100,8 +100,8 @@ public final class PreparedStatement {
   }
 
   /** The time that responses to this statement usually take. */
-  UsualTime usualTime() {
-    return usualTime;
+  HedgeDelay hedgeDelay() {
+    return hedgeDelay;
   }
 
   ResultMetadata result() {

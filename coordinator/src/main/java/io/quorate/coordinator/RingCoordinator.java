@@ -601,7 +601,7 @@ public final class RingCoordinator implements Coordinator {
   @Override
   public void awaitAdoption(long deadlineNanos, Callback<List<NodeInfo>, RequestFailure> answer) {
     List<NodeInfo> members = List.copyOf(ring.metadata().members());
-    Consumer<Adoption.Missing> ended =
+    Consumer<EpochBarrier.Missing> ended =
         missing -> {
           if (missing.silent().isEmpty()) {
             answer.succeeded(missing.down());
@@ -610,13 +610,13 @@ public final class RingCoordinator implements Coordinator {
             answer.failed(
                 RequestFailure.metadataTimeout(
                     "The change was made, but these nodes have not confirmed it in time: "
-                        + Adoption.Missing.addresses(missing.silent()),
+                        + EpochBarrier.Missing.addresses(missing.silent()),
                     ConsistencyLevel.ALL,
                     up - missing.silent().size(),
                     up));
           }
         };
-    new Adoption(shards.currentOrFirst(), replicas, ended).start(members, deadlineNanos);
+    new EpochBarrier(shards.currentOrFirst(), replicas, ended).start(members, deadlineNanos);
   }
 
   @Override

@@ -55,7 +55,7 @@ final class Truncation implements Callback<ChangeOutcome, RequestFailure> {
   public void succeeded(ChangeOutcome outcome) {
     switch (outcome) {
       case ChangeOutcome.Applied applied ->
-          new Adoption(shard, replicas, this::adopted).start(holders(), deadlineNanos);
+          new EpochBarrier(shard, replicas, this::adopted).start(holders(), deadlineNanos);
       case ChangeOutcome.Invalid invalid -> fail(invalid.message());
       case ChangeOutcome other -> fail("the table was dropped");
     }
@@ -66,13 +66,13 @@ final class Truncation implements Callback<ChangeOutcome, RequestFailure> {
     answer.failed(failure);
   }
 
-  private void adopted(Adoption.Missing missing) {
+  private void adopted(EpochBarrier.Missing missing) {
     List<NodeInfo> late = new ArrayList<>(missing.down());
     late.addAll(missing.silent());
     if (late.isEmpty()) {
       answer.succeeded(Done.DONE);
     } else {
-      fail(Adoption.Missing.addresses(late) + " did not answer in time");
+      fail(EpochBarrier.Missing.addresses(late) + " did not answer in time");
     }
   }
 

@@ -29,7 +29,7 @@
  *       each request.
  *   <li>{@code Truncation}: one TRUNCATE.
  *   <li>{@code Drop}: one DROP, which first lets the transactions of its tables end.
- *   <li>{@code Adoption}: waits until other nodes have the metadata of this node.
+ *   <li>{@code EpochBarrier}: waits until other nodes have the metadata of this node.
  *   <li>{@code TraceLookup}: finds traces, also those of other nodes.
  * </ul>
  *

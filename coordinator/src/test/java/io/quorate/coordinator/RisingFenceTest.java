@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.coordinator.SimulatedReplicas.Peer;
 import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.environment.simulated.RecordingCallback;
-import io.quorate.metadata.BackupOrder;
+import io.quorate.metadata.BackupRequest;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.Feature;
 import io.quorate.metadata.MetadataChange.BackupChange;
@@ -42,7 +42,7 @@ class RisingFenceTest {
     nodes.change(
         new BackupChange.Begin(
             0,
-            new BackupOrder("b", "", "", false, false),
+            new BackupRequest("b", "", "", false, false),
             0,
             first.info.hostId(),
             new TreeSet<>()));

@@ -142,9 +142,9 @@ public final class QueryProcessor {
     return services.backdatedWrites();
   }
 
-  /** Prepares for the first request; see {@link Rehearsal}. */
-  public void rehearse() {
-    Rehearsal.plan(system);
+  /** Prepares for the first request; see {@link Warmup}. */
+  public void warmUp() {
+    Warmup.plan(system);
   }
 
   /**

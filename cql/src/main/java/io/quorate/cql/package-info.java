@@ -9,7 +9,7 @@
  *       {@code PlanText} and {@code BatchText} describe statements for traces and logs.
  *   <li>{@code UnpreparedStatements}: lets statements share a plan if they differ only in their
  *       literals. {@code PlainMarkers} finds the places where a marker can stand for a literal.
- *   <li>{@link io.quorate.cql.Rehearsal}: loads the parser and the planner while the node starts.
+ *   <li>{@link io.quorate.cql.Warmup}: loads the parser and the planner while the node starts.
  *   <li>{@code TimeoutClauses}: {@code USING TIMEOUT}.
  *   <li>{@code Authorization}: the permissions that a plan needs.
  *   <li>{@code ConditionalUpdates}: starts statements with {@code IF}. A {@code

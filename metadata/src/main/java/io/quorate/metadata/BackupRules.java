@@ -127,36 +127,40 @@ final class BackupRules {
   private void refuseWhileRunning(RunningBackup backup) {
     refuse(
         "backup "
-            + backup.order().name()
+            + backup.request().name()
             + " is running: wait for it, or run 'nodetool backup cancel'");
   }
 
   // ---- the running backup ----
 
   private void begin(BackupChange.Begin begin) {
-    BackupOrder order = begin.order();
+    BackupRequest request = begin.request();
     long seconds = begin.wallMillis() / 1_000;
     if (running != null) {
       refuseWhileRunning(running);
     } else if (begin.lastNumber() != lastNumber
-        || (order.isScheduled() && !before.isDue(seconds))) {
+        || (request.isScheduled() && !before.isDue(seconds))) {
       refusal = new ChangeOutcome.Conflict();
-    } else if (before.named(order.name()) != null) {
-      refuse("backup " + order.name() + " already exists");
+    } else if (before.named(request.name()) != null) {
+      refuse("backup " + request.name() + " already exists");
     } else {
       folderId = folderId == null ? begin.folderId() : folderId;
-      dueSeconds = order.isScheduled() ? schedule.nextAfter(seconds) : dueSeconds;
+      dueSeconds = request.isScheduled() ? schedule.nextAfter(seconds) : dueSeconds;
       // With the time in it, a number is not used again even if metadata were lost.
       lastNumber = Math.max(lastNumber + 1, seconds);
       SortedMap<UUID, String> down = new TreeMap<>();
       begin.down().forEach(host -> down.put(host, "it is down"));
-      start(order, begin.wallMillis(), 1, Step.CLAIMING, down);
+      start(request, begin.wallMillis(), 1, Step.CLAIMING, down);
     }
   }
 
   /** Chooses the nodes for the present layout. */
   private void start(
-      BackupOrder order, long createdMillis, int attempts, Step step, Map<UUID, String> absent) {
+      BackupRequest request,
+      long createdMillis,
+      int attempts,
+      Step step,
+      Map<UUID, String> absent) {
     SortedSet<UUID> awaited = metadata.readingNodes();
     SortedMap<UUID, String> leftOut = new TreeMap<>(absent);
     leftOut.keySet().retainAll(awaited);
@@ -164,7 +168,7 @@ final class BackupRules {
     RunningBackup next =
         new RunningBackup(
             lastNumber,
-            order,
+            request,
             createdMillis,
             attempts,
             step,
@@ -198,11 +202,11 @@ final class BackupRules {
   private void restart(RunningBackup backup, Map<UUID, String> absent) {
     lastNumber++;
     sweepEpoch = epoch;
-    start(backup.order(), backup.createdMillis(), backup.attempts() + 1, Step.UPLOADING, absent);
+    start(backup.request(), backup.createdMillis(), backup.attempts() + 1, Step.UPLOADING, absent);
   }
 
   private void goOnIfEnoughNodes(RunningBackup backup) {
-    String gaps = metadata.backupGaps(backup.order(), backup.leftOut().keySet());
+    String gaps = metadata.backupGaps(backup.request(), backup.leftOut().keySet());
     if (backup.awaited().isEmpty() && backup.exported().isEmpty()) {
       fail(backup, "no node can take part" + reasons(backup));
     } else if (!gaps.isEmpty()) {
@@ -243,7 +247,7 @@ final class BackupRules {
     switch (change) {
       case BackupChange.Claimed claimed when backup.step() == Step.CLAIMING ->
           start(
-              backup.order(),
+              backup.request(),
               backup.createdMillis(),
               backup.attempts(),
               Step.UPLOADING,
@@ -290,7 +294,7 @@ final class BackupRules {
     awaited.remove(host);
     return new RunningBackup(
         backup.number(),
-        backup.order(),
+        backup.request(),
         backup.createdMillis(),
         backup.attempts(),
         awaited.isEmpty() ? Step.SEALING : backup.step(),
@@ -320,11 +324,15 @@ final class BackupRules {
     if (backup.step() == Step.CLAIMING) {
       if (backup.attempts() >= MAX_EXCUSED
           || backup.awaited().size() == 1
-          || !metadata.backupGaps(backup.order(), leftOut.keySet()).isEmpty()) {
+          || !metadata.backupGaps(backup.request(), leftOut.keySet()).isEmpty()) {
         fail(backup, about(host, why));
       } else {
         start(
-            backup.order(), backup.createdMillis(), backup.attempts() + 1, Step.CLAIMING, leftOut);
+            backup.request(),
+            backup.createdMillis(),
+            backup.attempts() + 1,
+            Step.CLAIMING,
+            leftOut);
       }
     } else if (metadata.layoutEpoch() > backup.epoch()) {
       // The replicas at the time of the snapshots are not known any more.
@@ -342,7 +350,7 @@ final class BackupRules {
     all.add(
         new KeptBackup(
             backup.number(),
-            backup.order(),
+            backup.request(),
             backup.createdMillis(),
             backup.exported().size(),
             backup.leftOut().size(),
@@ -357,8 +365,8 @@ final class BackupRules {
 
   private void fail(RunningBackup backup, String why) {
     int inARow = failure == null ? 1 : failure.inARow() + 1;
-    failure = new BackupState.Failure(backup.order().name(), backup.createdMillis(), why, inARow);
-    if (backup.order().isScheduled()) {
+    failure = new BackupState.Failure(backup.request().name(), backup.createdMillis(), why, inARow);
+    if (backup.request().isScheduled()) {
       dueSeconds = Math.min(dueSeconds, backup.createdMillis() / 1_000 + RETRY_SECONDS);
     }
     end(inARow % FAILURES_WITH_UPLOADS == 0);

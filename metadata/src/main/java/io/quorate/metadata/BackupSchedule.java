@@ -57,7 +57,7 @@ public record BackupSchedule(long everySeconds, long offsetSeconds, int keep, in
    */
   List<KeptBackup> retained(List<KeptBackup> all, Predicate<KeptBackup> isLeased) {
     List<KeptBackup> intact =
-        all.stream().filter(each -> each.order().isScheduled() && each.isWhole()).toList();
+        all.stream().filter(each -> each.request().isScheduled() && each.isWhole()).toList();
     if (!isOn() || intact.size() < keep) {
       return all;
     }
@@ -70,7 +70,7 @@ public record BackupSchedule(long everySeconds, long offsetSeconds, int keep, in
         firstByDay.descendingMap().values().stream().limit(keepDays).collect(Collectors.toSet());
     return all.stream()
         .filter(each ->
-            !each.order().isScheduled()
+            !each.request().isScheduled()
                 || each.number() >= oldestRecent
                 || daily.contains(each.number())
                 || isLeased.test(each))

@@ -454,10 +454,10 @@ public final class ClusterMetadata {
    * Describes the ranges in which a backup without some nodes may lack writes that were
    * acknowledged at QUORUM or LOCAL_QUORUM; empty if there are none, or if the order accepts them.
    */
-  public String backupGaps(BackupOrder order, Set<UUID> absent) {
-    return order.acceptsGaps()
+  public String backupGaps(BackupRequest request, Set<UUID> absent) {
+    return request.acceptsGaps()
         ? ""
-        : rangesWithQuorumIn(absent, keyspaces.values().stream().filter(order::covers).toList());
+        : rangesWithQuorumIn(absent, keyspaces.values().stream().filter(request::covers).toList());
   }
 
   /** Describes the ranges in which some nodes alone are a quorum; empty if there are none. */

@@ -16,7 +16,7 @@ import java.util.TreeSet;
  */
 public record KeptBackup(
     long number,
-    BackupOrder order,
+    BackupRequest request,
     long createdMillis,
     int nodes,
     int leftOut,
@@ -30,15 +30,16 @@ public record KeptBackup(
   }
 
   public String name() {
-    return order.name();
+    return request.name();
   }
 
   /** Returns whether it can restore the whole cluster, as far as is known. */
   public boolean isWhole() {
-    return order.hasAllKeyspaces() && !order.acceptsGaps() && !isDamaged;
+    return request.hasAllKeyspaces() && !request.acceptsGaps() && !isDamaged;
   }
 
   KeptBackup damaged() {
-    return new KeptBackup(number, order, createdMillis, nodes, leftOut, files, bytes, keyIds, true);
+    return new KeptBackup(
+        number, request, createdMillis, nodes, leftOut, files, bytes, keyIds, true);
   }
 }

@@ -390,7 +390,11 @@ public sealed interface MetadataChange {
      * @param down the nodes that do not take part
      */
     record Begin(
-        long lastNumber, BackupOrder order, long wallMillis, UUID folderId, SortedSet<UUID> down)
+        long lastNumber,
+        BackupRequest request,
+        long wallMillis,
+        UUID folderId,
+        SortedSet<UUID> down)
         implements BackupChange {}
 
     /** A change of the running backup. */
@@ -465,7 +469,7 @@ public sealed interface MetadataChange {
      * @param asked the node that the operator has asked
      * @param down the nodes that are down
      */
-    record Begin(long lastNumber, RestoreOrder order, UUID asked, SortedSet<UUID> down)
+    record Begin(long lastNumber, RestoreRequest request, UUID asked, SortedSet<UUID> down)
         implements RestoreChange {}
 
     /** Ends a running restore. Its changes so far stay. */

@@ -150,7 +150,7 @@ final class PauseRules {
   }
 
   private TransactionPause created(RunningBackup backup) {
-    return created(backup.number(), backup.order().keyspace(), backup.order().table());
+    return created(backup.number(), backup.request().keyspace(), backup.request().table());
   }
 
   private @Nullable TransactionPause find(Predicate<TransactionPause> isWanted) {
@@ -236,7 +236,7 @@ final class PauseRules {
   private boolean hasGaps(TransactionPause pause, RunningBackup backup, Set<UUID> leftOut) {
     SortedSet<UUID> missing = new TreeSet<>(pause.absent());
     missing.addAll(leftOut);
-    return !backup.order().acceptsGaps() && !gaps(pause.withAbsent(missing)).isEmpty();
+    return !backup.request().acceptsGaps() && !gaps(pause.withAbsent(missing)).isEmpty();
   }
 
   /** Begins to drain. Earlier reports do not count, because they have an older fence. */
@@ -291,7 +291,7 @@ final class PauseRules {
     if (gaps(pause).isEmpty()
         && (backup == null || !hasGaps(pause, backup, backup.leftOut().keySet()))) {
       drain(pause);
-    } else if (backup != null && backup.order().acceptsGaps()) {
+    } else if (backup != null && backup.request().acceptsGaps()) {
       replace(pause.at(Step.WAIVED, epoch, new TreeSet<>()));
     } else {
       return expire(pause.number());

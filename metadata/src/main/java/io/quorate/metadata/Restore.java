@@ -24,7 +24,7 @@ import java.util.UUID;
  */
 public record Restore(
     long number,
-    RestoreOrder order,
+    RestoreRequest request,
     Step step,
     long turn,
     UUID driver,
@@ -128,7 +128,7 @@ public record Restore(
   boolean changesRowsOf(TableMetadata table) {
     return isRunning()
         && step.compareTo(Step.ALTERING) >= 0
-        && plan.tables().contains(order.scope().savedName(table));
+        && plan.tables().contains(request.scope().savedName(table));
   }
 
   /** Returns whether the restore waits for a node in a turn. */

@@ -80,13 +80,13 @@ final class RestoreRules {
 
   private static ChangeOutcome begin(ClusterMetadata metadata, RestoreChange.Begin begin) {
     Restore last = metadata.restore();
-    RestoreOrder order = begin.order();
+    RestoreRequest request = begin.request();
     SortedSet<UUID> nodes = metadata.readingNodes();
-    nodes.removeIf(host -> order.isLocal() && !host.equals(begin.asked()));
+    nodes.removeIf(host -> request.isLocal() && !host.equals(begin.asked()));
     SortedSet<UUID> down = new TreeSet<>(begin.down());
     down.retainAll(nodes);
     nodes.removeAll(down);
-    String refusal = refusal(metadata, order, nodes, down);
+    String refusal = refusal(metadata, request, nodes, down);
     if (refusal != null) {
       return new ChangeOutcome.Invalid(refusal);
     }
@@ -97,14 +97,14 @@ final class RestoreRules {
     Restore begun =
         new Restore(
             epoch,
-            order,
-            order.time().isEmpty() ? Step.SEARCHING : Step.ARCHIVING,
+            request,
+            request.time().isEmpty() ? Step.SEARCHING : Step.ARCHIVING,
             epoch,
             nodes.contains(begin.asked()) ? begin.asked() : nodes.first(),
             nodes,
             nodes,
             down,
-            new Source(order.backup(), ""),
+            new Source(request.backup(), ""),
             Found.NOTHING,
             new Plan(new TreeSet<>(), false, false),
             new Losses(0, 0),
@@ -115,20 +115,20 @@ final class RestoreRules {
   }
 
   private static @Nullable String refusal(
-      ClusterMetadata metadata, RestoreOrder order, Set<UUID> nodes, Set<UUID> down) {
+      ClusterMetadata metadata, RestoreRequest request, Set<UUID> nodes, Set<UUID> down) {
     Restore last = metadata.restore();
     if (!metadata.features().contains(Feature.RESTORES)) {
       return "the nodes cannot drive a restore before 'nodetool upgrade finalize'";
     }
     if (last != null && last.isRunning()) {
       return "a restore of %s is running: wait for it, or run 'nodetool restore --cancel'"
-          .formatted(last.order().name());
+          .formatted(last.request().name());
     }
     if (metadata.isChanging()) {
       return "nothing was restored: the owners of rows are changing; wait until 'nodetool cluster"
           + " status' shows no change";
     }
-    if (!down.isEmpty() && !order.isPartial()) {
+    if (!down.isEmpty() && !request.isPartial()) {
       return "nothing was done: these nodes are down: "
           + down.stream().map(metadata::addressOf).collect(Collectors.joining(", "))
           + "; start them, or use --partial to continue without them";
@@ -159,7 +159,7 @@ final class RestoreRules {
         yield complete(host);
       }
       case RestoreChange.LeaveOut _
-          when before.order().isPartial() && !step.isOfDriver() && nodes.size() > 1 -> {
+          when before.request().isPartial() && !step.isOfDriver() && nodes.size() > 1 -> {
         nodes.remove(host);
         leftOut.add(host);
         yield complete(host);
@@ -246,14 +246,14 @@ final class RestoreRules {
 
   private void checkFound() {
     String name = source.backup();
-    if (found.readers().isEmpty() && before.order().isOfAutoSnapshot()) {
+    if (found.readers().isEmpty() && before.request().isOfAutoSnapshot()) {
       fail("no node has the auto snapshot " + name);
     } else if (found.readers().isEmpty()) {
       fail(
           found.hasManifest()
               ? "no node finds an export of backup " + name
               : "there is no backup " + name);
-    } else if (!found.hasManifest() && !before.order().isPartial()) {
+    } else if (!found.hasManifest() && !before.request().isPartial()) {
       fail("backup " + name + " was not completed: run 'nodetool backup " + name + "' again");
     }
   }
@@ -282,7 +282,7 @@ final class RestoreRules {
   private Restore state() {
     return new Restore(
         before.number(),
-        before.order(),
+        before.request(),
         step,
         turn,
         driver,

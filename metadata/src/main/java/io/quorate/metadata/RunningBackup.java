@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record RunningBackup(
     long number,
-    BackupOrder order,
+    BackupRequest request,
     long createdMillis,
     int attempts,
     Step step,

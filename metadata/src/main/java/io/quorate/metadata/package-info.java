@@ -50,10 +50,10 @@
  *
  * <p>Backups: {@link io.quorate.metadata.BackupState} has the {@link
  * io.quorate.metadata.BackupSchedule}, the {@link io.quorate.metadata.RunningBackup} and each
- * {@link io.quorate.metadata.KeptBackup}. A {@link io.quorate.metadata.BackupOrder} asks for one.
+ * {@link io.quorate.metadata.KeptBackup}. A {@link io.quorate.metadata.BackupRequest} asks for one.
  * {@code BackupRules} applies the changes.
  *
- * <p>Restores: a {@link io.quorate.metadata.RestoreOrder} asks for a {@link
+ * <p>Restores: a {@link io.quorate.metadata.RestoreRequest} asks for a {@link
  * io.quorate.metadata.Restore} of the tables in a {@link io.quorate.metadata.RestoreScope}. {@code
  * RestoreRules} applies the changes.
  *

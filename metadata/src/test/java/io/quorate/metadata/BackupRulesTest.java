@@ -58,8 +58,8 @@ class BackupRulesTest {
     return metadata.backups().lastNumber();
   }
 
-  private void begin(BackupOrder order, long millis) {
-    apply(new BackupChange.Begin(number(), order, millis, FOLDER, new TreeSet<>()));
+  private void begin(BackupRequest request, long millis) {
+    apply(new BackupChange.Begin(number(), request, millis, FOLDER, new TreeSet<>()));
     apply(new BackupChange.Claimed(number()));
   }
 
@@ -70,7 +70,7 @@ class BackupRulesTest {
   /** Makes a scheduled backup, and returns its number. */
   private long backUpAt(int minute) {
     apply(new BackupChange.Schedule(new BackupSchedule(60, 0, 1, 0), 0));
-    begin(new BackupOrder("b" + minute, "", "", true, false), minute * MINUTE);
+    begin(new BackupRequest("b" + minute, "", "", true, false), minute * MINUTE);
     hosts.forEach(this::upload);
     apply(new BackupChange.Sealed(number(), 7, 8));
     return number();
@@ -129,9 +129,9 @@ class BackupRulesTest {
     apply(new BackupChange.Schedule(new BackupSchedule(61, 62, 63, 64), 65));
     apply(new BackupChange.Drilled(66));
     apply(new BackupChange.Swept(metadata.backups().sweepEpoch()));
-    begin(new BackupOrder("failed", "ks", "t", false, true), 2 * MINUTE);
+    begin(new BackupRequest("failed", "ks", "t", false, true), 2 * MINUTE);
     hosts.forEach(host -> apply(new BackupChange.LeaveOut(number(), host, "it is full")));
-    begin(new BackupOrder("running", "", "", false, false), 3 * MINUTE);
+    begin(new BackupRequest("running", "", "", false, false), 3 * MINUTE);
     apply(new BackupChange.Restart(number()));
     apply(new BackupChange.MarkDamaged(List.of(first)));
     List<KeptBackup> found = metadata.backups().kept();
@@ -154,13 +154,14 @@ class BackupRulesTest {
   void theMostBackupsFitIntoTheMetadata() {
     List<KeptBackup> found = new ArrayList<>();
     for (int i = 1; i <= BackupRules.MAX_KEPT; i++) {
-      BackupOrder order = new BackupOrder("auto-20261218-" + (100_000 + i), "", "", true, false);
-      found.add(new KeptBackup(i, order, i, 3, 0, 1, 1, new TreeSet<>(Set.of("2026-12")), false));
+      BackupRequest request =
+          new BackupRequest("auto-20261218-" + (100_000 + i), "", "", true, false);
+      found.add(new KeptBackup(i, request, i, 3, 0, 1, 1, new TreeSet<>(Set.of("2026-12")), false));
     }
     apply(new BackupChange.TakeOver(0, FOLDER, 0, found));
     apply(
         new BackupChange.Begin(
-            number(), new BackupOrder("more", "", "", false, false), 0, FOLDER, new TreeSet<>()));
+            number(), new BackupRequest("more", "", "", false, false), 0, FOLDER, new TreeSet<>()));
 
     assertThat(MetadataCodec.encode(metadata)).hasSizeLessThan(300_000);
     assertThat(metadata.backups().failure()).asString().contains("at most 2500 backups");

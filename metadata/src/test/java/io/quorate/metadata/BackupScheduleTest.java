@@ -16,7 +16,7 @@ class BackupScheduleTest {
   private static KeptBackup at(long hour, boolean isScheduled) {
     return new KeptBackup(
         hour,
-        new BackupOrder("b" + hour, "", "", isScheduled, false),
+        new BackupRequest("b" + hour, "", "", isScheduled, false),
         TimeUnit.HOURS.toMillis(hour),
         3,
         0,

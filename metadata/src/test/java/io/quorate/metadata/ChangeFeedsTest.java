@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.environment.Endpoint;
 import io.quorate.metadata.MetadataChange.RestoreChange;
 import io.quorate.metadata.Restore.Step;
-import io.quorate.metadata.RestoreOrder.PresentRows;
-import io.quorate.metadata.RestoreOrder.Wish;
+import io.quorate.metadata.RestoreRequest.PresentRows;
+import io.quorate.metadata.RestoreRequest.Wish;
 import io.quorate.metadata.codec.MetadataCodec;
 import io.quorate.metadata.schema.ColumnMetadata;
 import io.quorate.metadata.schema.KeyspaceMetadata;
@@ -218,10 +218,10 @@ class ChangeFeedsTest {
   void aRestoreSuspendsTheFeedWhileItChangesRows() {
     long created = begin();
     RestoreScope scope = new RestoreScope("ks", "t", null, null);
-    RestoreOrder order =
-        new RestoreOrder(
+    RestoreRequest request =
+        new RestoreRequest(
             "one", "", "", scope, PresentRows.MERGE, false, false, Wish.NO, Wish.NO, "");
-    apply(new RestoreChange.Begin(0, order, EAST, new TreeSet<>()));
+    apply(new RestoreChange.Begin(0, request, EAST, new TreeSet<>()));
     while (metadata.restore().isRunning()) {
       Step step = metadata.restore().step();
       assertThat(metadata.feeds().has(TABLE))

@@ -106,8 +106,8 @@ class PauseRulesTest {
   }
 
   private void beginBackup(boolean acceptsGaps) {
-    BackupOrder order = new BackupOrder("b", "", "", false, acceptsGaps);
-    apply(new BackupChange.Begin(backup(), order, 0, A, ids()));
+    BackupRequest request = new BackupRequest("b", "", "", false, acceptsGaps);
+    apply(new BackupChange.Begin(backup(), request, 0, A, ids()));
     apply(new BackupChange.Claimed(backup()));
   }
 

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.environment.Endpoint;
 import io.quorate.metadata.MetadataChange.RestoreChange;
 import io.quorate.metadata.Restore.Step;
-import io.quorate.metadata.RestoreOrder.PresentRows;
-import io.quorate.metadata.RestoreOrder.Wish;
+import io.quorate.metadata.RestoreRequest.PresentRows;
+import io.quorate.metadata.RestoreRequest.Wish;
 import io.quorate.metadata.codec.MetadataCodec;
 import io.quorate.metadata.schema.ColumnMetadata;
 import io.quorate.metadata.schema.KeyspaceMetadata;
@@ -80,7 +80,7 @@ class RestoreRulesTest {
     RestoreScope scope = new RestoreScope("ks", "t", null, null);
     return new RestoreChange.Begin(
         0,
-        new RestoreOrder(
+        new RestoreRequest(
             "one", "", "", scope, PresentRows.REPLACE, false, isPartial, Wish.NO, Wish.YES, "olga"),
         A,
         ids(down));

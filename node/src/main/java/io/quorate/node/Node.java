@@ -5,7 +5,7 @@ import static io.quorate.node.core.Procedure.steps;
 import io.quorate.coordinator.feed.FeedState;
 import io.quorate.coordinator.internode.CheckedClock;
 import io.quorate.coordinator.replica.PurgeHorizon;
-import io.quorate.cql.Rehearsal;
+import io.quorate.cql.Warmup;
 import io.quorate.environment.Endpoint;
 import io.quorate.environment.Environment;
 import io.quorate.environment.FileFailure;
@@ -145,7 +145,7 @@ public final class Node {
       engine.transfers().configure(config.transferSizes());
       // The first requests would wait for both, and time out on a busy machine.
       if (!config.isWitness()) {
-        environment.background().inParallel(List.of(engine::prepareFirstWrite, Rehearsal::parse));
+        environment.background().inParallel(List.of(engine::prepareFirstWrite, Warmup::parse));
       }
       Assembly.Opened opened =
           new Assembly.Opened(

@@ -4,11 +4,11 @@ import io.quorate.environment.Callback;
 import io.quorate.environment.Done;
 import io.quorate.environment.ObjectStore;
 import io.quorate.environment.simulated.SimulatedHost;
-import io.quorate.metadata.BackupOrder;
+import io.quorate.metadata.BackupRequest;
 import io.quorate.metadata.BackupSchedule;
 import io.quorate.metadata.BackupState;
 import io.quorate.metadata.KeptBackup;
-import io.quorate.metadata.RestoreOrder;
+import io.quorate.metadata.RestoreRequest;
 import io.quorate.metadata.RestoreScope;
 import io.quorate.node.RunningNode;
 import io.quorate.node.backup.BackupControl;
@@ -159,8 +159,8 @@ final class BackupClients extends SimulatedBackups implements Actor {
         .shard(host, 0)
         .execute(() -> {
           switch (world.random().nextInt(10)) {
-            case 0, 1 -> control.begin(new BackupOrder(name, "", "", false, false), ignored);
-            case 2 -> control.begin(new BackupOrder(name, KEYSPACE, "t", false, false), ignored);
+            case 0, 1 -> control.begin(new BackupRequest(name, "", "", false, false), ignored);
+            case 2 -> control.begin(new BackupRequest(name, KEYSPACE, "t", false, false), ignored);
             case 3, 4, 5, 6 -> control.delete(victim, true, ignored);
             case 7 -> control.cancel(ignored);
             default ->
@@ -281,10 +281,10 @@ final class BackupClients extends SimulatedBackups implements Actor {
   private void checkBatches(Simulation run) throws IOException {
     Exports folder = new BackupFolder(store(), "").exports();
     for (KeptBackup backup : state().kept()) {
-      if (backup.order().hasAllKeyspaces()) {
+      if (backup.request().hasAllKeyspaces()) {
         String copy = "batches_" + backup.number();
         RestoreScope scope = new RestoreScope(KEYSPACE, null, copy, null);
-        SimulatedRestore.run(cluster, backup.name(), scope, RestoreOrder.PresentRows.KEEP);
+        SimulatedRestore.run(cluster, backup.name(), scope, RestoreRequest.PresentRows.KEEP);
         BankRestores.checkBatches(run, batches, folder, backup, copy);
       }
     }

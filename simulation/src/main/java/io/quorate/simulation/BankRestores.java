@@ -3,7 +3,7 @@ package io.quorate.simulation;
 import io.quorate.environment.Callback;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.environment.simulated.SimulatedWorld;
-import io.quorate.metadata.BackupOrder;
+import io.quorate.metadata.BackupRequest;
 import io.quorate.metadata.KeptBackup;
 import io.quorate.metadata.RestoreScope;
 import io.quorate.node.RunningNode;
@@ -92,16 +92,17 @@ final class BankRestores implements Actor {
   private static void backUp(Simulation run) {
     SimulatedHost host = RandomQuery.any(run.cluster.hosts(), run.world.random());
     if (run.cluster.serves(host)) {
-      BackupOrder order = new BackupOrder("at" + run.world.elapsedNanos(), "", "", false, false);
+      BackupRequest request =
+          new BackupRequest("at" + run.world.elapsedNanos(), "", "", false, false);
       BackupControl control = run.cluster.node(host).parts().backup().control();
-      run.cluster.shard(host, 0).execute(() -> control.begin(order, Callback.ended(() -> {})));
+      run.cluster.shard(host, 0).execute(() -> control.begin(request, Callback.ended(() -> {})));
     }
   }
 
   /** Returns the backups of all keyspaces, the newest first. */
   private static List<KeptBackup> kept(Simulation run) {
     return run.cluster.metadata().backups().kept().reversed().stream()
-        .filter(backup -> backup.order().hasAllKeyspaces())
+        .filter(backup -> backup.request().hasAllKeyspaces())
         .toList();
   }
 

@@ -6,7 +6,7 @@ import io.quorate.environment.simulated.SimulatedWorld;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.KeptBackup;
 import io.quorate.metadata.MetadataChange;
-import io.quorate.metadata.RestoreOrder;
+import io.quorate.metadata.RestoreRequest;
 import io.quorate.metadata.RestoreScope;
 import io.quorate.metadata.roles.Permission;
 import io.quorate.metadata.roles.Resource;
@@ -427,13 +427,13 @@ final class FeedClients implements Actor {
     run.await(Simulation.PROGRESS_SECONDS, run.cluster::hasOneEpoch, () -> "the schema is late");
     compareCopies();
     List<KeptBackup> backups = new ArrayList<>(newest.backups().kept());
-    backups.removeIf(backup -> !backup.order().hasAllKeyspaces());
+    backups.removeIf(backup -> !backup.request().hasAllKeyspaces());
     if (run.has(Workload.RESTORES) && !backups.isEmpty()) {
       SimulatedRestore.run(
           run.cluster,
           backups.getLast().name(),
           new RestoreScope(FeedTable.KEYSPACE, plain.name, null, null),
-          RestoreOrder.PresentRows.REPLACE);
+          RestoreRequest.PresentRows.REPLACE);
       run.story.count("restored_feeds");
       compareCopies();
     }

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.environment.simulated.SimulatedFileSystem;
 import io.quorate.environment.simulated.SimulatedHost;
-import io.quorate.metadata.RestoreOrder;
-import io.quorate.metadata.RestoreOrder.PresentRows;
+import io.quorate.metadata.RestoreRequest;
+import io.quorate.metadata.RestoreRequest.PresentRows;
 import io.quorate.metadata.RestoreScope;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.QueryParameters;
@@ -45,13 +45,13 @@ class AutoSnapshotTest {
     return answers.getFirst();
   }
 
-  private RestoreOrder order(PresentRows rows, boolean isPartial) {
+  private RestoreRequest request(PresentRows rows, boolean isPartial) {
     String name = snapshots(story.first).getFirst().name();
-    RestoreOrder.Wish no = RestoreOrder.Wish.NO;
-    return new RestoreOrder(
+    RestoreRequest.Wish no = RestoreRequest.Wish.NO;
+    return new RestoreRequest(
         name,
         "",
-        RestoreOrder.AUTO_SNAPSHOTS,
+        RestoreRequest.AUTO_SNAPSHOTS,
         RestoreScope.ALL,
         rows,
         false,
@@ -62,7 +62,7 @@ class AutoSnapshotTest {
   }
 
   private void restore(PresentRows rows, boolean isPartial) {
-    SimulatedRestore.run(story.cluster, order(rows, isPartial));
+    SimulatedRestore.run(story.cluster, request(rows, isPartial));
     story.runFor(1);
   }
 

@@ -9,7 +9,7 @@ import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.environment.simulated.SimulatedWorld;
 import io.quorate.metadata.Feature;
 import io.quorate.metadata.MetadataChange;
-import io.quorate.metadata.RestoreOrder;
+import io.quorate.metadata.RestoreRequest;
 import io.quorate.metadata.RestoreScope;
 import io.quorate.metadata.RunningBackup;
 import io.quorate.metadata.TransactionPause.Step;
@@ -124,7 +124,7 @@ class BackupCutTest {
     world.runFor(5 * SECOND);
     String copy = keyspace + "_" + backup;
     RestoreScope scope = new RestoreScope(keyspace, null, copy, null);
-    SimulatedRestore.run(cluster, backup, scope, RestoreOrder.PresentRows.KEEP);
+    SimulatedRestore.run(cluster, backup, scope, RestoreRequest.PresentRows.KEEP);
     return copy;
   }
 

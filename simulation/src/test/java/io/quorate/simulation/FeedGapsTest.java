@@ -9,7 +9,7 @@ import io.quorate.coordinator.internode.Verb;
 import io.quorate.environment.Callback;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.metadata.MetadataChange;
-import io.quorate.metadata.RestoreOrder.PresentRows;
+import io.quorate.metadata.RestoreRequest.PresentRows;
 import io.quorate.metadata.RestoreScope;
 import io.quorate.metadata.roles.Permission;
 import io.quorate.metadata.roles.Resource;

@@ -118,7 +118,7 @@ class FlushRulesTest {
       }
       assertThat(hasRows(OTHER)).as("the whole record").isEqualTo(sharesRecord && hasRows(FLUSHED));
       if (host.disk().files().stream().anyMatch(file -> file.toString().endsWith(".sst"))) {
-        Map<UUID, Long> arrivals = result(engine.repairState()::reportArrivals);
+        Map<UUID, Long> arrivals = result(engine.repairState()::reportUnrepaired);
         assertThat(arrivals).as("the arrivals").containsEntry(FLUSHED, TIMESTAMP);
       }
       return hasLostPower;

@@ -7,7 +7,7 @@ import io.quorate.environment.Callback;
 import io.quorate.environment.Done;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.environment.simulated.SimulatedWorld;
-import io.quorate.metadata.RestoreOrder;
+import io.quorate.metadata.RestoreRequest;
 import io.quorate.metadata.RestoreScope;
 import io.quorate.node.RunningNode;
 import io.quorate.protocol.ConsistencyLevel;
@@ -139,7 +139,7 @@ class ParallelJobsTest {
                   cluster,
                   "full",
                   new RestoreScope("ks", "t", "ks", "copy"),
-                  RestoreOrder.PresentRows.KEEP));
+                  RestoreRequest.PresentRows.KEEP));
       checkRows("ks.copy WHERE k = %d");
       return seconds;
     }

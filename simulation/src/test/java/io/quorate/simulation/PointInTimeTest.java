@@ -17,11 +17,11 @@ import io.quorate.environment.simulated.Seeds;
 import io.quorate.environment.simulated.SimulatedBucket;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.environment.simulated.SimulatedWorld;
-import io.quorate.metadata.BackupOrder;
+import io.quorate.metadata.BackupRequest;
 import io.quorate.metadata.ChangeOutcome;
 import io.quorate.metadata.MetadataChange;
 import io.quorate.metadata.MetadataChange.BeginTransition;
-import io.quorate.metadata.RestoreOrder.PresentRows;
+import io.quorate.metadata.RestoreRequest.PresentRows;
 import io.quorate.metadata.RestoreScope;
 import io.quorate.metadata.Transition;
 import io.quorate.node.RunningNode;
@@ -382,7 +382,7 @@ class PointInTimeTest {
     SimulatedHost down = cluster.hosts().getLast();
     down.crash();
     runFor(10);
-    backUp(new BackupOrder("partial", "", "", false, true));
+    backUp(new BackupRequest("partial", "", "", false, true));
     cluster.start(down);
     await(() -> cluster.serves(down));
     long time = nowMicros();
@@ -603,12 +603,12 @@ class PointInTimeTest {
   }
 
   private void backUp(String name) {
-    backUp(new BackupOrder(name, "", "", false, false));
+    backUp(new BackupRequest(name, "", "", false, false));
   }
 
-  private void backUp(BackupOrder order) {
-    this.<Done, String>run(answer -> node().parts().backup().control().begin(order, answer));
-    await(() -> node().core().metadata().backups().named(order.name()) != null);
+  private void backUp(BackupRequest request) {
+    this.<Done, String>run(answer -> node().parts().backup().control().begin(request, answer));
+    await(() -> node().core().metadata().backups().named(request.name()) != null);
   }
 
   private void decommission(SimulatedHost leaving) {

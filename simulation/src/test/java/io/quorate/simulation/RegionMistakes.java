@@ -13,10 +13,10 @@ final class RegionMistakes {
   static final List<PlantedMistake> ALL =
       List.of(
           mistake(
-              "WITNESSES_ARE_NOT_ASKED",
+              "ROWS_ARE_NOT_CONFIRMED",
               () ->
                   new RegionRacesTest().anUpdateSeesAWriteThatTheProposerAndOneAcceptorHaveMissed(),
-              new Edit(QUEUE, "witnesses.size() == 1", "true")),
+              new Edit(QUEUE, "confirming.size() == 1", "true")),
           mistake(
               "A_QUIET_READ_NEEDS_NO_MAJORITY",
               () -> new RegionRacesTest().aQuietReadSeesAWriteThatItsProposerHasMissed(),

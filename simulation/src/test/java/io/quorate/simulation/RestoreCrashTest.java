@@ -6,9 +6,9 @@ import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.Restore;
 import io.quorate.metadata.Restore.Step;
-import io.quorate.metadata.RestoreOrder;
-import io.quorate.metadata.RestoreOrder.PresentRows;
-import io.quorate.metadata.RestoreOrder.Wish;
+import io.quorate.metadata.RestoreRequest;
+import io.quorate.metadata.RestoreRequest.PresentRows;
+import io.quorate.metadata.RestoreRequest.Wish;
 import io.quorate.metadata.RestoreScope;
 import io.quorate.node.state.Tasks;
 import io.quorate.simulation.Mutant.Edit;
@@ -114,7 +114,7 @@ class RestoreCrashTest {
     SimulatedRestore.begin(
         cluster,
         asked,
-        new RestoreOrder(
+        new RestoreRequest(
             "",
             time,
             "",

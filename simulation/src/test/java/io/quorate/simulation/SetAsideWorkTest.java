@@ -21,7 +21,7 @@ import io.quorate.simulation.cluster.SimulatedCluster;
 import io.quorate.sstable.StorageEngine;
 import io.quorate.sstable.row.FragmentWriter;
 import io.quorate.sstable.row.Mutation;
-import io.quorate.sstable.table.Attempts;
+import io.quorate.sstable.table.CrashLoopGuard;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -144,7 +144,7 @@ class SetAsideWorkTest {
     FileSystem disk = first.boot().files();
     Path attempts = Path.of("/data/storage/attempts");
     disk.createDirectories(attempts);
-    disk.replace(attempts.resolve(Attempts.ofComparison(table) + ".3"), new byte[0]);
+    disk.replace(attempts.resolve(CrashLoopGuard.ofComparison(table) + ".3"), new byte[0]);
     restart();
     runFor(60);
 

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.environment.Callback;
 import io.quorate.environment.simulated.SimulatedHost;
-import io.quorate.metadata.BackupOrder;
+import io.quorate.metadata.BackupRequest;
 import io.quorate.metadata.KeptBackup;
 import io.quorate.metadata.RestoreScope;
 import io.quorate.node.backup.BackupFolder;
@@ -86,11 +86,16 @@ class SlowClusterTest {
       regions.new Client(first, QUORUM, SERIAL, 4_000, insert::formatted);
     }
 
-    BackupOrder order = new BackupOrder("first", "", "", false, false);
+    BackupRequest request = new BackupRequest("first", "", "", false, false);
     cluster
         .shard(first, 0)
         .execute(() ->
-            cluster.node(first).parts().backup().control().begin(order, Callback.ended(() -> {})));
+            cluster
+                .node(first)
+                .parts()
+                .backup()
+                .control()
+                .begin(request, Callback.ended(() -> {})));
 
     await(regions, "backup", () -> !cluster.metadata().backups().kept().isEmpty());
     return cluster.metadata().backups().kept().getFirst();
@@ -129,11 +134,16 @@ class SlowClusterTest {
         .as("equally slow nodes are not sick")
         .allMatch(host -> cluster.node(host).core().internode().peers().own().trouble() == null);
 
-    BackupOrder order = new BackupOrder("first", "", "", false, false);
+    BackupRequest request = new BackupRequest("first", "", "", false, false);
     cluster
         .shard(first, 0)
         .execute(() ->
-            cluster.node(first).parts().backup().control().begin(order, Callback.ended(() -> {})));
+            cluster
+                .node(first)
+                .parts()
+                .backup()
+                .control()
+                .begin(request, Callback.ended(() -> {})));
     await(regions, "backup", () -> !cluster.metadata().backups().kept().isEmpty());
 
     Exports folder = new BackupFolder(cluster.node(first).parts().backup().store(), "").exports();

@@ -18,7 +18,7 @@ import io.quorate.coordinator.lock.Step.Validate;
 import io.quorate.cql.functions.TimeUuids;
 import io.quorate.environment.Callback;
 import io.quorate.environment.simulated.SimulatedHost;
-import io.quorate.metadata.BackupOrder;
+import io.quorate.metadata.BackupRequest;
 import io.quorate.metadata.RestoreScope;
 import io.quorate.node.RunningNode;
 import io.quorate.node.backup.BackupFolder;
@@ -408,10 +408,11 @@ enum TransactionRace {
         Gate resolutions = commitUnresolved(race);
         resolutions.pass(m -> m.is(Resolve.class, race.a));
         RunningNode node = race.cluster.node(race.coordinator);
-        BackupOrder order = new BackupOrder("first", "", "", false, false);
+        BackupRequest request = new BackupRequest("first", "", "", false, false);
         race.cluster
             .shard(race.coordinator, 0)
-            .execute(() -> node.parts().backup().control().begin(order, Callback.ended(() -> {})));
+            .execute(
+                () -> node.parts().backup().control().begin(request, Callback.ended(() -> {})));
         race.run(2_000);
         resolutions.open();
         race.await(() -> !node.coordinator().metadata().backups().kept().isEmpty());

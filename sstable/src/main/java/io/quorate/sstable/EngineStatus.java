@@ -6,7 +6,7 @@ import io.quorate.sstable.maintenance.Compaction;
 import io.quorate.sstable.row.Outlier;
 import io.quorate.sstable.row.SizeEstimate;
 import io.quorate.sstable.row.TokenRange;
-import io.quorate.sstable.table.Attempts;
+import io.quorate.sstable.table.CrashLoopGuard;
 import io.quorate.sstable.table.SetAsideWork;
 import io.quorate.sstable.table.Table;
 import io.quorate.sstable.table.TableFiles;
@@ -120,7 +120,7 @@ public final class EngineStatus {
   public List<SetAsideWork> setAsideWork() {
     List<SetAsideWork> all = new ArrayList<>();
     for (Table table : files.tables().values()) {
-      if (files.attempts().isAnySetAside() || !table.version().quarantined().isEmpty()) {
+      if (files.crashGuard().isAnySetAside() || !table.version().quarantined().isEmpty()) {
         setAsideOf(table).forEach(what -> all.add(new SetAsideWork(table.id(), null, what)));
       }
     }
@@ -141,20 +141,20 @@ public final class EngineStatus {
                   files.quarantined().pathOfWrites(table, first.number()),
                   more(writes)));
     }
-    Attempts attempts = files.attempts();
+    CrashLoopGuard crashGuard = files.crashGuard();
     List<SSTable> sstables =
         table.version().tables().stream()
-            .filter(sstable -> attempts.isSetAside(Attempts.ofFile(sstable.number())))
+            .filter(sstable -> crashGuard.isSetAside(CrashLoopGuard.ofFile(sstable.number())))
             .toList();
     if (!sstables.isEmpty()) {
       found.add(
           "compaction is paused after failures for " + sstables.getFirst().path() + more(sstables));
     }
-    if (attempts.isSetAside(Attempts.ofFlush(table.id()))) {
+    if (crashGuard.isSetAside(CrashLoopGuard.ofFlush(table.id()))) {
       found.add(
           "flushes omit secondary indexes, because the node has crashed during several of them");
     }
-    if (attempts.isSetAside(Attempts.ofComparison(table.id()))) {
+    if (crashGuard.isSetAside(CrashLoopGuard.ofComparison(table.id()))) {
       found.add(
           "repair rounds are paused, because the node has crashed during several comparisons");
     }

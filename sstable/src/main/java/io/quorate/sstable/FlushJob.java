@@ -3,7 +3,7 @@ package io.quorate.sstable;
 import io.quorate.sstable.file.SSTable;
 import io.quorate.sstable.memtable.Memtable;
 import io.quorate.sstable.row.TokenRange;
-import io.quorate.sstable.table.Attempts;
+import io.quorate.sstable.table.CrashLoopGuard;
 import io.quorate.sstable.table.SSTableSeries;
 import io.quorate.sstable.table.Table;
 import io.quorate.sstable.table.TableFiles;
@@ -90,12 +90,12 @@ final class FlushJob {
   List<GuardedFlush> begin(long nowSeconds) throws IOException {
     long leastMicros =
         memtables.stream().mapToLong(Memtable::minTimestampMicros).min().orElseThrow();
-    files.arrivals().add(table.id(), leastMicros);
-    String subject = Attempts.ofFlush(table.id());
-    boolean omitsIndexes = files.attempts().isSetAside(subject);
+    files.unrepaired().add(table.id(), leastMicros);
+    String subject = CrashLoopGuard.ofFlush(table.id());
+    boolean omitsIndexes = files.crashGuard().isSetAside(subject);
     if (!omitsIndexes && !table.indexes().isEmpty()) {
       attempt = subject;
-      files.attempts().begin(subject);
+      files.crashGuard().begin(subject);
     }
     Supplier<SSTableSeries> output =
         () -> {
@@ -144,7 +144,7 @@ final class FlushJob {
 
   private void endAttempt() {
     if (attempt != null) {
-      files.attempts().end(attempt);
+      files.crashGuard().end(attempt);
       attempt = null;
     }
   }

@@ -6,8 +6,8 @@ import io.quorate.sstable.row.Mutation;
 import io.quorate.sstable.row.Purge;
 import io.quorate.sstable.row.RowMerger;
 import io.quorate.sstable.row.TokenRange;
-import io.quorate.sstable.table.Attempts;
 import io.quorate.sstable.table.BugReports;
+import io.quorate.sstable.table.CrashLoopGuard;
 import io.quorate.sstable.table.PartitionCopy;
 import io.quorate.sstable.table.SSTableSeries;
 import io.quorate.sstable.table.SetAsideWork;
@@ -169,7 +169,7 @@ final class GuardedFlush {
       files.quarantined().addWrites(table, number, writes);
       setAside.add(new TableManifest.Listed(number, tokens.first(), tokens.last(), 0, true));
       if (rejected.stream().anyMatch(tokens::contains)) {
-        files.attempts().fail(Attempts.ofFile(number));
+        files.crashGuard().fail(CrashLoopGuard.ofFile(number));
       }
     }
   }

@@ -555,7 +555,7 @@ final class MemtableFlush implements FileTransfers.Flushes {
       for (TableFlush.Frozen each = handedOver.poll(); each != null; each = handedOver.poll()) {
         TableFlush queue = each.owner().flush;
         queue.waiting.add(each);
-        files.arrivals().expect(queue.table.id(), each.memtable().minTimestampMicros());
+        files.unrepaired().expect(queue.table.id(), each.memtable().minTimestampMicros());
       }
       tables.forEach(queue -> queue.isFreezing &= queue.lastFreeze != number);
       advance(tables);

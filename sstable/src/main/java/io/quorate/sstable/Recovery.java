@@ -9,7 +9,7 @@ import io.quorate.sstable.commitlog.CommitLogArchive;
 import io.quorate.sstable.commitlog.CommitLogReplay;
 import io.quorate.sstable.commitlog.EarlierSegments;
 import io.quorate.sstable.file.SSTable;
-import io.quorate.sstable.table.Attempts;
+import io.quorate.sstable.table.CrashLoopGuard;
 import io.quorate.sstable.table.Quarantine;
 import io.quorate.sstable.table.StorageEvents;
 import io.quorate.sstable.table.Table;
@@ -193,11 +193,14 @@ final class Recovery {
   private void forgetOldAttempts(ReplayedWrites writes) {
     Set<String> subjects = new HashSet<>(writes.suspects());
     for (Table table : tables.tables().values()) {
-      subjects.add(Attempts.ofFlush(table.id()));
-      subjects.add(Attempts.ofComparison(table.id()));
-      table.version().listed().forEach(listed -> subjects.add(Attempts.ofFile(listed.number())));
+      subjects.add(CrashLoopGuard.ofFlush(table.id()));
+      subjects.add(CrashLoopGuard.ofComparison(table.id()));
+      table
+          .version()
+          .listed()
+          .forEach(listed -> subjects.add(CrashLoopGuard.ofFile(listed.number())));
     }
-    tables.attempts().retain(subjects);
+    tables.crashGuard().retain(subjects);
   }
 
   /** Returns the segments that the new log keeps. Returns none if all writes must be flushed. */

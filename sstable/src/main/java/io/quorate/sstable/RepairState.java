@@ -4,7 +4,7 @@ import io.quorate.environment.Callback;
 import io.quorate.environment.Done;
 import io.quorate.sstable.file.SSTable;
 import io.quorate.sstable.row.TokenRange;
-import io.quorate.sstable.table.Attempts;
+import io.quorate.sstable.table.CrashLoopGuard;
 import io.quorate.sstable.table.Table;
 import io.quorate.sstable.table.TableFiles;
 import io.quorate.sstable.table.TokenCuts;
@@ -101,10 +101,10 @@ public final class RepairState {
    * Gives the least timestamp that each table has flushed or imported since the last acknowledged
    * report.
    */
-  public void reportArrivals(Callback<Map<UUID, Long>, IOException> answer) {
+  public void reportUnrepaired(Callback<Map<UUID, Long>, IOException> answer) {
     files.execute(() -> {
       try {
-        answer.succeeded(files.arrivals().report());
+        answer.succeeded(files.unrepaired().report());
       } catch (IOException e) {
         answer.failed(e);
       }
@@ -112,30 +112,30 @@ public final class RepairState {
   }
 
   /**
-   * Records an {@linkplain Attempts attempt} to compare the replicas of a table.
+   * Records an {@linkplain CrashLoopGuard attempt} to compare the replicas of a table.
    *
    * @param mayBegin gets false if the comparison is set aside; called on a background thread
    */
   public void beginComparison(UUID tableId, Consumer<Boolean> mayBegin) {
-    String subject = Attempts.ofComparison(tableId);
+    String subject = CrashLoopGuard.ofComparison(tableId);
     files.execute(() -> {
-      boolean isSetAside = files.attempts().isSetAside(subject);
+      boolean isSetAside = files.crashGuard().isSetAside(subject);
       if (!isSetAside) {
-        files.attempts().begin(subject);
+        files.crashGuard().begin(subject);
       }
       mayBegin.accept(!isSetAside);
     });
   }
 
   public void endComparison(UUID tableId) {
-    files.execute(() -> files.attempts().end(Attempts.ofComparison(tableId)));
+    files.execute(() -> files.crashGuard().end(CrashLoopGuard.ofComparison(tableId)));
   }
 
-  /** Acknowledges the last report of {@link #reportArrivals}. */
-  public void acknowledgeArrivals(Callback<Done, IOException> answer) {
+  /** Acknowledges the last report of {@link #reportUnrepaired}. */
+  public void acknowledgeUnrepaired(Callback<Done, IOException> answer) {
     files.execute(() -> {
       try {
-        files.arrivals().acknowledge();
+        files.unrepaired().acknowledge();
         answer.succeeded(Done.DONE);
       } catch (IOException e) {
         answer.failed(e);

@@ -9,7 +9,7 @@ import io.quorate.sstable.commitlog.CommitLogArchive;
 import io.quorate.sstable.commitlog.CommitLogReplay;
 import io.quorate.sstable.memtable.Memtable;
 import io.quorate.sstable.row.Mutation;
-import io.quorate.sstable.table.Attempts;
+import io.quorate.sstable.table.CrashLoopGuard;
 import io.quorate.sstable.table.Table;
 import io.quorate.sstable.table.TableFiles;
 import java.io.IOException;
@@ -95,7 +95,7 @@ final class ReplayedWrites {
     return shards.stream().mapToLong(shard -> shard.skipped).sum();
   }
 
-  /** Returns the writes that were set aside because of their {@link Attempts}. */
+  /** Returns the writes that were set aside by the {@link CrashLoopGuard}. */
   Set<String> suspects() {
     return suspects;
   }
@@ -250,14 +250,14 @@ final class ReplayedWrites {
 
     /** Sets a write aside if several starts have ended while they applied it. */
     private void putLarge(Memtable memtable, Mutation mutation) {
-      String subject = Attempts.ofWrite(mutation);
-      if (files.attempts().isSetAside(subject)) {
+      String subject = CrashLoopGuard.ofWrite(mutation);
+      if (files.crashGuard().isSetAside(subject)) {
         suspects.add(subject);
         memtable.reject(mutation);
       } else {
-        files.attempts().begin(subject);
+        files.crashGuard().begin(subject);
         GuardedFlush.put(memtable, mutation, files.bugs());
-        files.attempts().end(subject);
+        files.crashGuard().end(subject);
       }
     }
 
@@ -268,7 +268,7 @@ final class ReplayedWrites {
     void freezeInto(Map<UUID, List<Memtable>> byTable) {
       memtables.forEach((id, memtable) -> {
         memtable.freeze();
-        files.arrivals().expect(id, memtable.minTimestampMicros());
+        files.unrepaired().expect(id, memtable.minTimestampMicros());
         flushed.merge(id, memtable.minTimestampMicros(), Math::min);
         byTable.computeIfAbsent(id, _ -> new ArrayList<>()).add(memtable);
       });

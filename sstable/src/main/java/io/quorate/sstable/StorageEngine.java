@@ -29,7 +29,6 @@ import io.quorate.sstable.row.RowSizes;
 import io.quorate.sstable.row.TokenRange;
 import io.quorate.sstable.snapshot.AutoSnapshots;
 import io.quorate.sstable.snapshot.Snapshots;
-import io.quorate.sstable.table.Arrivals;
 import io.quorate.sstable.table.PurgeLimit;
 import io.quorate.sstable.table.PurgeRule;
 import io.quorate.sstable.table.ReadFailure;
@@ -41,6 +40,7 @@ import io.quorate.sstable.table.TableFiles;
 import io.quorate.sstable.table.TableManifest;
 import io.quorate.sstable.table.TableSettings;
 import io.quorate.sstable.table.Truncations;
+import io.quorate.sstable.table.UnrepairedTimestamps;
 import io.quorate.sstable.table.Version;
 import io.quorate.sstable.transfer.FileTransfers;
 import java.io.Closeable;
@@ -65,7 +65,7 @@ import java.util.function.Consumer;
  * directory/lock                      held by the process that uses the directory
  * directory/commitlog/                segments, see docs/commit-log-format.md
  * directory/TRUNCATIONS               see {@link Truncations}
- * directory/ARRIVALS                  see {@link Arrivals}
+ * directory/ARRIVALS                  see {@link UnrepairedTimestamps}
  * directory/unarchived/               see {@link CommitLogArchive}
  * directory/tables/&lt;id&gt;/MANIFEST      settings and SSTables of a table, see {@link TableManifest}
  * directory/tables/&lt;id&gt;/&lt;n&gt;.sst       see docs/sstable-format.md

@@ -109,7 +109,7 @@ class MemtableFlushTest {
 
     assertThat(node.files(".sst")).hasSize(20);
     assertThat(node.host.disk().syncCount() - syncs)
-        .as("SSTables, manifests, arrivals")
+        .as("SSTables, manifests, unrepaired")
         .isEqualTo(20 + 20 + 1);
   }
 
@@ -125,7 +125,7 @@ class MemtableFlushTest {
     node.host.slowSyncs(SECOND);
 
     assertThat(nanosOf(() -> flush(TABLE)))
-        .as("arrivals, all parts at once, manifest")
+        .as("unrepaired, all parts at once, manifest")
         .isLessThan(7 * SECOND);
 
     assertThat(node.files(".sst")).hasSize(2);

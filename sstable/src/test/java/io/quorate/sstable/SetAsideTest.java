@@ -25,7 +25,7 @@ import io.quorate.sstable.row.ReadLimits;
 import io.quorate.sstable.row.RowReader;
 import io.quorate.sstable.row.RowSizes;
 import io.quorate.sstable.row.TokenRange;
-import io.quorate.sstable.table.Attempts;
+import io.quorate.sstable.table.CrashLoopGuard;
 import io.quorate.sstable.table.PurgeRule;
 import io.quorate.sstable.table.ReadFailure;
 import io.quorate.sstable.table.SetAsideWork;
@@ -332,7 +332,8 @@ class SetAsideTest {
     node.host.kill();
     FileSystem disk = node.host.boot().files();
     disk.createDirectories(DIRECTORY.resolve("attempts"));
-    disk.replace(DIRECTORY.resolve("attempts/" + Attempts.ofWrite(mutation) + ".3"), new byte[0]);
+    disk.replace(
+        DIRECTORY.resolve("attempts/" + CrashLoopGuard.ofWrite(mutation) + ".3"), new byte[0]);
 
     restart();
 

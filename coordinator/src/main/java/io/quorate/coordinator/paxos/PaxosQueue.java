@@ -65,7 +65,8 @@ import org.jspecify.annotations.Nullable;
  * older. Anybody may complete an update that one replica has accepted, so this one acceptance must
  * prove that the rows are those of a majority. With three replicas, the proposer and the acceptor
  * are that majority. With three in each of two data centres, the other replicas of this data centre
- * confirm the rows first, as <em>witnesses</em>. In other cases the rows are read from a majority.
+ * confirm the rows first, as <em>confirming replicas</em>. In other cases the rows are read from a
+ * majority.
  *
  * <p>Without a ballot, reads are first tried as a {@link QuietRead}, and requests may be left to
  * the proposer of another data centre ({@link Rivalry}).
@@ -500,7 +501,7 @@ final class PaxosQueue {
      * Returns this node and then its near replicas, if they are exactly one short of a majority;
      * otherwise none.
      */
-    List<NodeInfo> witnesses() {
+    List<NodeInfo> confirming() {
       RequestQuorum quorum = deciding();
       List<NodeInfo> near = new ArrayList<>(1);
       for (NodeInfo each : quorum.targets()) {
@@ -545,7 +546,7 @@ final class PaxosQueue {
   private void ask(
       Owners owners,
       PaxosRequest request,
-      List<NodeInfo> witnesses,
+      List<NodeInfo> confirming,
       Consumer<Map<NodeInfo, PaxosReply>> granted) {
     RequestQuorum deciding = owners.deciding();
     required = deciding.required();
@@ -556,7 +557,7 @@ final class PaxosQueue {
             deciding,
             request,
             chosen,
-            witnesses,
+            confirming,
             patienceNanos(deciding),
             new PaxosRound.Listener() {
               @Override
@@ -819,7 +820,7 @@ final class PaxosQueue {
    *
    * @param evidence the rows, for the other replicas; null if a majority has them
    */
-  private record Proof(@Nullable Evidence evidence, List<NodeInfo> witnesses) {
+  private record Proof(@Nullable Evidence evidence, List<NodeInfo> confirming) {
     static final Proof NONE = new Proof(null, List.of());
   }
 
@@ -840,14 +841,14 @@ final class PaxosQueue {
    */
   private void read(
       Owners owners, ReadLimits rows, List<UUID> ids, boolean mayChange, Consumer<Found> then) {
-    List<NodeInfo> witnesses = owners.witnesses();
+    List<NodeInfo> confirming = owners.confirming();
     Runnable readMajority = () -> step(owners, () -> readMajority(owners, rows, ids, then));
-    if (differs || witnesses.isEmpty()) {
+    if (differs || confirming.isEmpty()) {
       differs = false;
       readMajority.run();
       return;
     }
-    List<NodeInfo> asked = mayChange ? witnesses : witnesses.subList(0, 1);
+    List<NodeInfo> asked = mayChange ? confirming : confirming.subList(0, 1);
     node.acceptor()
         .readOwn(
             partition,
@@ -862,20 +863,20 @@ final class PaxosQueue {
                     Proof proof = new Proof(new Evidence(rows, ids, own.digest()), asked);
                     Found found = new Found(own.result(), own.outcomes(), proof, false);
                     Runnable evaluate = () -> step(owners, () -> then.accept(found));
-                    step(owners, () -> askWitnesses(owners, proof, evaluate, readMajority));
+                    step(owners, () -> askConfirming(owners, proof, evaluate, readMajority));
                   }
                 },
                 refusal -> readMajority.run()));
   }
 
-  /** Lets the other witnesses confirm the rows of this node. */
-  private void askWitnesses(Owners owners, Proof proof, Runnable confirmed, Runnable otherwise) {
-    List<NodeInfo> witnesses = proof.witnesses();
-    if (witnesses.size() == 1) {
+  /** Lets the other confirming replicas confirm the rows of this node. */
+  private void askConfirming(Owners owners, Proof proof, Runnable confirmed, Runnable otherwise) {
+    List<NodeInfo> confirming = proof.confirming();
+    if (confirming.size() == 1) {
       confirmed.run();
       return;
     }
-    RequestQuorum all = owners.allOf(witnesses);
+    RequestQuorum all = owners.allOf(confirming);
     new PaxosRound(
             node.replicas(),
             node.acceptor(),
@@ -883,7 +884,7 @@ final class PaxosQueue {
             all,
             new PaxosRequest.Check(partition, ballot(), predecessor(), proof.evidence()),
             chosen,
-            witnesses.subList(0, 1),
+            confirming.subList(0, 1),
             node.replicas().roundPatienceNanos(all, SHORT_ROUND_NANOS),
             new PaxosRound.Listener() {
               @Override
@@ -1051,7 +1052,7 @@ final class PaxosQueue {
     ask(
         owners,
         new PaxosRequest.Check(partition, ballot(), predecessor(), proof.evidence()),
-        proof.witnesses(),
+        proof.confirming(),
         replies -> then.accept(replies.keySet()));
   }
 
@@ -1110,7 +1111,7 @@ final class PaxosQueue {
     ask(
         owners,
         new PaxosRequest.Accept(partition, proof.evidence(), proposal),
-        proof.witnesses(),
+        proof.confirming(),
         replies -> {
           Invariant.check(
               proposal.number().ballot().equals(ballot)

@@ -31,9 +31,9 @@ import org.jspecify.annotations.Nullable;
  * <p>Then it gives the third replica as much time as the second one took. Normally that one answers
  * too, and decides the proposal without a sync of the proposer.
  *
- * <p>A larger majority needs more <em>witnesses</em> than the proposer: replicas that have
- * confirmed the rows before, and are a majority with any other one. They, too, accept after that
- * other one.
+ * <p>A larger majority needs more <em>confirming replicas</em> than the proposer: replicas that
+ * have confirmed the rows before, and are a majority with any other one. They, too, accept after
+ * that other one.
  *
  * <p>Owned by the shard of the proposer.
  */
@@ -67,7 +67,7 @@ final class PaxosRound extends TimeoutWheel.Entry {
   private final RequestQuorum quorum;
   private final PaxosRequest request;
   private final @Nullable Proposal predecessor;
-  private final List<NodeInfo> witnesses;
+  private final List<NodeInfo> confirming;
   private final long patienceNanos;
   private final Listener listener;
   private final Map<NodeInfo, PaxosReply> granted = new LinkedHashMap<>();
@@ -91,8 +91,8 @@ final class PaxosRound extends TimeoutWheel.Entry {
    * @param shard the calling one
    * @param predecessor the latest chosen proposal, for replicas that lack it; null if the request
    *     needs none
-   * @param witnesses the replicas that need no evidence, because they are known to have its rows. A
-   *     {@linkplain PaxosRequest#isStaggered staggered} request goes to them last
+   * @param confirming the replicas that need no evidence, because they are known to have its rows.
+   *     A {@linkplain PaxosRequest#isStaggered staggered} request goes to them last
    * @param patienceNanos the time after which a message counts as lost
    */
   PaxosRound(
@@ -102,7 +102,7 @@ final class PaxosRound extends TimeoutWheel.Entry {
       RequestQuorum quorum,
       PaxosRequest request,
       @Nullable Proposal predecessor,
-      List<NodeInfo> witnesses,
+      List<NodeInfo> confirming,
       long patienceNanos,
       Listener listener) {
     this.replicas = replicas;
@@ -111,7 +111,7 @@ final class PaxosRound extends TimeoutWheel.Entry {
     this.quorum = quorum;
     this.request = request;
     this.predecessor = predecessor;
-    this.witnesses = witnesses;
+    this.confirming = confirming;
     this.patienceNanos = patienceNanos;
     this.listener = listener;
   }
@@ -119,10 +119,10 @@ final class PaxosRound extends TimeoutWheel.Entry {
   void start() {
     beganNanos = replicas.nowNanos();
     long deadlineNanos = prolong();
-    last = request.isStaggered() ? witnesses : List.of();
+    last = request.isStaggered() ? confirming : List.of();
     Fanout distant = null;
     for (NodeInfo replica : quorum.targets()) {
-      if (quorum.weight(replica) == 0 || (request.isStaggered() && witnesses.contains(replica))) {
+      if (quorum.weight(replica) == 0 || (request.isStaggered() && confirming.contains(replica))) {
         continue;
       }
       unheard++;
@@ -166,7 +166,7 @@ final class PaxosRound extends TimeoutWheel.Entry {
   }
 
   private void ask(NodeInfo replica) {
-    ask(replica, witnesses.contains(replica) ? request.withoutEvidence() : request, false);
+    ask(replica, confirming.contains(replica) ? request.withoutEvidence() : request, false);
   }
 
   /**
@@ -296,7 +296,7 @@ final class PaxosRound extends TimeoutWheel.Entry {
     }
   }
 
-  /** Asks the witnesses after another replica has granted the request. */
+  /** Asks the confirming replicas after another replica has granted the request. */
   private void planOwn() {
     if (unheard == 0 || last.size() > 1) {
       askOwn();

@@ -1,6 +1,6 @@
 package io.quorate.metadata.codec;
 
-import io.quorate.metadata.BackupOrder;
+import io.quorate.metadata.BackupRequest;
 import io.quorate.metadata.BackupSchedule;
 import io.quorate.metadata.BackupState;
 import io.quorate.metadata.KeptBackup;
@@ -53,7 +53,7 @@ final class BackupCodec {
     switch (change) {
       case BackupChange.Begin c -> {
         out.writeLong(c.lastNumber());
-        writeOrder(out, c.order());
+        writeRequest(out, c.request());
         out.writeLong(c.wallMillis());
         out.writeUuid(c.folderId());
         out.writeUuids(c.down());
@@ -103,7 +103,7 @@ final class BackupCodec {
     return switch (code) {
       case 1 ->
           new BackupChange.Begin(
-              in.readLong(), readOrder(in), in.readLong(), in.readUuid(), in.readUuids());
+              in.readLong(), readRequest(in), in.readLong(), in.readUuid(), in.readUuids());
       case 2 -> new BackupChange.Claimed(in.readLong());
       case 3 -> new BackupChange.Uploaded(in.readLong(), in.readUuid(), in.readTexts());
       case 4 -> new BackupChange.Restart(in.readLong());
@@ -209,24 +209,24 @@ final class BackupCodec {
         new BackupSchedule(in.readLong(), in.readLong(), in.readInt(), in.readInt()));
   }
 
-  private static void writeOrder(MetadataOutput out, BackupOrder order) throws IOException {
-    out.writeUTF(order.name());
-    out.writeUTF(order.keyspace());
-    out.writeUTF(order.table());
-    out.writeBoolean(order.isScheduled());
-    out.writeBoolean(order.acceptsGaps());
+  private static void writeRequest(MetadataOutput out, BackupRequest request) throws IOException {
+    out.writeUTF(request.name());
+    out.writeUTF(request.keyspace());
+    out.writeUTF(request.table());
+    out.writeBoolean(request.isScheduled());
+    out.writeBoolean(request.acceptsGaps());
     out.endRecord();
   }
 
-  private static BackupOrder readOrder(MetadataInput in) throws IOException {
+  private static BackupRequest readRequest(MetadataInput in) throws IOException {
     return in.endRecord(
-        new BackupOrder(
+        new BackupRequest(
             in.readText(), in.readText(), in.readText(), in.readBoolean(), in.readBoolean()));
   }
 
   private static void writeKept(MetadataOutput out, KeptBackup backup) throws IOException {
     out.writeLong(backup.number());
-    writeOrder(out, backup.order());
+    writeRequest(out, backup.request());
     out.writeLong(backup.createdMillis());
     out.writeInt(backup.nodes());
     out.writeInt(backup.leftOut());
@@ -241,7 +241,7 @@ final class BackupCodec {
     return in.endRecord(
         new KeptBackup(
             in.readLong(),
-            readOrder(in),
+            readRequest(in),
             in.readLong(),
             in.readInt(),
             in.readInt(),
@@ -253,7 +253,7 @@ final class BackupCodec {
 
   private static void writeRunning(MetadataOutput out, RunningBackup backup) throws IOException {
     out.writeLong(backup.number());
-    writeOrder(out, backup.order());
+    writeRequest(out, backup.request());
     out.writeLong(backup.createdMillis());
     out.writeInt(backup.attempts());
     out.writeEnum(backup.step());
@@ -270,7 +270,7 @@ final class BackupCodec {
     return in.endRecord(
         new RunningBackup(
             in.readLong(),
-            readOrder(in),
+            readRequest(in),
             in.readLong(),
             in.readInt(),
             in.readEnum(RunningBackup.Step.values()),

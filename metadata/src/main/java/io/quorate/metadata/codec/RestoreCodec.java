@@ -2,7 +2,7 @@ package io.quorate.metadata.codec;
 
 import io.quorate.metadata.MetadataChange.RestoreChange;
 import io.quorate.metadata.Restore;
-import io.quorate.metadata.RestoreOrder;
+import io.quorate.metadata.RestoreRequest;
 import io.quorate.metadata.RestoreScope;
 import java.io.IOException;
 import java.util.List;
@@ -43,7 +43,7 @@ final class RestoreCodec {
     switch (change) {
       case RestoreChange.Begin c -> {
         out.writeLong(c.lastNumber());
-        writeOrder(out, c.order());
+        writeRequest(out, c.request());
         out.writeUuid(c.asked());
         out.writeUuids(c.down());
       }
@@ -69,7 +69,7 @@ final class RestoreCodec {
     int code = in.readByte();
     return switch (code) {
       case 1 ->
-          new RestoreChange.Begin(in.readLong(), readOrder(in), in.readUuid(), in.readUuids());
+          new RestoreChange.Begin(in.readLong(), readRequest(in), in.readUuid(), in.readUuids());
       case 2 -> new RestoreChange.Cancel(in.readLong(), in.readText());
       case 3 ->
           new RestoreChange.Apply(
@@ -85,7 +85,7 @@ final class RestoreCodec {
 
   static void write(MetadataOutput out, Restore restore) throws IOException {
     out.writeLong(restore.number());
-    writeOrder(out, restore.order());
+    writeRequest(out, restore.request());
     out.writeEnum(restore.step());
     out.writeLong(restore.turn());
     out.writeUuid(restore.driver());
@@ -106,7 +106,7 @@ final class RestoreCodec {
     return in.endRecord(
         new Restore(
             in.readLong(),
-            readOrder(in),
+            readRequest(in),
             in.readEnum(Restore.Step.values()),
             in.readLong(),
             in.readUuid(),
@@ -187,35 +187,35 @@ final class RestoreCodec {
     return kind.cast(finding);
   }
 
-  private static void writeOrder(MetadataOutput out, RestoreOrder order) throws IOException {
-    out.writeUTF(order.backup());
-    out.writeUTF(order.time());
-    out.writeUTF(order.directory());
-    writeName(out, order.scope().keyspace());
-    writeName(out, order.scope().table());
-    writeName(out, order.scope().newKeyspace());
-    writeName(out, order.scope().newTable());
-    out.writeEnum(order.presentRows());
-    out.writeBoolean(order.isLocal());
-    out.writeBoolean(order.isPartial());
-    out.writeEnum(order.roles());
-    out.writeEnum(order.settings());
-    out.writeUTF(order.role());
+  private static void writeRequest(MetadataOutput out, RestoreRequest request) throws IOException {
+    out.writeUTF(request.backup());
+    out.writeUTF(request.time());
+    out.writeUTF(request.directory());
+    writeName(out, request.scope().keyspace());
+    writeName(out, request.scope().table());
+    writeName(out, request.scope().newKeyspace());
+    writeName(out, request.scope().newTable());
+    out.writeEnum(request.presentRows());
+    out.writeBoolean(request.isLocal());
+    out.writeBoolean(request.isPartial());
+    out.writeEnum(request.roles());
+    out.writeEnum(request.settings());
+    out.writeUTF(request.role());
     out.endRecord();
   }
 
-  private static RestoreOrder readOrder(MetadataInput in) throws IOException {
+  private static RestoreRequest readRequest(MetadataInput in) throws IOException {
     return in.endRecord(
-        new RestoreOrder(
+        new RestoreRequest(
             in.readText(),
             in.readText(),
             in.readText(),
             new RestoreScope(readName(in), readName(in), readName(in), readName(in)),
-            in.readEnum(RestoreOrder.PresentRows.values()),
+            in.readEnum(RestoreRequest.PresentRows.values()),
             in.readBoolean(),
             in.readBoolean(),
-            in.readEnum(RestoreOrder.Wish.values()),
-            in.readEnum(RestoreOrder.Wish.values()),
+            in.readEnum(RestoreRequest.Wish.values()),
+            in.readEnum(RestoreRequest.Wish.values()),
             in.readText()));
   }
 

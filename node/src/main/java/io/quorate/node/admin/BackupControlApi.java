@@ -4,7 +4,7 @@ import io.quorate.cql.request.BackdatedWrites;
 import io.quorate.environment.Bucket;
 import io.quorate.environment.Callback;
 import io.quorate.environment.Done;
-import io.quorate.metadata.BackupOrder;
+import io.quorate.metadata.BackupRequest;
 import io.quorate.metadata.BackupSchedule;
 import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.node.admin.AdminServer.Reply;
@@ -109,8 +109,8 @@ final class BackupControlApi {
       throw new IllegalArgumentException(
           "only the names of scheduled backups begin with " + BackupLeader.SCHEDULED);
     }
-    BackupOrder order =
-        new BackupOrder(
+    BackupRequest wanted =
+        new BackupRequest(
             name,
             Objects.requireNonNullElse(keyspace, ""),
             Objects.requireNonNullElse(table, ""),
@@ -121,7 +121,7 @@ final class BackupControlApi {
         reply,
         () -> {
           SnapshotContents.checkExists(node.metadata(), keyspace, table);
-          backups.begin(order, withStatus(reply));
+          backups.begin(wanted, withStatus(reply));
         });
   }
 

@@ -113,7 +113,7 @@ final class EncryptionApi {
         backup
             .keyIds()
             .forEach(id -> counted.merge(new Group(id, Area.BACKUPS), amount, Amount::plus));
-        if (backup.order().hasAllKeyspaces()) {
+        if (backup.request().hasAllKeyspaces()) {
           keysSince(backup)
               .forEach(id -> counted.putIfAbsent(new Group(id, Area.BACKUPS), new Amount(0, 0)));
         }

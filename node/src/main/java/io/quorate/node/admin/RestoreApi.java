@@ -2,8 +2,8 @@ package io.quorate.node.admin;
 
 import io.quorate.environment.Callback;
 import io.quorate.metadata.ClusterMetadata;
-import io.quorate.metadata.RestoreOrder;
-import io.quorate.metadata.RestoreOrder.PresentRows;
+import io.quorate.metadata.RestoreRequest;
+import io.quorate.metadata.RestoreRequest.PresentRows;
 import io.quorate.metadata.RestoreScope;
 import io.quorate.metadata.schema.KeyspaceMetadata;
 import io.quorate.node.admin.AdminServer.Reply;
@@ -78,7 +78,8 @@ final class RestoreApi {
   }
 
   void addTo(AdminServer server) {
-    server.post("/v1/restore", (request, reply) -> restores.begin(order(request), answer(reply)));
+    server.post(
+        "/v1/restore", (request, reply) -> restores.begin(restoreRequest(request), answer(reply)));
     server.post("/v1/restore/cancel", (request, reply) -> restores.cancel(answer(reply)));
     server.get(
         "/v1/restore/status",
@@ -122,12 +123,12 @@ final class RestoreApi {
     return BackupControlApi.answering(reply, status -> status);
   }
 
-  private static RestoreOrder order(Request request) {
-    return new RestoreOrder(
+  private static RestoreRequest restoreRequest(Request request) {
+    return new RestoreRequest(
         backup(request),
         time(request),
         request.isTrue("auto_snapshot")
-            ? RestoreOrder.AUTO_SNAPSHOTS
+            ? RestoreRequest.AUTO_SNAPSHOTS
             : request.parameterOr("directory", ""),
         scope(request),
         presentRows(request, request.isTrue("replace")),
@@ -148,7 +149,7 @@ final class RestoreApi {
     if (to == null) {
       return "";
     }
-    return to.equals(RestoreOrder.LATEST) ? to : RestoreSource.parseTime(to).toString();
+    return to.equals(RestoreRequest.LATEST) ? to : RestoreSource.parseTime(to).toString();
   }
 
   private static PresentRows presentRows(Request request, boolean replaces) {
@@ -158,8 +159,8 @@ final class RestoreApi {
     return request.isTrue("merge") ? PresentRows.MERGE : PresentRows.KEEP;
   }
 
-  private static RestoreOrder.Wish wish(Request request, String part) {
-    return RestoreOrder.Wish.of(request.parameter(part) == null ? null : request.isTrue(part));
+  private static RestoreRequest.Wish wish(Request request, String part) {
+    return RestoreRequest.Wish.of(request.parameter(part) == null ? null : request.isTrue(part));
   }
 
   /** Reads the state that a request names. Blocks. */

@@ -5,7 +5,7 @@ import io.quorate.environment.CorruptFileException;
 import io.quorate.environment.Done;
 import io.quorate.environment.FileFailure;
 import io.quorate.environment.Throttle;
-import io.quorate.metadata.BackupOrder;
+import io.quorate.metadata.BackupRequest;
 import io.quorate.metadata.BackupSchedule;
 import io.quorate.metadata.BackupState;
 import io.quorate.metadata.ChangeOutcome;
@@ -133,14 +133,14 @@ public final class BackupControl {
   // ---- changes of the metadata ----
 
   /** Begins a backup, unless it is running already. */
-  public void begin(BackupOrder order, Callback<Done, String> answer) {
+  public void begin(BackupRequest request, Callback<Done, String> answer) {
     withState(
         answer,
         state -> {
-          if (state.running() != null && state.running().order().equals(order)) {
+          if (state.running() != null && state.running().request().equals(request)) {
             answer.succeeded(Done.DONE);
           } else {
-            propose(BackupLeader.begin(node, order), answer);
+            propose(BackupLeader.begin(node, request), answer);
           }
         });
   }
@@ -253,7 +253,7 @@ public final class BackupControl {
     int nodes = BackupFolder.hosts(manifest).size();
     return new KeptBackup(
         manifest.number(),
-        new BackupOrder(
+        new BackupRequest(
             manifest.backup(),
             manifest.keyspace(),
             manifest.table(),
@@ -299,15 +299,15 @@ public final class BackupControl {
   }
 
   private static ListedBackup listed(KeptBackup backup, boolean isThere) {
-    BackupOrder order = backup.order();
-    String intact = order.acceptsGaps() ? "PARTIAL" : "COMPLETE";
+    BackupRequest request = backup.request();
+    String intact = request.acceptsGaps() ? "PARTIAL" : "COMPLETE";
     return new ListedBackup(
         backup.name(),
         backup.isDamaged() || !isThere ? "DAMAGED" : intact,
         backup.createdMillis(),
-        order.isScheduled(),
-        order.keyspace(),
-        order.table(),
+        request.isScheduled(),
+        request.keyspace(),
+        request.table(),
         backup.nodes(),
         backup.nodes() + backup.leftOut(),
         backup.files(),
@@ -456,7 +456,7 @@ public final class BackupControl {
 
   private static BackupProgress progress(ClusterMetadata metadata, RunningBackup backup) {
     return new BackupProgress(
-        backup.order().name(),
+        backup.request().name(),
         backup.createdMillis(),
         backup.step().name(),
         backup.exported().size(),
@@ -481,7 +481,7 @@ public final class BackupControl {
               "the schedule has missed a backup"
                   + (state.running() == null
                       ? ""
-                      : "; backup " + state.running().order().name() + " is still running")));
+                      : "; backup " + state.running().request().name() + " is still running")));
     }
     List<String> damaged =
         state.kept().stream().filter(KeptBackup::isDamaged).map(KeptBackup::name).toList();

@@ -9,7 +9,7 @@ import io.quorate.coordinator.write.BatchLog;
 import io.quorate.environment.Callback;
 import io.quorate.environment.FileFailure;
 import io.quorate.environment.Timer;
-import io.quorate.metadata.BackupOrder;
+import io.quorate.metadata.BackupRequest;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.Feature;
 import io.quorate.metadata.RunningBackup;
@@ -149,7 +149,7 @@ final class BackupCut implements RaftMetadataRing.Cut {
   private void prepare(TransactionPause pause) {
     node.ring().awaitCut(this);
     Procedure report =
-        (backup.order().acceptsGaps() ? NOTHING : pauses.checkUnblocked(pause))
+        (backup.request().acceptsGaps() ? NOTHING : pauses.checkUnblocked(pause))
             .run(() -> pauses.report(pause))
             .ifFailed(why -> outcome.broken(new IOException(why)));
     start(checkLayout(node.metadata()).then(report));
@@ -172,7 +172,7 @@ final class BackupCut implements RaftMetadataRing.Cut {
     Set<UUID> lacking = metadata.readingNodes();
     lacking.removeAll(now.awaited());
     return now.leftOut().keySet().containsAll(lacking)
-            && metadata.backupGaps(now.order(), lacking).isEmpty()
+            && metadata.backupGaps(now.request(), lacking).isEmpty()
         ? NOTHING
         : fail("other nodes own rows now");
   }
@@ -203,7 +203,7 @@ final class BackupCut implements RaftMetadataRing.Cut {
   }
 
   private void freeze(ClusterMetadata metadata, Runnable frozen) {
-    BackupOrder order = backup.order();
+    BackupRequest wanted = backup.request();
     SnapshotContents contents;
     try {
       contents =
@@ -211,8 +211,8 @@ final class BackupCut implements RaftMetadataRing.Cut {
               metadata,
               node.hostId(),
               node.config().clusterName(),
-              order.keyspace().isEmpty() ? null : order.keyspace(),
-              order.table().isEmpty() ? null : order.table());
+              wanted.keyspace().isEmpty() ? null : wanted.keyspace(),
+              wanted.table().isEmpty() ? null : wanted.table());
     } catch (IllegalArgumentException dropped) {
       outcome.broken(new BackupFolder.Refusal(String.valueOf(dropped.getMessage())));
       frozen.run();

@@ -18,7 +18,7 @@ public record BackupId(String name, long number) {
   }
 
   static BackupId of(RunningBackup backup) {
-    return new BackupId(backup.order().name(), backup.number());
+    return new BackupId(backup.request().name(), backup.number());
   }
 
   /** Returns null if the text has another form. */

@@ -1,6 +1,6 @@
 package io.quorate.node.backup;
 
-import io.quorate.metadata.BackupOrder;
+import io.quorate.metadata.BackupRequest;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.MetadataChange.BackupChange;
 import io.quorate.metadata.RunningBackup;
@@ -55,13 +55,13 @@ public final class BackupLeader implements NodeService {
   }
 
   /** Returns the change that begins a backup without the nodes that are down. */
-  static BackupChange.Begin begin(NodeCore node, BackupOrder order) {
+  static BackupChange.Begin begin(NodeCore node, BackupRequest request) {
     ClusterMetadata metadata = node.metadata();
     SortedSet<UUID> down = metadata.readingNodes();
     down.removeIf(node::isAlive);
     return new BackupChange.Begin(
         metadata.backups().lastNumber(),
-        order,
+        request,
         node.checkedClock().wallMillis(),
         node.environment().random().nextUuid(),
         down);
@@ -87,8 +87,9 @@ public final class BackupLeader implements NodeService {
     }
     if (dueSeconds > 0 && upSeconds > WARM_UP_SECONDS) {
       String name = SCHEDULED + NAME.format(Instant.ofEpochMilli(node.checkedClock().wallMillis()));
-      BackupChange.Begin begin = begin(node, new BackupOrder(name, "", "", true, false));
-      if (dueSeconds > DUE_SECONDS || metadata.backupGaps(begin.order(), begin.down()).isEmpty()) {
+      BackupChange.Begin begin = begin(node, new BackupRequest(name, "", "", true, false));
+      if (dueSeconds > DUE_SECONDS
+          || metadata.backupGaps(begin.request(), begin.down()).isEmpty()) {
         propose(begin);
       }
     }
@@ -108,7 +109,7 @@ public final class BackupLeader implements NodeService {
     Set<UUID> absent = new TreeSet<>(running.leftOut().keySet());
     absent.add(host);
     return running.step() != Step.SEALING
-        && !metadata.backupGaps(running.order(), absent).isEmpty();
+        && !metadata.backupGaps(running.request(), absent).isEmpty();
   }
 
   private void propose(BackupChange change) {

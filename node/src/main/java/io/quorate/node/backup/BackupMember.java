@@ -387,7 +387,7 @@ public final class BackupMember implements NodeService {
 
     private void refuseMissingFiles(SnapshotManifest snapshot) throws IOException {
       for (SavedTable table : snapshot.tables()) {
-        if (!backup.order().acceptsGaps() && table.files().stream().anyMatch(DataFile::missing)) {
+        if (!backup.request().acceptsGaps() && table.files().stream().anyMatch(DataFile::missing)) {
           throw new BackupFolder.Refusal(
               "the node has damaged files of " + table.name() + ", and lacks their rows");
         }

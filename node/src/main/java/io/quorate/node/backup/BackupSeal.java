@@ -1,7 +1,7 @@
 package io.quorate.node.backup;
 
 import io.quorate.environment.Randomness;
-import io.quorate.metadata.BackupOrder;
+import io.quorate.metadata.BackupRequest;
 import io.quorate.metadata.ChangeOutcome;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.Feature;
@@ -56,7 +56,7 @@ final class BackupSeal {
         .forEach(
             (host, why) -> nodes.add(new BackupNode(host, metadata.addressOf(host), false, why)));
 
-    BackupOrder order = backup.order();
+    BackupRequest request = backup.request();
     folder.checkOwner(metadata.backups());
     folder.seal(
         new BackupManifest(
@@ -67,10 +67,10 @@ final class BackupSeal {
             Instant.ofEpochMilli(backup.createdMillis()).toString(),
             backup.createdMillis(),
             first.origin().epoch(),
-            order.keyspace(),
-            order.table(),
-            order.isScheduled(),
-            order.acceptsGaps(),
+            request.keyspace(),
+            request.table(),
+            request.isScheduled(),
+            request.acceptsGaps(),
             first.tableNames(),
             files,
             bytes,

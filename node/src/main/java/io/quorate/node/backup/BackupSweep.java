@@ -102,7 +102,7 @@ public final class BackupSweep {
   private void deleteArchivedLogs() throws IOException {
     OptionalLong oldestMillis =
         needed.values().stream()
-            .filter(backup -> backup.order().hasAllKeyspaces())
+            .filter(backup -> backup.request().hasAllKeyspaces())
             .mapToLong(KeptBackup::createdMillis)
             .min();
     if (oldestMillis.isPresent()) {
@@ -197,7 +197,7 @@ public final class BackupSweep {
       table.files().forEach(file -> used.add(folder.exports().fileKey(host, table, file)));
     }
     // A table that a backup of all keyspaces lacks was dropped.
-    boolean decidesAllTables = backup == null || backup.order().hasAllKeyspaces();
+    boolean decidesAllTables = backup == null || backup.request().hasAllKeyspaces();
     List<BackupFolder.StoredCopy> undecided = new ArrayList<>();
     for (BackupFolder.StoredCopy file : files) {
       if (!decidesAllTables && !tableIds.contains(file.table())) {

@@ -153,7 +153,7 @@ final class BackupUpload {
           table.files().forEach(file -> copies.put(file.inBackup(0), file));
         }
       }
-      if (backup.order().hasAllKeyspaces()) {
+      if (backup.request().hasAllKeyspaces()) {
         break;
       }
     }

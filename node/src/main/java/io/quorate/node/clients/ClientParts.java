@@ -71,7 +71,7 @@ public record ClientParts(
             node.settings().derived(ClientParts::timeouts),
             guardrails,
             largeData);
-    processor.rehearse();
+    processor.warmUp();
     ForwardedStatements.serve(data.replicas(), data.requests(), data.serial(), processor::decode);
     Queries queries =
         new Queries(environment, node.ring(), processor, access.authenticator(), access.audit());

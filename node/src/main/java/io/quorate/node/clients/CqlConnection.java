@@ -74,7 +74,7 @@ import org.slf4j.LoggerFactory;
  * condition                 ends when
  * messages wait             a new turn has started them; it needs free memory
  * responses are unsent      the client has read enough of them
- * the node is overloaded    the pause that the LoadGate sets is over
+ * the node is overloaded    the pause that the LoadShedder sets is over
  * </pre>
  */
 final class CqlConnection implements Handler {
@@ -139,7 +139,7 @@ final class CqlConnection implements Handler {
   private final Connection connection;
   private final Clock clock;
   private final ShardTurns turns;
-  private final LoadGate.OfShard gate;
+  private final LoadShedder.OfShard shedder;
   private final ShardStats stats;
   private final RequestTracer tracer;
   private final SlowQueryLog slowQueries;
@@ -259,7 +259,7 @@ final class CqlConnection implements Handler {
       Connection connection,
       Clock clock,
       ShardTurns turns,
-      LoadGate.OfShard gate,
+      LoadShedder.OfShard shedder,
       ShardStats stats,
       RequestTracer tracer,
       SlowQueryLog slowQueries,
@@ -271,7 +271,7 @@ final class CqlConnection implements Handler {
     this.connection = connection;
     this.clock = clock;
     this.turns = turns;
-    this.gate = gate;
+    this.shedder = shedder;
     this.stats = stats;
     this.tracer = tracer;
     this.slowQueries = slowQueries;
@@ -571,8 +571,8 @@ final class CqlConnection implements Handler {
 
   private void process(Envelope envelope, Request request, CqlServer.Session admitted) {
     requests++;
-    LoadGate.OfShard.Entrance entrance = gate.entrance(admitted.workload());
-    if (entrance.isClosed() || LoadGate.isBeyondShare(waiting.size(), deferredNanos)) {
+    LoadShedder.OfShard.Entrance entrance = shedder.entrance(admitted.workload());
+    if (entrance.isClosed() || LoadShedder.isBeyondShare(waiting.size(), deferredNanos)) {
       refuse(envelope.version(), envelope.stream(), TOO_BUSY);
       backOff();
       return;
@@ -618,7 +618,7 @@ final class CqlConnection implements Handler {
     if (!isBackingOff) {
       isBackingOff = true;
       readOrPause();
-      gate.afterRest(() -> {
+      shedder.afterRest(() -> {
         isBackingOff = false;
         readOrPause();
       });
@@ -627,7 +627,7 @@ final class CqlConnection implements Handler {
 
   /** A request in progress. Receives its answer. */
   final class UnderWay implements ResponseReceiver {
-    private final LoadGate.OfShard.Entrance entrance;
+    private final LoadShedder.OfShard.Entrance entrance;
     private final ProtocolVersion spoken;
     private final int stream;
     private final boolean isPrepared;
@@ -675,7 +675,7 @@ final class CqlConnection implements Handler {
         Envelope envelope,
         boolean isPrepared,
         @Nullable Trace trace,
-        LoadGate.OfShard.Entrance entrance) {
+        LoadShedder.OfShard.Entrance entrance) {
       this.entrance = entrance;
       this.isPrepared = isPrepared;
       this.trace = trace;
@@ -781,7 +781,7 @@ final class CqlConnection implements Handler {
         return true; // the request is tried again with newer metadata
       }
       takenNanos = startNanos(clock);
-      PartitionLimit limit = gate.limitOf(table, token, kind, consistency, takenNanos);
+      PartitionLimit limit = shedder.limitOf(table, token, kind, consistency, takenNanos);
       if (limit == null) {
         return true;
       }
@@ -805,7 +805,7 @@ final class CqlConnection implements Handler {
       if (isCountedInPartition) {
         partition.uncount();
       }
-      long targetNanos = gate.partitionTargetNanos();
+      long targetNanos = shedder.partitionTargetNanos();
       if (!(response instanceof Response.Failure failure)) {
         partition.succeeded(weightInPartition, takenNanos, nowNanos, targetNanos);
       } else if (failure.code() == ErrorCode.READ_TIMEOUT

@@ -65,7 +65,7 @@ public final class CqlServer {
   private final LongSupplier timestamps;
   private final MemoryBudget memory;
   private final List<ShardStats> stats;
-  private final LoadGate gate;
+  private final LoadShedder shedder;
   private volatile RequestLimits limits;
   private final RequestTracer tracer;
   private final SlowQueryLog slowQueries;
@@ -149,7 +149,7 @@ public final class CqlServer {
     this.refusalLog = new LogLimit(environment.clock());
     this.stats = environment.shards().all().stream().map(shard -> new ShardStats()).toList();
 
-    this.gate = new LoadGate(environment.clock(), environment.shards().all(), stats);
+    this.shedder = new LoadShedder(environment.clock(), environment.shards().all(), stats);
     for (int i = 0; i < environment.shards().count(); i++) {
       connectionsByShard.add(new LinkedHashSet<>());
       waitingByShard.add(new LinkedHashSet<>());
@@ -204,7 +204,7 @@ public final class CqlServer {
             connection,
             environment.clock(),
             environment.shards().turns(connection.shard()),
-            gate.of(connection.shard()),
+            shedder.of(connection.shard()),
             stats.get(connection.shard().index()),
             tracer,
             slowQueries,

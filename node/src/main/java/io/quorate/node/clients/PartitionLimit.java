@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A shard has a fixed number of these objects, and chooses one by the token and the kind of
  * request. Each serves one partition at a time. A hot partition takes its object when that is free,
- * and then keeps it. Until then only the {@link LoadGate} limits it. Owned by its shard.
+ * and then keeps it. Until then only the {@link LoadShedder} limits it. Owned by its shard.
  */
 final class PartitionLimit {
   /** Slow answers do not lower the limit further. */
@@ -31,7 +31,7 @@ final class PartitionLimit {
   /** The limit while answers are fast. It bounds the first burst, before any answer is late. */
   private static final int MOST_REQUESTS = 4_096;
 
-  /** So many requests in flight count towards the limit of the {@link LoadGate}. */
+  /** So many requests in flight count towards the limit of the {@link LoadShedder}. */
   private static final int MOST_COUNTED = 32;
 
   private static final long WINDOW_NANOS = 100_000_000;
@@ -48,7 +48,9 @@ final class PartitionLimit {
   private @Nullable UUID table;
   private long token;
 
-  /** The weights of the requests in flight, their number, and the number that the gate counts. */
+  /**
+   * The weights of the requests in flight, their number, and the number that the shedder counts.
+   */
   private int inFlight;
 
   private int requests;
@@ -98,7 +100,9 @@ final class PartitionLimit {
     return true;
   }
 
-  /** Returns whether the gate counts a new request. If so, {@link #uncount} follows at its end. */
+  /**
+   * Returns whether the shedder counts a new request. If so, {@link #uncount} follows at its end.
+   */
   boolean count() {
     boolean counts = counted < MOST_COUNTED;
     counted += counts ? 1 : 0;

@@ -11,7 +11,7 @@
  *   <li>{@code TlsOnlyConnection}: refuses a client without TLS, if TLS is required.
  *   <li>{@code Admission}: decides whether a client may send statements. {@code ClientLogin}: the
  *       admission by password or certificate.
- *   <li>{@code LoadGate}: refuses requests at once when the node is overloaded. {@code
+ *   <li>{@code LoadShedder}: refuses requests at once when the node is overloaded. {@code
  *       PartitionLimit}: refuses those for a hot partition first.
  *   <li>{@link io.quorate.node.clients.Queries}: passes requests to the query processor. Catches up
  *       with the metadata before a request is refused as invalid.

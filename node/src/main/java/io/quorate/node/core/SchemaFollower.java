@@ -81,8 +81,8 @@ final class SchemaFollower implements RaftMetadataRing.Preparation {
   public void ordered(ClusterMetadata before, ClusterMetadata after) {
     removals.addAll(TableRemoval.between(before, after, droppedViews));
     Restore restore = after.restore();
-    boolean isRead = restore != null && restore.isRunning() && restore.order().isOfAutoSnapshot();
-    engine.autoSnapshots().exempt(restore != null && isRead ? restore.order().backup() : "");
+    boolean isRead = restore != null && restore.isRunning() && restore.request().isOfAutoSnapshot();
+    engine.autoSnapshots().exempt(restore != null && isRead ? restore.request().backup() : "");
   }
 
   /**

@@ -258,7 +258,8 @@ public final class PauseMember implements NodeService {
     without.addAll(pause.awaited());
     without.addAll(pause.absent());
     // A backup that accepts gaps would not notice that it needs a node.
-    if (backup.order().acceptsGaps() || !metadata.backupGaps(backup.order(), without).isEmpty()) {
+    if (backup.request().acceptsGaps()
+        || !metadata.backupGaps(backup.request(), without).isEmpty()) {
       return NOTHING;
     }
     String why = "it is sick, and has not reached the cut in time";

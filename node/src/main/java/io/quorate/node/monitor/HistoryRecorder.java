@@ -264,12 +264,12 @@ public final class HistoryRecorder {
       events.add("backup " + failure.name() + " has failed");
     }
     RunningBackup ended = old.running();
-    if (ended != null && now.named(ended.order().name()) != null) {
+    if (ended != null && now.named(ended.request().name()) != null) {
       BackupSchedule schedule = now.schedule();
-      if (!ended.order().isScheduled()
+      if (!ended.request().isScheduled()
           || old.failure() != null
           || schedule.everySeconds() >= 3_600) {
-        events.add("backup " + ended.order().name() + " is complete");
+        events.add("backup " + ended.request().name() + " is complete");
       }
     }
     return events;

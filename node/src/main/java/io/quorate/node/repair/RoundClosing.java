@@ -209,7 +209,7 @@ final class RoundClosing {
     waitsFor = "the flush of its memtables";
     return steps()
         .io(node.engine()::flushAll)
-        .ask(node.engine().repairState()::reportArrivals, FileFailure::describe, this::report)
+        .ask(node.engine().repairState()::reportUnrepaired, FileFailure::describe, this::report)
         .orElse(why -> {
           log.warn("cannot close repair round {} yet: {}", round, why);
           return fail("a flush that has failed");
@@ -217,12 +217,12 @@ final class RoundClosing {
   }
 
   /**
-   * @param arrivals for each table, the lowest timestamp that has arrived since the last round
+   * @param unrepaired for each table, the lowest timestamp that has arrived since the last round
    */
-  private Procedure report(Map<UUID, Long> arrivals) {
+  private Procedure report(Map<UUID, Long> unrepaired) {
     ClusterMetadata metadata = node.metadata();
     long least = Long.MAX_VALUE;
-    for (Map.Entry<UUID, Long> arrival : arrivals.entrySet()) {
+    for (Map.Entry<UUID, Long> arrival : unrepaired.entrySet()) {
       if (metadata.table(arrival.getKey()) != null) {
         least = Math.min(least, arrival.getValue());
       }

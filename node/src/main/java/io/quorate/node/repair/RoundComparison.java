@@ -37,7 +37,7 @@ import java.util.function.BooleanSupplier;
  * <p>Ranges that could not be compared are tried again. If a replica stays down, it is left out of
  * the round after a while. Then the comparison begins again without it. After a restart of this
  * node, the first part continues where it had stopped ({@link ComparisonLog}). If the process has
- * ended during several comparisons of a table, the next one waits ({@code Attempts}).
+ * ended during several comparisons of a table, the next one waits ({@code CrashLoopGuard}).
  *
  * <p>Owned by one shard.
  */

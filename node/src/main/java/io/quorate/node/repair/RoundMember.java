@@ -288,7 +288,7 @@ public final class RoundMember implements NodeService {
   private Procedure forgetReported() {
     lacking.reported(roundBefore);
     return steps()
-        .io(node.engine().repairState()::acknowledgeArrivals)
+        .io(node.engine().repairState()::acknowledgeUnrepaired)
         .ifFailed(why -> log.warn("more rows than necessary will be compared: {}", why));
   }
 

@@ -4,7 +4,7 @@ import io.quorate.environment.Callback;
 import io.quorate.environment.FileFailure;
 import io.quorate.environment.ObjectStore;
 import io.quorate.metadata.ClusterMetadata;
-import io.quorate.metadata.RestoreOrder;
+import io.quorate.metadata.RestoreRequest;
 import io.quorate.node.backup.BackupFolder;
 import io.quorate.node.config.BackupConfig;
 import io.quorate.node.core.NodeCore;
@@ -91,13 +91,13 @@ public final class LocalImports {
   }
 
   /** Reads from the directory of a restore in the background. */
-  <T> void read(RestoreOrder order, Reading<T> reading, Callback<T, String> answer) {
+  <T> void read(RestoreRequest request, Reading<T> reading, Callback<T, String> answer) {
     reader.execute(() -> {
       try {
         Exports place =
-            order.isOfAutoSnapshot()
+            request.isOfAutoSnapshot()
                 ? node.engine().autoSnapshots().asExports()
-                : folder(order.directory());
+                : folder(request.directory());
         answer.succeeded(reading.from(place));
       } catch (IOException e) {
         answer.failed(FileFailure.describe(e));

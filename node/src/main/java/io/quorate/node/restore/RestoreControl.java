@@ -11,7 +11,7 @@ import io.quorate.metadata.Feature;
 import io.quorate.metadata.MetadataChange.RestoreChange;
 import io.quorate.metadata.Restore;
 import io.quorate.metadata.Restore.Step;
-import io.quorate.metadata.RestoreOrder;
+import io.quorate.metadata.RestoreRequest;
 import io.quorate.metadata.roles.Permission;
 import io.quorate.metadata.roles.Resource;
 import io.quorate.node.api.RestoreAnswers.RestoreStatus;
@@ -47,25 +47,25 @@ public final class RestoreControl {
   }
 
   /** Begins a restore, unless it is running already. */
-  public void begin(RestoreOrder order, Callback<RestoreStatus, String> answer) {
+  public void begin(RestoreRequest request, Callback<RestoreStatus, String> answer) {
     command(
         answer,
         () -> {
           Restore last = node.metadata().restore();
           if (last != null
               && last.isRunning()
-              && last.order().equals(order)
-              && (!order.isLocal() || last.nodes().contains(node.hostId()))) {
+              && last.request().equals(request)
+              && (!request.isLocal() || last.nodes().contains(node.hostId()))) {
             return NOTHING;
           }
-          if (order.isOfAutoSnapshot()
+          if (request.isOfAutoSnapshot()
               && !node.metadata().features().contains(Feature.AUTO_SNAPSHOTS)) {
             return fail("there are no auto snapshots before 'nodetool upgrade finalize'");
           }
           SortedSet<UUID> down = node.metadata().readingNodes();
           down.removeIf(node::isAlive);
           long lastNumber = last == null ? 0 : last.number();
-          return propose(new RestoreChange.Begin(lastNumber, order, node.hostId(), down));
+          return propose(new RestoreChange.Begin(lastNumber, request, node.hostId(), down));
         });
   }
 
@@ -126,7 +126,7 @@ public final class RestoreControl {
     StorageTask work = member.work();
     return new RestoreStatus(
         restore.number(),
-        restore.order().name(),
+        restore.request().name(),
         restore.step().name(),
         restore.awaited().stream().map(metadata::addressOf).toList(),
         progress(metadata, restore),
@@ -166,7 +166,7 @@ public final class RestoreControl {
     }
     String why = String.join("; ", restore.failures());
     boolean hasTruncated =
-        restore.order().presentRows() == RestoreOrder.PresentRows.REPLACE
+        restore.request().presentRows() == RestoreRequest.PresentRows.REPLACE
             && !restore.emptied().isEmpty();
     return switch (restore.step()) {
       case ARCHIVING, RESOLVING, SEARCHING -> "nothing was restored: " + why;

@@ -70,7 +70,7 @@ final class RestoreLeader implements NodeService {
           return new RestoreChange.HandOver(restore.turn(), host, successor);
         }
       }
-    } else if (restore.order().isPartial()
+    } else if (restore.request().isPartial()
         && restore.nodes().size() > 1
         && millis >= node.config().ownershipPolicy().leaveOutMillis()) {
       return new RestoreChange.LeaveOut(restore.turn(), host);

@@ -78,7 +78,7 @@ final class RestoreMember implements NodeService {
       task = null;
     }
     if (task == null && restore.isRunning()) {
-      task = new StorageTask(StorageTask.Kind.RESTORE, restore.order().name());
+      task = new StorageTask(StorageTask.Kind.RESTORE, restore.request().name());
       taskNumber = restore.number();
       task.begin(0);
       node.tasks().add(task);

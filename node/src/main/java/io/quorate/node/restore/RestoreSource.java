@@ -5,7 +5,7 @@ import io.quorate.environment.CorruptFileException;
 import io.quorate.environment.Randomness;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.NodeInfo;
-import io.quorate.metadata.RestoreOrder;
+import io.quorate.metadata.RestoreRequest;
 import io.quorate.metadata.RestoreScope;
 import io.quorate.metadata.restore.SchemaRestore;
 import io.quorate.metadata.roles.Access;
@@ -133,7 +133,7 @@ public final class RestoreSource {
   }
 
   /**
-   * Returns the state that an operator has named, as in a {@link RestoreOrder}.
+   * Returns the state that an operator has named, as in a {@link RestoreRequest}.
    *
    * @throws IllegalArgumentException with a message for the operator
    */
@@ -142,7 +142,7 @@ public final class RestoreSource {
     if (to.isEmpty()) {
       return of(folder, backup, null, scope);
     }
-    Instant time = to.equals(RestoreOrder.LATEST) ? lastTime(folder, scope) : parseTime(to);
+    Instant time = to.equals(RestoreRequest.LATEST) ? lastTime(folder, scope) : parseTime(to);
     return backup.isEmpty() ? at(folder, time, scope) : of(folder, backup, time, scope);
   }
 
@@ -167,7 +167,7 @@ public final class RestoreSource {
   /** The state at a future time would include the truncations of its own restore. */
   public static void refuseFuture(String to, Clock clock) {
     Instant now = ArchivedLogs.instant(clock.wallMicros());
-    if (!to.isEmpty() && !to.equals(RestoreOrder.LATEST) && parseTime(to).isAfter(now)) {
+    if (!to.isEmpty() && !to.equals(RestoreRequest.LATEST) && parseTime(to).isAfter(now)) {
       throw new IllegalArgumentException(to + " is in the future: it is " + now + " at this node");
     }
   }

@@ -9,8 +9,8 @@ import io.quorate.environment.CorruptFileException;
 import io.quorate.environment.FileFailure;
 import io.quorate.metadata.MetadataChange.RestoreChange;
 import io.quorate.metadata.Restore;
-import io.quorate.metadata.RestoreOrder;
-import io.quorate.metadata.RestoreOrder.PresentRows;
+import io.quorate.metadata.RestoreRequest;
+import io.quorate.metadata.RestoreRequest.PresentRows;
 import io.quorate.metadata.RestoreScope;
 import io.quorate.metadata.roles.Permission;
 import io.quorate.metadata.roles.Resource;
@@ -67,7 +67,7 @@ final class RestoreTurn {
   private final LocalImports imports;
   private final LogArchiver archiver;
   private final Restore restore;
-  private final RestoreOrder order;
+  private final RestoreRequest request;
   private final Backoff backoff;
 
   // The contents of the report. The background work of the step adds to them too.
@@ -81,7 +81,7 @@ final class RestoreTurn {
     this.imports = imports;
     this.archiver = archiver;
     this.restore = restore;
-    this.order = restore.order();
+    this.request = restore.request();
     this.backoff = Backoff.afterRefusal(node.environment().random());
   }
 
@@ -94,7 +94,7 @@ final class RestoreTurn {
         .then(this::step)
         .then(() -> report(new RestoreChange.Report(turn, node.hostId(), finding, notes)))
         .orElse(why -> {
-          LOG.warn("the restore of {} fails while {}: {}", order.name(), restore.step(), why);
+          LOG.warn("the restore of {} fails while {}: {}", request.name(), restore.step(), why);
           return report(new RestoreChange.Fail(turn, node.hostId(), why));
         })
         .onlyWhile(this::isWanted);
@@ -104,7 +104,7 @@ final class RestoreTurn {
     boolean importsRows =
         restore.step() == Restore.Step.VERIFYING || restore.step() == Restore.Step.IMPORTING;
     if (importsRows
-        && order.isOfAutoSnapshot()
+        && request.isOfAutoSnapshot()
         && !restore.found().readers().contains(node.hostId())) {
       imports.rowsImported(); // this node differs from the other replicas now
       return NOTHING;
@@ -158,7 +158,8 @@ final class RestoreTurn {
    * on the contents of a backup belongs there: it may be long, and it may refuse them.
    */
   private <T> Procedure read(LocalImports.Reading<T> reading, Function<T, Procedure> next) {
-    return steps().<T, String>ask(answer -> imports.read(order, reading, answer), why -> why, next);
+    return steps()
+        .<T, String>ask(answer -> imports.read(request, reading, answer), why -> why, next);
   }
 
   private Procedure found(Restore.Finding result) {
@@ -168,7 +169,8 @@ final class RestoreTurn {
 
   /** The role must still have the permission with which it has begun the restore. */
   private Procedure checkRole() {
-    String lack = node.metadata().roles().lack(order.role(), Permission.MODIFY, Resource.ALL_NODES);
+    String lack =
+        node.metadata().roles().lack(request.role(), Permission.MODIFY, Resource.ALL_NODES);
     return lack == null ? NOTHING : fail(lack);
   }
 
@@ -176,8 +178,9 @@ final class RestoreTurn {
 
   /** Finds the backup that leads to the time. Blocks. */
   private Restore.Source resolve(Exports folder) throws IOException {
-    RestoreSource.refuseFuture(order.time(), node.clock());
-    RestoreSource source = RestoreSource.named(folder, order.backup(), order.time(), order.scope());
+    RestoreSource.refuseFuture(request.time(), node.clock());
+    RestoreSource source =
+        RestoreSource.named(folder, request.backup(), request.time(), request.scope());
     refuseGaps(source);
     return new Restore.Source(source.backup(), String.valueOf(source.time()));
   }
@@ -200,7 +203,7 @@ final class RestoreTurn {
   /** Looks for the exports and the manifest of the backup. Blocks. */
   private Restore.Found search(Exports place) throws IOException {
     String name = restore.source().backup();
-    if (order.isOfAutoSnapshot()) {
+    if (request.isOfAutoSnapshot()) {
       return searchAutoSnapshot(place.named(name));
     }
     BackupFolder folder = new BackupFolder(place.store(), place.folder());
@@ -227,7 +230,7 @@ final class RestoreTurn {
 
   private Restore.Found searchAutoSnapshot(List<SnapshotManifest> own) throws IOException {
     if (own.isEmpty()) {
-      acceptGap("has no auto snapshot " + order.backup());
+      acceptGap("has no auto snapshot " + request.backup());
     }
     String created =
         own.isEmpty() ? "" : Instant.ofEpochMilli(own.getFirst().createdMillis()).toString();
@@ -236,7 +239,7 @@ final class RestoreTurn {
 
   /** No node can read the auto snapshot of another one, so a gap in its own is left to repair. */
   private void acceptGap(String gap) throws IOException {
-    if (!order.isPartial()) {
+    if (!request.isPartial()) {
       throw new IOException(
           "it "
               + gap
@@ -273,12 +276,12 @@ final class RestoreTurn {
     return read(
         folder -> {
           RestoreSource source =
-              RestoreSource.named(folder, named.backup(), named.time(), order.scope());
+              RestoreSource.named(folder, named.backup(), named.time(), request.scope());
           refuseGaps(source);
-          if (order.isOfAutoSnapshot() && restore.step() == Restore.Step.VERIFYING) {
+          if (request.isOfAutoSnapshot() && restore.step() == Restore.Step.VERIFYING) {
             checkAutoSnapshot(source);
           }
-          String lack = source.lackingPermission(order.role(), node.metadata());
+          String lack = source.lackingPermission(request.role(), node.metadata());
           if (lack != null) {
             throw new IOException(lack);
           }
@@ -289,7 +292,7 @@ final class RestoreTurn {
 
   private void refuseGaps(RestoreSource source) throws IOException {
     boolean needsRows = restore.step() != Restore.Step.FINISHING;
-    if (needsRows && !order.isPartial() && !source.problems().isEmpty()) {
+    if (needsRows && !request.isPartial() && !source.problems().isEmpty()) {
       throw new IOException(
           String.join("; ", source.problems())
               + "; see 'nodetool restore --times', or accept missing writes with --partial");
@@ -303,7 +306,7 @@ final class RestoreTurn {
   }
 
   private Restore.Plan plan(RestoreSource source) throws IOException {
-    RestoreScope scope = order.scope();
+    RestoreScope scope = request.scope();
     if (source.keyspaces().isEmpty() && scope.keyspace() != null) {
       String wanted = scope.keyspace() + (scope.table() == null ? "" : "." + scope.table());
       throw new IOException(
@@ -314,25 +317,25 @@ final class RestoreTurn {
     RestorePlan plan = source.plan(node.metadata());
     notes.addAll(plan.notes());
     plan.problems().forEach(problem -> notes.add("incomplete: " + problem));
-    if (source.hasTransactions() && order.presentRows() == PresentRows.MERGE) {
+    if (source.hasTransactions() && request.presentRows() == PresentRows.MERGE) {
       notes.add("--merge keeps later values, which may replace a part of a transaction");
     }
-    if (source.hasTransactions() && (order.isPartial() || restore.found().isPartial())) {
+    if (source.hasTransactions() && (request.isPartial() || restore.found().isPartial())) {
       notes.add("a partial backup or restore may have only a part of a transaction");
     }
     return new Restore.Plan(
         new TreeSet<>(
             source.tables().stream().map(each -> each.keyspace() + "." + each.name()).toList()),
-        order.roles().holds(plan.restoresRoles()),
-        order.settings().holds(plan.restoresSettings()));
+        request.roles().holds(plan.restoresRoles()),
+        request.settings().holds(plan.restoresSettings()));
   }
 
   private Procedure changeSchema(RestoreSource source, Stage stage) {
     Restore.Plan plan = finding instanceof Restore.Plan made ? made : restore.plan();
     SchemaRestoration.Options options =
         new SchemaRestoration.Options(
-            order.role(),
-            order.presentRows(),
+            request.role(),
+            request.presentRows(),
             restore.number(),
             plan.restoresRoles(),
             plan.restoresSettings());
@@ -389,7 +392,7 @@ final class RestoreTurn {
   }
 
   private Procedure acceptIfPartial(List<String> lacking) {
-    if (!lacking.isEmpty() && !order.isPartial()) {
+    if (!lacking.isEmpty() && !request.isPartial()) {
       return fail(
           String.join("; ", lacking) + "; copy it there, or use --partial to continue without it");
     }
@@ -399,14 +402,14 @@ final class RestoreTurn {
 
   private Procedure verify(RestoreSource source) {
     // Tables that are replaced are truncated afterwards, so their tombstones do not matter.
-    return runImport(source, order.presentRows() != PresentRows.KEEP, true, _ -> NOTHING);
+    return runImport(source, request.presentRows() != PresentRows.KEEP, true, _ -> NOTHING);
   }
 
   private String describe(IOException failure) {
     boolean isDamage =
         failure instanceof CorruptFileException || failure instanceof NoSuchFileException;
     return FileFailure.describe(failure)
-        + (isDamage && !order.isPartial()
+        + (isDamage && !request.isPartial()
             ? "; use --partial to continue without damaged files"
             : "");
   }
@@ -414,7 +417,7 @@ final class RestoreTurn {
   private Procedure importRows(RestoreSource source) {
     return runImport(
         source,
-        order.presentRows() == PresentRows.MERGE,
+        request.presentRows() == PresentRows.MERGE,
         false,
         imported -> {
           notes.addAll(imported.omissions());
@@ -431,8 +434,8 @@ final class RestoreTurn {
         _ ->
             imports
                 .targets(source, merges, restore.emptied())
-                .replacing(order.presentRows() == PresentRows.REPLACE)
-                .request(onlyVerify, order.isPartial()),
+                .replacing(request.presentRows() == PresentRows.REPLACE)
+                .request(onlyVerify, request.isPartial()),
         request ->
             ImportAdmission.admit(node, request)
                 .ask(answer -> work = imports.begin(request, answer), this::describe, next));

@@ -5,7 +5,7 @@ import io.quorate.metadata.ChangeOutcome;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.ClusterSettings;
 import io.quorate.metadata.MetadataChange;
-import io.quorate.metadata.RestoreOrder.PresentRows;
+import io.quorate.metadata.RestoreRequest.PresentRows;
 import io.quorate.metadata.restore.RoleRestore;
 import io.quorate.metadata.restore.SchemaRestore;
 import io.quorate.metadata.restore.SchemaRestore.Step;

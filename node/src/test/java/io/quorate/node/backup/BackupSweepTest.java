@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.environment.CorruptFileException;
-import io.quorate.metadata.BackupOrder;
+import io.quorate.metadata.BackupRequest;
 import io.quorate.metadata.BackupSchedule;
 import io.quorate.metadata.BackupState;
 import io.quorate.metadata.KeptBackup;
@@ -81,7 +81,7 @@ class BackupSweepTest {
             BackupFolder.checksum(millis, nodes)));
     return new KeptBackup(
         number,
-        new BackupOrder("daily", keyspace, "", false, false),
+        new BackupRequest("daily", keyspace, "", false, false),
         millis,
         1,
         0,

@@ -91,7 +91,7 @@ class CqlConnectionTest {
         new OpenConnection(shard),
         clock,
         shards.turns(shard),
-        new LoadGate(clock, List.of(shard), List.of(stats)).of(shard),
+        new LoadShedder(clock, List.of(shard), List.of(stats)).of(shard),
         stats,
         tracer,
         new SlowQueryLog(shards, 0),

@@ -5,7 +5,7 @@ import io.quorate.coordinator.repair.TableRepair;
 import io.quorate.environment.Callback;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.environment.simulated.SimulatedWorld;
-import io.quorate.metadata.BackupOrder;
+import io.quorate.metadata.BackupRequest;
 import io.quorate.metadata.BackupState;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.metadata.Transition;
@@ -145,8 +145,8 @@ public final class LongJobs {
     BackupState state = cluster.metadata().backups();
     if (state.kept().isEmpty() && state.running() == null) {
       BackupControl control = cluster.node(via).parts().backup().control();
-      BackupOrder order = new BackupOrder("loaded", "", "", false, false);
-      cluster.shard(via, 0).execute(() -> control.begin(order, Callback.ended(() -> {})));
+      BackupRequest request = new BackupRequest("loaded", "", "", false, false);
+      cluster.shard(via, 0).execute(() -> control.begin(request, Callback.ended(() -> {})));
     }
     return !state.kept().isEmpty();
   }

@@ -7,7 +7,7 @@ import io.quorate.environment.ObjectStore;
 import io.quorate.environment.simulated.SimulatedBucket;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.environment.simulated.SimulatedWorld;
-import io.quorate.metadata.BackupOrder;
+import io.quorate.metadata.BackupRequest;
 import io.quorate.metadata.BackupState;
 import io.quorate.metadata.MetadataChange;
 import io.quorate.metadata.schema.TableOptions;
@@ -98,7 +98,7 @@ public class SimulatedBackups {
         command(
             via,
             (control, answer) ->
-                control.begin(new BackupOrder(name, "", "", false, false), answer));
+                control.begin(new BackupRequest(name, "", "", false, false), answer));
     if (!refusal.isEmpty()) {
       throw new IllegalStateException(refusal);
     }

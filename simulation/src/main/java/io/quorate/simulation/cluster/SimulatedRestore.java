@@ -3,7 +3,7 @@ package io.quorate.simulation.cluster;
 import io.quorate.environment.Callback;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.metadata.Restore;
-import io.quorate.metadata.RestoreOrder;
+import io.quorate.metadata.RestoreRequest;
 import io.quorate.metadata.RestoreScope;
 import io.quorate.node.restore.RestoreControl;
 import io.quorate.node.restore.RestoreSource;
@@ -24,31 +24,34 @@ public final class SimulatedRestore {
    * @throws IllegalStateException if the restore fails
    */
   public static void run(SimulatedCluster cluster, RestoreSource source, boolean isPartial) {
-    RestoreOrder order =
-        new RestoreOrder(
+    RestoreRequest request =
+        new RestoreRequest(
             source.backup(),
             Objects.toString(source.time(), ""),
             "",
             source.scope(),
-            RestoreOrder.PresentRows.KEEP,
+            RestoreRequest.PresentRows.KEEP,
             false,
             isPartial,
-            RestoreOrder.Wish.NO,
-            RestoreOrder.Wish.NO,
+            RestoreRequest.Wish.NO,
+            RestoreRequest.Wish.NO,
             "");
-    run(cluster, order);
+    run(cluster, request);
   }
 
   /** Like the method above, for the state of a backup and tables that may have rows. */
   public static void run(
-      SimulatedCluster cluster, String backup, RestoreScope scope, RestoreOrder.PresentRows rows) {
-    RestoreOrder.Wish no = RestoreOrder.Wish.NO;
-    run(cluster, new RestoreOrder(backup, "", "", scope, rows, false, false, no, no, ""));
+      SimulatedCluster cluster,
+      String backup,
+      RestoreScope scope,
+      RestoreRequest.PresentRows rows) {
+    RestoreRequest.Wish no = RestoreRequest.Wish.NO;
+    run(cluster, new RestoreRequest(backup, "", "", scope, rows, false, false, no, no, ""));
   }
 
   /** Like the methods above, for any order. */
-  public static void run(SimulatedCluster cluster, RestoreOrder order) {
-    begin(cluster, cluster.dataHosts().getFirst(), order);
+  public static void run(SimulatedCluster cluster, RestoreRequest request) {
+    begin(cluster, cluster.dataHosts().getFirst(), request);
     cluster.world().runUntil(() -> !last(cluster).isRunning(), cluster.limit(LIMIT_NANOS));
     Restore restore = last(cluster);
     if (restore.isRunning() || !restore.failures().isEmpty()) {
@@ -58,7 +61,7 @@ public final class SimulatedRestore {
                   restore.isRunning() ? "stays" : "fails",
                   restore.step(),
                   restore.failures(),
-                  restore.order()));
+                  restore.request()));
     }
   }
 
@@ -67,12 +70,12 @@ public final class SimulatedRestore {
    *
    * @throws IllegalStateException if the node refuses
    */
-  public static void begin(SimulatedCluster cluster, SimulatedHost via, RestoreOrder order) {
+  public static void begin(SimulatedCluster cluster, SimulatedHost via, RestoreRequest request) {
     List<String> answers = new ArrayList<>();
     RestoreControl control = cluster.node(via).parts().restore().control();
     cluster
         .shard(via, 0)
-        .execute(() -> control.begin(order, Callback.of(begun -> answers.add(""), answers::add)));
+        .execute(() -> control.begin(request, Callback.of(begun -> answers.add(""), answers::add)));
     cluster.world().runUntil(() -> !answers.isEmpty(), cluster.limit(LIMIT_NANOS));
     if (!answers.equals(List.of(""))) {
       throw new IllegalStateException("the restore does not begin: " + answers);

@@ -8,8 +8,8 @@ import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Copies one vector index into a {@link BlockSlice}. Each list keeps its centre, and the codes of
- * the wanted tokens. So no vector is read, and no centre is computed. Not thread-safe.
+ * Copies one vector index into a {@link BlockSlice}. Each list keeps its centroid, and the codes of
+ * the wanted tokens. So no vector is read, and no centroid is computed. Not thread-safe.
  */
 final class CodesSlice {
   private final BlockFile file;

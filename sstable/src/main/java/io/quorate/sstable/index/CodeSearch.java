@@ -15,11 +15,11 @@ import java.util.PriorityQueue;
  * result has an optimistic <em>bound</em> of the score of each row. The caller reads the rows in
  * that order, until the next bound is below the scores that it has.
  *
- * <p>The lists of all segments are scanned in the order of their centres, nearest first. There is
+ * <p>The lists of all segments are scanned in the order of their centroids, nearest first. There is
  * no fixed number of lists. The search ends when the last three quarters of the scanned codes have
  * hardly added to the best ones. So it ends early if the vectors form clusters, and it scans all
  * codes if they do not. The order comes from estimates too. So the search never ends while the next
- * list may have a nearer centre than all that it has scanned.
+ * list may have a nearer centroid than all that it has scanned.
  *
  * <p>Works in short steps. Used by one thread at a time.
  */
@@ -109,7 +109,7 @@ public final class CodeSearch {
   private final List<Directory> directories = new ArrayList<>();
 
   /**
-   * For each unread list: the closeness of its centre, as an int that sorts, and its number. A
+   * For each unread list: the closeness of its centroid, as an int that sorts, and its number. A
    * max-heap once {@link #isOrdered}: most searches read too few lists to pay for a sort.
    */
   private long[] order = new long[0];
@@ -131,8 +131,8 @@ public final class CodeSearch {
   /** The number of scanned codes at which {@link #hasSettled} looks again. */
   private long nextLook;
 
-  /** The greatest closeness of the centre of a scanned list of an SSTable. */
-  private float nearestCentre = Float.NEGATIVE_INFINITY;
+  /** The greatest closeness of the centroid of a scanned list of an SSTable. */
+  private float nearestCentroid = Float.NEGATIVE_INFINITY;
 
   private long work;
   private int keyBytes;
@@ -203,8 +203,9 @@ public final class CodeSearch {
       order = Arrays.copyOf(order, 2 * (unread + count));
       places = Arrays.copyOf(places, order.length);
     }
-    // The greatest products may be those of long vectors around a centre with a small one. The
-    // error grows with the length of the centre, so their margin stays as wide as with codes of one
+    // The greatest products may be those of long vectors around a centroid with a small one. The
+    // error grows with the length of the centroid, so their margin stays as wide as with codes of
+    // one
     // bit.
     boolean isProduct = space.measure() == VectorMeasure.DOT_PRODUCT;
     float errors = isProduct ? ERRORS * CodeList.bitsPerDimension(space.width()) : ERRORS;
@@ -313,7 +314,7 @@ public final class CodeSearch {
             directory.lists.read(directory.addresses, (int) place * directory.addressBytes);
         scan(list);
         scannedCodes += list.count();
-        nearestCentre = Math.max(nearestCentre, estimator.exact(list.centre));
+        nearestCentroid = Math.max(nearestCentroid, estimator.exact(list.centroid));
       }
     }
     return isAbandoned;
@@ -335,7 +336,7 @@ public final class CodeSearch {
   private boolean hasSettled() {
     if (scannedCodes < Math.max(nextLook, (long) MIN_CODES_PER_KEPT * keptCount)
         || best.size() <= keptCount / KEPT_PER_BEST
-        || order[0] >> Integer.SIZE > sortable(nearestCentre)) {
+        || order[0] >> Integer.SIZE > sortable(nearestCentroid)) {
       return false;
     }
     nextLook = scannedCodes + scannedCodes / 8;

@@ -29,8 +29,8 @@ final class Estimator {
   private static final float TWO_BIT_ROUNDING_ERROR = 0.2f;
 
   /**
-   * A query is rounded once for all lists. If a centre is nearer to it than the origin by this
-   * factor, that is too rough. Then the query minus the centre is rounded for that list.
+   * A query is rounded once for all lists. If a centroid is nearer to it than the origin by this
+   * factor, that is too rough. Then the query minus the centroid is rounded for that list.
    */
   private static final float NEAR = 4;
 
@@ -73,8 +73,8 @@ final class Estimator {
    * @param numbers begins with the numbers of {@code count} codes; null for the first codes
    */
   float[] estimate(CodeList list, int @Nullable [] numbers, int count, float errors) {
-    float ofCentre = exact(list.centre);
-    float squares = isProduct ? query.squares : -2 * ofCentre;
+    float ofCentroid = exact(list.centroid);
+    float squares = isProduct ? query.squares : -2 * ofCentroid;
     Rounded rounded = query;
     if (NEAR * NEAR * squares < query.squares) {
       rounded = nearQuery;
@@ -86,7 +86,7 @@ final class Estimator {
     if (estimates.length < count) {
       estimates = new float[2 * count];
     }
-    scan(list, numbers, count, rounded, errors * (float) Math.sqrt(variance), ofCentre);
+    scan(list, numbers, count, rounded, errors * (float) Math.sqrt(variance), ofCentroid);
     return estimates;
   }
 
@@ -105,7 +105,7 @@ final class Estimator {
       int count,
       Rounded rounded,
       float error,
-      float ofCentre) {
+      float ofCentroid) {
     byte[] records = list.records;
     long[] planes = rounded.planes;
     float step = rounded.step;
@@ -125,7 +125,7 @@ final class Estimator {
       float product =
           step * sum + constant + CodeList.floatAt(records, at + 2 * Float.BYTES) * ofOffset;
       estimates[next] =
-          ofCentre
+          ofCentroid
               + CodeList.floatAt(records, at) * product
               + CodeList.floatAt(records, at + Float.BYTES) * ofSquares;
     }

@@ -9,34 +9,34 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Divides the points of one segment of an SSTable into {@link CodeList}s. The first points are a
- * sample, from which it computes the {@link Centres}. Rows arrive in the order of their tokens, so
- * this is usually a random sample. Of each further point it keeps only the code.
+ * sample, from which it computes the {@link Centroids}. Rows arrive in the order of their tokens,
+ * so this is usually a random sample. Of each further point it keeps only the code.
  *
- * <p>The <em>directory</em> of the segment is a {@link CodeList} too. It has the code of the centre
- * of each stored list, and the address of that list as the key. Not thread-safe.
+ * <p>The <em>directory</em> of the segment is a {@link CodeList} too. It has the code of the
+ * centroid of each stored list, and the address of that list as the key. Not thread-safe.
  */
 public final class SegmentBuilder {
   private static final int MIN_SAMPLE = 8;
   private static final int MAX_SAMPLE = 16_384;
   private static final int MAX_POINTS = 1 << 18;
 
-  /** The points of the sample for each centre, if further points follow. */
-  private static final int SAMPLE_PER_CENTRE = 16;
+  /** The points of the sample for each centroid, if further points follow. */
+  private static final int SAMPLE_PER_CENTROID = 16;
 
   /**
-   * The first segment has fewer points and centres, by up to this factor. Most SSTables are small,
-   * and would otherwise have short lists, whose centres take longer to read than their codes. Short
-   * vectors have cheap centres, so their factor is smaller.
+   * The first segment has fewer points and centroids, by up to this factor. Most SSTables are
+   * small, and would otherwise have short lists, whose centroids take longer to read than their
+   * codes. Short vectors have cheap centroids, so their factor is smaller.
    */
   private static final int MAX_FIRST_FACTOR = 8;
 
-  /** The points for each centre, if the sample is all. Each list has a fixed cost. */
-  private static final int POINTS_PER_CENTRE = 128;
+  /** The points for each centroid, if the sample is all. Each list has a fixed cost. */
+  private static final int POINTS_PER_CENTROID = 128;
 
-  /** A list of this size is stored, and another one with the same centre begins. */
+  /** A list of this size is stored, and another one with the same centroid begins. */
   private static final int LIST_BYTES = 64 << 10;
 
-  /** The centres no longer fit if the squared distances to them have grown by this factor. */
+  /** The centroids no longer fit if the squared distances to them have grown by this factor. */
   private static final double MAX_DRIFT = 1.5;
 
   private static final int DRIFT_POINTS = 2_048;
@@ -64,7 +64,7 @@ public final class SegmentBuilder {
 
   /** The state after the sample. */
   private record Trained(
-      Centres centres, List<CodeList.Builder> lists, CodeList.Builder directory) {}
+      Centroids centroids, List<CodeList.Builder> lists, CodeList.Builder directory) {}
 
   /**
    * @param memoryBytes the memory for the sample, and later for the lists that are not stored yet
@@ -97,7 +97,7 @@ public final class SegmentBuilder {
     sampleKeys.add(Arrays.copyOfRange(key, offset, offset + length));
     usedBytes += (long) point.length * Float.BYTES + length;
     if (count == MAX_SAMPLE || (count >= MIN_SAMPLE && usedBytes >= memoryBytes)) {
-      train(Math.max(2, count / SAMPLE_PER_CENTRE / factor));
+      train(Math.max(2, count / SAMPLE_PER_CENTROID / factor));
     }
   }
 
@@ -111,11 +111,11 @@ public final class SegmentBuilder {
     }
   }
 
-  private Trained train(int centreCount) throws IOException {
-    Centres centres = Centres.of(sample, centreCount);
+  private Trained train(int centroidCount) throws IOException {
+    Centroids centroids = Centroids.of(sample, centroidCount);
     List<CodeList.Builder> lists = new ArrayList<>();
-    centres.all().forEach(centre -> lists.add(new CodeList.Builder(centre)));
-    Trained state = new Trained(centres, lists, new CodeList.Builder(centres.mean()));
+    centroids.all().forEach(centroid -> lists.add(new CodeList.Builder(centroid)));
+    Trained state = new Trained(centroids, lists, new CodeList.Builder(centroids.mean()));
     trained = state;
     usedBytes = lists.stream().mapToLong(CodeList.Builder::memoryBytes).sum();
     for (int i = 0; i < sample.size(); i++) {
@@ -128,13 +128,13 @@ public final class SegmentBuilder {
 
   private float assign(Trained state, float[] point, byte[] key, int offset, int length)
       throws IOException {
-    int number = state.centres.nearest(point);
+    int number = state.centroids.nearest(point);
     CodeList.Builder list = state.lists.get(number);
     usedBytes -= list.memoryBytes();
     float squared = list.add(point, key, offset, length);
     if (list.sizeBytes() >= LIST_BYTES) {
       store(list, state.directory);
-      list = new CodeList.Builder(list.centre());
+      list = new CodeList.Builder(list.centroid());
       state.lists.set(number, list);
     }
     usedBytes += list.memoryBytes();
@@ -143,12 +143,12 @@ public final class SegmentBuilder {
 
   private void store(CodeList.Builder list, CodeList.Builder directory) throws IOException {
     byte[] address = out.append(list.encode());
-    directory.add(list.centre(), address, 0, address.length);
+    directory.add(list.centroid(), address, 0, address.length);
   }
 
   /** Stores the remaining lists, and returns the directory. The segment must not be empty. */
   public ByteWriter finish() throws IOException {
-    Trained state = trained != null ? trained : train(Math.max(1, count / POINTS_PER_CENTRE));
+    Trained state = trained != null ? trained : train(Math.max(1, count / POINTS_PER_CENTROID));
     for (CodeList.Builder list : state.lists) {
       if (list.count() > 0) {
         store(list, state.directory);

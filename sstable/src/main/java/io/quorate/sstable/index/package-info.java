@@ -20,8 +20,8 @@
  *   <li>{@link io.quorate.sstable.index.PostingKeys}: the bytes of a posting.
  *   <li>{@code VectorSpace}: the vectors of a vector index, which has codes instead of postings.
  *       {@code VectorMeasure} scores them.
- *   <li>{@code CodeList}: the codes around one centre. {@code SegmentBuilder} divides the codes of
- *       an SSTable into lists, by their {@code Centres}.
+ *   <li>{@code CodeList}: the codes around one centroid. {@code SegmentBuilder} divides the codes
+ *       of an SSTable into lists, by their {@code Centroids}.
  *   <li>{@code CodeSearch}: finds the nearest of the {@code WantedRows}, with an {@code Estimator}.
  * </ul>
  *

@@ -16,8 +16,8 @@ import io.quorate.sstable.compaction.DiskSpace;
 import io.quorate.sstable.compaction.TombstoneRule;
 import io.quorate.sstable.file.SSTable;
 import io.quorate.sstable.row.Purge;
-import io.quorate.sstable.table.Attempts;
 import io.quorate.sstable.table.Backlog;
+import io.quorate.sstable.table.CrashLoopGuard;
 import io.quorate.sstable.table.PurgeLimit;
 import io.quorate.sstable.table.PurgeRule;
 import io.quorate.sstable.table.SetAsideWork;
@@ -58,9 +58,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A failed job changes nothing, but the {@linkplain MergeStage stages} that it has completed
  * stay. Its table is then left alone for a time that doubles with each failure. If a job meets a
- * bug, or the process ends during it several times, its files are set aside ({@link Attempts}).
- * They are still read, and compactions of the other files keep the tombstones that may cover their
- * data.
+ * bug, or the process ends during it several times, its files are set aside ({@link
+ * CrashLoopGuard}). They are still read, and compactions of the other files keep the tombstones
+ * that may cover their data.
  *
  * <p>All methods run on the deciding thread, except {@link #consider}, {@link #request} and {@link
  * #stop}, and those that say otherwise.
@@ -249,14 +249,14 @@ public final class Compaction {
   }
 
   boolean isSetAside(long fileNumber) {
-    return files.attempts().isAnySetAside()
-        && files.attempts().isSetAside(Attempts.ofFile(fileNumber));
+    return files.crashGuard().isAnySetAside()
+        && files.crashGuard().isSetAside(CrashLoopGuard.ofFile(fileNumber));
   }
 
   boolean needsIndexBuild(Table table, SSTable sstable) {
     return table.lacksIndex(sstable)
         && !isSetAside(sstable.number())
-        && !files.attempts().isSetAside(Attempts.ofFlush(table.id()));
+        && !files.crashGuard().isSetAside(CrashLoopGuard.ofFlush(table.id()));
   }
 
   /** Returns the numbers of the files of writes that may be restored now. */
@@ -990,7 +990,8 @@ public final class Compaction {
                     .getFirst()
                     .execute(() -> {
                       job.fileNumbers()
-                          .forEach(number -> files.attempts().begin(Attempts.ofFile(number)));
+                          .forEach(
+                              number -> files.crashGuard().begin(CrashLoopGuard.ofFile(number)));
                       List<SSTable> retained = job.table.retainAll();
                       if (new HashSet<>(retained).containsAll(job.reading)) {
                         job.begin(leastMicros.get(), retained);
@@ -1109,7 +1110,7 @@ public final class Compaction {
       return job.step(options.stepEntries(), yields ? environment.background() : null);
     } catch (RuntimeException bug) {
       List<Long> suspects = job.currentFileNumbers();
-      suspects.forEach(number -> files.attempts().fail(Attempts.ofFile(number)));
+      suspects.forEach(number -> files.crashGuard().fail(CrashLoopGuard.ofFile(number)));
       String what = describe(job, suspects) + " cannot be processed: " + bug;
       files.bugs().report(new SetAsideWork(job.table.id(), null, what), bug);
       throw new IOException(what, bug);
@@ -1132,7 +1133,7 @@ public final class Compaction {
     files.release(retained);
     job.fileNumbers().stream()
         .filter(number -> !isSetAside(number))
-        .forEach(number -> files.attempts().end(Attempts.ofFile(number)));
+        .forEach(number -> files.crashGuard().end(CrashLoopGuard.ofFile(number)));
     if (job.failure() instanceof CorruptFileException corrupt) {
       files.quarantine(job.table, corrupt);
     }

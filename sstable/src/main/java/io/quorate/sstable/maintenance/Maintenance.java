@@ -7,7 +7,7 @@ import io.quorate.sstable.file.SSTable;
 import io.quorate.sstable.row.Purge;
 import io.quorate.sstable.row.Slice;
 import io.quorate.sstable.row.TokenRange;
-import io.quorate.sstable.table.Attempts;
+import io.quorate.sstable.table.CrashLoopGuard;
 import io.quorate.sstable.table.Quarantine;
 import io.quorate.sstable.table.StorageEvents;
 import io.quorate.sstable.table.StorageTask;
@@ -83,12 +83,12 @@ public final class Maintenance {
   }
 
   private void resumeAttempts(Table table) {
-    files.attempts().resume(Attempts.ofFlush(table.id()));
-    files.attempts().resume(Attempts.ofComparison(table.id()));
+    files.crashGuard().resume(CrashLoopGuard.ofFlush(table.id()));
+    files.crashGuard().resume(CrashLoopGuard.ofComparison(table.id()));
     table
         .version()
         .listed()
-        .forEach(file -> files.attempts().resume(Attempts.ofFile(file.number())));
+        .forEach(file -> files.crashGuard().resume(CrashLoopGuard.ofFile(file.number())));
   }
 
   /**

@@ -52,7 +52,7 @@ final class RestoreWritesJob extends CompactionJob {
         throw new UncheckedIOException(e); // like a bug, it stays until an operator acts
       }
       memtable.freeze();
-      files.arrivals().add(table.id(), memtable.minTimestampMicros());
+      files.unrepaired().add(table.id(), memtable.minTimestampMicros());
       copy =
           new PartitionCopy(
               List.of(memtable.scanCursor()),

@@ -9,21 +9,22 @@ import java.util.List;
  * The codes of one vector index of a memtable. A code is never changed or removed, so a search can
  * scan them on another thread. Owned by the memtable.
  *
- * <p>A code is the more exact the nearer its point is to the centre of its list. But the centres
- * must be chosen before the points are known. So some lists are open, and each point goes to the
- * nearest one. A full list is followed by one around the mean of its points. Now and then a point
- * becomes a centre itself, and always if it is far from all centres: a new cluster has begun.
+ * <p>A code is the more exact the nearer its point is to the centroid of its list. But the
+ * centroids must be chosen before the points are known. So some lists are open, and each point goes
+ * to the nearest one. A full list is followed by one around the mean of its points. Now and then a
+ * point becomes a centroid itself, and always if it is far from all centroids: a new cluster has
+ * begun.
  */
 final class Codes {
   private static final int FIRST_LIST_CODES = 16;
   private static final int MAX_LIST_CODES = 2_048;
   private static final int MAX_OPEN_LISTS = 16;
-  private static final int POINTS_PER_CENTRE = 256;
+  private static final int POINTS_PER_CENTROID = 256;
 
   /** A point is far if its squared distance is this multiple of the recent ones. */
   private static final int FAR = 16;
 
-  /** The number of points that count as recent, roughly. Far points are centres this seldom. */
+  /** The number of points that count as recent, roughly. Far points are centroids this seldom. */
   private static final int RECENT_POINTS = 16;
 
   private final VectorSpace space;
@@ -32,7 +33,7 @@ final class Codes {
   /** The list that was used last comes last. */
   private final List<OpenList> open = new ArrayList<>();
 
-  private int pointsSinceCentre;
+  private int pointsSinceCentroid;
   private float recentSquares;
   private long memoryBytes;
 
@@ -72,16 +73,16 @@ final class Codes {
     int nearest = -1;
     float least = Float.POSITIVE_INFINITY;
     for (int i = 0; i < open.size(); i++) {
-      float squares = VectorSpace.squaredDistance(point, open.get(i).codes.centre());
+      float squares = VectorSpace.squaredDistance(point, open.get(i).codes.centroid());
       if (nearest < 0 || squares < least) {
         nearest = i;
         least = squares;
       }
     }
-    pointsSinceCentre++;
-    boolean isFar = least > FAR * recentSquares && pointsSinceCentre >= RECENT_POINTS;
-    if (nearest < 0 || isFar || pointsSinceCentre == POINTS_PER_CENTRE) {
-      pointsSinceCentre = 0;
+    pointsSinceCentroid++;
+    boolean isFar = least > FAR * recentSquares && pointsSinceCentroid >= RECENT_POINTS;
+    if (nearest < 0 || isFar || pointsSinceCentroid == POINTS_PER_CENTROID) {
+      pointsSinceCentroid = 0;
       if (open.size() == MAX_OPEN_LISTS) {
         open.removeFirst();
       }
@@ -98,10 +99,10 @@ final class Codes {
     return begin(list.sum, Math.min(4 * list.capacity, MAX_LIST_CODES));
   }
 
-  private OpenList begin(float[] centre, int capacity) {
-    lists.add(new CodeList.Builder(centre));
+  private OpenList begin(float[] centroid, int capacity) {
+    lists.add(new CodeList.Builder(centroid));
     memoryBytes += lists.getLast().memoryBytes();
-    return new OpenList(lists.getLast(), new float[centre.length], capacity);
+    return new OpenList(lists.getLast(), new float[centroid.length], capacity);
   }
 
   /** Returns the present codes. */

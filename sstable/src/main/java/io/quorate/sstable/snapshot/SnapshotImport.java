@@ -756,7 +756,7 @@ public final class SnapshotImport {
   private void publish() throws IOException {
     for (Staged one : staged.values()) {
       for (SSTable sstable : one.sstables()) {
-        tableFiles.arrivals().expect(one.table().id(), sstable.statistics().minTimestampMicros());
+        tableFiles.unrepaired().expect(one.table().id(), sstable.statistics().minTimestampMicros());
       }
     }
     List<Staged> waiting = new ArrayList<>(staged.values());
@@ -764,7 +764,7 @@ public final class SnapshotImport {
       while (!waiting.isEmpty()) {
         Staged next = waiting.getFirst();
         for (SSTable sstable : next.sstables()) {
-          tableFiles.arrivals().add(next.table().id(), sstable.statistics().minTimestampMicros());
+          tableFiles.unrepaired().add(next.table().id(), sstable.statistics().minTimestampMicros());
         }
         waiting.removeFirst();
         if (!next.table().replace(next.generation(), List.of(), next.sstables())) {

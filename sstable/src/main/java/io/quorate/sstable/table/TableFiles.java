@@ -52,10 +52,10 @@ public final class TableFiles {
   private final SSTableNumbers numbers = new SSTableNumbers();
   private final Quarantine quarantine;
   private final Truncations truncations;
-  private final Arrivals arrivals;
+  private final UnrepairedTimestamps unrepaired;
   private final Executor adminThread;
   private final Pacer pacer;
-  private final Attempts attempts;
+  private final CrashLoopGuard crashGuard;
   private final BugReports bugs;
   private final Map<UUID, Table> tables = new ConcurrentSkipListMap<>();
   private final PinnedFiles pinned = new PinnedFiles();
@@ -103,13 +103,13 @@ public final class TableFiles {
     this.reservedDiskBytes = limits.reservedDiskBytes();
     this.memtableBytes = limits.memtableBytes();
     this.truncations = Truncations.load(files, directory);
-    this.arrivals = Arrivals.load(files, directory);
+    this.unrepaired = UnrepairedTimestamps.load(files, directory);
     this.lastSpace = new DiskSpace(usableBytes(directory), files.totalBytes(directory));
     this.cache = new BlockCache(limits.blockCacheBytes());
     this.quarantine = new Quarantine(files, directory.resolve("quarantine"), cache, partitioner);
     this.adminThread = environment.background().serial("storage-admin");
     this.pacer = new Pacer(environment);
-    this.attempts = new Attempts(environment, directory, events);
+    this.crashGuard = new CrashLoopGuard(environment, directory, events);
     this.bugs = new BugReports(environment.clock(), adminThread);
     shareSortMemory(1);
   }
@@ -186,12 +186,12 @@ public final class TableFiles {
     return truncations;
   }
 
-  public Arrivals arrivals() {
-    return arrivals;
+  public UnrepairedTimestamps unrepaired() {
+    return unrepaired;
   }
 
-  public Attempts attempts() {
-    return attempts;
+  public CrashLoopGuard crashGuard() {
+    return crashGuard;
   }
 
   public BugReports bugs() {
@@ -455,6 +455,6 @@ public final class TableFiles {
     isClosed = true;
     tables.values().forEach(table -> release(table.version().tables()));
     cache.close();
-    attempts.close();
+    crashGuard.close();
   }
 }

@@ -14,10 +14,11 @@
  *       leave out.
  *   <li>{@code Quarantine}: keeps damaged SSTables, and writes that cannot be flushed. A read that
  *       needs them ends with a {@link io.quorate.sstable.table.ReadFailure}.
- *   <li>{@code Attempts}: pauses work that has failed several times. {@code BugReports}: the
+ *   <li>{@code CrashLoopGuard}: pauses work that has failed several times. {@code BugReports}: the
  *       exceptions that have ended such work. An operator sees both as {@code SetAsideWork}.
- *   <li>{@code Truncations}: the epoch of each table's last truncation. {@code Arrivals}: the least
- *       timestamp of recent data, so that repairs can skip older data.
+ *   <li>{@code Truncations}: the epoch of each table's last truncation. {@code
+ *       UnrepairedTimestamps}: the least timestamp of recent data, so that repairs can skip older
+ *       data.
  *   <li>{@code TableCounters} and {@code RequestSamples}: the requests of one shard for a table.
  *       {@code TableUse}, {@code TableStats} and {@code TableHistograms} are their sums.
  *   <li>{@link io.quorate.sstable.table.StorageEvents}: reports failures, and long work as a {@link

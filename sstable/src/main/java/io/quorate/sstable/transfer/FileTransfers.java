@@ -9,7 +9,7 @@ import io.quorate.environment.Environment;
 import io.quorate.sstable.file.SSTable;
 import io.quorate.sstable.maintenance.Compaction;
 import io.quorate.sstable.row.TokenRange;
-import io.quorate.sstable.table.Attempts;
+import io.quorate.sstable.table.CrashLoopGuard;
 import io.quorate.sstable.table.SetAsideWork;
 import io.quorate.sstable.table.Table;
 import io.quorate.sstable.table.TableFiles;
@@ -236,7 +236,7 @@ public final class FileTransfers {
   }
 
   private boolean isSetAside(SSTable sstable) {
-    return files.attempts().isSetAside(Attempts.ofFile(sstable.number()));
+    return files.crashGuard().isSetAside(CrashLoopGuard.ofFile(sstable.number()));
   }
 
   /** Returns the last token of the first part of some ranges. */
@@ -332,7 +332,7 @@ public final class FileTransfers {
 
   /** Reading a file changes nothing, so a bug in it need not end the node. */
   private IOException setAside(Table table, long number, RuntimeException bug) {
-    files.attempts().fail(Attempts.ofFile(number));
+    files.crashGuard().fail(CrashLoopGuard.ofFile(number));
     String what = table.pathOf(number) + " cannot be sent: " + bug;
     files.bugs().report(new SetAsideWork(table.id(), null, what), bug);
     return new IOException(what, bug);

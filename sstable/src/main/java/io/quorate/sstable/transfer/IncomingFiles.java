@@ -127,7 +127,8 @@ public final class IncomingFiles {
       if (files.truncations().epochOf(table.id()) > epoch) {
         throw new IOException("the table was truncated meanwhile");
       }
-      // These rows are no Arrivals: other replicas have reported them when they were written. Their
+      // These rows are not unrepaired: other replicas have reported them when they were written.
+      // Their
       // old timestamps would make the next repair rounds compare all rows.
       for (SSTable sstable : complete) {
         if (overlapsItsLevel(sstable)) {

@@ -20,15 +20,15 @@ class EstimatorTest {
   @ParameterizedTest
   @CsvSource({"128, false, 0.45", "128, true, 0.45", "192, false, 0.85", "384, true, 0.85"})
   void estimatesAreCloseAndKnowTheirError(int width, boolean isProduct, double mostError) {
-    float[] centre = near(new float[width]);
-    CodeList.Builder builder = new CodeList.Builder(centre);
+    float[] centroid = near(new float[width]);
+    CodeList.Builder builder = new CodeList.Builder(centroid);
     List<float[]> points = new ArrayList<>();
     for (int i = 0; i < POINTS; i++) {
-      points.add(near(centre));
+      points.add(near(centroid));
       builder.add(points.getLast(), new byte[0], 0, 0);
     }
     CodeList list = CodeList.read(builder.encode().bytes());
-    Estimator estimator = new Estimator(near(centre), isProduct);
+    Estimator estimator = new Estimator(near(centroid), isProduct);
     float[] estimates = estimator.estimate(list, 0).clone();
     float[] bounds = estimator.estimate(list, 2).clone();
 
@@ -46,8 +46,8 @@ class EstimatorTest {
     assertThat(100.0 * aboveBound / POINTS).as("2.3 % beyond two errors").isBetween(1.0, 4.0);
   }
 
-  private float[] near(float[] centre) {
-    float[] point = centre.clone();
+  private float[] near(float[] centroid) {
+    float[] point = centroid.clone();
     for (int i = 0; i < point.length; i++) {
       point[i] += (float) random.nextGaussian();
     }

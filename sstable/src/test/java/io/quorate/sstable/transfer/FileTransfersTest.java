@@ -153,7 +153,8 @@ class FileTransfersTest {
   void fetchedRowsAreNoArrivalsForTheRepairRounds() {
     new Part(ALL).copy();
 
-    assertThat(receiver.<Map<UUID, Long>>run(receiver.engine.repairState()::reportArrivals).value())
+    assertThat(
+            receiver.<Map<UUID, Long>>run(receiver.engine.repairState()::reportUnrepaired).value())
         .isEmpty();
   }
 

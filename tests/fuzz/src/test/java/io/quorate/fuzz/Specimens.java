@@ -3,7 +3,7 @@ package io.quorate.fuzz;
 import io.quorate.environment.ObjectStore;
 import io.quorate.environment.simulated.RecordingCallback;
 import io.quorate.environment.simulated.SimulatedFileSystem;
-import io.quorate.metadata.BackupOrder;
+import io.quorate.metadata.BackupRequest;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.Request;
 import io.quorate.protocol.Response;
@@ -75,9 +75,9 @@ final class Specimens {
   }
 
   private void backUp() {
-    BackupOrder order = new BackupOrder(FileFuzzing.BACKUP, "", "", false, false);
+    BackupRequest request = new BackupRequest(FileFuzzing.BACKUP, "", "", false, false);
     nodes.onFirst(
-        () -> nodes.firstParts().backup().control().begin(order, new RecordingCallback<>()));
+        () -> nodes.firstParts().backup().control().begin(request, new RecordingCallback<>()));
     nodes.await(() -> nodes.first().metadata().backups().newestWhole() != null);
   }
 

@@ -1,7 +1,7 @@
 package io.quorate.tools.nodetool;
 
 import io.quorate.environment.Endpoint;
-import io.quorate.metadata.RestoreOrder.Wish;
+import io.quorate.metadata.RestoreRequest.Wish;
 import io.quorate.node.api.ClusterAnswers.Epochs;
 import io.quorate.node.api.ClusterAnswers.NodeStatus;
 import io.quorate.node.api.ClusterAnswers.Status;

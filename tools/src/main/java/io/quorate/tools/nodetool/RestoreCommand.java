@@ -1,7 +1,7 @@
 package io.quorate.tools.nodetool;
 
 import io.quorate.metadata.Feature;
-import io.quorate.metadata.RestoreOrder.Wish;
+import io.quorate.metadata.RestoreRequest.Wish;
 import io.quorate.node.api.ClusterAnswers.Upgrade;
 import io.quorate.node.api.RestoreAnswers.RestorableSpan;
 import io.quorate.node.api.RestoreAnswers.RestorableTimes;

@@ -11,7 +11,7 @@ import java.util.concurrent.TimeUnit;
  * <p>Safe for concurrent use. If two threads change the estimate at the same time, one of the
  * changes is lost, which does no harm.
  */
-final class UsualTime {
+final class HedgeDelay {
   private static final long LEAST_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
   private static final long FIRST_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 

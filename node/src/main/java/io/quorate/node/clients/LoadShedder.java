@@ -48,12 +48,12 @@ import org.jspecify.annotations.Nullable;
  * refused. Batch work is refused first: from half the limit on, it keeps only a small share.
  *
  * <p>A hot partition has a limit of its own ({@link PartitionLimit}). Only a few of its requests
- * count as in flight here, so it does not close the gate for other partitions.
+ * count as in flight here, so it does not close the shedder for other partitions.
  *
  * <p>A node that waits, for a disk or for another node, is not overloaded: its timers are on time.
  * Then only their memory limits the requests in flight.
  */
-final class LoadGate {
+final class LoadShedder {
   private static final long LOOK_NANOS = 10_000_000;
   private static final long WINDOW_NANOS = 100_000_000;
 
@@ -102,7 +102,7 @@ final class LoadGate {
   /**
    * @param stats receives the delays of each shard, by index
    */
-  LoadGate(Clock clock, List<Shard> all, List<ShardStats> stats) {
+  LoadShedder(Clock clock, List<Shard> all, List<ShardStats> stats) {
     this.clock = clock;
     all.forEach(shard -> shards.add(new OfShard(shard, stats.get(shard.index()))));
   }

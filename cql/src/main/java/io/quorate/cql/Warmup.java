@@ -22,7 +22,7 @@ import java.util.UUID;
  * and 600 classes. On a busy machine that takes seconds, in which its shard does nothing else. A
  * conditional update would time out, because the node of its proposer plans it again.
  */
-public final class Rehearsal {
+public final class Warmup {
   private static final List<String> STATEMENTS =
       List.of(
           "SELECT * FROM system.local WHERE key = 'local'",
@@ -34,7 +34,7 @@ public final class Rehearsal {
           "CREATE KEYSPACE ks WITH replication = {'class': 'SimpleStrategy'}",
           "CREATE TABLE ks.t (k int, c int, v text, PRIMARY KEY (k, c))");
 
-  private Rehearsal() {}
+  private Warmup() {}
 
   /** Does the larger part of the work, for which no other part of the node is needed. */
   public static void parse() {

@@ -11,7 +11,7 @@ import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
 /** If this breaks, replicas do not compare all rows that one of them may lack. */
-class ArrivalsTest {
+class UnrepairedTimestampsTest {
   private static final Path DIRECTORY = Path.of("/data");
   private static final UUID TABLE = new UUID(0, 1);
   private static final UUID OTHER = new UUID(0, 2);
@@ -22,17 +22,17 @@ class ArrivalsTest {
   @Test
   void aReportCountsUntilItIsAcknowledgedAlsoAfterARestart() throws IOException {
     files.createDirectories(DIRECTORY);
-    Arrivals arrivals = Arrivals.load(files, DIRECTORY);
-    assertThat(arrivals.report()).isEmpty();
-    arrivals.add(TABLE, 100);
-    arrivals.add(TABLE, 40);
-    arrivals.add(TABLE, 170);
-    assertThat(arrivals.report()).isEqualTo(Map.of(TABLE, 40L));
-    arrivals.add(TABLE, 251);
-    arrivals.add(OTHER, 7);
+    UnrepairedTimestamps unrepaired = UnrepairedTimestamps.load(files, DIRECTORY);
+    assertThat(unrepaired.report()).isEmpty();
+    unrepaired.add(TABLE, 100);
+    unrepaired.add(TABLE, 40);
+    unrepaired.add(TABLE, 170);
+    assertThat(unrepaired.report()).isEqualTo(Map.of(TABLE, 40L));
+    unrepaired.add(TABLE, 251);
+    unrepaired.add(OTHER, 7);
 
     files.losePower();
-    Arrivals afterwards = Arrivals.load(files, DIRECTORY);
+    UnrepairedTimestamps afterwards = UnrepairedTimestamps.load(files, DIRECTORY);
     assertThat(afterwards.report()).isEqualTo(Map.of(TABLE, 40L, OTHER, 7L));
     afterwards.add(TABLE, 300);
     afterwards.acknowledge();

@@ -6,54 +6,54 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * The centres of the lists of one segment, found by k-means (Lloyd, 1982). The centre for a point
- * is found as a search finds rows: codes of the centres name a few, and exact distances decide. The
- * same points always give the same centres. Not thread-safe.
+ * The centroids of the lists of one segment, found by k-means (Lloyd, 1982). The centroid for a
+ * point is found as a search finds rows: codes of the centroids name a few, and exact distances
+ * decide. The same points always give the same centroids. Not thread-safe.
  */
-public final class Centres {
+public final class Centroids {
   private static final int ROUNDS = 4;
 
-  /** The number of centres whose exact distance to a point is computed. */
+  /** The number of centroids whose exact distance to a point is computed. */
   private static final int COMPARED = 4;
 
   private final float[] mean;
-  private final List<float[]> centres;
+  private final List<float[]> centroids;
   private final CodeList codes;
   private final Estimator estimator;
 
-  private Centres(float[] mean, List<float[]> centres) {
+  private Centroids(float[] mean, List<float[]> centroids) {
     this.mean = mean;
-    this.centres = centres;
+    this.centroids = centroids;
     this.estimator = new Estimator(mean, false);
     CodeList.Builder builder = new CodeList.Builder(mean);
-    centres.forEach(centre -> builder.add(centre, RowKeys.LOWEST, 0, 0));
+    centroids.forEach(centroid -> builder.add(centroid, RowKeys.LOWEST, 0, 0));
     this.codes = builder.list();
   }
 
-  /** Returns up to {@code count} centres for some points, of which there are at least as many. */
-  public static Centres of(List<float[]> points, int count) {
+  /** Returns up to {@code count} centroids for some points, of which there are at least as many. */
+  public static Centroids of(List<float[]> points, int count) {
     float[] mean = mean(points);
     if (count == 1) {
-      return new Centres(mean, List.of(mean));
+      return new Centroids(mean, List.of(mean));
     }
     List<float[]> first = new ArrayList<>();
     for (int i = 0; i < count; i++) {
       first.add(points.get((int) ((long) i * points.size() / count)));
     }
-    Centres centres = new Centres(mean, first);
+    Centroids centroids = new Centroids(mean, first);
     for (int round = 0; round < ROUNDS; round++) {
-      centres = centres.movedTo(points);
+      centroids = centroids.movedTo(points);
     }
-    return centres;
+    return centroids;
   }
 
-  /** Moves each centre to the mean of its points. A centre without points is dropped. */
-  private Centres movedTo(List<float[]> points) {
+  /** Moves each centroid to the mean of its points. A centroid without points is dropped. */
+  private Centroids movedTo(List<float[]> points) {
     List<List<float[]>> members = new ArrayList<>();
-    centres.forEach(centre -> members.add(new ArrayList<>()));
+    centroids.forEach(centroid -> members.add(new ArrayList<>()));
     points.forEach(point -> members.get(nearest(point)).add(point));
-    return new Centres(
-        mean, members.stream().filter(some -> !some.isEmpty()).map(Centres::mean).toList());
+    return new Centroids(
+        mean, members.stream().filter(some -> !some.isEmpty()).map(Centroids::mean).toList());
   }
 
   private static float[] mean(List<float[]> points) {
@@ -73,20 +73,20 @@ public final class Centres {
   }
 
   public List<float[]> all() {
-    return centres;
+    return centroids;
   }
 
-  /** Returns the number of a centre that is probably the nearest one to a point. */
+  /** Returns the number of a centroid that is probably the nearest one to a point. */
   public int nearest(float[] point) {
-    if (centres.size() == 1) {
+    if (centroids.size() == 1) {
       return 0;
     }
     estimator.reset(point);
     float[] estimates = estimator.estimate(codes, 1);
-    int[] best = new int[Math.min(COMPARED, centres.size())];
+    int[] best = new int[Math.min(COMPARED, centroids.size())];
     float[] ofBest = new float[best.length];
     Arrays.fill(ofBest, Float.NEGATIVE_INFINITY);
-    for (int number = 0; number < centres.size(); number++) {
+    for (int number = 0; number < centroids.size(); number++) {
       for (int at = best.length - 1; at >= 0 && estimates[number] > ofBest[at]; at--) {
         if (at + 1 < best.length) {
           best[at + 1] = best[at];
@@ -99,7 +99,7 @@ public final class Centres {
     int nearest = best[0];
     float closest = Float.NEGATIVE_INFINITY;
     for (int number : best) {
-      float closeness = estimator.exact(centres.get(number));
+      float closeness = estimator.exact(centroids.get(number));
       if (closeness > closest) {
         closest = closeness;
         nearest = number;

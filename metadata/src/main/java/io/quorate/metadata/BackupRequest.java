@@ -10,7 +10,7 @@ import io.quorate.metadata.schema.KeyspaceMetadata;
  * @param isScheduled true if the schedule has asked for it. Retention deletes only such backups
  * @param acceptsGaps true to go on although writes that a quorum has acknowledged may be missing
  */
-public record BackupOrder(
+public record BackupRequest(
     String name, String keyspace, String table, boolean isScheduled, boolean acceptsGaps) {
 
   public boolean hasAllKeyspaces() {

@@ -20,7 +20,7 @@ import java.util.stream.Collectors;
  *
  * <p>Owned by the calling shard.
  */
-final class Adoption extends TimeoutWheel.Entry {
+final class EpochBarrier extends TimeoutWheel.Entry {
   private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   /**
@@ -43,7 +43,7 @@ final class Adoption extends TimeoutWheel.Entry {
   private final List<NodeInfo> awaited = new ArrayList<>();
   private final Backoff backoff;
 
-  Adoption(Shard shard, Replicas replicas, Consumer<Missing> ended) {
+  EpochBarrier(Shard shard, Replicas replicas, Consumer<Missing> ended) {
     this.shard = shard;
     this.replicas = replicas;
     this.ended = ended;

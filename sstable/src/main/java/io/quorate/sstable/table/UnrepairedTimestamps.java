@@ -36,7 +36,7 @@ import java.util.concurrent.ConcurrentHashMap;
  *
  * <p>Safe for concurrent use.
  */
-public final class Arrivals {
+public final class UnrepairedTimestamps {
   private static final String FILE_NAME = "ARRIVALS";
   private static final CheckedFile FORMAT =
       new CheckedFile("a list of the least timestamps", 0x5141_5252, 1);
@@ -57,13 +57,13 @@ public final class Arrivals {
   /** The least timestamps of data that is about to be added. */
   private final Map<UUID, Long> expected = new ConcurrentHashMap<>();
 
-  private Arrivals(FileSystem files, Path path, Map<UUID, Since> tables) {
+  private UnrepairedTimestamps(FileSystem files, Path path, Map<UUID, Since> tables) {
     this.files = files;
     this.path = path;
     this.tables = tables;
   }
 
-  public static Arrivals load(FileSystem files, Path directory) throws IOException {
+  public static UnrepairedTimestamps load(FileSystem files, Path directory) throws IOException {
     Path path = directory.resolve(FILE_NAME);
     Map<UUID, Since> tables = new TreeMap<>();
     if (files.exists(path)) {
@@ -72,7 +72,7 @@ public final class Arrivals {
         tables.put(new UUID(in.readLong(), in.readLong()), new Since(in.readLong(), in.readLong()));
       }
     }
-    return new Arrivals(files, path, tables);
+    return new UnrepairedTimestamps(files, path, tables);
   }
 
   /**

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param isPartial true to go on without nodes that are down, and without missing or damaged files
  * @param role the role whose permissions apply; empty if the node needs no login
  */
-public record RestoreOrder(
+public record RestoreRequest(
     String backup,
     String time,
     String directory,
@@ -64,7 +64,7 @@ public record RestoreOrder(
   /**
    * @throws IllegalArgumentException with a message for the operator
    */
-  public RestoreOrder {
+  public RestoreRequest {
     if (backup.isEmpty() && time.isEmpty()) {
       throw new IllegalArgumentException("name either a backup, or a time");
     }

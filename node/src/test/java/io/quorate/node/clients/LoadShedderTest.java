@@ -19,24 +19,24 @@ import org.junit.jupiter.api.Test;
  * If this breaks, an overloaded node answers all requests too late, or an idle node refuses some.
  * The shard in this test needs 100 us per request, so it can answer 10,000 per second.
  */
-class LoadGateTest {
+class LoadShedderTest {
   private static final long REQUEST_NANOS = 100_000;
   private static final long REFUSAL_NANOS = 5_000;
 
   private final BusyShard shard = new BusyShard();
   private final ShardStats stats = new ShardStats();
-  private final LoadGate.OfShard gate =
-      new LoadGate(shard, List.of(shard), List.of(stats)).of(shard);
+  private final LoadShedder.OfShard shedder =
+      new LoadShedder(shard, List.of(shard), List.of(stats)).of(shard);
 
   private int refused;
   private int answered;
   private long longestNanos;
 
-  private LoadGate.OfShard.Entrance entrance() {
-    return gate.entrance(WorkloadId.ANONYMOUS);
+  private LoadShedder.OfShard.Entrance entrance() {
+    return shedder.entrance(WorkloadId.ANONYMOUS);
   }
 
-  private static int fill(LoadGate.OfShard.Entrance entrance) {
+  private static int fill(LoadShedder.OfShard.Entrance entrance) {
     int taken = 0;
     for (; !entrance.isClosed(); taken++) {
       entrance.started(1);
@@ -48,15 +48,15 @@ class LoadGateTest {
   void aRoleThatFillsTheGateLeavesOthersTheirShares() {
     load(20_000, 3);
     int limit = fill(entrance());
-    assertThat(fill(gate.entrance(WorkloadId.ofRole(new UUID(0, 1))))).isEqualTo(limit / 2);
-    assertThat(fill(gate.entrance(WorkloadId.ANONYMOUS.asBatch()))).isBetween(1, limit / 16);
+    assertThat(fill(shedder.entrance(WorkloadId.ofRole(new UUID(0, 1))))).isEqualTo(limit / 2);
+    assertThat(fill(shedder.entrance(WorkloadId.ANONYMOUS.asBatch()))).isBetween(1, limit / 16);
   }
 
   @Test
   void batchWorkIsRefusedFirst() {
     load(20_000, 3);
     entrance().started(1);
-    int ofBatch = fill(gate.entrance(WorkloadId.ANONYMOUS.asBatch()));
+    int ofBatch = fill(shedder.entrance(WorkloadId.ANONYMOUS.asBatch()));
     assertThat(ofBatch).isPositive();
     assertThat(fill(entrance())).isGreaterThanOrEqualTo(ofBatch);
   }
@@ -208,7 +208,7 @@ class LoadGateTest {
   void aRefusedConnectionIsPausedFor100Millis() {
     List<Long> woken = new ArrayList<>();
     long began = shard.now;
-    gate.afterRest(() -> woken.add(shard.now - began));
+    shedder.afterRest(() -> woken.add(shard.now - began));
     for (int i = 0; i < 300; i++) {
       shard.now += 1_000_000;
       shard.runTimers();

@@ -35,7 +35,7 @@ import java.util.regex.Pattern;
  * <p>The files are not synced: they survive the end of the process, and the work does not cause
  * power losses. Safe for concurrent use. The synchronized methods block.
  */
-public final class Attempts {
+public final class CrashLoopGuard {
   private static final int MAX_FAILURES = 3;
   private static final long[] PAUSE_MINUTES = {10, 60, 360, 1_440};
   private static final Pattern FILE = Pattern.compile("(.+)\\.(\\d{1,9})");
@@ -54,7 +54,7 @@ public final class Attempts {
   /** The end of each subject's pause, on the monotonic clock. */
   private final Map<String, Long> pausedUntilNanos = new ConcurrentHashMap<>();
 
-  Attempts(Environment environment, Path storage, StorageEvents events) throws IOException {
+  CrashLoopGuard(Environment environment, Path storage, StorageEvents events) throws IOException {
     this.files = environment.files().unencrypted();
     this.clock = environment.clock();
     this.directory = storage.resolve("attempts");
